@@ -66,12 +66,7 @@ impl Desktop {
             }
             Keychain::Missing => None,
         };
-        let mut openbox = Command::new("openbox");
-        openbox
-            .envs(environment.iter().cloned())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
-        let window_manager = OwnedProcess::start("openbox", &mut openbox)?;
+        let window_manager = start_window_manager(&environment)?;
         Ok(Self {
             _window_manager: window_manager,
             keychain,
@@ -166,6 +161,8 @@ fn start_screen() -> anyhow::Result<(OwnedProcess, String)> {
             "1600x1200x24",
             "-nolisten",
             "tcp",
+            // A screen starts anew when its last client leaves, and drops who is just connecting.
+            "-noreset",
         ])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -173,6 +170,24 @@ fn start_screen() -> anyhow::Result<(OwnedProcess, String)> {
     let mut screen = OwnedProcess::start("Xvfb", &mut command)?;
     let number = first_line(&mut screen).context("Xvfb named no display")?;
     Ok((screen, format!(":{number}")))
+}
+
+/// Returns once windows are managed: one that comes earlier is neither minimised nor focused.
+fn start_window_manager(environment: &[(&'static str, String)]) -> anyhow::Result<OwnedProcess> {
+    let mut command = Command::new("openbox");
+    command
+        .args(["--startup", "echo ready"])
+        .envs(environment.iter().cloned())
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null());
+    let mut manager = OwnedProcess::start("openbox", &mut command)?;
+    // The pipe stays open: openbox would end at its next remark otherwise.
+    let pipe = manager.child().stdout.as_mut();
+    let mut lines = BufReader::new(pipe.context("no output to read")?).lines();
+    let is_ready = lines.any(|line| line.is_ok_and(|line| line == "ready"));
+    anyhow::ensure!(is_ready, "the window manager ended before it was ready");
+    Ok(manager)
 }
 
 fn start_bus(
@@ -283,4 +298,19 @@ fn first_line(process: &mut OwnedProcess) -> anyhow::Result<String> {
     let line = line.trim().to_owned();
     anyhow::ensure!(!line.is_empty(), "it ended without a word");
     Ok(line)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_are_managed_from_the_first_look_on() {
+        let desktop = Desktop::start(Keychain::Missing).unwrap();
+        let mut look = Command::new("xprop");
+        look.args(["-root", "_NET_SUPPORTING_WM_CHECK"]);
+        let seen = desktop.place(&mut look).output().unwrap().stdout;
+        let seen = String::from_utf8_lossy(&seen);
+        assert!(seen.contains("window id"), "{seen}");
+    }
 }
