@@ -43,7 +43,6 @@ pub(super) async fn follow(app: Weak<Shared>, links: Links, mut events: LinksEve
         let controller = Controller { shared };
         if let LinksEvent::Changed(_) = event {
             controller.follow_pairing(&links).await;
-            controller.draw_code(&links);
             controller.changed();
         }
         drop(controller);
@@ -312,7 +311,7 @@ fn pairing_end(end: LinkEnd) -> PhonePairingClosed {
     }
 }
 
-/// What the window shows of the pairing; the code is drawn again only when it is another one.
+/// What the window shows of the pairing.
 pub(super) fn pairing_view(state: &State, info: &LinkInfo) -> Option<PhonePairingView> {
     let pairing = state.phones.pairing.as_ref()?;
     let LinkState::Pairing(stage) = &info.state else {
@@ -350,13 +349,6 @@ impl Pairing {
     /// What its link is called.
     pub(super) fn link(&self) -> &LinkName {
         &self.link
-    }
-
-    /// Draws its code, where that is another one than was drawn.
-    pub(super) fn draw(&mut self, link: &str) {
-        if self.drawn.as_ref().is_none_or(|drawn| drawn.link != link) {
-            self.drawn = DrawnCode::new(link.to_owned());
-        }
     }
 }
 

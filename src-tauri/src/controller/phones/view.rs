@@ -50,23 +50,6 @@ impl Controller {
             })
             .collect()
     }
-
-    /// Draws the code of the pairing that is going on, before it is shown: that takes longer
-    /// than the rest of a view.
-    pub(super) fn draw_code(&self, links: &Links) {
-        let mut state = self.state();
-        let Some(pairing) = state.phones.pairing.as_mut() else {
-            return;
-        };
-        let info = links.info(pairing.link());
-        let url = info.and_then(|info| match info.state {
-            LinkState::Pairing(stage) => stage.url,
-            _ => None,
-        });
-        if let Some(url) = url {
-            pairing.draw(url.as_str());
-        }
-    }
 }
 
 fn phone_view(state: &State, info: &LinkInfo, own: &BTreeSet<String>) -> PhoneView {
