@@ -38,6 +38,17 @@ fn init(folder: &Path, profile: &str, name: &str) {
     assert_eq!(Ended::run(folder, profile, &init).exit, 0);
 }
 
+/// A relay, where its web door is, and Anna, who shows a code for a new group there.
+fn show_code(folder: &Path, options: &[&str]) -> (Running, String, Running) {
+    let (relay, address, url) = relay(folder);
+    init(folder, "anna", "Anna");
+    let new = ["group", "new", "Home", "--relay", &address];
+    assert_eq!(Ended::run(folder, "anna", &new).exit, 0);
+    let pair = [&["pair", "--code", "--no-qr", "--web", &url], options].concat();
+    let pair = Running::start(folder, "anna", &pair);
+    (relay, url, pair)
+}
+
 fn code(running: &mut Running) -> String {
     let code = running.wait_for_type("wormhole_code")["code"].clone();
     code.as_str().unwrap().to_owned()
@@ -73,13 +84,8 @@ fn one_wrong_guess_spends_a_code_and_both_sides_say_so() {
 #[test]
 fn a_typed_code_leads_into_the_group() {
     let folder = tempfile::tempdir().unwrap();
-    let (_relay, address, url) = relay(folder.path());
-    init(folder.path(), "anna", "Anna");
+    let (_relay, url, mut pair) = show_code(folder.path(), &["--accept"]);
     init(folder.path(), "bert", "Bert");
-    let new = ["group", "new", "Home", "--relay", &address];
-    assert_eq!(Ended::run(folder.path(), "anna", &new).exit, 0);
-    let pair = ["pair", "--code", "--no-qr", "--accept", "--web", &url];
-    let mut pair = Running::start(folder.path(), "anna", &pair);
     let typed = code(&mut pair).replace('-', " ").to_uppercase();
     let join = ["join", &typed, "--web", &url, "--yes"];
     let mut join = Running::start(folder.path(), "bert", &join);
@@ -93,12 +99,7 @@ fn a_typed_code_leads_into_the_group() {
 #[test]
 fn a_join_that_fails_around_a_code_loses_neither_it_nor_the_invitation() {
     let folder = tempfile::tempdir().unwrap();
-    let (_relay, address, url) = relay(folder.path());
-    init(folder.path(), "anna", "Anna");
-    let new = ["group", "new", "Home", "--relay", &address];
-    assert_eq!(Ended::run(folder.path(), "anna", &new).exit, 0);
-    let pair = ["pair", "--code", "--no-qr", "--accept", "--web", &url];
-    let mut pair = Running::start(folder.path(), "anna", &pair);
+    let (_relay, url, mut pair) = show_code(folder.path(), &["--accept"]);
     let code = code(&mut pair);
     let join = ["join", &code, "--web", &url];
     let missing = Ended::run(folder.path(), "bert", &join);
@@ -121,13 +122,8 @@ fn a_join_that_fails_around_a_code_loses_neither_it_nor_the_invitation() {
 #[test]
 fn a_code_without_a_relay_asks_which_one_it_is_from() {
     let folder = tempfile::tempdir().unwrap();
-    let (_relay, address, url) = relay(folder.path());
-    init(folder.path(), "anna", "Anna");
+    let (_relay, url, mut pair) = show_code(folder.path(), &["--accept"]);
     init(folder.path(), "bert", "Bert");
-    let new = ["group", "new", "Home", "--relay", &address];
-    assert_eq!(Ended::run(folder.path(), "anna", &new).exit, 0);
-    let pair = ["pair", "--code", "--no-qr", "--accept", "--web", &url];
-    let mut pair = Running::start(folder.path(), "anna", &pair);
     let code = code(&mut pair);
     for unanswered in [&["join", &code, "--yes"][..], &["join", &code]] {
         let ended = Ended::run(folder.path(), "bert", unanswered);
@@ -156,13 +152,8 @@ fn a_code_without_a_relay_asks_which_one_it_is_from() {
 #[test]
 fn a_window_outlives_its_code() {
     let folder = tempfile::tempdir().unwrap();
-    let (_relay, address, url) = relay(folder.path());
-    init(folder.path(), "anna", "Anna");
+    let (_relay, url, mut pair) = show_code(folder.path(), &[]);
     init(folder.path(), "bert", "Bert");
-    let new = ["group", "new", "Home", "--relay", &address];
-    assert_eq!(Ended::run(folder.path(), "anna", &new).exit, 0);
-    let pair = ["pair", "--code", "--no-qr", "--web", &url];
-    let mut pair = Running::start(folder.path(), "anna", &pair);
     let link = pair.wait_for_type("invitation")["link"].clone();
     let wrong = format!("{}-velvet-cottage-abbey", number(&code(&mut pair)));
     let join = ["join", link.as_str().unwrap(), "--yes"];
