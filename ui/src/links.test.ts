@@ -45,6 +45,14 @@ describe("links", () => {
     }
   });
 
+  // Sixteen times the longest message: work that grows with the square would take hours.
+  it("are found in one pass, whatever is piled up behind them", () => {
+    for (const pile of [")", ".", ")."].map((signs) => signs.repeat(1_000_000))) {
+      expect(links(`http://a.example/${pile}`)).toEqual(["http://a.example/"]);
+      expect(links(`http://a.example/${pile}x`)).toEqual([]);
+    }
+  });
+
   it("have a bounded length", () => {
     expect(readLink(`https://example.org/${"a".repeat(3000)}`)).toBeNull();
   });

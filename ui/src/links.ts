@@ -9,7 +9,7 @@ export interface TextPiece {
 
 const CANDIDATE = /\bhttps?:\/\/[^\s<>"“”„«»\u2066-\u2069\u202a-\u202e]+/giu;
 /** Signs that belong to the sentence when they end an address. */
-const SENTENCE_END = /[.,;:!?'’…\]}*_~，。；：！？、）」』]+$/u;
+const SENTENCE_END = new Set(".,;:!?'’…]}*_~，。；：！？、）」』");
 const URL_SIGNS_MAX = 2048;
 
 /** The line in pieces, in order and without a loss. */
@@ -30,22 +30,33 @@ export function linkPieces(line: string): TextPiece[] {
 
 /** The address in the form in which it is opened; null where it must not be. */
 export function readLink(text: string): string | null {
-  if (text.length > URL_SIGNS_MAX || !URL.canParse(text)) return null;
-  const { protocol, hostname, username, password, href } = new URL(text);
+  const url = text.length > URL_SIGNS_MAX ? null : parseUrl(text);
+  if (url === null) return null;
+  const { protocol, hostname, username, password, href } = url;
   if (protocol !== "http:" && protocol !== "https:") return null;
   // A name before an @ only serves to make another host look familiar.
   return hostname === "" || username !== "" || password !== "" ? null : href;
 }
 
-/** Full stops and the like go back to the sentence; a closing bracket if none was opened. */
+/** `URL.parse`, which the oldest browsers that this is built for don't have. */
+export function parseUrl(text: string): URL | null {
+  try {
+    return new URL(text);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Full stops and the like go back to the sentence; a closing bracket if none was opened.
+ * In one pass: how many of them there are is the sender's choice.
+ */
 function withoutSentenceEnd(found: string): string {
-  let text = found;
-  for (;;) {
-    const shorter = text.replace(SENTENCE_END, "");
-    const opened = count(shorter, "(");
-    const next = shorter.endsWith(")") && count(shorter, ")") > opened ? shorter.slice(0, -1) : shorter;
-    if (next === text) return text;
-    text = next;
+  let unopened = count(found, ")") - count(found, "(");
+  for (let end = found.length; ; end -= 1) {
+    const last = found.charAt(end - 1);
+    if (last === ")" && unopened > 0) unopened -= 1;
+    else if (!SENTENCE_END.has(last)) return found.slice(0, end);
   }
 }
 

@@ -30,6 +30,27 @@ export interface Look {
   zoom?: number;
 }
 
+/** Runs in a page before its own script, and takes away what that can't count on. */
+export function restrict(): void {
+  // A build rewrites syntax for its oldest browsers (Safari 16, Chrome 108), and adds no function.
+  const younger: [object, string[]][] = [
+    [URL, ["canParse", "parse"]],
+    [Array.prototype, ["toReversed", "toSorted", "toSpliced", "with"]],
+    [String.prototype, ["isWellFormed", "toWellFormed"]],
+    [Set.prototype, ["difference", "intersection", "isSubsetOf", "union"]],
+    [Uint8Array, ["fromBase64", "fromHex"]],
+    [Uint8Array.prototype, ["toBase64", "toHex"]],
+    [Object, ["groupBy"]],
+    [Map, ["groupBy"]],
+    [Promise, ["try", "withResolvers"]],
+    [AbortSignal, ["any"]],
+    [Response.prototype, ["bytes"]],
+  ];
+  for (const [owner, names] of younger) for (const name of names) Reflect.deleteProperty(owner, name);
+  // As in the app, where nobody may change what all objects share.
+  Object.freeze(Object.prototype);
+}
+
 export class Window {
   private constructor(
     readonly page: Page,
@@ -53,8 +74,7 @@ export class Window {
     page.on("console", (line) => {
       if (line.type() === "error" || line.type() === "warning") complaints.push(line.text());
     });
-    // As in the app, where nobody may change what all objects share.
-    await page.addInitScript(() => void Object.freeze(Object.prototype));
+    await page.addInitScript(restrict);
     await page.goto(`${base}/index.html${address}`);
     await page.waitForSelector("main");
     return new Window(page, complaints);

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { PATIENCE_MS } from "../../tests/browser";
+import { PATIENCE_MS, restrict } from "../../tests/browser";
 import { Desktop } from "./desktop";
 import type { Relay } from "./relay";
 
@@ -83,8 +83,7 @@ export class TestPhone {
       // What the network refuses is said by the browser itself, and by the page in words.
       if ((line.type() === "error" || line.type() === "warning") && !/Failed to load resource|WebSocket connection/.test(line.text())) this.complaints.push(line.text());
     });
-    // As in the app, where nobody may change what all objects share.
-    await page.addInitScript(() => void Object.freeze(Object.prototype));
+    await page.addInitScript(restrict);
     await page.goto(address);
     await page.waitForSelector("main");
     return page;
