@@ -6,6 +6,7 @@ import { documentLanguage, setLanguage, t } from "../../src/text";
 import { describeDevice } from "./device";
 import { button, h, type Screen } from "./dom";
 import { chosenLanguage, keepLanguage } from "./language";
+import { codeField } from "./parts/code_field";
 import { Phone } from "./phone";
 import { conversationScreen } from "./screens/conversation";
 import { deadEnd, farewell } from "./screens/dead_end";
@@ -36,7 +37,7 @@ export class App {
     this.#speak();
   }
 
-  /** A code that was opened while the page is. */
+  /** A code that was opened or pasted while the page is. */
   take(fragment: string): void {
     void this.#phone.take(fragment, this.#device);
   }
@@ -91,7 +92,11 @@ export class App {
     if (isLinked) return { key: "groups", make: () => groupsScreen(phone) };
     if (by !== null) return { key: `farewell ${by}`, make: () => farewell(phone, by) };
     if (phone.isBeginning) return { key: "opening", make: () => this.#unready() };
-    return { key: "start", make: () => deadEnd({ sign: "pair", title: t("page-start-title"), about: t("page-start-title.about"), next: t("page-start-title.lost") }) };
+    return { key: "start", make: () => deadEnd({ sign: "pair", title: t("page-start-title"), about: t("page-start-title.about"), next: t("page-start-title.lost"), more: this.#codeField() }) };
+  }
+
+  #codeField(): HTMLElement {
+    return codeField((fragment) => this.take(fragment));
   }
 
   #unready(): Screen {
@@ -103,13 +108,13 @@ export class App {
 
   #codeFault(isLinked: boolean): Screen {
     const key = this.#phone.codeFault === "version" ? "page-code-version" : "page-code-damaged";
-    return deadEnd({ sign: "failed", title: t(key), about: t(`${key}.about`), done: isLinked ? () => void this.#phone.dismiss() : undefined });
+    return deadEnd({ sign: "failed", title: t(key), about: t(`${key}.about`), more: this.#codeField(), done: isLinked ? () => void this.#phone.dismiss() : undefined });
   }
 
   #failed(isLinked: boolean): Screen {
     const failure = this.#phone.view.failure ?? "ended";
     const key = failureKey(failure);
-    return deadEnd({ sign: "failed", title: t(key), about: t(`${key}.about`), next: t("page-scan-again"), reload: failure === "refused", done: isLinked ? () => void this.#phone.dismiss() : undefined });
+    return deadEnd({ sign: "failed", title: t(key), about: t(`${key}.about`), next: t("page-scan-again"), more: this.#codeField(), reload: failure === "refused", done: isLinked ? () => void this.#phone.dismiss() : undefined });
   }
 
   #offered(): Screen {

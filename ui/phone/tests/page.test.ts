@@ -141,6 +141,37 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("another device used the same code");
   });
 
+  it("takes a pasted address where there is no address bar, also after each thing that went wrong", async () => {
+    const made = await phone();
+    const page = await made.tab();
+    const paste = async (address: string): Promise<void> => {
+      await page.getByTestId("code-address").fill(address);
+      await page.getByTestId("take-code").click();
+    };
+    const cancelled = new Desktop(relay.base);
+    const code = await cancelled.show(made.url);
+    for (const [address, words] of [
+      ["milk", "isn’t the address"],
+      [cancelled.code("http://other.test/p"), "another address"],
+      [made.url, "isn’t the address"],
+      [`${made.url}#v=1&i=x&k=short`, "isn’t complete"],
+    ] as const) {
+      await paste(address);
+      await expect.poll(() => text(page, "dead-end")).toContain(words);
+    }
+    await paste(` ${code.slice(0, 50)} ${code.slice(50)} `);
+    await cancelled.meet();
+    await page.getByTestId("different").click();
+    const desktop = new Desktop(relay.base);
+    await paste(await desktop.show(made.url));
+    await desktop.meet();
+    await page.getByTestId("same").click();
+    await desktop.confirm();
+    await desktop.finish();
+    await page.getByTestId("groups").waitFor();
+    expect(made.requests.filter((url) => url.includes("k="))).toEqual([]);
+  });
+
   it("takes a code that is opened where the page is already, and leaves no key in the address", async () => {
     const made = await phone();
     const page = await made.tab();
