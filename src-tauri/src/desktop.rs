@@ -298,6 +298,16 @@ impl Window for Desktop {
         }
     }
 
+    fn set_zoom(&self, percent: u16) {
+        let Some(window) = self.window() else { return };
+        let zoom = f64::from(percent) / 100.0;
+        let _ = window.set_zoom(zoom);
+        // Pages scroll down and never sideways, so only the least width grows with them.
+        let (width, height) = window_frame::SIZE_MIN;
+        let least = LogicalSize::new(f64::from(width) * zoom.max(1.0), height.into());
+        let _ = window.set_min_size(Some(least));
+    }
+
     fn set_start_at_login(&self, start: LoginStart) -> Result<(), AppError> {
         let entry = self.login_entry.as_ref();
         let refused = || AppError::from(AppErrorCode::StartAtLoginUnavailable);

@@ -48,6 +48,8 @@ pub struct Preferences {
     pub start_hidden: bool,
     /// The colours of the window.
     pub theme: Theme,
+    /// How large the window draws everything, in percent.
+    pub zoom_percent: u16,
     /// The language.
     pub language: LanguageChoice,
     /// Whether a relay that was on when the app ended starts with it.
@@ -70,6 +72,7 @@ impl Default for Preferences {
             start_at_login: false,
             start_hidden: false,
             theme: Theme::default(),
+            zoom_percent: 100,
             language: LanguageChoice::default(),
             start_relay_with_app: true,
             announce_relay: true,

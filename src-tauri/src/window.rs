@@ -43,6 +43,9 @@ pub trait Window: Send + Sync + 'static {
     /// Gives the frame of the window its colours.
     fn set_theme(&self, theme: Theme);
 
+    /// Draws everything in the window so large.
+    fn set_zoom(&self, percent: u16);
+
     /// Writes or removes the entry that starts the app at login. May take a while.
     ///
     /// # Errors

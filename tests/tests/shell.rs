@@ -5,6 +5,8 @@
 //! them and does what a person would do with them. The second device is the command-line
 //! client.
 
+#[path = "shell/frame.rs"]
+mod frame;
 #[path = "shell/keychain.rs"]
 mod keychain;
 #[path = "shell/notification.rs"]

@@ -45,14 +45,14 @@
 
   $effect(() => {
     document.documentElement.dataset["theme"] = desk.view?.settings.theme ?? "system";
+    document.documentElement.dataset["zoom"] = String(desk.view?.settings.zoomPercent ?? "");
   });
 
   function handleKey(event: KeyboardEvent): void {
     const shortcut = findShortcut(event);
     if (shortcut === null || event.defaultPrevented) return;
-    // Only the sheet itself may be had from everywhere.
     const isBlocked = screen !== "ready" || document.querySelector("dialog[open]") !== null;
-    if (isBlocked && shortcut.text !== "shortcut-sheet") return;
+    if (isBlocked && !shortcut.everywhere) return;
     event.preventDefault();
     shortcut.run(desk);
   }

@@ -11,6 +11,12 @@ describe("shortcuts", () => {
     expect(findShortcut({ ...plain, key: "ArrowDown", altKey: true })?.text).toBe("shortcut-group-after");
   });
 
+  it("zoom in by the plus of any keyboard", () => {
+    for (const press of [{ key: "+" }, { key: "+", shiftKey: true }, { key: "=" }]) {
+      expect(findShortcut({ ...plain, ctrlKey: true, ...press })?.text).toBe("shortcut-zoom-in");
+    }
+  });
+
   it("leave typing, other combinations and input methods alone", () => {
     for (const press of [{ key: "f" }, { key: "f", ctrlKey: true, shiftKey: true }, { key: "f", ctrlKey: true, altKey: true }, { key: "f", ctrlKey: true, isComposing: true }, { key: "ArrowDown" }]) {
       expect(findShortcut({ ...plain, ...press })).toBeNull();

@@ -8,6 +8,8 @@ export interface Shortcut {
   key: string;
   ctrl?: boolean;
   alt?: boolean;
+  /** Whether it also works in a dialog, and before there is a group or the keys are open. */
+  everywhere?: boolean;
   /** Under which key the sheet finds its words. */
   text: string;
   run: (desk: Desk) => void;
@@ -25,7 +27,10 @@ export const shortcuts: readonly Shortcut[] = [
   { key: "i", ctrl: true, text: "shortcut-issues", run: (desk) => desk.go({ at: "issues" }) },
   { key: ",", ctrl: true, text: "shortcut-settings", run: (desk) => desk.go({ at: "settings" }) },
   { key: "l", ctrl: true, text: "shortcut-lock", run: (desk) => desk.lock() },
-  { key: "/", ctrl: true, text: "shortcut-sheet", run: (desk) => (desk.isSheetShown = !desk.isSheetShown) },
+  { key: "+", ctrl: true, everywhere: true, text: "shortcut-zoom-in", run: (desk) => desk.zoom(1) },
+  { key: "-", ctrl: true, everywhere: true, text: "shortcut-zoom-out", run: (desk) => desk.zoom(-1) },
+  { key: "0", ctrl: true, everywhere: true, text: "shortcut-zoom-usual", run: (desk) => desk.zoom(0) },
+  { key: "/", ctrl: true, everywhere: true, text: "shortcut-sheet", run: (desk) => (desk.isSheetShown = !desk.isSheetShown) },
 ];
 
 /** What else the keyboard does, where it can't be had from everywhere. */
@@ -41,9 +46,10 @@ type Press = Pick<KeyboardEvent, "key" | "ctrlKey" | "metaKey" | "altKey" | "shi
 /** The shortcut that was pressed, if it is one. */
 export function findShortcut(event: Press): Shortcut | null {
   if (event.isComposing) return null;
-  const key = event.key.toLowerCase();
-  // On some keyboards a slash needs Shift.
-  if (event.shiftKey && key !== "/") return null;
+  // Where the plus shares its key with the equals sign, people leave Shift away.
+  const key = event.key === "=" ? "+" : event.key.toLowerCase();
+  // On some keyboards these need Shift.
+  if (event.shiftKey && !["/", "+", "0"].includes(key)) return null;
   const isCtrl = event.ctrlKey || event.metaKey;
   return shortcuts.find((one) => one.key === key && (one.ctrl ?? false) === isCtrl && (one.alt ?? false) === event.altKey) ?? null;
 }

@@ -21,6 +21,9 @@ const MUTED_FOR_GOOD_MS: u64 = 253_402_300_799_000;
 /// The fewest and the most minutes after which the app may lock.
 const AUTO_LOCK_MINUTES: std::ops::RangeInclusive<u32> = 1..=24 * 60;
 
+/// The zooms that can be chosen, in percent. WCAG 2.2, 1.4.4 asks for 200.
+const ZOOM_STEPS: [u16; 8] = [80, 90, 100, 110, 125, 150, 175, 200];
+
 impl Controller {
     /// Changes some settings; the others stay.
     ///
@@ -126,6 +129,7 @@ impl Controller {
         };
         self.shared.setup.catalogue.set(language);
         self.window().set_theme(chosen.theme);
+        self.window().set_zoom(zoom_step(&chosen));
         let mut state = self.state();
         state.preferences = chosen;
         let notifications = &mut state.notifications;
@@ -174,6 +178,8 @@ impl Controller {
             start_at_login: chosen.start_at_login,
             start_hidden: chosen.start_hidden,
             theme: chosen.theme,
+            zoom_percent: zoom_step(&chosen),
+            zoom_steps: ZOOM_STEPS.to_vec(),
             language: chosen.language,
             start_relay_with_app: chosen.start_relay_with_app,
             announce_relay: chosen.announce_relay,
@@ -203,6 +209,7 @@ fn changed(before: Preferences, args: &SetSettings) -> Preferences {
         start_at_login: args.start_at_login.unwrap_or(before.start_at_login),
         start_hidden: args.start_hidden.unwrap_or(before.start_hidden),
         theme: args.theme.unwrap_or(before.theme),
+        zoom_percent: args.zoom_percent.unwrap_or(before.zoom_percent),
         language: args.language.unwrap_or(before.language),
         start_relay_with_app: args
             .start_relay_with_app
@@ -212,6 +219,14 @@ fn changed(before: Preferences, args: &SetSettings) -> Preferences {
         auto_lock: args.auto_lock.unwrap_or(before.auto_lock),
         auto_lock_minutes: minutes.clamp(*AUTO_LOCK_MINUTES.start(), *AUTO_LOCK_MINUTES.end()),
     }
+}
+
+/// The step nearest to what is stored, so that no file can make the window unreadable.
+fn zoom_step(preferences: &Preferences) -> u16 {
+    let stored = preferences.zoom_percent;
+    let steps = ZOOM_STEPS.into_iter();
+    let nearest = steps.min_by_key(|step| step.abs_diff(stored));
+    nearest.unwrap_or(stored)
 }
 
 fn login_start(preferences: &Preferences) -> LoginStart {

@@ -61,6 +61,7 @@ struct RecordedWindow {
     notices: Mutex<Vec<(Subject, Option<Words>)>>,
     noticed: watch::Sender<usize>,
     theme: Mutex<Option<Theme>>,
+    zoom_percent: Mutex<Option<u16>>,
     login: Mutex<Vec<LoginStart>>,
     login_fails: AtomicBool,
     /// Whether the person has switched the entry off outside of the app.
@@ -88,6 +89,7 @@ impl RecordedWindow {
             notices: Mutex::default(),
             noticed: watch::Sender::new(0),
             theme: Mutex::default(),
+            zoom_percent: Mutex::default(),
             login: Mutex::default(),
             login_fails: AtomicBool::new(false),
             login_is_off: AtomicBool::new(false),
@@ -156,6 +158,10 @@ impl Window for RecordedWindow {
     fn withdraw(&self, subject: &Subject) {
         self.notices.lock().unwrap().push((subject.clone(), None));
         self.noticed.send_modify(|count| *count += 1);
+    }
+
+    fn set_zoom(&self, percent: u16) {
+        *self.zoom_percent.lock().unwrap() = Some(percent);
     }
 
     fn set_theme(&self, theme: Theme) {

@@ -20,6 +20,10 @@ pub struct SettingsView {
     pub start_hidden: bool,
     /// Light, dark, or what the system says.
     pub theme: Theme,
+    /// How large the window draws everything, in percent: one of `zoom_steps`.
+    pub zoom_percent: u16,
+    /// The zooms that can be chosen, in percent, rising.
+    pub zoom_steps: Vec<u16>,
     /// The language, or what the system says.
     pub language: LanguageChoice,
     /// Whether the relay on this computer starts with the app.
@@ -57,6 +61,8 @@ pub struct SetSettings {
     pub start_hidden: Option<bool>,
     /// Light, dark, or what the system says.
     pub theme: Option<Theme>,
+    /// How large the window draws everything, in percent; the nearest step counts.
+    pub zoom_percent: Option<u16>,
     /// The language, or what the system says.
     pub language: Option<LanguageChoice>,
     /// Whether the relay on this computer starts with the app.

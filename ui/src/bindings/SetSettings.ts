@@ -25,6 +25,10 @@ startHidden?: boolean,
  */
 theme?: Theme, 
 /**
+ * How large the window draws everything, in percent; the nearest step counts.
+ */
+zoomPercent?: number, 
+/**
  * The language, or what the system says.
  */
 language?: LanguageChoice, 

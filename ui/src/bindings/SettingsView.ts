@@ -30,6 +30,14 @@ startHidden: boolean,
  */
 theme: Theme, 
 /**
+ * How large the window draws everything, in percent: one of `zoom_steps`.
+ */
+zoomPercent: number, 
+/**
+ * The zooms that can be chosen, in percent, rising.
+ */
+zoomSteps: Array<number>, 
+/**
  * The language, or what the system says.
  */
 language: LanguageChoice, 

@@ -29,6 +29,8 @@ export const settings: SettingsView = {
   startAtLogin: false,
   startHidden: false,
   theme: "system",
+  zoomPercent: 100,
+  zoomSteps: [80, 90, 100, 110, 125, 150, 175, 200],
   language: "system",
   startRelayWithApp: true,
   announceRelay: true,

@@ -35,6 +35,22 @@ async fn choices_are_kept_and_the_others_stay() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_zoom_is_kept_and_always_one_of_the_steps() {
+    let data = tempfile::tempdir().unwrap();
+    let mut app = App::fresh(data.path(), "default").await;
+    for (asked, step) in [(150, 150), (0, 80), (130, 125), (u16::MAX, 200)] {
+        let zoom = SetSettings {
+            zoom_percent: Some(asked),
+            ..SetSettings::default()
+        };
+        app.controller.set_settings(zoom).await.unwrap();
+        app = app.restart(data.path(), "default").await;
+        assert_eq!(app.controller.view().await.settings.zoom_percent, step);
+        assert_eq!(*app.window.zoom_percent.lock().unwrap(), Some(step));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_entry_for_the_login_that_can_not_be_written_is_not_claimed() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;

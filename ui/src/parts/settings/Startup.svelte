@@ -38,6 +38,13 @@
     testid="theme"
   />
   <Choice
+    label={t("zoom-label")}
+    value={String(settings.zoomPercent)}
+    options={settings.zoomSteps.map((percent) => ({ value: String(percent), label: t("zoom-percent", { percent }) }))}
+    onchange={(percent) => set({ zoomPercent: Number(percent) })}
+    testid="zoom"
+  />
+  <Choice
     label={t("language-label")}
     value={settings.language}
     options={[{ value: "system", label: t("as-system") }, { value: "en", label: "English" }, { value: "de", label: "Deutsch" }]}
