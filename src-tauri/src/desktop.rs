@@ -41,7 +41,7 @@ pub struct Desktop {
     board: OnceLock<Board>,
     login_entry: Option<LoginEntry>,
     frame_file: FrameFile,
-    /// The frame of the window while it neither fills the screen nor is minimised.
+    /// The frame of the window while it doesn't fill the screen, and whether it last did.
     frame: Mutex<Option<Frame>>,
     shown: Notify,
 }
@@ -112,7 +112,7 @@ impl Desktop {
     pub fn show_minimised(&self) {
         if let Some(window) = self.window() {
             let _ = window.minimize();
-            let _ = window.show();
+            self.unhide(&window);
         }
     }
 
@@ -149,25 +149,35 @@ impl Desktop {
     /// Keeps where the window is, for the next start.
     pub fn note_frame(&self) {
         let Some(window) = self.window() else { return };
-        let is_plain = !window.is_minimized().unwrap_or(true)
-            && !window.is_maximized().unwrap_or(true)
-            && !window.is_fullscreen().unwrap_or(true)
-            && window.is_visible().unwrap_or(false);
-        if let (true, Some(now)) = (is_plain, frame_of(&window)) {
-            *self.lock_frame() = Some(now);
+        // Of a window that isn't on the screen, systems tell what they like.
+        let is_seen =
+            !window.is_minimized().unwrap_or(true) && window.is_visible().unwrap_or(false);
+        if !is_seen || window.is_fullscreen().unwrap_or(true) {
+            return;
         }
+        let (Ok(maximised), Some(now)) = (window.is_maximized(), frame_of(&window)) else {
+            return;
+        };
+        let mut frame = self.lock_frame();
+        let plain = frame.filter(|_| maximised).unwrap_or(now);
+        *frame = Some(Frame { maximised, ..plain });
     }
 
     fn store_frame(&self) {
-        let is_maximised = self
-            .window()
-            .is_some_and(|window| window.is_maximized().unwrap_or(false));
+        self.note_frame();
         if let Some(frame) = *self.lock_frame() {
-            self.frame_file.store(Frame {
-                maximised: is_maximised,
-                ..frame
-            });
+            self.frame_file.store(frame);
         }
+    }
+
+    /// Shows the window as it was last seen. Maximising would show a hidden one, so it waits
+    /// until now.
+    fn unhide(&self, window: &WebviewWindow) {
+        let was_maximised = self.lock_frame().is_some_and(|frame| frame.maximised);
+        if was_maximised && self.is_hidden() {
+            let _ = window.maximize();
+        }
+        let _ = window.show();
     }
 
     fn lock_frame(&self) -> std::sync::MutexGuard<'_, Option<Frame>> {
@@ -249,7 +259,7 @@ impl Window for Desktop {
 
     fn show(&self) {
         if let Some(window) = self.window() {
-            let _ = window.show();
+            self.unhide(&window);
             let _ = window.unminimize();
             let _ = window.set_focus();
             self.shown.notify_one();
@@ -257,7 +267,6 @@ impl Window for Desktop {
     }
 
     fn hide(&self) {
-        self.note_frame();
         self.store_frame();
         if let Some(window) = self.window() {
             let _ = window.hide();

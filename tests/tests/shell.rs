@@ -20,8 +20,6 @@ mod stage;
 #[path = "shell/waiting.rs"]
 mod waiting;
 
-use std::process::Command;
-
 use anyhow::{Context as _, ensure};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::invitation::Invitation;
@@ -243,18 +241,7 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let mut hidden = stage.start(&["--hidden"]).unwrap();
     // The window is there for the task bar, minimised.
-    let is_listed = || {
-        let mut command = Command::new("xprop");
-        let output = stage
-            .desktop
-            .place(&mut command)
-            .args(["-name", "Sealpost", "WM_STATE"])
-            .output()
-            .ok()?;
-        let text = String::from_utf8_lossy(&output.stdout).into_owned();
-        text.contains("Iconic").then_some(())
-    };
-    wait_until("a minimised window", PATIENCE, is_listed).unwrap();
+    stage.until_property("WM_STATE", "Iconic").unwrap();
     // The tray starts after the app.
     let tray = TrayHost::start(&stage.desktop).unwrap();
     tray.until_icon().unwrap();

@@ -1,7 +1,8 @@
 //! How large the window is and draws, and what of that the next start has.
 
 use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::AppWindow;
+use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::session_bus::TrayHost;
 use serde_json::json;
 
 use super::stage::{ONE_AT_A_TIME, Stage};
@@ -50,4 +51,26 @@ async fn until_zoom(window: &AppWindow, percent: u16) -> anyhow::Result<()> {
         .run_until(&what, IS_ZOOMED, vec![json!(percent)])
         .await?;
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_maximised_window_stays_so_through_hidden_starts() {
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let stage = Stage::set(Keychain::Unlocked).unwrap();
+    let profile = stage.desktop.folder().join("profiles/default");
+    let frame = json!({ "x": 40, "y": 40, "width": 800, "height": 600, "maximised": true });
+    std::fs::create_dir_all(&profile).unwrap();
+    std::fs::write(profile.join("window.json"), frame.to_string()).unwrap();
+    for is_looked_at in [false, true] {
+        let tray = TrayHost::start(&stage.desktop).unwrap();
+        let mut app = stage.start(&["--hidden"]).unwrap();
+        tray.until_icon().unwrap();
+        tray.until_line("No group yet", |_| true).unwrap();
+        if is_looked_at {
+            tray.choose("Show").unwrap();
+            stage.until_property("_NET_WM_STATE", "MAXIMIZED").unwrap();
+        }
+        tray.choose("Quit").unwrap();
+        assert!(app.wait(PATIENCE).unwrap().success());
+    }
 }

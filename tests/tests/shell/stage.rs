@@ -100,6 +100,16 @@ impl Stage {
         Ok(String::from_utf8_lossy(&output.stdout).contains("IsViewable"))
     }
 
+    /// Waits until a property of the window holds a word (ICCCM and EWMH name both).
+    pub(crate) fn until_property(&self, property: &str, word: &str) -> anyhow::Result<()> {
+        wait_until(&format!("{word} in {property}"), PATIENCE, || {
+            let mut command = Command::new("xprop");
+            command.args(["-name", "Sealpost", property]);
+            let seen = self.desktop.place(&mut command).output().ok()?.stdout;
+            String::from_utf8_lossy(&seen).contains(word).then_some(())
+        })
+    }
+
     /// Does something with the window that has the keyboard, as a person would.
     pub(crate) fn manage_window(&self, what: &[&str]) -> anyhow::Result<()> {
         let mut command = Command::new("xdotool");
