@@ -246,18 +246,18 @@ async fn restart_if_blank(controller: Controller, desktop: Arc<Desktop>) {
     let is_alive = || controller.is_window_alive();
     if rendering::stays_blank(desktop.until_shown(), BLANK_PATIENCE, is_alive).await {
         tracing::warn!("the window stays empty: once more with the other renderer");
-        restart_with_other_renderer(&controller).await;
+        restart_with_other_renderer(&controller, !desktop.is_hidden()).await;
     }
 }
 
-async fn restart_with_other_renderer(controller: &Controller) {
+async fn restart_with_other_renderer(controller: &Controller, is_shown: bool) {
     static HAS_BEGUN: AtomicBool = AtomicBool::new(false);
     // A window that stays empty and a page that ends may both ask for it.
     if HAS_BEGUN.swap(true, Ordering::Relaxed) {
         return;
     }
     controller.close().await;
-    rendering::restart_with_fallback();
+    rendering::restart_with_fallback(is_shown);
     controller.quit().await;
 }
 
@@ -266,8 +266,10 @@ fn give_page_up(controller: &Controller, desktop: &Desktop) {
     if !rendering::has_fallback() {
         return desktop.tell_page_lost();
     }
-    let controller = controller.clone();
-    tauri::async_runtime::spawn(async move { restart_with_other_renderer(&controller).await });
+    let (controller, is_shown) = (controller.clone(), !desktop.is_hidden());
+    tauri::async_runtime::spawn(
+        async move { restart_with_other_renderer(&controller, is_shown).await },
+    );
 }
 
 fn choose(controller: Controller, choice: TrayChoice) {

@@ -19,7 +19,7 @@ pub fn prepare() {
 
     let is_nvidia = std::path::Path::new(NVIDIA_DRIVER).exists();
     if needs_fallback(is_nvidia, std::env::var_os(VARIABLE).is_some()) {
-        restart_with_fallback();
+        restart_with_fallback(false);
     }
 }
 
@@ -48,10 +48,16 @@ fn needs_fallback(is_wanted: bool, is_chosen: bool) -> bool {
     is_wanted && !is_chosen
 }
 
+/// A window that was fetched from the tray comes back, though the app was started hidden.
+#[cfg(target_os = "linux")]
+fn is_passed_on(argument: &std::ffi::OsStr, is_shown: bool) -> bool {
+    !is_shown || argument != "--hidden"
+}
+
 /// Starts the program anew with the other renderer. Comes back only when it can't be started;
 /// then it goes on as it is.
 #[cfg(target_os = "linux")]
-pub fn restart_with_fallback() {
+pub fn restart_with_fallback(is_shown: bool) {
     use std::os::unix::process::CommandExt as _;
 
     if let Ok(program) = std::env::current_exe() {
@@ -61,7 +67,11 @@ pub fn restart_with_fallback() {
             command.arg0(name);
         }
         let error = command
-            .args(std::env::args_os().skip(1))
+            .args(
+                std::env::args_os()
+                    .skip(1)
+                    .filter(|one| is_passed_on(one, is_shown)),
+            )
             .env(VARIABLE, "1")
             .exec();
         tracing::warn!(kind = ?error.kind(), "the renderer could not be chosen");
@@ -80,7 +90,7 @@ pub fn has_fallback() -> bool {
 
 /// Nothing to do on this system.
 #[cfg(not(target_os = "linux"))]
-pub fn restart_with_fallback() {}
+pub fn restart_with_fallback(_is_shown: bool) {}
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
@@ -104,6 +114,13 @@ mod tests {
         let shown = async { is_shown.store(true, Ordering::SeqCst) };
         let is_alive = || is_shown.load(Ordering::SeqCst);
         assert!(!stays_blank(shown, PATIENCE, is_alive).await);
+    }
+
+    #[test]
+    fn a_restart_hides_no_window_that_is_shown() {
+        assert!(!is_passed_on("--hidden".as_ref(), true));
+        assert!(is_passed_on("--hidden".as_ref(), false));
+        assert!(is_passed_on("--profile".as_ref(), true));
     }
 
     #[test]
