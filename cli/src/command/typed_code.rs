@@ -89,7 +89,7 @@ pub(super) struct TypedCode {
 impl TypedCode {
     /// Reads it. Nothing is connected.
     pub(super) fn read(typed: &str, web: Option<&str>, output: Output) -> Result<Self, Failure> {
-        let code = read(typed, output)?;
+        let code = understood(WormholeCode::read_typed(typed), output)?;
         let url = web.map(RelayUrl::read_typed).transpose();
         let url = url.map_err(relay_url_error)?;
         Ok(Self { code, url })
@@ -123,9 +123,11 @@ impl TypedCode {
     }
 }
 
-/// Reads a code of our words, and says so when it had to be put right.
-pub(super) fn read(typed: &str, output: Output) -> Result<WormholeCode, Failure> {
-    let read = WormholeCode::read_typed(typed);
+/// The code that was read; says so when it had to be put right.
+pub(super) fn understood(
+    read: Result<code::TypedCode, code::CodeError>,
+    output: Output,
+) -> Result<WormholeCode, Failure> {
     let typed = read.map_err(|error| wormhole_code_error(&error))?;
     if !typed.corrected.is_empty() {
         let code = typed.code.to_text().to_string();

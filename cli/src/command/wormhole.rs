@@ -64,12 +64,8 @@ async fn receive(receive: &WormholeReceive, output: Output) -> Result<(), Failur
     }
 }
 
-/// A code of another client is taken as it is; one with blanks in it can only be of our words.
 fn read_code(typed: &str, output: Output) -> Result<WormholeCode, Failure> {
-    if let Ok(code) = WormholeCode::parse(typed) {
-        return Ok(code);
-    }
-    typed_code::read(typed, output)
+    typed_code::understood(WormholeCode::read_any(typed), output)
 }
 
 fn at(server: &AtServer) -> Result<(RelayUrl, Option<Duration>), Failure> {

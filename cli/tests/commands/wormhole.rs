@@ -74,7 +74,7 @@ fn one_wrong_guess_spends_a_code_and_both_sides_say_so() {
     let (_relay, _, url) = relay(folder.path());
     let send = ["wormhole", "send", "secret", "--relay", &url];
     let mut send = Running::start(folder.path(), "any", &send);
-    let guess = format!("{}x", code(&mut send));
+    let guess = format!("{}-wrong-guess", number(&code(&mut send)));
     let receive = ["wormhole", "receive", &guess, "--relay", &url];
     let receive = Ended::run(folder.path(), "other", &receive);
     assert_eq!((receive.exit, receive.only_code()), (4, "code-wrong"));

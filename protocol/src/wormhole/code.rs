@@ -176,6 +176,24 @@ impl WormholeCode {
         Ok(TypedCode { code, corrected })
     }
 
+    /// Reads a typed code that may be any client's. What another client could have made is put
+    /// right only where all words but one are this program's, letter for letter: a right code
+    /// that is corrected could never be entered.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`Self::read_typed`].
+    pub fn read_any(text: &str) -> Result<TypedCode, CodeError> {
+        match (Self::read_typed(text), Self::parse(text)) {
+            (Ok(own), _) if own.corrected.len() <= 1 => Ok(own),
+            (_, Ok(code)) => Ok(TypedCode {
+                code,
+                corrected: Vec::new(),
+            }),
+            (own, Err(_)) => own,
+        }
+    }
+
     fn of(nameplate: Nameplate, secret: &str) -> Self {
         let secret = Zeroizing::new(secret.nfc().collect());
         Self { nameplate, secret }

@@ -18,6 +18,22 @@ fn start(word: &str) -> &str {
 }
 
 #[test]
+fn a_code_of_any_client_is_put_right_only_where_it_is_plainly_ours() {
+    let read = |text| WormholeCode::read_any(text).map(|read| read.code.to_text().to_string());
+    for own in [
+        "7-Velvet-Cottage-Abbey",
+        "7-velvet-cotage-abbey",
+        "7 velv cott abbe",
+    ] {
+        assert_eq!(read(own).unwrap(), "7-velvet-cottage-abbey");
+    }
+    for other in ["7-guitarist-revenge", "7-velvets-cottages-abbeys", "7-Zq"] {
+        assert_eq!(read(other).unwrap(), other);
+    }
+    assert_eq!(read("7 velvet"), Err(CodeError::WordCount { found: 1 }));
+}
+
+#[test]
 fn the_words_are_told_apart_by_their_first_four_letters_and_never_change() {
     assert!(WORDS.is_sorted_by(|a, b| a < b));
     let starts: BTreeSet<_> = WORDS.iter().map(|word| start(word)).collect();

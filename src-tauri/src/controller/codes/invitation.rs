@@ -165,12 +165,14 @@ fn announced_web(relay: &RelayAddress, found: &[FoundRelay]) -> Option<RelayUrl>
 
 fn reading(text: &str, any: bool) -> CodeReading {
     let (place, words) = offered(text);
-    let read = WormholeCode::read_typed(text);
-    let other = WormholeCode::parse(text).ok().filter(|_| any);
-    let (code, corrected, failure) = match (read, other) {
-        (Ok(typed), _) => (Some(typed.code), !typed.corrected.is_empty(), None),
-        (Err(_), Some(code)) => (Some(code), false, None),
-        (Err(error), None) => (None, false, Some(error)),
+    let read = if any {
+        WormholeCode::read_any(text)
+    } else {
+        WormholeCode::read_typed(text)
+    };
+    let (code, corrected, failure) = match read {
+        Ok(typed) => (Some(typed.code), !typed.corrected.is_empty(), None),
+        Err(error) => (None, false, Some(error)),
     };
     let near = match &failure {
         Some(CodeError::Word { place, near }) => Some((*place, near.clone())),

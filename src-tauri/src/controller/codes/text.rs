@@ -42,7 +42,8 @@ impl Controller {
     ///
     /// `code-invalid`, `code-relay-invalid`, and each way in which it can come to nothing.
     pub async fn receive_text(&self, args: TakeCode) -> Result<ReceivedText, AppError> {
-        let code = read_any(&args.code)?;
+        let read = WormholeCode::read_any(&args.code);
+        let code = read.map_err(|error| code_error(&error))?.code;
         let place = read_place(&args.relay)?;
         let taken = self.take(Which::TextTaken, place, code, Contents::Text);
         let Taken { parcel, .. } = taken.await?;
@@ -81,13 +82,5 @@ impl Controller {
     pub fn cancel_receiving(&self) -> Result<(), AppError> {
         self.drop_code(Which::TextTaken);
         Ok(())
-    }
-}
-
-/// A code of another client is taken as it is; one with blanks in it can only be of our words.
-fn read_any(typed: &str) -> Result<WormholeCode, AppError> {
-    match WormholeCode::read_typed(typed) {
-        Ok(typed) => Ok(typed.code),
-        Err(error) => WormholeCode::parse(typed).map_err(|_| code_error(&error)),
     }
 }
