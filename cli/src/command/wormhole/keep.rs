@@ -258,6 +258,10 @@ impl Open {
             };
             self.note(&info, &mut told);
             match info.state {
+                // A last text may have come with the end, after the others were printed.
+                WormholeState::Ended(_) if !matches!(before.state, WormholeState::Ended(_)) => {
+                    continue;
+                }
                 WormholeState::Ended(reason) => return Err(ended(&info, reason)),
                 WormholeState::Stopped(reason) => return Err(kept_stopped(reason)),
                 _ => {}
