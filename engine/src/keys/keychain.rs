@@ -55,31 +55,23 @@ impl Default for KeychainStore {
 
 impl KeyStore for KeychainStore {
     fn load(&self, name: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
-        let name = name.clone();
-        self.ask(move |platform| match platform.entry(&name)?.get_secret() {
-            Ok(secret) => Ok(Some(KeyItem::from_bytes(secret))),
+        self.ask_about(name, |entry| match entry.get_secret() {
             Err(keyring_core::Error::NoEntry) => Ok(None),
-            Err(error) => Err(platform.sort(error)),
+            secret => secret.map(KeyItem::from_bytes).map(Some),
         })
     }
 
     fn save(&self, name: &KeyItemName, item: &KeyItem) -> Result<(), KeyStoreError> {
         self.check()?;
-        let (name, item) = (name.clone(), item.clone());
-        self.ask(move |platform| {
-            let saved = platform.entry(&name)?.set_secret(item.as_bytes());
-            saved.map_err(|error| platform.sort(error))
-        })
+        let item = item.clone();
+        self.ask_about(name, move |entry| entry.set_secret(item.as_bytes()))
     }
 
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError> {
-        let name = name.clone();
-        self.ask(
-            move |platform| match platform.entry(&name)?.delete_credential() {
-                Ok(()) | Err(keyring_core::Error::NoEntry) => Ok(()),
-                Err(error) => Err(platform.sort(error)),
-            },
-        )
+        self.ask_about(name, |entry| match entry.delete_credential() {
+            Err(keyring_core::Error::NoEntry) => Ok(()),
+            removed => removed,
+        })
     }
 }
 
@@ -90,6 +82,19 @@ const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 const ABSENT_LOOKS_MAX: u32 = 30;
 
 impl KeychainStore {
+    /// Asks the keychain about one item.
+    fn ask_about<T: Send + 'static>(
+        &self,
+        name: &KeyItemName,
+        call: impl FnOnce(&keyring_core::Entry) -> keyring_core::Result<T> + Send + 'static,
+    ) -> Result<T, KeyStoreError> {
+        let name = name.clone();
+        self.ask(move |platform| {
+            let entry = platform.entry(&name)?;
+            timed(|| call(&entry).map_err(|error| platform.sort(error)))
+        })
+    }
+
     /// Asks the keychain on a thread of its own, as the answer to a question that nobody shows
     /// any more never comes. Such a thread is left behind.
     fn ask<T: Send + 'static>(
@@ -100,7 +105,7 @@ impl KeychainStore {
         let (sender, answer) = channel();
         std::thread::Builder::new()
             .name("keychain".to_owned())
-            .spawn(move || sender.send(timed(|| call(&platform))))
+            .spawn(move || sender.send(call(&platform)))
             .map_err(|_| KeyStoreError::Failed)?;
         let mut watch = Watch::default();
         loop {
@@ -141,7 +146,8 @@ impl Watch {
 /// the Secret Service says that it was dismissed, too.
 const SEEN: Duration = Duration::from_millis(400);
 
-/// Tells a question that a person dismissed from one that could not be asked.
+/// Tells a question that a person dismissed from one that could not be asked. `call` is the
+/// question alone: on a busy machine, connecting takes as long as a person does.
 fn timed<T>(call: impl FnOnce() -> Result<T, KeyStoreError>) -> Result<T, KeyStoreError> {
     let began = Instant::now();
     match call() {
@@ -222,7 +228,7 @@ mod platform {
                 return Err(KeyStoreError::Missing);
             }
             if collection.is_locked().map_err(|e| sort(&e))? {
-                collection.unlock().map_err(|e| sort(&e))?;
+                super::timed(|| collection.unlock().map_err(|e| sort(&e)))?;
             }
             Ok(())
         }
