@@ -49,6 +49,8 @@ struct RecordedWindow {
     screens: Mutex<Vec<Screen>>,
     /// Until its sender is gone, the service that shows notifications doesn't answer.
     hung_notices: Mutex<Option<std::sync::mpsc::Receiver<()>>>,
+    /// Whoever tells the tray next meets the test there twice, and stands still in between.
+    halt: Mutex<Option<Arc<std::sync::Barrier>>>,
     times_told: AtomicUsize,
     rows: watch::Sender<Option<MessagesChanged>>,
     tray: Mutex<Option<TrayView>>,
@@ -78,6 +80,7 @@ impl RecordedWindow {
             view: watch::Sender::new(None),
             screens: Mutex::default(),
             hung_notices: Mutex::default(),
+            halt: Mutex::default(),
             times_told: AtomicUsize::new(0),
             rows: watch::Sender::new(None),
             tray: Mutex::new(None),
@@ -130,6 +133,10 @@ impl Window for RecordedWindow {
     }
 
     fn update_tray(&self, tray: TrayView) {
+        if let Some(halt) = self.halt.lock().unwrap().take() {
+            halt.wait();
+            halt.wait();
+        }
         self.times_told.fetch_add(1, Ordering::SeqCst);
         *self.tray.lock().unwrap() = Some(tray);
     }
@@ -246,8 +253,7 @@ impl Drop for App {
 impl App {
     /// Starts the app on a profile.
     async fn start(data_dir: &Path, profile: &str, keychain: &Arc<MemoryStore>) -> Self {
-        let network = Arc::new(Mutex::new(vec!["127.0.0.1".to_owned()]));
-        Self::start_in_network(data_dir, profile, keychain, &network).await
+        Self::start_with(data_dir, profile, keychain, |_| {}).await
     }
 
     /// Starts the app on a computer with some addresses.
@@ -258,12 +264,25 @@ impl App {
         network: &Arc<Mutex<Vec<String>>>,
     ) -> Self {
         let network = Arc::clone(network);
+        Self::start_with(data_dir, profile, keychain, |setup| {
+            setup.local_addresses = Arc::new(move || network.lock().unwrap().clone());
+        })
+        .await
+    }
+
+    /// Starts the app with something set up in another way.
+    async fn start_with(
+        data_dir: &Path,
+        profile: &str,
+        keychain: &Arc<MemoryStore>,
+        change: impl FnOnce(&mut Setup),
+    ) -> Self {
         let (window, clock) = (RecordedWindow::new(), Arc::new(MovedClock::default()));
-        let controller = Controller::new(Setup {
+        let mut setup = Setup {
             data_dir: data_dir.to_owned(),
             profile: profile.to_owned(),
             relay_host: None,
-            local_addresses: Arc::new(move || network.lock().unwrap().clone()),
+            local_addresses: Arc::new(|| vec!["127.0.0.1".to_owned()]),
             discovery: Discovery::off(),
             announces: false,
             usual_ports: (0, 0),
@@ -273,8 +292,10 @@ impl App {
             clock: Arc::<MovedClock>::clone(&clock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::English)),
             window: Arc::<RecordedWindow>::clone(&window),
-            notice_patience: Duration::from_millis(100),
-        });
+            notice_patience: PATIENCE,
+        };
+        change(&mut setup);
+        let controller = Controller::new(setup);
         controller.ask_for_tray().await;
         controller.start().await;
         Self {

@@ -212,7 +212,9 @@ async fn many_changes_are_told_a_few_times() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_notification_service_that_hangs_keeps_no_app_open() {
     let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
+    let impatient = |setup: &mut Setup| setup.notice_patience = Duration::from_millis(100);
+    let keychain = Arc::new(MemoryStore::new());
+    let app = App::start_with(data.path(), "default", &keychain, impatient).await;
     app.start_group().await;
     let port = app.controller.view().await.relay.receive_port;
     app.window.has_tray.store(false, Ordering::SeqCst);
@@ -245,9 +247,15 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
         status: Status::NotJoined,
         reason: Some(Reason::Removed),
     };
-    // One thread only: whatever writes later has had no turn yet.
+    // The task that writes it later stands still meanwhile.
+    let halt = Arc::new(std::sync::Barrier::new(2));
+    *app.window.halt.lock().unwrap() = Some(Arc::clone(&halt));
+    app.controller.changed();
+    halt.wait();
     app.controller.handle_event(&group, removed);
-    assert_eq!(profile.group_end(&group), None);
+    let written_at_once = profile.group_end(&group);
+    halt.wait();
+    assert_eq!(written_at_once, None);
     app.window
         .until("the end", |view| {
             let is_told = group_is(view, &group, |group| {
