@@ -331,11 +331,15 @@ async fn receive_session(relay: &Relay, device: &NoiseSecret, secrets: &mut Secr
 }
 
 async fn use_relay(relay: &Relay, device: &NoiseSecret, secrets: &mut Secrets) {
-    let mut session = push_session(relay, secrets).await;
     // Others' blobs come first, so that the id of the device's own is no number of the log's.
-    for _ in 0..76 {
-        push(&mut session, &NoiseSecret::generate(&mut OsRng)).await;
+    // In several sessions, which are short here, however slow the disk is.
+    for _ in 0..4 {
+        let mut session = push_session(relay, secrets).await;
+        for _ in 0..19 {
+            push(&mut session, &NoiseSecret::generate(&mut OsRng)).await;
+        }
     }
+    let mut session = push_session(relay, secrets).await;
     push(&mut session, device).await;
     session.say(&Frame::Heartbeat).await;
     session.hear().await;

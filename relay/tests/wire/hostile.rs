@@ -25,9 +25,10 @@ const HONEST_BLOBS: u64 = 30;
 /// Two honest devices: every blob is acknowledged and arrives, one by one and in order.
 async fn assert_honest_go_on(relay: &TestRelay) {
     let alice = new_device();
-    let mut sender = Session::push(relay).await;
     let mut receiver = Session::receive(relay, &alice).await;
     for number in 0..HONEST_BLOBS {
+        // A session each: a deadline that a test has shortened ends honest sessions, too.
+        let mut sender = Session::push(relay).await;
         let sent = envelope(number, 1_000);
         assert_eq!(sender.store(alice.public(), &sent).await, Said::Ack);
         let (id, delivered) = receiver.hear_blob().await;
@@ -201,6 +202,18 @@ async fn pushers_that_never_read_their_answers_are_stopped_and_hold_nobody_up() 
         let session = RawClient::push(&relay).await;
         crowd.push(tokio::spawn(push_without_reading(session)));
     }
+    let mut honest = Session::push(&relay).await;
+    assert_eq!(
+        honest
+            .store(new_device().public(), &envelope(0, 1_000))
+            .await,
+        Said::Ack
+    );
+    assert!(
+        !crowd.iter().any(|pushing| pushing.is_finished()),
+        "answered only after the attack"
+    );
+    drop(honest);
     assert_honest_go_on(&relay).await;
     for pushing in crowd {
         let ended = tokio::time::timeout(PATIENCE, pushing).await;

@@ -12,6 +12,9 @@ use crate::person::{PATIENCE, Person, until, wormhole};
 
 const SHORT: Duration = Duration::from_millis(40);
 
+/// A deadline that honest connections have to keep as well, on a machine that is busy.
+const FAIR: Duration = Duration::from_secs(2);
+
 fn few(count: u32) -> Rate {
     Rate {
         count: 1,
@@ -119,7 +122,7 @@ async fn a_connection_that_answers_pings_stays_and_a_silent_one_is_dropped() {
     let door = Door::open_with(|web| {
         let times = &mut wormhole(web).times;
         times.ping_interval = SHORT;
-        times.silence_max = 10 * SHORT;
+        times.silence_max = FAIR;
     })
     .await;
     // The library answers pings while it reads.
@@ -150,7 +153,7 @@ async fn a_connection_that_answers_pings_stays_and_a_silent_one_is_dropped() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_connection_that_does_not_read_is_let_go() {
     let door = Door::open_with(|web| {
-        wormhole(web).times.write_max = SHORT;
+        wormhole(web).times.write_max = FAIR;
         wormhole(web).rules.limits.bytes_max = 64 << 20;
     })
     .await;
