@@ -115,6 +115,23 @@ impl AppWindow {
         })
     }
 
+    /// Reads the QR code that the window shows off a picture of it, which is left at `path`.
+    /// The drawing may still be growing when it is first there.
+    ///
+    /// # Errors
+    ///
+    /// When not exactly one can be read within the patience.
+    pub async fn scan_code(&self, path: &Path) -> anyhow::Result<String> {
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            let read = read_qr_code(&self.screenshot(path).await?);
+            if read.is_ok() || Instant::now() >= deadline {
+                return read;
+            }
+            tokio::time::sleep(POLL).await;
+        }
+    }
+
     /// Waits until what the app tells its window is as it should be, and returns it. A tick
     /// or a field may look so before the app has done it.
     ///
@@ -143,22 +160,20 @@ impl AppWindow {
     }
 }
 
-/// Reads the only QR code of a picture.
-///
-/// # Errors
-///
-/// When there is none, more than one, or an unreadable one.
-pub fn read_qr_code(picture: &image::DynamicImage) -> anyhow::Result<String> {
+/// Reads the only QR code of a picture. Its dots may by chance look like the corner of another,
+/// so only what can be decoded counts.
+fn read_qr_code(picture: &image::DynamicImage) -> anyhow::Result<String> {
     let mut prepared = rqrr::PreparedImage::prepare(picture.to_luma8());
-    let codes = prepared.detect_grids();
-    let [code] = codes.as_slice() else {
-        bail!(
-            "{} QR codes on the picture where one was expected",
-            codes.len()
-        );
-    };
-    let (_, text) = code.decode().context("the QR code can't be read")?;
-    Ok(text)
+    let grids = prepared.detect_grids();
+    let mut texts: Vec<String> = grids
+        .iter()
+        .filter_map(|grid| Some(grid.decode().ok()?.1))
+        .collect();
+    texts.dedup();
+    match texts.as_slice() {
+        [text] => Ok(text.clone()),
+        all => bail!("{} readable QR codes where one was expected", all.len()),
+    }
 }
 
 /// The last lines of a log.

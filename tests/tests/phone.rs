@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, ensure};
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::{AppWindow, read_qr_code};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::local_network::{COMPUTER, LocalNetwork};
 use sealpost_tests::phone::Phone;
 use sealpost_tests::program::{Program, target_folder};
@@ -136,11 +136,10 @@ impl Stage {
         self.window.click("phones-open").await?;
         self.window.click("pair-phone").await?;
         self.window.element("qr-code").await?;
-        let picture = self
+        let url = self
             .window
-            .screenshot(&self.pictures.join("code.png"))
+            .scan_code(&self.pictures.join("code.png"))
             .await?;
-        let url = read_qr_code(&picture)?;
         ensure!(
             url.starts_with(&format!("http://{COMPUTER}:")),
             "the code leads elsewhere"

@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::driver::{AppWindow, PATIENCE, read_qr_code};
+use sealpost_tests::driver::{AppWindow, PATIENCE};
 use sealpost_tests::log_canary::LogCanary;
 use sealpost_tests::program::{Program, target_folder};
 use serde_json::{Value, json};
@@ -219,17 +219,9 @@ impl Stage {
         Ok(link)
     }
 
-    /// The drawing may still be growing when it is first there.
     async fn read_code(&self, person: &Person) -> anyhow::Result<String> {
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            let picture = self.picture(person, "code").await?;
-            match read_qr_code(&picture) {
-                Ok(text) => return Ok(text),
-                Err(error) if Instant::now() >= deadline => return Err(error),
-                Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,
-            }
-        }
+        let path = self.pictures.join(format!("{}-code.png", person.profile));
+        person.window()?.scan_code(&path).await
     }
 
     async fn write_while_killing(&self, anna: &mut Person, ben: &mut Person) -> anyhow::Result<()> {
