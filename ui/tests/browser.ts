@@ -51,6 +51,13 @@ export function restrict(): void {
   Object.freeze(Object.prototype);
 }
 
+/** Loads the window and waits for its first view: until then it takes no keys. */
+export async function visit(page: Page, url: string): Promise<void> {
+  await page.goto(url);
+  const staysStarting = new URL(url).searchParams.get("scene") === "starting";
+  await page.waitForSelector(staysStarting ? "main" : 'main:not([data-testid="starting"])');
+}
+
 export class Window {
   private constructor(
     readonly page: Page,
@@ -75,8 +82,7 @@ export class Window {
       if (line.type() === "error" || line.type() === "warning") complaints.push(line.text());
     });
     await page.addInitScript(restrict);
-    await page.goto(`${base}/index.html${address}`);
-    await page.waitForSelector("main");
+    await visit(page, `${base}/index.html${address}`);
     return new Window(page, complaints);
   }
 }

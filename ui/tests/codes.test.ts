@@ -89,14 +89,14 @@ describe("a code that is typed", () => {
 
   it("is completed by the arrow keys alone, and leads into the group", async () => {
     const page = await type("7 vel");
-    await at(page, "code-words").waitFor();
+    await expect.poll(() => at(page, "code-word").allInnerTexts()).toEqual(["velvet"]);
     await page.keyboard.press("ArrowDown");
     expect(await focused(page)).toBe("code-word");
     await page.keyboard.press("Enter");
     expect(await at(page, "invitation-input").inputValue()).toBe("7 velvet ");
     expect(await focused(page)).toBe("invitation-input");
     await page.keyboard.type("cott abbey");
-    expect(await at(page, "code-understood").innerText()).toContain("7-velvet-cottage-abbey");
+    await expect.poll(() => at(page, "code-understood").innerText()).toContain("7-velvet-cottage-abbey");
     await at(page, "code-relay").fill("192.168.178.24");
     await at(page, "invitation-input").press("Enter");
     await at(page, "code-progress").waitFor();

@@ -4,6 +4,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { axeFaults, type AxeScope, bringAxe } from "./axe";
+import { visit } from "./browser";
 import { DEFAULT_SIZE, settled, useWindows } from "./fixture";
 import type { Scene } from "./scene";
 
@@ -80,8 +81,7 @@ export function holdInEveryLook(scenes: Record<string, Scene>): void {
     } else {
       await page.emulateMedia({ colorScheme: "light", forcedColors: "none", reducedMotion: "reduce" });
       await page.setViewportSize(FIRST_SIZE);
-      await page.goto(new URL(`index.html${address}`, page.url()).href);
-      await page.waitForSelector("main");
+      await visit(page, new URL(`index.html${address}`, page.url()).href);
     }
     await settled(page);
     return page;

@@ -95,21 +95,21 @@ describe("a list of 10,000 messages", () => {
     }
   });
 
-  it("takes keys within 100 ms while 2,000 messages arrive", async () => {
+  // How long a key takes meanwhile is measured in the real app, by `make bench-app`.
+  it("takes every key while 2,000 messages arrive, and draws only those in sight", async () => {
     const page = await openMany();
     await at(page, "composer").focus();
-    const type = (): Promise<number> => at(page, "composer").evaluate(async (field) => {
-      const begun = performance.now();
-      (field as HTMLTextAreaElement).value = "x";
-      field.dispatchEvent(new InputEvent("input", { bubbles: true }));
-      await new Promise((resolve) => requestAnimationFrame(resolve));
-      return performance.now() - begun;
+    const drawn = await page.evaluateHandle(() => {
+      const rows = new Set<Element>();
+      const look = (): void => document.querySelectorAll('[data-testid="message"]').forEach((row) => rows.add(row));
+      new MutationObserver(look).observe(document.body, { childList: true, subtree: true });
+      return rows;
     });
-    // On a busy machine a key takes long with nothing arriving, too; that is not judged here.
-    const calm: number[] = [];
-    for (let key = 0; key < 10; key += 1) calm.push(await type());
-    await play(page, "receive", "many", "Flood", 2_000);
-    expect(await type()).toBeLessThan(Math.max(100, 3 * Math.max(...calm)));
+    const words = ["Milk, ", "eggs ", "and ", "bread"];
+    for (const word of words) await Promise.all([play(page, "receive", "many", "Flood", 2_000 / words.length), page.keyboard.type(word)]);
+    await page.locator('[data-position="12000"]').waitFor();
+    expect(await at(page, "composer").inputValue()).toBe(words.join(""));
+    expect(await drawn.evaluate((rows) => rows.size)).toBeLessThan(2 * words.length * ROWS_MAX);
   });
 });
 

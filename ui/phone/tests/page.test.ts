@@ -3,6 +3,7 @@
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { launch, PATIENCE_MS } from "../../tests/browser";
+import { settled } from "../../tests/fixture";
 import { HttpTransport } from "../src/shell/http";
 import { Desktop } from "./desktop";
 import { message } from "./messages";
@@ -372,7 +373,7 @@ describe("messages", () => {
     while (!seen.has("Message 1") && performance.now() < patience) {
       for (const row of await page.getByTestId("message-text").allInnerTexts()) seen.add(row.split(" ").slice(0, 2).join(" "));
       await page.getByTestId("messages").evaluate((list) => list.scrollBy(0, -400));
-      await page.waitForTimeout(30);
+      await settled(page);
     }
     isDone = true;
     await answering.catch(() => {});

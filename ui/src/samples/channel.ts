@@ -37,8 +37,9 @@ export class SampleApp extends SampleState implements Channel {
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {
-    await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
+    // As it is when the command is given: what a test changes after its click is for the next one.
     const refused = this.refused.get(command);
+    await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
     if (refused !== undefined) throw refused;
     return structuredClone(await this.#commands[command]({ ...args }));
   }

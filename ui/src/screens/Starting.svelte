@@ -5,7 +5,7 @@
   import Waiting from "../parts/Waiting.svelte";
 </script>
 
-<main class="page">
+<main class="page" data-testid="starting">
   <div class="mark"><Seal /></div>
   <h1 class="visually-hidden">{t("version-app")}</h1>
   <Waiting text={t("starting")} />
