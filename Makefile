@@ -87,7 +87,7 @@ fuzz: setup ## search for bytes that break the relay, SECONDS=60 for each TARGET
 	@SECONDS_EACH=$(or $(SECONDS),60) scripts/fuzz $(TARGET)
 
 wormhole: setup ## the tests of Magic Wormhole's client and server, Python and Rust clients, against the relay
-	@cargo build --quiet --package sealpost-relay --bin sealpost-relay
+	@cargo build --quiet --package sealpost-relay --package sealpost-cli --bins
 	@scripts/wormhole-peers --rust
 	@scripts/wormhole-tests
 

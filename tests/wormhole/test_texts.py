@@ -2,8 +2,10 @@
 
 import itertools
 import json
+import os
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
 import websocket
@@ -63,13 +65,58 @@ def wait_until(is_so):
 
 
 # The last is about as long as an argument of a program can be.
-@pytest.mark.parametrize("text", ["hello", "Grüße ☂ \" {}", "x" * 100_000])
+each_text = pytest.mark.parametrize(
+    "text", ["hello", "Grüße ☂ \" {}", "x" * 100_000], ids=["plain", "signs", "long"]
+)
+
+
+@each_text
 def test_a_text_arrives(relay, text):
     code = next(CODES)
     sender, receiver = Python.send(relay, code, text), Python.receive(relay, code)
     assert finish(receiver).rstrip("\n") == text
     finish(sender)
     assert sides(relay) == 0, "the last close removes the mailbox"
+
+
+def sealpost(relay, *arguments):
+    """Our own client, which is built beside the relay."""
+    program = Path(os.environ["SEALPOST_RELAY_PROGRAM"]).with_name("sealpost")
+    door = f"http://127.0.0.1:{relay.port}"
+    return start([program, "--json", "wormhole", *arguments, "--relay", door, "--wait", str(WAIT)])
+
+
+def said(lines, kind):
+    return next(one for one in map(json.loads, lines) if one["type"] == kind)
+
+
+@each_text
+def test_our_client_sends_to_the_python_client(relay, text):
+    sender = sealpost(relay, "send", text)
+    receiver = Python.receive(relay, said(sender.stdout, "wormhole_code")["code"])
+    assert finish(receiver).rstrip("\n") == text
+    finish(sender)
+    assert sides(relay) == 0
+
+
+@each_text
+def test_our_client_receives_from_the_python_client(relay, text):
+    code = next(CODES)
+    sender = Python.send(relay, code, text)
+    wait_until(lambda: sides(relay) == 1)
+    lines = finish(sealpost(relay, "receive", code)).splitlines()
+    assert said(lines, "wormhole_text")["text"] == text
+    finish(sender)
+    assert sides(relay) == 0
+
+
+def test_our_client_tells_the_python_client_that_it_takes_no_files(relay):
+    code = next(CODES)
+    sender = PythonFiles.send(relay, code, __file__)
+    wait_until(lambda: sides(relay) == 1)
+    for side in (sealpost(relay, "receive", code), sender):
+        _, error = side.communicate(timeout=WAIT)
+        assert side.returncode != 0 and "text" in error.decode(), error.decode()
 
 
 def test_the_receiver_may_be_first(relay):
