@@ -17,6 +17,8 @@ mod page;
 mod screen_lock;
 #[path = "shell/stage.rs"]
 mod stage;
+#[path = "shell/tour.rs"]
+mod tour;
 #[path = "shell/waiting.rs"]
 mod waiting;
 
@@ -26,7 +28,7 @@ use sealpost_protocol::invitation::Invitation;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::{AppWindow, PATIENCE};
-use sealpost_tests::process::wait_until;
+use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::relay_session::RelaySession;
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
 use serde_json::{Value, json};
@@ -255,4 +257,25 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
         .unwrap();
     stage.until_on_screen(true).unwrap();
     window.close().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let stage = Stage::set(Keychain::Unlocked).unwrap();
+    let _tray = TrayHost::start(&stage.desktop).unwrap();
+    // The loader stops at the first file of a name, also at one that is no library.
+    let libraries = tempfile::tempdir().unwrap();
+    for name in ["libayatana-appindicator3", "libappindicator3"] {
+        for end in ["so", "so.1"] {
+            std::fs::write(libraries.path().join(format!("{name}.{end}")), "").unwrap();
+        }
+    }
+    let mut command = stage.command(&["--hidden"]);
+    command.env("LD_LIBRARY_PATH", libraries.path());
+    let mut app = OwnedProcess::start("sealpost-app", &mut command).unwrap();
+    stage.until_property("WM_STATE", "Iconic").unwrap();
+    stage.start_again(&[]).unwrap();
+    stage.until_on_screen(true).unwrap();
+    assert!(app.terminate(PATIENCE).unwrap().success());
 }

@@ -57,10 +57,7 @@ async fn until_zoom(window: &AppWindow, percent: u16) -> anyhow::Result<()> {
 async fn a_maximised_window_stays_so_through_hidden_starts() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
-    let profile = stage.desktop.folder().join("profiles/default");
-    let frame = json!({ "x": 40, "y": 40, "width": 800, "height": 600, "maximised": true });
-    std::fs::create_dir_all(&profile).unwrap();
-    std::fs::write(profile.join("window.json"), frame.to_string()).unwrap();
+    stage.store_frame((800, 600), true).unwrap();
     for is_looked_at in [false, true] {
         let tray = TrayHost::start(&stage.desktop).unwrap();
         let mut app = stage.start(&["--hidden"]).unwrap();

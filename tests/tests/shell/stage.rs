@@ -47,6 +47,19 @@ impl Stage {
         })
     }
 
+    /// Leaves the window's place and size as an earlier run would have.
+    pub(crate) fn store_frame(&self, size: (u32, u32), maximised: bool) -> anyhow::Result<()> {
+        let profile = self.desktop.folder().join("profiles/default");
+        let (width, height) = size;
+        let frame =
+            json!({ "x": 40, "y": 40, "width": width, "height": height, "maximised": maximised });
+        std::fs::create_dir_all(&profile)?;
+        Ok(std::fs::write(
+            profile.join("window.json"),
+            frame.to_string(),
+        )?)
+    }
+
     fn arguments(&self) -> Vec<String> {
         let data = self.desktop.folder().join("profiles");
         let data = data.to_string_lossy().into_owned();
@@ -72,6 +85,11 @@ impl Stage {
 
     /// Starts the app without anybody at its page.
     pub(crate) fn start(&self, more: &[&str]) -> anyhow::Result<OwnedProcess> {
+        OwnedProcess::start("sealpost-app", &mut self.command(more))
+    }
+
+    /// What starts the app.
+    pub(crate) fn command(&self, more: &[&str]) -> Command {
         let mut command = Command::new(&self.app);
         self.desktop
             .place(&mut command)
@@ -79,7 +97,7 @@ impl Stage {
             .args(more)
             .stdout(Stdio::null())
             .stderr(Stdio::null());
-        OwnedProcess::start("sealpost-app", &mut command)
+        command
     }
 
     /// Starts the app once more and waits until it has handed its arguments over.
@@ -143,6 +161,11 @@ impl Stage {
 pub(crate) async fn pair(window: &AppWindow, guest: &Device) -> anyhow::Result<String> {
     window.type_into("device-name", "Anna").await?;
     window.click("start-group").await?;
+    admit(window, guest).await
+}
+
+/// Lets a device in by the code that the window shows; returns the invitation.
+pub(crate) async fn admit(window: &AppWindow, guest: &Device) -> anyhow::Result<String> {
     window.element("qr-code").await?;
     let link = window.run(VALUE_OF, vec![json!("invitation-link")]).await?;
     let link = link.as_str().context("there is no invitation")?.to_owned();

@@ -187,11 +187,6 @@ export function sceneView(scene: string, language: string): AppView {
     view.groups.forEach((one) => (one.issueCount = 0));
     view.issueCount = 0;
   }
-  if (name === "picture") {
-    const kept = ["devices", "family", "many", "alone"].flatMap((id) => view.groups.filter((one) => one.id === id));
-    view.groups = kept.map((one) => (one.id === "many" ? { ...one, name: "Allotment", clockOffMs: null, issueCount: 3 } : one));
-    view.issueCount = 3;
-  }
   if (name === "phones") view.phones = samplePhones(detail);
   if (name === "codes") sampleCodes(view, detail ?? "");
   if (name === "phones" && detail === "joining") view.groups.forEach((one) => (one.status = one.id === "alone" ? "pendingJoin" : one.status));
