@@ -172,12 +172,7 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     }
     let joined = begun.elapsed();
     println!("window to window: code after {shown:?}, words after {asked:?}, in after {joined:?}");
-    let pace = (opened.as_secs_f64() / WINDOW_USUAL.as_secs_f64()).max(1.0);
-    let waited = shown + asked + joined;
-    assert!(
-        waited < WAITING_MAX.mul_f64(pace),
-        "two people waited {waited:?} where a window opens in {opened:?}"
-    );
+    assert_short(shown + asked + joined, opened);
     anna.until_view("no code", |view| view["codes"]["given"].is_null())
         .await
         .unwrap();
@@ -186,6 +181,15 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     for window in [anna, ben] {
         window.close().await.unwrap();
     }
+}
+
+/// Judges how long two people waited, on a machine that took `opened` to open a window.
+fn assert_short(waited: Duration, opened: Duration) {
+    let pace = (opened.as_secs_f64() / WINDOW_USUAL.as_secs_f64()).max(1.0);
+    assert!(
+        waited < WAITING_MAX.mul_f64(pace),
+        "two people waited {waited:?} where a window opens in {opened:?}"
+    );
 }
 
 /// Waits until nothing listens any more where a code was good.
@@ -249,7 +253,9 @@ fn is_read_as(typed: &str, word: &str) -> bool {
 async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     let _turn = ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
+    let begun = Instant::now();
     let anna = stage.open("anna").await.unwrap();
+    let opened = begun.elapsed();
     let carl = Device::new("carl", "Carl").unwrap();
     let (code, relay) = show_code(&anna).await.unwrap();
     let begun = Instant::now();
@@ -262,6 +268,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     answer(&mut joining, "same").unwrap();
     joining.wait_for("joined").unwrap();
     anna.element("composer").await.unwrap();
+    assert_short(begun.elapsed(), opened);
     drop(joining);
 
     // The other way round, at the relay inside the first app: its door opens for its own codes
@@ -287,6 +294,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     pairing.wait_for("accepted").unwrap();
     ben.click("words-same").await.unwrap();
     ben.element("composer").await.unwrap();
+    assert_short(begun.elapsed(), opened);
 
     let text_code = text_code.as_str().unwrap();
     let received = ["wormhole", "receive", text_code, "--relay", &relay];
