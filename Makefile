@@ -58,10 +58,11 @@ bench-idle: setup ## 10,000 idle devices and 1,000,000 waiting blobs; about thre
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bins
 	@cargo run --quiet --release --package sealpost-bench --bin bench-idle
 
-bench-link: setup ## measure the mailboxes for phones beside etcd; about four minutes
+bench-link: setup ## measure the mailboxes for phones beside etcd, and their page; about five minutes
 	@scripts/bench-peers
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bin sealpost-relay --bin bench-link
 	@target/release/bench-link
+	@SEALPOST_PROGRAMS=$(CURDIR)/target/release npm run --silent bench:phone
 
 bench-wormhole: setup ## measure the wormhole door beside the Python mailbox server; about three minutes
 	@scripts/wormhole-peers
