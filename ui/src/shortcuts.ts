@@ -1,6 +1,7 @@
 // The keys of the window: what they are called on the sheet and what they do. One table,
 // so that the sheet can't say what doesn't work.
 
+import { asAppError } from "./api";
 import type { Desk } from "./state.svelte";
 
 export interface Shortcut {
@@ -27,11 +28,20 @@ export const shortcuts: readonly Shortcut[] = [
   { key: "i", ctrl: true, text: "shortcut-issues", run: (desk) => desk.go({ at: "issues" }) },
   { key: ",", ctrl: true, text: "shortcut-settings", run: (desk) => desk.go({ at: "settings" }) },
   { key: "l", ctrl: true, text: "shortcut-lock", run: (desk) => desk.lock() },
-  { key: "+", ctrl: true, everywhere: true, text: "shortcut-zoom-in", run: (desk) => desk.zoom(1) },
-  { key: "-", ctrl: true, everywhere: true, text: "shortcut-zoom-out", run: (desk) => desk.zoom(-1) },
-  { key: "0", ctrl: true, everywhere: true, text: "shortcut-zoom-usual", run: (desk) => desk.zoom(0) },
+  { key: "+", ctrl: true, everywhere: true, text: "shortcut-zoom-in", run: (desk) => zoom(desk, 1) },
+  { key: "-", ctrl: true, everywhere: true, text: "shortcut-zoom-out", run: (desk) => zoom(desk, -1) },
+  { key: "0", ctrl: true, everywhere: true, text: "shortcut-zoom-usual", run: (desk) => zoom(desk, 0) },
   { key: "/", ctrl: true, everywhere: true, text: "shortcut-sheet", run: (desk) => (desk.isSheetShown = !desk.isSheetShown) },
 ];
+
+/** Draws everything a step larger or smaller; with 0 as large as usual. */
+function zoom(desk: Desk, step: -1 | 0 | 1): void {
+  if (desk.view === null) return;
+  const { zoomSteps, zoomPercent: now } = desk.view.settings;
+  const zoomPercent = step === 0 ? 100 : zoomSteps[zoomSteps.indexOf(now) + step];
+  if (zoomPercent === undefined) return;
+  void desk.api.setSettings({ zoomPercent }).catch((thrown: unknown) => (desk.trouble = asAppError(thrown)));
+}
 
 /** What else the keyboard does, where it can't be had from everywhere. */
 export const placeKeys: readonly { keys: readonly string[]; text: string }[] = [

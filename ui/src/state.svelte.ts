@@ -183,15 +183,6 @@ export class Desk {
     void this.api.lock().catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
   }
 
-  /** Draws everything a step larger or smaller; with 0 as large as usual. */
-  zoom(step: -1 | 0 | 1): void {
-    if (this.view === null) return;
-    const { zoomSteps, zoomPercent: now } = this.view.settings;
-    const zoomPercent = step === 0 ? 100 : zoomSteps[zoomSteps.indexOf(now) + step];
-    if (zoomPercent === undefined) return;
-    void this.api.setSettings({ zoomPercent }).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
-  }
-
   /** Opens an address of a message outside of this window. */
   openLink(url: string): void {
     void this.api.openLink(url).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
