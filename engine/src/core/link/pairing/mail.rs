@@ -53,7 +53,8 @@ impl Mail {
             };
             return Some((Asked::Put, request));
         }
-        self.wants_fetch.then(|| {
+        // Taken now and not with the answer: a frame may overtake a page that was read before it.
+        std::mem::take(&mut self.wants_fetch).then(|| {
             let (direction, after) = (role.reads(), self.cursor);
             (Asked::Page, LinkRequest::Page { direction, after })
         })
@@ -103,7 +104,6 @@ impl LinkPairing {
     }
 
     pub(super) fn take_page(&mut self, done: &Done, rng: &mut impl CryptoRngCore) {
-        self.mail.wants_fetch = false;
         let before = self.mail.cursor;
         let direction = self.role.reads();
         for found in &done.envelopes {
@@ -125,6 +125,6 @@ impl LinkPairing {
             }
         }
         let has_more = done.headers.more != Some(0);
-        self.mail.wants_fetch = has_more && self.mail.cursor > before;
+        self.mail.wants_fetch |= has_more && self.mail.cursor > before;
     }
 }

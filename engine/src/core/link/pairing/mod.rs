@@ -192,7 +192,9 @@ impl LinkPairing {
             self.is_unanswered = is_unanswered;
             self.tell();
         }
-        match Verdict::from(answer) {
+        let verdict = Verdict::from(answer);
+        self.mail.wants_fetch |= asked == Asked::Page && !matches!(verdict, Verdict::Done(_));
+        match verdict {
             Verdict::Done(done) => {
                 self.retry.reset();
                 match asked {

@@ -701,3 +701,40 @@ fn the_codes_mailbox_is_to_be_erased_before_it_is_claimed() {
         }]
     ));
 }
+
+/// Answers and frames travel on connections of their own: a frame may overtake the page that was
+/// read before its envelope came, and a page may be lost.
+#[test]
+fn a_pairing_comes_to_its_end_in_whatever_order_answers_and_frames_arrive() {
+    use rand_core::RngCore as _;
+
+    for seed in 0..200 {
+        let mut dice = ChaCha12Rng::seed_from_u64(seed);
+        let mut table = Table::new();
+        table.scan("Phone");
+        let mut under_way = [None, None];
+        for _ in 0..2_000 {
+            table.now_ms += 100;
+            let (now_ms, at) = (table.now_ms, dice.next_u32() as usize % 2);
+            let half = &mut table.halves[at];
+            half.pairing.handle_timer(now_ms);
+            half.settle();
+            match dice.next_u32() % 4 {
+                0 => half.pairing.confirm(now_ms),
+                1 if let Some(frame) = half.frames.pop_front() => {
+                    half.pairing.handle_watch(frame, now_ms, &mut dice);
+                }
+                2 if let Some((id, answer)) = under_way[at].take() => {
+                    half.pairing.handle_answer(id, answer, now_ms, &mut dice);
+                }
+                3 if let Some((mailbox, id, request)) = half.requests.pop_front() => {
+                    let answer = table.perform(at, mailbox, &request);
+                    let is_lost = dice.next_u32().is_multiple_of(8);
+                    under_way[at] = Some((id, if is_lost { Answer::NoAnswer } else { answer }));
+                }
+                _ => {}
+            }
+        }
+        assert_eq!(table.halves[B].phase(), PairingPhase::Done, "seed {seed}");
+    }
+}
