@@ -328,8 +328,7 @@ fn different_words_leave_the_group_that_had_let_this_device_in() {
     assert!(inviting.wait().unwrap().success());
     wait_until("the other device sees it leave", PATIENCE, || {
         let mut reading = host.start(&["tail"]).expect("it can be started");
-        reading.wait_for("connection").expect("it connects");
-        reading.wait_for("connection").expect("it is connected");
+        while reading.wait_for("connection").expect("it connects")["state"] != "connected" {}
         reading.terminate().expect("it ends");
         (members(&host) == 1).then_some(())
     })
