@@ -21,6 +21,7 @@ struct Ear {
     url: String,
     relay_port: u16,
     heard: Arc<Mutex<Vec<u8>>>,
+    answers: Arc<Mutex<Vec<u8>>>,
 }
 
 impl Ear {
@@ -29,22 +30,24 @@ impl Ear {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let heard = Arc::<Mutex<Vec<u8>>>::default();
-        let ear = heard.clone();
+        let answers = Arc::<Mutex<Vec<u8>>>::default();
+        let ears = (heard.clone(), answers.clone());
         thread::spawn(move || {
             for client in listener.incoming() {
-                let (client, heard) = (client.unwrap(), ear.clone());
+                let (client, (heard, answers)) = (client.unwrap(), ears.clone());
                 let Ok(server) = TcpStream::connect(("127.0.0.1", relay_port)) else {
                     continue;
                 };
                 let back = (server.try_clone().unwrap(), client.try_clone().unwrap());
-                thread::spawn(move || pass(back.0, back.1, None));
-                thread::spawn(move || pass(client, server, Some(&heard)));
+                thread::spawn(move || pass(back.0, back.1, &answers));
+                thread::spawn(move || pass(client, server, &heard));
             }
         });
         Self {
             url,
             relay_port,
             heard,
+            answers,
         }
     }
 
@@ -75,15 +78,13 @@ impl Ear {
     }
 }
 
-fn pass(mut from: TcpStream, mut to: TcpStream, heard: Option<&Mutex<Vec<u8>>>) {
+fn pass(mut from: TcpStream, mut to: TcpStream, heard: &Mutex<Vec<u8>>) {
     let mut bytes = [0; 16_384];
     while let Ok(count @ 1..) = from.read(&mut bytes) {
         let Some(read) = bytes.get(..count) else {
             return;
         };
-        if let Some(heard) = heard {
-            heard.lock().unwrap().extend_from_slice(read);
-        }
+        heard.lock().unwrap().extend_from_slice(read);
         if to.write_all(read).is_err() {
             break;
         }
@@ -215,6 +216,26 @@ fn more_than_the_mailbox_holds_waits_with_a_text_and_arrives_in_order() {
     assert_eq!(messages(folder, 70), expected);
     answer(&mut desk, "and on\n");
     assert_eq!(messages(folder, 1), ["and on"]);
+}
+
+#[test]
+fn a_text_that_goes_with_its_link_is_not_called_received() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let (_relay, ear) = paired(folder);
+    let send = ["link", "send", "never read", "--wait", "120"];
+    ear.answers.lock().unwrap().clear();
+    let mut sending = Running::start(folder, "desk", &send);
+    sending.wait_for_type("link_queued");
+    // Only an open watch hears of an erase. The command's own wait bounds this one.
+    while !String::from_utf8_lossy(&ear.answers.lock().unwrap()).contains(r#""type":"state""#) {
+        assert_eq!(sending.child.try_wait().unwrap(), None);
+        thread::yield_now();
+    }
+    let (mailbox, token) = ear.mailbox();
+    ear.ask(&format!("DELETE /v1/mailboxes/{mailbox}"), &token, b"");
+    assert_eq!(sending.child.wait().unwrap().code(), Some(9));
+    assert!(sending.kill().is_empty(), "nothing more is said of it");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 use super::say;
 use crate::arguments::LinkSend;
 use crate::command::send::text;
-use crate::explanation::{links_error, row_failure};
+use crate::explanation::{link_ended, links_error, row_failure};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::open_group::LOOK_INTERVAL;
@@ -120,8 +120,14 @@ fn received(name: &LinkName, id: PayloadId, text: &str, send: &LinkSend) -> Link
 
 async fn standing(links: &OpenLinks, name: &LinkName, id: PayloadId) -> Result<Standing, Failure> {
     let rows = links.links.outbox(name).await.map_err(links_error)?;
-    let row = rows.into_iter().find(|row| row.id == id);
-    Ok(row.map_or(Standing::Received, Standing::Row))
+    if let Some(row) = rows.into_iter().find(|row| row.id == id) {
+        return Ok(Standing::Row(row));
+    }
+    // The end of a link empties its outbox, too.
+    match links.look(name)?.state {
+        LinkState::Ended(reason) => Err(link_ended(reason)),
+        _ => Ok(Standing::Received),
+    }
 }
 
 /// Whether nothing brings the text further for now.

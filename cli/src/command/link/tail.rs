@@ -30,8 +30,9 @@ pub(super) async fn follow(
     let end = interrupted();
     tokio::pin!(end);
     loop {
-        print_arrived(links, &name, output).await?;
+        // In this order, so that a text that came with the end is printed before it.
         let link = links.look(&name)?;
+        print_arrived(links, &name, output).await?;
         say_state(&link, &mut told, output)?;
         if let LinkState::Ended(reason) = link.state {
             say(
