@@ -131,17 +131,18 @@ impl Controller {
     /// Asks for what is known of the members of each group, where it may have changed.
     pub(super) async fn learn_members(&self) {
         for (group, engine) in self.engines() {
-            let is_known = |state: &State| {
-                let group = state.groups.get(&group);
-                group.is_none_or(|group| group.members_known)
-            };
-            if is_known(&self.state()) {
+            // Set before the reading, so that a change during it is asked for again.
+            let was_known = self
+                .state()
+                .groups
+                .get_mut(&group)
+                .is_none_or(|group| std::mem::replace(&mut group.members_known, true));
+            if was_known {
                 continue;
             }
             let members = known_members(&engine).await;
             if let Some(group) = self.state().groups.get_mut(&group) {
                 group.members = members;
-                group.members_known = true;
             }
         }
     }
