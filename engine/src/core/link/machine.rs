@@ -386,6 +386,7 @@ impl Link {
     /// What isn't answered is asked again from where it is safe. A pending envelope stays, so
     /// that the same bytes go under the same number.
     fn give_up(&mut self, asked: Asked) {
+        self.wants_head |= asked == Asked::Head;
         if asked == Asked::Prune {
             // The next fetch prunes as well; without it a full direction would stay full.
             self.fetch = None;
@@ -598,8 +599,7 @@ impl Link {
         next.push(self.peer_due_ms.filter(|_| !self.is_last_look));
         if self.asked.is_none() && !self.is_stopped() {
             let retry = self.retry.until(now_ms);
-            let is_work_left = self.needs_claim || self.wants_fetch;
-            let work = is_work_left || self.fetch.is_some();
+            let work = self.needs_claim || self.can_fetch();
             let reclaim = self
                 .claimed_at_ms
                 .map(|at_ms| at_ms.saturating_add(timing::RECLAIM_MS));

@@ -58,6 +58,14 @@ impl Link {
         true
     }
 
+    /// Whether [`Link::fetch_next`] has something to ask.
+    pub(super) fn can_fetch(&self) -> bool {
+        match &self.fetch {
+            Some(fetch) => fetch.prune.is_some() || !self.is_behind,
+            None => self.wants_fetch && !self.is_behind,
+        }
+    }
+
     /// Looks at a page.
     pub(super) fn take_page(&mut self, done: &Done, now_ms: u64) {
         let Some(mut fetch) = self.fetch.take() else {
@@ -276,7 +284,8 @@ impl Link {
         self.is_turn_of_sending = true;
         if self.row.last_contact_ms.is_some() {
             self.peer_due_ms = None;
-        } else if self.is_last_look {
+        } else if self.is_last_look && !self.wants_fetch {
+            // A fetch that was under way already is not the last look.
             self.end_alone();
         }
     }

@@ -157,6 +157,7 @@ fn an_app_that_handles_nothing_leaves_the_rest_at_the_relay() {
     rig.send(Role::A, "two");
     assert!(rig.b.texts().is_empty() && rig.b.link().condition().is_behind);
     assert_eq!(rig.head(Direction::AToB).count, 2, "they stay there");
+    assert!(rig.b.link().next_timer() > Some(rig.now_ms), "and it rests");
     rig.send(Role::B, "back");
     assert_eq!(rig.a.texts(), ["back"], "its own go out");
     unhandled(&mut rig, timing::UNHANDLED_ROWS_MAX - 1);

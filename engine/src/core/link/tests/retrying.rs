@@ -363,6 +363,25 @@ fn a_mailbox_that_can_be_claimed_and_is_never_there_is_asked_for_ever_more_rarel
 }
 
 #[test]
+fn a_look_at_what_the_relay_still_has_is_taken_again_when_it_is_put_off() {
+    for (status, code) in [
+        (503, "unavailable"),
+        (429, "rate_limited"),
+        (421, "bad_host"),
+    ] {
+        let mut rig = Rig::new();
+        rig.b.crash();
+        rig.send(Role::A, "one");
+        rig.a.asked.clear();
+        rig.a.fates.push_back(Fate::Answered(refused(status, code)));
+        rig.tell(Role::A, |link, _, _| link.doubt_relay());
+        rig.advance(6 * MINUTE_MS);
+        let head = LinkRequest::Head(Direction::AToB);
+        assert_eq!(rig.a.asked, [head.clone(), head], "{status}");
+    }
+}
+
+#[test]
 fn answers_to_nobody_do_nothing() {
     let mut rig = Rig::new();
     let before = rig.a.asked.len();
