@@ -210,7 +210,10 @@ export class Phone {
       // A code that is opened here is no way back.
       if (location.hash === "") this.#show((state as Place | null) ?? { is: "groups" });
     });
-    document.addEventListener("visibilitychange", () => client.handleVisible(document.visibilityState === "visible"));
+    const tellVisible = (): void => client.handleVisible(document.visibilityState === "visible");
+    document.addEventListener("visibilitychange", tellVisible);
+    // The camera may have given way to the page while that was opening.
+    tellVisible();
     this.isOnline = navigator.onLine;
     addEventListener("online", () => {
       this.#update({ isOnline: true });

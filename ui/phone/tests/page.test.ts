@@ -1,6 +1,6 @@
 // The page on a phone, against a real relay and a desktop that is played by the test.
 
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { launch, PATIENCE_MS } from "../../tests/browser";
 import { settled } from "../../tests/fixture";
@@ -140,6 +140,22 @@ describe("pairing", () => {
     await desktop.cancel();
     await page.getByTestId("dead-end").waitFor();
     await expect.poll(() => text(page, "dead-end")).toContain("another device used the same code");
+  });
+
+  it("takes the late answer about an old code for nothing of the new one", async () => {
+    const made = await phone();
+    const claims: Route[] = [];
+    await made.context.route(/\/v1\/mailboxes\/\w+$/, (route) => (route.request().method() === "PUT" && claims.length < 2 ? claims.push(route) : route.fallback()));
+    const page = await made.tab(await new Desktop(relay.base).show(made.url));
+    await expect.poll(() => claims.length).toBe(1);
+    const desktop = new Desktop(relay.base);
+    await page.evaluate((address) => location.assign(address), await desktop.show(made.url));
+    await expect.poll(() => claims.length).toBe(2);
+    await claims[0]?.fulfill({ status: 404, json: { error: "claims_closed" } });
+    await settled(page);
+    await claims[1]?.continue();
+    await desktop.meet();
+    await page.getByTestId("digits").waitFor();
   });
 
   it("takes a pasted address where there is no address bar, also after each thing that went wrong", async () => {

@@ -234,7 +234,7 @@ export class PhoneClient {
   #perform(link: Link | LinkPairing, effect: LinkEffect): void {
     switch (effect.is) {
       case "request":
-        void this.transport.perform(link.address, effect.request).then((answer) => this.#do(({ link }) => link.handleAnswer(effect.id, answer, this.now())));
+        void this.transport.perform(link.address, effect.request).then((answer) => this.#do((current) => current.link === link && link.handleAnswer(effect.id, answer, this.now())));
         break;
       case "openWatch":
         this.#watches.open(link.address, effect.direction);
@@ -257,7 +257,7 @@ export class PhoneClient {
     this.#isErasing = false;
     const gone = erasing.handleAnswer(next.erasure, answer, this.now());
     if (gone !== null) await this.store.forgetErasure(gone).catch(() => {});
-    const due = erasing.nextTimer();
+    const due = this.#erasing?.nextTimer() ?? null; // It may have been loaded anew meanwhile.
     if (due !== null) setTimeout(() => void this.#erase(), Math.max(0, due - this.now()));
   }
 
