@@ -177,15 +177,21 @@ impl WormholeCode {
     }
 
     /// Reads a typed code that may be any client's. What another client could have made is put
-    /// right only where all words but one are this program's, letter for letter: a right code
+    /// right only where all words but one are this program's, whole or begun: a right code
     /// that is corrected could never be entered.
     ///
     /// # Errors
     ///
     /// Those of [`Self::read_typed`].
     pub fn read_any(text: &str) -> Result<TypedCode, CodeError> {
+        let slips = || {
+            parts(text)
+                .skip(1)
+                .filter(|part| completions(part, 1).is_empty())
+                .count()
+        };
         match (Self::read_typed(text), Self::parse(text)) {
-            (Ok(own), _) if own.corrected.len() <= 1 => Ok(own),
+            (Ok(own), _) if slips() <= 1 => Ok(own),
             (_, Ok(code)) => Ok(TypedCode {
                 code,
                 corrected: Vec::new(),

@@ -23,7 +23,8 @@ fn a_code_of_any_client_is_put_right_only_where_it_is_plainly_ours() {
     for own in [
         "7-Velvet-Cottage-Abbey",
         "7-velvet-cotage-abbey",
-        "7 velv cott abbe",
+        "7-velv-cott-abbe",
+        "7 velvett cotage abbey",
     ] {
         assert_eq!(read(own).unwrap(), "7-velvet-cottage-abbey");
     }
