@@ -46,6 +46,7 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
     until_count(&window, "[data-testid=test-relay]:disabled", 0).await?;
     until_count(&window, "[data-step][data-state=failed]", 0).await?;
     picture(&window, "relay").await?;
+    window.click("close-panel").await?;
 
     choose_theme(&window, "light").await?;
     push_rubbish(&link).await?;
