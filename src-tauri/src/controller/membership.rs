@@ -11,7 +11,7 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::pairing_words::compare_code;
 
 use super::group::KnownMember;
-use super::{Controller, State};
+use super::Controller;
 use crate::app_error::{AppError, AppErrorCode};
 use crate::view::{
     CompareCode, HistoryEntry, HistoryKind, HistoryPage, InGroup, LeavingWarning, MemberIn,
