@@ -10,8 +10,8 @@ use sealpost_engine::history::{PAGE_ROWS_MAX, StoredNote};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::pairing_words::compare_code;
 
-use super::group::KnownMember;
 use super::Controller;
+use super::group::KnownMember;
 use crate::app_error::{AppError, AppErrorCode};
 use crate::view::{
     CompareCode, HistoryEntry, HistoryKind, HistoryPage, InGroup, LeavingWarning, MemberIn,
