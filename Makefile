@@ -10,7 +10,7 @@ HISTORIES ?= 4000
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 18
 
-setup: ## install what this machine lacks: Debian packages, node modules, cargo-deny, nextest
+setup: ## install what this machine lacks: Debian packages, node modules, cargo-deny
 	@scripts/setup
 
 run: setup ## build and open the app (in a virtual display where there is none)
