@@ -18,6 +18,7 @@ mod group;
 mod runs;
 mod sessions;
 mod start;
+mod thread;
 mod view;
 
 #[cfg(test)]
@@ -33,12 +34,13 @@ use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-pub(crate) use self::call::{ActorHandle, Way, wait_for};
+pub(crate) use self::call::{ActorHandle, Way};
 use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
 use self::runs::Runs;
 use self::sessions::Sessions;
 pub(crate) use self::start::start;
+pub(crate) use self::thread::ActorThread;
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use crate::clock::Clock;

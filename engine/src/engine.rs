@@ -144,8 +144,8 @@ impl fmt::Debug for LeavingWarning {
 
 /// One group on this device. Cheap to clone; clones share the group.
 ///
-/// The group closes when [`Self::close`] is called or the last clone is dropped. A message
-/// handler that holds a clone keeps it open.
+/// The group closes when [`Self::close`] is called or the last clone is dropped, which blocks
+/// until the store is closed. A message handler that holds a clone keeps it open.
 #[derive(Clone)]
 pub struct Engine {
     actor: Arc<ActorHandle>,

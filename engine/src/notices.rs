@@ -94,8 +94,7 @@ impl Notices {
         state.had_event_listener = true;
         drop(state);
         self.shared.changed.notify_one();
-        let shared = Arc::clone(&self.shared);
-        Subscription::new(move || drop(shared.lock().event_listeners.remove(&id)))
+        self.subscription(move |state| state.event_listeners.remove(&id))
     }
 
     /// Adds a listener of delivery issues.
@@ -107,8 +106,19 @@ impl Notices {
         let id = state.next_id();
         state.issue_listeners.insert(id, Arc::new(listener));
         drop(state);
+        self.subscription(move |state| state.issue_listeners.remove(&id))
+    }
+
+    fn subscription<T>(
+        &self,
+        remove: impl FnOnce(&mut State) -> T + Send + Sync + 'static,
+    ) -> Subscription {
         let shared = Arc::clone(&self.shared);
-        Subscription::new(move || drop(shared.lock().issue_listeners.remove(&id)))
+        Subscription::new(move || {
+            // It may hold the group, whose end needs the lock.
+            let listener = remove(&mut shared.lock());
+            drop(listener);
+        })
     }
 
     /// Lets the thread end once what waits is told.

@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread::JoinHandle;
 
 use rand_core::OsRng;
 use tokio::sync::{oneshot, watch};
 
+use super::thread::ActorThread;
 use super::view::View;
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
@@ -172,13 +172,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The way to an actor. The actor ends when this is dropped.
 pub(crate) struct ActorHandle {
     shared: Arc<Shared>,
-    /// Until somebody waits for its end.
-    thread: Mutex<Option<JoinHandle<()>>>,
+    thread: ActorThread,
 }
 
-/// Waits until a thread is gone. A panic in it was told where it happened.
-pub(crate) async fn wait_for(thread: JoinHandle<()>) {
-    drop(tokio::task::spawn_blocking(|| thread.join()).await);
+impl AsRef<ActorThread> for ActorHandle {
+    fn as_ref(&self) -> &ActorThread {
+        &self.thread
+    }
 }
 
 impl Drop for ActorHandle {
@@ -188,16 +188,11 @@ impl Drop for ActorHandle {
 }
 
 impl ActorHandle {
-    pub(super) const fn new(shared: Arc<Shared>) -> Self {
+    pub(super) fn new(shared: Arc<Shared>) -> Self {
         Self {
             shared,
-            thread: Mutex::new(None),
+            thread: ActorThread::default(),
         }
-    }
-
-    /// Keeps the actor's thread until the group is closed.
-    pub(super) fn keep(&self, thread: JoinHandle<()>) {
-        *lock(&self.thread) = Some(thread);
     }
 
     /// Gives the actor any input.
@@ -344,7 +339,9 @@ impl ActorHandle {
         self.shared.input(Input::HandlerSet(true));
         let shared = Arc::clone(&self.shared);
         Ok(Subscription::new(move || {
-            drop(lock(&shared.handler).take());
+            // It may hold the group, whose end needs the lock.
+            let handler = lock(&shared.handler).take();
+            drop(handler);
             shared.input(Input::HandlerSet(false));
         }))
     }
@@ -369,17 +366,12 @@ impl ActorHandle {
         self.shared.input(Input::Wake);
     }
 
-    /// Closes the group; its store is free on return, and its thread is gone: the database's
-    /// cryptography keeps things for each thread, and a program that ends while the thread does
-    /// would have both give them back at once, which ruins the heap.
+    /// Closes the group; its store is free on return, and its thread is gone.
     pub(crate) async fn close(&self) {
         let (closed, is_closed) = oneshot::channel();
         self.shared.input(Input::Close(closed));
         // An error says that it was closed before.
         drop(is_closed.await);
-        let thread = lock(&self.thread).take();
-        if let Some(thread) = thread {
-            wait_for(thread).await;
-        }
+        self.thread.ended().await;
     }
 }

@@ -3,16 +3,15 @@
 use std::collections::VecDeque;
 use std::sync::mpsc::{self, Sender};
 use std::sync::{Arc, mpsc::Receiver};
-use std::thread;
 use std::time::Instant;
 
 use tokio::runtime::Handle;
-use tokio::sync::oneshot;
 
-use super::call::{ActorHandle, Input, Shared, wait_for};
+use super::call::{ActorHandle, Input, Shared};
 use super::group::Group;
 use super::runs::Runs;
 use super::sessions::Sessions;
+use super::thread::ActorThread;
 use super::view::View;
 use super::{Actor, TIDY_AFTER, words_of};
 use crate::core::error::StorageFault;
@@ -24,33 +23,14 @@ use crate::surroundings::{self, ClockJumps};
 
 /// Opens the group on a thread of its own and returns the way to it.
 pub(crate) async fn start(options: OpenOptions) -> Result<ActorHandle, OpenError> {
-    let (opened, is_opened) = oneshot::channel();
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
-    let thread = thread::Builder::new().name("sealpost-group".to_owned());
-    let thread = thread
-        .spawn(move || {
-            let built = Actor::build(options, runtime, inputs, inputs_of);
-            match built {
-                Ok(actor) => {
-                    let handle = ActorHandle::new(Arc::clone(&actor.shared));
-                    // If nobody waits any more, the dropped handle ends the actor.
-                    drop(opened.send(Ok(handle)));
-                    actor.run();
-                }
-                Err(error) => drop(opened.send(Err(error))),
-            }
-        })
-        .map_err(|_| StorageFault::Unavailable)?;
-    let opened = is_opened
-        .await
-        .unwrap_or(Err(StorageFault::Unavailable.into()));
-    match &opened {
-        Ok(handle) => handle.keep(thread),
-        // See `ActorHandle::close` for why its end is waited for.
-        Err(_) => wait_for(thread).await,
-    }
-    opened
+    ActorThread::start("sealpost-group", move || {
+        let actor = Actor::build(options, runtime, inputs, inputs_of)?;
+        let handle = ActorHandle::new(Arc::clone(&actor.shared));
+        Ok((handle, move || actor.run()))
+    })
+    .await
 }
 
 impl Actor {

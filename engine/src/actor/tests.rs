@@ -15,6 +15,7 @@ use crate::keys::{GroupKeys, KeyItem, KeyItemName, KeyStore, KeyStoreError, Memo
 use crate::namespace::Namespace;
 use crate::profile::{ProfileId, database_path};
 use crate::store::Store;
+use crate::subscription::Subscription;
 
 const SOON: Duration = Duration::from_secs(20);
 const NOW_MS: u64 = 1_790_812_800_000;
@@ -81,6 +82,28 @@ async fn rename(actor: &ActorHandle, name: String) -> Result<(), EngineError> {
     actor
         .call(move |device, now_ms, _| device.handle_rename_group(&name, now_ms))
         .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cancelled_subscription_that_held_the_last_handle_ends_without_a_deadlock() {
+    let ways: [fn(&ActorHandle, Arc<ActorHandle>) -> Subscription; 3] = [
+        |actor, held| actor.events().listen(move |_| held.wake()),
+        |actor, held| actor.events().listen_to_issues(move |_| held.wake()),
+        |actor, held| {
+            let set = actor.set_handler(Arc::new(move |_| {
+                held.wake();
+                Box::pin(async { Ok(()) })
+            }));
+            set.unwrap()
+        },
+    ];
+    for subscribe in ways {
+        let home = Home::new();
+        let actor = Arc::new(home.open().await.unwrap());
+        let subscription = subscribe(&actor, Arc::clone(&actor));
+        drop(actor);
+        subscription.cancel();
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -174,16 +174,21 @@ impl Device {
         }
     }
 
-    /// Waits until so much has arrived, and takes it.
+    /// Waits until so much has arrived, and takes it. Only a standstill fails: how long thousands
+    /// of messages take is up to the machine.
     pub(crate) async fn take(&self, count: usize) -> Vec<String> {
         let mut texts = Vec::new();
-        let wait = async {
-            while texts.len() < count {
-                texts.extend(self.take_arrived().await);
-                tokio::time::sleep(Duration::from_millis(2)).await;
-            }
-        };
-        tokio::time::timeout(PATIENCE, wait).await.expect("arrives");
+        while texts.len() < count {
+            let before = texts.len();
+            let more = async {
+                while texts.len() == before {
+                    texts.extend(self.take_arrived().await);
+                    tokio::time::sleep(Duration::from_millis(2)).await;
+                }
+            };
+            let waited = tokio::time::timeout(PATIENCE, more).await;
+            assert!(waited.is_ok(), "only {before} of {count} arrived");
+        }
         texts
     }
 }

@@ -2,12 +2,11 @@
 
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread::JoinHandle;
 
 use tokio::sync::oneshot;
 
 use super::Actor;
-use crate::actor::wait_for;
+use crate::actor::ActorThread;
 use crate::core::link::{Answer, RequestId, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
@@ -87,8 +86,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The way to the thread, which ends when this is dropped.
 pub(in crate::link) struct ActorHandle {
     shared: Arc<Shared>,
-    /// Until somebody waits for its end.
-    thread: Mutex<Option<JoinHandle<()>>>,
+    thread: ActorThread,
+}
+
+impl AsRef<ActorThread> for ActorHandle {
+    fn as_ref(&self) -> &ActorThread {
+        &self.thread
+    }
 }
 
 impl Drop for ActorHandle {
@@ -98,16 +102,11 @@ impl Drop for ActorHandle {
 }
 
 impl ActorHandle {
-    pub(super) const fn new(shared: Arc<Shared>) -> Self {
+    pub(super) fn new(shared: Arc<Shared>) -> Self {
         Self {
             shared,
-            thread: Mutex::new(None),
+            thread: ActorThread::default(),
         }
-    }
-
-    /// Keeps the thread until the links are closed.
-    pub(super) fn keep(&self, thread: JoinHandle<()>) {
-        *lock(&self.thread) = Some(thread);
     }
 
     /// The committed state.
@@ -144,16 +143,12 @@ impl ActorHandle {
         answer.await.unwrap_or(Err(LinksError::Closed))
     }
 
-    /// Closes the links; the store is free on return, and the thread is gone (see
-    /// `crate::actor` for why that matters).
+    /// Closes the links; the store is free on return, and the thread is gone.
     pub(in crate::link) async fn close(&self) {
         let (closed, is_closed) = oneshot::channel();
         self.shared.input(Input::Close(closed));
         // An error says that they were closed before.
         drop(is_closed.await);
-        let thread = lock(&self.thread).take();
-        if let Some(thread) = thread {
-            wait_for(thread).await;
-        }
+        self.thread.ended().await;
     }
 }

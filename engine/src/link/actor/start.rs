@@ -3,19 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread;
 use std::time::Instant;
 
 use rand_core::{OsRng, RngCore as _};
 use tokio::runtime::Handle;
-use tokio::sync::oneshot;
 use zeroize::Zeroizing;
 
 use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
 use super::traffic::Ways;
-use crate::actor::wait_for;
-use crate::core::error::StorageFault;
+use crate::actor::ActorThread;
 use crate::keys::{KeyItem, KeyItemName, KeyStore};
 use crate::link::error::LinksOpenError;
 use crate::link::links::LinksOptions;
@@ -25,31 +22,14 @@ use crate::surroundings::{self, ClockJumps};
 
 /// Opens the links on a thread of their own and returns the way to it.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
-    let (opened, is_opened) = oneshot::channel();
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
-    let thread = thread::Builder::new().name("sealpost-links".to_owned());
-    let thread = thread
-        .spawn(
-            move || match Actor::open(options, runtime, inputs, inputs_of) {
-                Ok(actor) => {
-                    let handle = ActorHandle::new(Arc::clone(&actor.shared));
-                    // If nobody waits any more, the dropped handle ends the thread.
-                    drop(opened.send(Ok(handle)));
-                    actor.run();
-                }
-                Err(error) => drop(opened.send(Err(error))),
-            },
-        )
-        .map_err(|_| StorageFault::Unavailable)?;
-    let opened = is_opened
-        .await
-        .unwrap_or(Err(StorageFault::Unavailable.into()));
-    match &opened {
-        Ok(handle) => handle.keep(thread),
-        Err(_) => wait_for(thread).await,
-    }
-    opened
+    ActorThread::start("sealpost-links", move || {
+        let actor = Actor::open(options, runtime, inputs, inputs_of)?;
+        let handle = ActorHandle::new(Arc::clone(&actor.shared));
+        Ok((handle, move || actor.run()))
+    })
+    .await
 }
 
 impl Actor {

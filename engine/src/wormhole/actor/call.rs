@@ -2,14 +2,13 @@
 
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread::JoinHandle;
 
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use tokio::sync::{Semaphore, oneshot};
 use zeroize::Zeroizing;
 
 use super::Actor;
-use crate::actor::wait_for;
+use crate::actor::ActorThread;
 use crate::link::LinkFailure;
 use crate::surroundings::Notice;
 use crate::wormhole::error::WormholesError;
@@ -97,8 +96,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The way to the thread, which ends when this is dropped.
 pub(in crate::wormhole) struct ActorHandle {
     shared: Arc<Shared>,
-    /// Until somebody waits for its end.
-    thread: Mutex<Option<JoinHandle<()>>>,
+    thread: ActorThread,
+}
+
+impl AsRef<ActorThread> for ActorHandle {
+    fn as_ref(&self) -> &ActorThread {
+        &self.thread
+    }
 }
 
 impl Drop for ActorHandle {
@@ -108,16 +112,11 @@ impl Drop for ActorHandle {
 }
 
 impl ActorHandle {
-    pub(super) const fn new(shared: Arc<Shared>) -> Self {
+    pub(super) fn new(shared: Arc<Shared>) -> Self {
         Self {
             shared,
-            thread: Mutex::new(None),
+            thread: ActorThread::default(),
         }
-    }
-
-    /// Keeps the thread until the wormholes are closed.
-    pub(super) fn keep(&self, thread: JoinHandle<()>) {
-        *lock(&self.thread) = Some(thread);
     }
 
     /// The committed state.
@@ -158,16 +157,12 @@ impl ActorHandle {
         answer.await.unwrap_or(Err(WormholesError::Closed))
     }
 
-    /// Closes the wormholes; the store is free on return, and the thread is gone (see
-    /// `crate::actor` for why that matters).
+    /// Closes the wormholes; the store is free on return, and the thread is gone.
     pub(in crate::wormhole) async fn close(&self) {
         let (closed, is_closed) = oneshot::channel();
         self.shared.input(Input::Close(closed));
         // An error says that they were closed before.
         drop(is_closed.await);
-        let thread = lock(&self.thread).take();
-        if let Some(thread) = thread {
-            wait_for(thread).await;
-        }
+        self.thread.ended().await;
     }
 }

@@ -3,18 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread;
 use std::time::Instant;
 
 use rand_core::{OsRng, RngCore as _};
 use tokio::runtime::Handle;
-use tokio::sync::oneshot;
 use zeroize::Zeroizing;
 
 use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
-use crate::actor::wait_for;
-use crate::core::error::StorageFault;
+use crate::actor::ActorThread;
 use crate::keys::{KeyItem, KeyItemName, KeyStore};
 use crate::profile::ProfileId;
 use crate::surroundings::{self, ClockJumps};
@@ -26,31 +23,14 @@ use crate::wormhole::wormholes::WormholesOptions;
 pub(in crate::wormhole) async fn start(
     options: WormholesOptions,
 ) -> Result<ActorHandle, WormholesOpenError> {
-    let (opened, is_opened) = oneshot::channel();
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
-    let thread = thread::Builder::new().name("sealpost-wormholes".to_owned());
-    let thread = thread
-        .spawn(
-            move || match Actor::open(options, runtime, inputs, inputs_of) {
-                Ok(actor) => {
-                    let handle = ActorHandle::new(Arc::clone(&actor.shared));
-                    // If nobody waits any more, the dropped handle ends the thread.
-                    drop(opened.send(Ok(handle)));
-                    actor.run();
-                }
-                Err(error) => drop(opened.send(Err(error))),
-            },
-        )
-        .map_err(|_| StorageFault::Unavailable)?;
-    let opened = is_opened
-        .await
-        .unwrap_or(Err(StorageFault::Unavailable.into()));
-    match &opened {
-        Ok(handle) => handle.keep(thread),
-        Err(_) => wait_for(thread).await,
-    }
-    opened
+    ActorThread::start("sealpost-wormholes", move || {
+        let actor = Actor::open(options, runtime, inputs, inputs_of)?;
+        let handle = ActorHandle::new(Arc::clone(&actor.shared));
+        Ok((handle, move || actor.run()))
+    })
+    .await
 }
 
 impl Actor {
