@@ -372,7 +372,6 @@ impl Finding {
             doubt @ Doubt::Due if self.reach == Reach::Reached => {
                 let again_ms = now_ms.saturating_add(FINDING_DOUBTS_APART_MS);
                 *doubt = Doubt::Asked { times: 0, again_ms };
-                self.doubt_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
             }
             // From one beginning to the next: silence takes its time by itself.
             Doubt::Asked { again_ms, .. } => {
@@ -380,6 +379,10 @@ impl Finding {
             }
             Doubt::Held(left) => left.retain(|other| *other != address),
             _ => {}
+        }
+        if address == *self.places.current() {
+            // From the last question: the computer may have slept since the first.
+            self.doubt_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
         }
         let has_address = |service: &AnnouncedService| service.addresses.contains(&address);
         if let Some(place) = self.announced.iter().position(has_address) {

@@ -99,7 +99,7 @@ pub const FINDING_DOUBTS: u32 = 3;
 /// See [`FINDING_DOUBTS`].
 pub const FINDING_DOUBTS_APART_MS: u64 = 1_500;
 
-/// How long after one such question began the next may begin.
+/// How long after the last question of one doubt the next doubt may begin.
 pub const FINDING_DOUBT_AGAIN_MS: u64 = 60_000;
 
 /// How many addresses are tried after a doubt that held.

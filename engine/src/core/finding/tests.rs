@@ -538,6 +538,22 @@ fn an_address_with_an_interface_is_kept_while_nothing_else_proves_itself() {
 }
 
 #[test]
+fn a_doubt_that_was_slept_through_is_not_followed_by_the_next_at_once() {
+    let mut finding = finding("192.168.1.7");
+    finding.handle_connection(Connection::Connected, 0);
+    announce(&mut finding, &["192.168.1.9"]);
+    let question = Some(at("192.168.1.7"));
+    assert_eq!(finding.next_trial(0), question);
+    let awake = FINDING_DOUBT_AGAIN_MS;
+    finding.handle_tried(NO_ANSWER, awake);
+    assert_eq!(finding.next_trial(awake), question);
+    finding.handle_network_change(awake);
+    let rested = awake + FINDING_DOUBT_AGAIN_MS;
+    assert_eq!(finding.next_trial(rested - 1), None);
+    assert_eq!(finding.next_trial(rested), question);
+}
+
+#[test]
 fn a_public_address_that_works_is_not_doubted_for_what_is_announced_at_home() {
     let mut finding = finding("203.0.113.9");
     finding.handle_connection(Connection::Connected, 0);
