@@ -8,7 +8,7 @@ use std::time::Duration;
 use sealpost_engine::Engine;
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::issue::DeliveryIssue;
-use sealpost_engine::core::status::{ConnectFailure, Connection};
+use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
 use sealpost_engine::discovery::{Finder, FoundAgain};
 use sealpost_engine::history::StoredMessage;
 use sealpost_engine::namespace::Namespace;
@@ -48,6 +48,9 @@ pub(crate) struct OpenGroup {
 impl OpenGroup {
     /// Opens the group that `wanted` names, or the only one.
     pub(crate) async fn find(device: &Device, wanted: Option<&str>) -> Result<Self, Failure> {
+        if wanted.is_none() && device.namespaces()?.len() > 1 {
+            Self::abandon_blank(device).await?;
+        }
         let namespaces = device.namespaces()?;
         match (wanted, namespaces.as_slice()) {
             (_, []) => Err(no_group()),
@@ -82,6 +85,7 @@ impl OpenGroup {
 
     /// Opens a place for a new group. One that can't be opened is kept for the next group.
     pub(crate) async fn open_new(device: &Device, relay: RelayAddress) -> Result<Self, Failure> {
+        Self::abandon_blank(device).await?;
         let namespace = device.new_namespace()?;
         let opened = Self::open(device, &namespace, Some(relay)).await;
         if opened.is_err() {
@@ -96,6 +100,36 @@ impl OpenGroup {
         let namespace = self.namespace.clone();
         self.close().await;
         device.put_aside(&namespace)
+    }
+
+    /// Abandons the places that a command had made, and not yet used, when it was killed.
+    async fn abandon_blank(device: &Device) -> Result<(), Failure> {
+        for namespace in device.namespaces()? {
+            // One that can't be opened says why to whoever asks for it.
+            let Ok(group) = Self::open(device, &namespace, None).await else {
+                continue;
+            };
+            if group.is_blank().await {
+                group.abandon(device).await?;
+            } else {
+                group.close().await;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether nobody has named this place, and it was never part of a group.
+    async fn is_blank(&self) -> bool {
+        let history = self.engine.membership_history(None, 1).await;
+        history.is_ok_and(|lines| lines.is_empty())
+            && self.engine.group_name().is_none()
+            && self.is_unused().await
+    }
+
+    /// Whether this place has no message, no other member and no request under way.
+    pub(crate) async fn is_unused(&self) -> bool {
+        let messages = self.engine.messages_after(0, 1).await;
+        messages.is_ok_and(|found| found.is_empty()) && self.engine.status() == Status::NotJoined
     }
 
     /// Whether texts stay here because the words of the join were not compared yet.

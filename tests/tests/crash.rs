@@ -302,3 +302,29 @@ fn a_program_that_is_killed_while_it_closes_has_sent_what_it_said() {
     }
     assert_eq!(shown, queued, "seed {seed}: each once and in order");
 }
+
+/// The data of a group is made before the request is stored in it: a few milliseconds that a kill
+/// at any moment of a whole pairing hardly ever hits.
+#[test]
+fn a_join_that_is_killed_while_it_makes_its_data_leaves_no_empty_group() -> anyhow::Result<()> {
+    let relay = RelayProcess::start()?;
+    let address = relay.address()?;
+    let host = Device::new("host", "Host")?;
+    host.run_well(&["group", "new", "Home", "--relay", &address])?;
+    let mut inviting = host.start(&["pair"])?;
+    let invitation = inviting.wait_for("invitation")?;
+    let link = invitation["link"].as_str().context("no link")?;
+    inviting.kill();
+    for after_ms in (0..40).step_by(2) {
+        let guest = Device::new("guest", "Guest")?;
+        let mut joining = guest.start(&["join", link, "--yes"])?;
+        joining.wait_for("relay")?;
+        std::thread::sleep(Duration::from_millis(after_ms));
+        joining.kill();
+        guest.run(&["join", "--cancel"])?;
+        guest.run_well(&["group", "new", "Own", "--relay", &address])?;
+        let groups = guest.run_well(&["group", "list"])?;
+        assert_eq!(groups.len(), 1, "after {after_ms} ms: {groups:?}");
+    }
+    Ok(())
+}

@@ -123,17 +123,11 @@ async fn begin_by_code(
 
 /// Closes the group, and keeps its place for another one where nothing came of the join.
 async fn close(device: &Device, group: OpenGroup) -> Result<(), Failure> {
-    if is_unused(&group).await {
+    if group.is_unused().await {
         return group.abandon(device).await;
     }
     group.close().await;
     Ok(())
-}
-
-/// Whether the join was given up before anything came of it.
-async fn is_unused(group: &OpenGroup) -> bool {
-    let messages = group.engine.messages_after(0, 1).await;
-    messages.is_ok_and(|found| found.is_empty()) && group.engine.status() == Status::NotJoined
 }
 
 /// Refuses an invitation by a device that is this one, or in a group with it: a device has
