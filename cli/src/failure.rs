@@ -4,7 +4,6 @@
 //! a library is understood, in [`crate::explanation`] and in the commands.
 
 use std::fmt;
-use std::process::ExitCode;
 
 use serde::Serialize;
 
@@ -90,8 +89,8 @@ impl Failure {
     }
 
     /// The exit code of the program.
-    pub(crate) fn exit_code(&self) -> ExitCode {
-        ExitCode::from(self.exit as u8)
+    pub(crate) fn exit_code(&self) -> u8 {
+        self.exit as u8
     }
 
     /// One line of JSON.

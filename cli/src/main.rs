@@ -20,10 +20,10 @@ mod report;
 mod terminal_text;
 
 use std::io;
-use std::process::ExitCode;
 
 use clap::Parser as _;
 use clap::error::ErrorKind;
+use sealpost_relay::process::exit;
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::EnvFilter;
 
@@ -31,19 +31,19 @@ use crate::arguments::{Arguments, LogLevel};
 use crate::failure::{Exit, Failure};
 use crate::output::{OUTPUT_CLOSED, Output};
 
-fn main() -> ExitCode {
+fn main() -> ! {
     let arguments = match Arguments::try_parse() {
         Ok(arguments) => arguments,
-        Err(error) => return not_understood(&error),
+        Err(error) => exit(not_understood(&error)),
     };
     start_log(arguments.global.log_level);
     let output = Output::new(arguments.global.json);
     match run(arguments, output) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) if failure.code == OUTPUT_CLOSED => ExitCode::SUCCESS,
+        Ok(()) => exit(0),
+        Err(failure) if failure.code == OUTPUT_CLOSED => exit(0),
         Err(failure) => {
             output.fail(&failure);
-            failure.exit_code()
+            exit(failure.exit_code())
         }
     }
 }
@@ -60,8 +60,8 @@ fn run(arguments: Arguments, output: Output) -> Result<(), Failure> {
     outcome
 }
 
-/// What clap says, or an error object where one was asked for.
-fn not_understood(error: &clap::Error) -> ExitCode {
+/// Says what clap says, or an error object where one was asked for. Returns the exit code.
+fn not_understood(error: &clap::Error) -> u8 {
     let is_answer = matches!(
         error.kind(),
         ErrorKind::DisplayHelp | ErrorKind::DisplayVersion
@@ -69,7 +69,7 @@ fn not_understood(error: &clap::Error) -> ExitCode {
     // An argument may be anything, also what is no text.
     if is_answer || !std::env::args_os().any(|argument| argument == "--json") {
         let _ = error.print();
-        return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(Exit::Other as u8));
+        return u8::try_from(error.exit_code()).unwrap_or(Exit::Other as u8);
     }
     let text = error.render().to_string();
     let why = text

@@ -20,6 +20,7 @@ mod limits;
 mod listener;
 pub mod mailbox;
 mod metrics;
+pub mod process;
 mod relay;
 mod start_error;
 pub mod store;

@@ -6,14 +6,14 @@
 mod program;
 
 use std::io::Write;
-use std::process::ExitCode;
 
 use clap::Parser;
+use sealpost_relay::process::exit;
 
 use crate::program::arguments::{Arguments, Command};
 use crate::program::{address, backup, check_config, health, run};
 
-fn main() -> ExitCode {
+fn main() -> ! {
     let result = match Arguments::parse().command {
         Command::Run(options) => run::run(&options),
         Command::Pubkey(options) => address::print_public_key(&options),
@@ -23,11 +23,11 @@ fn main() -> ExitCode {
         Command::Backup(options) => backup::back_up_store(&options),
     };
     match result {
-        Ok(()) => ExitCode::SUCCESS,
+        Ok(()) => exit(0),
         Err(explanation) => {
             // Nobody is left to tell if this can't be written.
             let _ = writeln!(std::io::stderr().lock(), "{explanation}");
-            ExitCode::FAILURE
+            exit(1)
         }
     }
 }

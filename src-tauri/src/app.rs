@@ -14,6 +14,7 @@ use sealpost_engine::clock::SystemClock;
 use sealpost_engine::discovery::{self, Discovery};
 use sealpost_engine::keys::KeychainStore;
 use sealpost_protocol::{limit, name};
+use sealpost_relay::process::exit;
 use sha2::{Digest as _, Sha256};
 use tauri::{AppHandle, Manager as _, RunEvent, WindowEvent};
 
@@ -74,7 +75,15 @@ pub fn run(options: Options) -> anyhow::Result<()> {
         .on_window_event(|window, event| handle_window_event(window.app_handle(), event))
         .build(context)
         .context("the window could not be made")?;
-    app.run(move |app, event| handle_run_event(app, event, &outside));
+    app.run(move |app, event| {
+        let is_last = matches!(event, RunEvent::Exit);
+        handle_run_event(app, event, &outside);
+        if is_last {
+            // As Tauri would go on, but without exit handlers.
+            app.cleanup_before_exit();
+            exit(0);
+        }
+    });
     Ok(())
 }
 
@@ -119,7 +128,7 @@ fn watch_first_start(instance: &str) -> Option<Watchdog> {
     let pid = second_start::process_of(&format!("{instance}{INSTANCE_SUFFIX}"))?;
     Some(Watchdog::start(second_start::ANSWER_PATIENCE, move || {
         tell_silence(pid);
-        std::process::exit(1);
+        exit(1);
     }))
 }
 
@@ -174,6 +183,8 @@ fn set_up(
     });
     app.manage(Arc::clone(&desktop));
     app.manage(controller.clone());
+    // Before the window is seen.
+    let ending = end_on_signal(controller.clone());
     let hidden = options.hidden && options.invitation.is_none();
     desktop.open_window(hidden)?;
     controller.handle_hidden(hidden);
@@ -189,7 +200,7 @@ fn set_up(
         Request::Show => answering.show(),
         Request::Nothing => {}
     });
-    tokio::spawn(end_on_signal(controller.clone()));
+    tokio::spawn(ending);
     tokio::spawn(restart_if_blank(controller.clone(), Arc::clone(&desktop)));
     tokio::spawn(async move {
         // Without a tray a hidden window could not be found again.
@@ -234,6 +245,9 @@ fn connect(controller: &Controller, desktop: &Arc<Desktop>) {
 
 /// How long the end of the app waits for the notification that says so.
 const NOTICE_PATIENCE: Duration = Duration::from_secs(2);
+
+/// How long an end that can't be put off waits for the stores; Windows gives five seconds.
+const EXIT_PATIENCE: Duration = Duration::from_secs(4);
 
 /// How long the window may take from being shown to its first picture.
 const BLANK_PATIENCE: Duration = Duration::from_secs(5);
@@ -315,15 +329,27 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, doorbell: &Doorbell) {
     if let Some(request) = request_of(&event) {
         return doorbell.ring(request);
     }
-    // Without a code it is the system that wants the app to end, and nothing is closed yet.
-    if let RunEvent::ExitRequested {
-        code: None, api, ..
-    } = event
-        && let Some(controller) = app.try_state::<Controller>()
-    {
-        api.prevent_exit();
-        let controller = controller.inner().clone();
-        tauri::async_runtime::spawn(async move { controller.quit().await });
+    let Some(controller) = app.try_state::<Controller>() else {
+        return;
+    };
+    match event {
+        // Without a code it is the system that wants the app to end, and nothing is closed yet.
+        RunEvent::ExitRequested {
+            code: None, api, ..
+        } => {
+            api.prevent_exit();
+            let controller = controller.inner().clone();
+            tauri::async_runtime::spawn(async move { controller.quit().await });
+        }
+        // Quit on macOS and the end of a session on Windows don't ask first.
+        RunEvent::Exit if !controller.is_closed() => {
+            app.state::<Arc<Desktop>>().store_frame();
+            let closing = async { tokio::time::timeout(EXIT_PATIENCE, controller.close()).await };
+            if tauri::async_runtime::block_on(closing).is_err() {
+                tracing::warn!("the app ends before everything is closed");
+            }
+        }
+        _ => {}
     }
 }
 
@@ -349,22 +375,23 @@ fn request_of(_event: &RunEvent) -> Option<Request> {
     None
 }
 
-/// Ends the app in order when the system asks for it.
+/// Ends the app in order when the system asks for it. A signal counts from this call on, also
+/// where the future is polled later.
 #[cfg(unix)]
-async fn end_on_signal(controller: Controller) {
+fn end_on_signal(controller: Controller) -> impl Future<Output = ()> {
     use tokio::signal::unix::{SignalKind, signal};
 
-    let (Ok(mut terminate), Ok(mut interrupt)) = (
-        signal(SignalKind::terminate()),
-        signal(SignalKind::interrupt()),
-    ) else {
-        return;
-    };
-    tokio::select! {
-        _ = terminate.recv() => {}
-        _ = interrupt.recv() => {}
+    let signals = [SignalKind::terminate(), SignalKind::interrupt()].map(signal);
+    async move {
+        let [Ok(mut terminate), Ok(mut interrupt)] = signals else {
+            return;
+        };
+        tokio::select! {
+            _ = terminate.recv() => {}
+            _ = interrupt.recv() => {}
+        }
+        controller.quit().await;
     }
-    controller.quit().await;
 }
 
 /// Ends the app in order when the system asks for it.

@@ -316,6 +316,11 @@ impl Controller {
         self.state().profile = None;
     }
 
+    /// Whether [`Self::close`] has closed the app, or is closing it.
+    pub fn is_closed(&self) -> bool {
+        matches!(self.state().stage, Stage::Closed)
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.shared
             .state

@@ -15,6 +15,7 @@ use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 use tokio::sync::Notify;
 
 use crate::app_error::{AppError, AppErrorCode};
+use crate::browser;
 use crate::catalogue::CurrentCatalogue;
 use crate::notification::Subject;
 use crate::notification::board::{Answer, Board};
@@ -163,7 +164,8 @@ impl Desktop {
         *frame = Some(Frame { maximised, ..plain });
     }
 
-    fn store_frame(&self) {
+    /// Writes where the window is to its file.
+    pub fn store_frame(&self) {
         self.note_frame();
         if let Some(frame) = *self.lock_frame() {
             self.frame_file.store(frame);
@@ -226,9 +228,12 @@ fn frame_of(window: &WebviewWindow) -> Option<Frame> {
 
 /// Whether an address is one of the interface's own pages: nothing else is ever loaded.
 fn is_own_page(url: &Url) -> bool {
-    let own_host = matches!(url.host_str(), Some("localhost" | "tauri.localhost"));
-    let own_scheme = matches!(url.scheme(), "tauri" | "http" | "https");
-    own_host && own_scheme
+    let is_own = matches!(
+        (url.scheme(), url.host_str()),
+        ("tauri", Some("localhost")) | ("http" | "https", Some("tauri.localhost"))
+    );
+    // Only Windows serves the pages under a web address; elsewhere any local server could have it.
+    is_own && url.port().is_none() && (url.scheme() == "tauri" || cfg!(windows))
 }
 
 impl Window for Desktop {
@@ -333,8 +338,7 @@ impl Window for Desktop {
     }
 
     fn open_link(&self, url: &str) -> Result<(), AppError> {
-        tauri_plugin_opener::open_url(url, None::<&str>)
-            .map_err(|_| AppErrorCode::LinkRefused.into())
+        browser::open(url).map_err(|_| AppErrorCode::LinkRefused.into())
     }
 
     fn choose_new_file(&self, proposal: &FileProposal) -> Option<PathBuf> {
@@ -372,7 +376,10 @@ mod tests {
     fn only_the_own_pages_are_loaded() {
         let own = |text: &str| is_own_page(&text.parse().expect("an address"));
         assert!(own("tauri://localhost/index.html"));
-        assert!(own("http://tauri.localhost/"));
+        assert_eq!(own("http://tauri.localhost/"), cfg!(windows));
+        assert!(!own("http://tauri.localhost:8080/"));
+        assert!(!own("http://localhost/"));
+        assert!(!own("https://localhost:8443/"));
         assert!(!own("https://example.org/"));
         assert!(!own("https://localhost.example.org/"));
         assert!(!own("file:///etc/passwd"));

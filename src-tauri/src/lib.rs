@@ -7,6 +7,7 @@
 
 pub mod app;
 pub mod app_error;
+pub mod browser;
 pub mod catalogue;
 pub mod commands;
 pub mod controller;

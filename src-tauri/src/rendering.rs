@@ -1,26 +1,86 @@
-//! The one setting of the web view that has to be made before it starts.
+//! The settings of the web view that have to be made before it starts.
 //!
 //! WebKitGTK shows an empty window with some drivers unless its DMA-BUF renderer is off: with
-//! NVIDIA's that is known beforehand, with others it shows when the window stays empty. The
-//! variable has to be in the environment before the first GTK call, and a program may not
-//! change its own environment safely, so it starts itself anew with the variable set. A value
-//! that the person chose is respected, whatever it is, and so there is one restart at most.
+//! NVIDIA's that is known beforehand, with others it shows when the window stays empty. Without
+//! a graphics card it imitates one, which costs seconds and memory (docs/performance.md).
+//!
+//! The variables have to be in the environment before the first GTK call, and a program may not
+//! change its own environment safely, so it starts itself anew with them. A value that the
+//! person chose is respected, whatever it is, and so no variable causes a second restart.
 
+#[cfg(target_os = "linux")]
+use std::path::Path;
 use std::time::Duration;
 
 /// The variable that switches the renderer off.
 #[cfg(target_os = "linux")]
 const VARIABLE: &str = "WEBKIT_DISABLE_DMABUF_RENDERER";
 
-/// Starts the program anew with the variable set, where the driver is known to need it.
+/// Names and values for the environment.
+#[cfg(target_os = "linux")]
+type Variables = &'static [(&'static str, &'static str)];
+
+/// Lists the variables that this program has set for itself, with a space before each.
+#[cfg(target_os = "linux")]
+const ADDED: &str = "SEALPOST_ADDED_VARIABLES";
+
+/// WebKit's watch over memory is more than half of all that the app does in the tray. It is made
+/// for pages that grow without a bound, and this one holds a few thousand rows.
+#[cfg(target_os = "linux")]
+const EVERYWHERE: Variables = &[("WEBKIT_DISABLE_MEMORY_PRESSURE_MONITOR", "1")];
+
+/// The renderer that works with every driver.
+#[cfg(target_os = "linux")]
+const FALLBACK: Variables = &[(VARIABLE, "1")];
+
+/// The processor draws, and this process loads no graphics driver.
+#[cfg(target_os = "linux")]
+const WITHOUT_CARD: Variables = &[
+    (VARIABLE, "1"),
+    ("WEBKIT_SKIA_ENABLE_CPU_RENDERING", "1"),
+    ("GDK_GL", "disable"),
+    // Unless it is told a device, WebKit loads the driver only to ask it for one.
+    ("WEBKIT_WEB_RENDER_DEVICE_FILE", "/dev/null"),
+];
+
+/// Starts the program anew with the variables that this computer needs, unless it has them.
 #[cfg(target_os = "linux")]
 pub fn prepare() {
-    const NVIDIA_DRIVER: &str = "/sys/module/nvidia";
+    let is_chosen = std::env::var_os(VARIABLE).is_some();
+    let renderer = variables_for(Path::new("/"), is_chosen).unwrap_or_default();
+    restart_with(&[EVERYWHERE, renderer].concat(), false);
+}
 
-    let is_nvidia = std::path::Path::new(NVIDIA_DRIVER).exists();
-    if needs_fallback(is_nvidia, std::env::var_os(VARIABLE).is_some()) {
-        restart_with_fallback(false);
+/// Gives another program the environment that this one was started with.
+#[cfg(target_os = "linux")]
+pub fn take_back(command: &mut std::process::Command) {
+    let added = std::env::var(ADDED).unwrap_or_default();
+    for name in added.split_whitespace().chain([ADDED]) {
+        command.env_remove(name);
     }
+}
+
+/// What the computer whose files are under `root` needs, if anything.
+#[cfg(target_os = "linux")]
+fn variables_for(root: &Path, is_chosen: bool) -> Option<Variables> {
+    if is_chosen {
+        return None;
+    }
+    if root.join("sys/module/nvidia").exists() {
+        return Some(FALLBACK);
+    }
+    (!has_card(root)).then_some(WITHOUT_CARD)
+}
+
+/// A device without a render node, as many virtual machines have, shows pictures and draws none.
+#[cfg(target_os = "linux")]
+fn has_card(root: &Path) -> bool {
+    const CARD_OF_WINDOWS: &str = "dev/dxg";
+
+    let nodes = root.join("dev/dri").read_dir().into_iter().flatten();
+    let mut names = nodes.flatten().map(|node| node.file_name());
+    names.any(|name| name.as_encoded_bytes().starts_with(b"renderD"))
+        || root.join(CARD_OF_WINDOWS).exists()
 }
 
 /// Whether there is another renderer to try.
@@ -28,7 +88,7 @@ pub fn prepare() {
 pub fn has_fallback() -> bool {
     // A window that WebDriver drives is not to be taken away from it.
     let is_driven = std::env::var_os("TAURI_WEBVIEW_AUTOMATION").is_some();
-    needs_fallback(!is_driven, std::env::var_os(VARIABLE).is_some())
+    !is_driven && std::env::var_os(VARIABLE).is_none()
 }
 
 /// Waits until the window was shown and then for its first picture. Whether there is none
@@ -43,11 +103,6 @@ pub async fn stays_blank(
     !is_alive()
 }
 
-#[cfg(target_os = "linux")]
-fn needs_fallback(is_wanted: bool, is_chosen: bool) -> bool {
-    is_wanted && !is_chosen
-}
-
 /// A window that was fetched from the tray comes back, though the app was started hidden.
 #[cfg(target_os = "linux")]
 fn is_passed_on(argument: &std::ffi::OsStr, is_shown: bool) -> bool {
@@ -58,24 +113,32 @@ fn is_passed_on(argument: &std::ffi::OsStr, is_shown: bool) -> bool {
 /// then it goes on as it is.
 #[cfg(target_os = "linux")]
 pub fn restart_with_fallback(is_shown: bool) {
+    restart_with(FALLBACK, is_shown);
+}
+
+#[cfg(target_os = "linux")]
+fn restart_with(variables: &[(&str, &str)], is_shown: bool) {
     use std::os::unix::process::CommandExt as _;
 
-    if let Ok(program) = std::env::current_exe() {
-        let mut command = std::process::Command::new(program);
-        // The name that it was started by is what an entry for the login is written with.
-        if let Some(name) = std::env::args_os().next() {
-            command.arg0(name);
-        }
-        let error = command
-            .args(
-                std::env::args_os()
-                    .skip(1)
-                    .filter(|one| is_passed_on(one, is_shown)),
-            )
-            .env(VARIABLE, "1")
-            .exec();
-        tracing::warn!(kind = ?error.kind(), "the renderer could not be chosen");
+    let is_unset = |(name, _): &(&str, &str)| std::env::var_os(name).is_none();
+    let unset: Vec<_> = variables.iter().copied().filter(is_unset).collect();
+    let Some(program) = std::env::current_exe().ok().filter(|_| !unset.is_empty()) else {
+        return;
+    };
+    let mut added = std::env::var(ADDED).unwrap_or_default();
+    added.extend(unset.iter().flat_map(|(name, _)| [" ", name]));
+    let mut command = std::process::Command::new(program);
+    let mut arguments = std::env::args_os();
+    // The name that it was started by is what an entry for the login is written with.
+    if let Some(name) = arguments.next() {
+        command.arg0(name);
     }
+    let error = command
+        .args(arguments.filter(|one| is_passed_on(one, is_shown)))
+        .envs(unset)
+        .env(ADDED, added)
+        .exec();
+    tracing::warn!(kind = ?error.kind(), "the web view could not be set up");
 }
 
 /// Nothing to do on this system.
@@ -124,9 +187,22 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_the_person_chose_is_respected() {
-        assert!(needs_fallback(true, false));
-        assert!(!needs_fallback(true, true));
-        assert!(!needs_fallback(false, false));
+    fn the_renderer_suits_the_computer_unless_the_person_chose_one() {
+        let computers: [(&[&str], _); 6] = [
+            (&["dev/dri/card0", "dev/dri/renderD128"], None),
+            (&["dev/dxg"], None),
+            (&["dev/dri/renderD128", "sys/module/nvidia"], Some(FALLBACK)),
+            (&["sys/module/nvidia"], Some(FALLBACK)),
+            (&["dev/dri/card0"], Some(WITHOUT_CARD)),
+            (&[], Some(WITHOUT_CARD)),
+        ];
+        for (files, expected) in computers {
+            let root = tempfile::tempdir().unwrap();
+            for file in files {
+                std::fs::create_dir_all(root.path().join(file)).unwrap();
+            }
+            assert_eq!(variables_for(root.path(), false), expected, "{files:?}");
+            assert_eq!(variables_for(root.path(), true), None, "{files:?}");
+        }
     }
 }

@@ -80,9 +80,19 @@ impl Desktop {
     /// Lets the programs of this desktop look for relays and announce their own: for a test that
     /// is inside a network that it made.
     pub fn join_network(&mut self) {
+        self.set_variable(discovery::SWITCH, "on");
+    }
+
+    /// Sets a variable for the programs that are started from now on.
+    pub fn set_variable(&mut self, name: &'static str, value: &str) {
+        self.environment.retain(|(known, _)| *known != name);
+        self.environment.push((name, value.to_owned()));
+    }
+
+    /// Lets the app choose its renderer, as it does for a person. WebDriver may get no picture then.
+    pub fn leave_renderer_open(&mut self) {
         self.environment
-            .retain(|(name, _)| *name != discovery::SWITCH);
-        self.environment.push((discovery::SWITCH, "on".to_owned()));
+            .retain(|(name, _)| !name.starts_with("WEBKIT_"));
     }
 
     /// The environment of a program that belongs on this desktop.
@@ -143,7 +153,7 @@ fn environment_of(folder: &Path) -> anyhow::Result<Vec<(&'static str, String)>> 
         ("NO_AT_BRIDGE", "1".to_owned()),
         // No test tells the network of whoever runs it what it looks for, or what it runs.
         (discovery::SWITCH, "off".to_owned()),
-        // The renderer is chosen already, so no window is started again with another one.
+        // The renderer is chosen already, because WebDriver takes pictures with this one only.
         ("WEBKIT_DISABLE_DMABUF_RENDERER", "0".to_owned()),
         // The default renderer stays white for seconds without a graphics card.
         ("WEBKIT_SKIA_ENABLE_CPU_RENDERING", "1".to_owned()),

@@ -132,6 +132,24 @@ impl AppWindow {
         }
     }
 
+    /// Calls a command of the app as its page does, and returns the answer.
+    ///
+    /// # Errors
+    ///
+    /// What the command failed with.
+    pub async fn invoke(&self, command: &str, args: Value) -> anyhow::Result<Value> {
+        let script = format!(
+            "const done = arguments[0]; \
+             window.__TAURI_INTERNALS__.invoke('{command}', {{ args: {args} }})\
+             .then((answer) => done({{ answer }}), (failure) => done({{ failure }}));"
+        );
+        let mut outcome = self.run_async(&script).await?;
+        if let Some(failure) = outcome.get("failure") {
+            bail!("{command} failed: {failure}");
+        }
+        Ok(outcome["answer"].take())
+    }
+
     /// Waits until what the app tells its window is as it should be, and returns it. A tick
     /// or a field may look so before the app has done it.
     ///
@@ -143,11 +161,10 @@ impl AppWindow {
         what: &str,
         is_so: impl Fn(&Value) -> bool,
     ) -> anyhow::Result<Value> {
-        const READ: &str = "const done = arguments[0]; \
-             window.__TAURI_INTERNALS__.invoke('view').then(done, () => done(null));";
         let deadline = Instant::now() + PATIENCE;
         loop {
-            let view = self.run_async(READ).await?;
+            // A page that is being loaded can't ask yet.
+            let view = self.invoke("view", json!({})).await.unwrap_or_default();
             if is_so(&view) {
                 return Ok(view);
             }

@@ -5,6 +5,10 @@
 //! them and does what a person would do with them. The second device is the command-line
 //! client.
 
+#[path = "shell/browser.rs"]
+mod browser;
+#[path = "shell/exit.rs"]
+mod exit;
 #[path = "shell/frame.rs"]
 mod frame;
 #[path = "shell/keychain.rs"]
@@ -15,6 +19,8 @@ mod notification;
 mod page;
 #[path = "shell/screen_lock.rs"]
 mod screen_lock;
+#[path = "shell/scrolling.rs"]
+mod scrolling;
 #[path = "shell/stage.rs"]
 mod stage;
 #[path = "shell/tour.rs"]

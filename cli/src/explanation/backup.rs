@@ -42,14 +42,14 @@ pub(crate) fn backup_error(error: BackupError, profile: &str) -> Failure {
             "disk-full",
             "The disk is full.",
             "There is no room for all of it.".to_owned(),
-            "Make room, or use another disk. Nothing was changed; an earlier backup is still \
+            "Make room, or use another disk. Nothing was changed; any earlier backup is still \
              there.",
         ),
         BackupError::Unwritable(kind) => data(
             "backup-unwritable",
             "The file can't be written.",
             format!("The system says: {kind}."),
-            "Choose another place. Nothing was changed; an earlier backup is still there.",
+            "Choose another place. Nothing was changed; any earlier backup is still there.",
         ),
         BackupError::Unreadable(kind) => Failure::new(
             "backup-unreadable",

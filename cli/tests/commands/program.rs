@@ -153,6 +153,9 @@ impl Ended {
             .stdin(Stdio::null())
             .output()
             .expect("the program starts");
+        let Some(exit) = output.status.code() else {
+            panic!("{arguments:?} ended by {}: {output:?}", output.status);
+        };
         let objects = |bytes: Vec<u8>| {
             String::from_utf8(bytes)
                 .unwrap()
@@ -161,7 +164,7 @@ impl Ended {
                 .collect()
         };
         Self {
-            exit: output.status.code().expect("it ends by itself"),
+            exit,
             said: objects(output.stdout),
             errors: objects(output.stderr),
         }

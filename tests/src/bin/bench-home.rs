@@ -109,27 +109,19 @@ fn client(address: &str) -> anyhow::Result<Device> {
     Ok(device)
 }
 
-/// Asks the app to do something.
-async fn ask(window: &AppWindow, command: &str, args: Value) -> anyhow::Result<()> {
-    let script = format!(
-        "const done = arguments[0]; \
-         window.__TAURI_INTERNALS__.invoke('{command}', {{ args: {args} }})\
-         .then(() => done('done'), (error) => done(JSON.stringify(error)));"
-    );
-    let answer = window.run_async(&script).await?;
-    ensure!(answer == "done", "{command} failed: {answer}");
-    Ok(())
-}
-
 async fn make_groups(window: &AppWindow, address: &str) -> anyhow::Result<()> {
     window.element("device-name").await?;
     for _ in 0..GROUPS {
         let relay = json!({ "kind": "address", "address": address });
         let args = json!({ "deviceName": "Anna", "relay": relay });
-        ask(window, "start_group", args).await?;
+        window.invoke("start_group", args).await?;
     }
-    ask(window, "set_relay_running", json!({ "on": true })).await?;
-    ask(window, "set_phones_on", json!({ "on": true })).await?;
+    window
+        .invoke("set_relay_running", json!({ "on": true }))
+        .await?;
+    window
+        .invoke("set_phones_on", json!({ "on": true }))
+        .await?;
     let are_connected = |view: &Value| {
         let groups = view["groups"].as_array().into_iter().flatten();
         let connected = groups.filter(|one| one["connection"]["state"] == "connected");
@@ -148,7 +140,9 @@ async fn pair_phone(
 ) -> anyhow::Result<(&'static str, Device)> {
     let mut phone = Device::new(host, host)?;
     phone.move_to(host);
-    ask(window, "start_phone_pairing", json!({ "insteadOf": null })).await?;
+    window
+        .invoke("start_phone_pairing", json!({ "insteadOf": null }))
+        .await?;
     let has_link = |view: &Value| view["phones"]["pairing"]["link"].is_string();
     let view = window.until_view("the code", has_link).await?;
     let link = view["phones"]["pairing"]["link"].as_str();
@@ -159,12 +153,7 @@ async fn pair_phone(
     });
     let has_digits = |view: &Value| view["phones"]["pairing"]["digits"].is_string();
     window.until_view("the digits", has_digits).await?;
-    window
-        .run_async(
-            "const done = arguments[0]; \
-             window.__TAURI_INTERNALS__.invoke('confirm_phone').then(() => done(true), done);",
-        )
-        .await?;
+    window.invoke("confirm_phone", json!({})).await?;
     let joined = tokio::task::spawn_blocking(move || joining.join()).await?;
     let phone = joined.ok().context("the phone's thread broke")??;
     let is_over = |view: &Value| view["phones"]["pairing"].is_null();

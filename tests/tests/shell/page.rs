@@ -1,7 +1,9 @@
-//! The process that draws the page is killed, as a system without memory does.
+//! The page is drawn: by the renderer that the app chooses, and after its process was killed, as
+//! a system without memory does.
 //!
 //! WebDriver goes with the page, so this looks at the screen: what a person sees.
 
+use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::process::Command;
 
@@ -38,6 +40,27 @@ async fn a_page_whose_process_was_killed_is_drawn_again() {
         .unwrap();
         until_still(&stage, "the same page", |now| is_alike(&before, now)).unwrap();
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_renderer_that_the_app_chooses_draws_and_imitates_no_graphics_card() {
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let mut stage = Stage::set(Keychain::Unlocked).unwrap();
+    stage.desktop.leave_renderer_open();
+    let app = stage.start(&[]).unwrap();
+    stage.until_on_screen(true).unwrap();
+    until_still(&stage, "the page is drawn", has_letters).unwrap();
+    let loaded = std::fs::read_to_string(format!("/proc/{}/maps", app.id())).unwrap();
+    let may_have_card = ["/dev/dri", "/dev/dxg", "/sys/module/nvidia"]
+        .iter()
+        .any(|sign| Path::new(sign).exists());
+    assert!(may_have_card || !loaded.contains("libLLVM"));
+}
+
+/// The smooth edges of letters have more shades than an empty window with its frame.
+fn has_letters(picture: &RgbImage) -> bool {
+    const SHADES_MIN: usize = 700;
+    picture.pixels().collect::<HashSet<_>>().len() >= SHADES_MIN
 }
 
 fn page_of(app: u32) -> Option<Pid> {
@@ -82,7 +105,7 @@ fn is_alike(one: &RgbImage, other: &RgbImage) -> bool {
 }
 
 fn is_drawn(picture: &RgbImage) -> bool {
-    let mut times = std::collections::HashMap::new();
+    let mut times = HashMap::new();
     for point in picture.pixels() {
         *times.entry(point.0).or_insert(0_usize) += 1;
     }

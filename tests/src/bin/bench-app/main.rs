@@ -66,10 +66,11 @@ fn main() -> anyhow::Result<()> {
 }
 
 async fn measure() -> anyhow::Result<()> {
-    let stage = Stage {
+    let mut stage = Stage {
         app: Program::App.built()?,
         desktop: Desktop::start(Keychain::Unlocked)?,
     };
+    stage.desktop.leave_renderer_open();
     let _tray = TrayHost::start(&stage.desktop)?;
     let messages = number("MESSAGES", MESSAGES);
     let load = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();

@@ -4,15 +4,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use sealpost_tests::driver::AppWindow;
-
-/// Asks the app for its view.
-const READ_VIEW: &str = "const done = arguments[0];\
-    window.__TAURI_INTERNALS__.invoke('view', { args: {} }).then(done, () => done(null));";
-
-/// Switches the app's own relay on.
-const START_RELAY: &str = "const done = arguments[0];\
-    window.__TAURI_INTERNALS__.invoke('set_relay_running', { args: { on: true } })\
-    .then(() => done(true), () => done(null));";
+use serde_json::json;
 
 /// Whether the newest message is on the screen.
 pub(crate) const SHOWS_END: &str = r#"
@@ -40,14 +32,15 @@ const TAKE_KEYS: &str = "const keys = window.sealpostKeys; window.sealpostKeys =
 
 /// The position of the newest message of the only group.
 pub(crate) async fn last_position(window: &AppWindow) -> anyhow::Result<u64> {
-    let view = window.run_async(READ_VIEW).await?;
+    let view = window.invoke("view", json!({})).await?;
     Ok(view["groups"][0]["lastPosition"].as_u64().unwrap_or(0))
 }
 
 /// Switches the relay of this computer on, as many people have it.
 pub(crate) async fn start_relay(window: &AppWindow) -> anyhow::Result<()> {
-    let started = window.run_async(START_RELAY).await?;
-    started.as_bool().context("the relay didn't start")?;
+    window
+        .invoke("set_relay_running", json!({ "on": true }))
+        .await?;
     Ok(())
 }
 
