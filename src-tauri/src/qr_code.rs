@@ -33,9 +33,10 @@ pub fn draw(text: &str) -> Option<String> {
     let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
     let width = code.width();
     let side = width.saturating_add(QUIET_ZONE_MODULES.saturating_mul(2));
+    // Edges that snap to pixels make modules of unequal width, which a small camera misreads.
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {side} {side}\" \
-         shape-rendering=\"crispEdges\"><path fill=\"#fff\" d=\"M0 0h{side}v{side}H0z\"/>\
+         shape-rendering=\"geometricPrecision\"><path fill=\"#fff\" d=\"M0 0h{side}v{side}H0z\"/>\
          <path fill=\"#000\" d=\""
     );
     for (y, row) in code.to_colors().chunks(width).enumerate() {

@@ -465,7 +465,7 @@ pub enum SpentCode {
 pub struct RelayView {
     /// Whether it runs.
     pub state: RelayState,
-    /// The addresses of this computer at which other devices can reach it, best first.
+    /// Its relay addresses (`trueseal://…`) for other devices, best first; none unless it runs.
     pub addresses: Vec<String>,
     /// The port of receive sessions, zero until one was chosen.
     pub receive_port: u16,

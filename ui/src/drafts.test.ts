@@ -29,7 +29,7 @@ describe("drafts", () => {
     expect(drafts.text("b", "old")).toBe("");
   });
 
-  it("are saved once the keys rest, each group for itself, the emptied ones too", () => {
+  it("are saved a moment later, each group for itself, the emptied ones too", () => {
     const drafts = makeDrafts();
     for (const text of ["h", "ha", "hal", "half"]) drafts.keep("a", text);
     drafts.keep("b", "");
@@ -38,6 +38,15 @@ describe("drafts", () => {
     expect(saved).toEqual([{ group: "a", text: "half" }, { group: "b", text: "" }]);
     vi.advanceTimersByTime(60_000);
     expect(saved).toHaveLength(2);
+  });
+
+  it("are saved while somebody types without a pause", () => {
+    const drafts = makeDrafts();
+    for (let keys = 1; keys <= 100; keys += 1) {
+      drafts.keep("a", "x".repeat(keys));
+      vi.advanceTimersByTime(100);
+    }
+    expect(saved).toHaveLength(20);
   });
 
   it("are saved at once when the window goes", () => {

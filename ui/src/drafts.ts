@@ -1,5 +1,5 @@
 // What was begun and not sent, for each group: kept here at once and by the app a moment
-// after the last key, so that neither a change of the group nor a crash loses it. A text
+// later, so that neither a change of the group nor a crash loses it. A text
 // that is being sent counts as not sent until the app has taken it.
 
 import { SvelteMap } from "svelte/reactivity";
@@ -56,7 +56,8 @@ export class Drafts {
   }
 
   #saveSoon(group: string): void {
-    clearTimeout(this.#timers.get(group));
+    // Put off by every key, nothing would be saved of a text that is typed without a pause.
+    if (this.#timers.has(group)) return;
     this.#timers.set(group, setTimeout(() => this.#save(group), SAVE_AFTER_MS));
   }
 

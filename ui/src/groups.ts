@@ -114,6 +114,7 @@ function endedKey(reason: GroupView["statusReason"]): string {
 
 /** The line under a group's name in the list: only trouble is worth more than its size. */
 export function groupLine(group: GroupView): string {
+  if (group.join?.progress === "refused") return t("status-short-refused");
   if (isJoining(group)) return t("status-joining");
   if (group.status === "leaving") return t("status-short-leaving");
   if (group.status === "destroying") return t("status-short-destroying");

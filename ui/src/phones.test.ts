@@ -24,7 +24,7 @@ describe("a phone", () => {
     expect(passedOverWords(linked)).toBeNull();
     const [one, many] = [1, 16].map((passedOver) => passedOverWords({ ...linked, passedOver, passedOverAtMs: 1 }));
     expect([many?.what, one?.what].map((what) => what?.includes("16"))).toEqual([true, false]);
-    expect(many?.why?.replace(/[\u2066-\u2069]/gu, "")).toMatch(/^Last on January 1\b/);
+    expect(many?.why?.replace(/[\u2066-\u2069]/gu, "")).toMatch(/^Most recently on January 1\b/);
     expect(many?.action).toBeTruthy();
     expect(phonesToLookAt([linked, { ...linked, passedOver: 1 }, { ...linked, trouble: "full" }, { ...linked, trouble: "wrongToken" }])).toBe(2);
   });

@@ -28,3 +28,10 @@ describe("the colours of the window", () => {
     expect([...made].filter((name) => !used.has(name))).toEqual([]);
   });
 });
+
+describe("the layout", () => {
+  // WebKit lays a changed container out in two passes, and scrolls back to what the first left.
+  it("has no query container in anything that scrolls", () => {
+    expect(files.filter((path) => /container(-type)?:/.test(sources[path] ?? ""))).toEqual(["parts/ConversationHead.svelte"]);
+  });
+});

@@ -38,5 +38,4 @@ function scaleByBox(drawing: SVGElement): void {
   }
   drawing.removeAttribute("width");
   drawing.removeAttribute("height");
-  drawing.setAttribute("shape-rendering", "crispEdges");
 }

@@ -31,7 +31,7 @@ describe("texts", () => {
   it("say an error in three parts with its code", () => {
     const error: AppError = { code: "relay-port-in-use", args: { port: 7700 } };
     const words = errorText(error);
-    expect(plain(words.what)).toBe("Another program uses port 7700");
+    expect(plain(words.what)).toBe("Another program is using port 7700");
     expect(words.why).not.toBeNull();
     expect(words.action).not.toBeNull();
     expect(words.code).toBe("relay-port-in-use");

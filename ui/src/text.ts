@@ -94,23 +94,31 @@ export function isoTime(ms: number): string {
   return new Date(inCalendar(ms)).toISOString();
 }
 
-export function formatTime(ms: number): string {
-  return timeFormat()(ms);
+const dateFormats = new Map<string, Intl.DateTimeFormat>();
+
+/**
+ * Making a format takes far longer than using it, so all that is drawn at once shares one. It
+ * is kept no longer than that, because it stays in the time zone that it was made in.
+ */
+function dateFormat(options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
+  if (dateFormats.size === 0) queueMicrotask(() => dateFormats.clear());
+  const key = JSON.stringify([regional, options]);
+  const format = dateFormats.get(key) ?? new Intl.DateTimeFormat(regional, options);
+  dateFormats.set(key, format);
+  return format;
 }
 
-/** What writes the time of a day, for many at once; it stays in the time zone of now. */
-export function timeFormat(): (ms: number) => string {
-  const format = new Intl.DateTimeFormat(regional, { timeStyle: "short" });
-  return (ms) => format.format(inCalendar(ms));
+export function formatTime(ms: number): string {
+  return dateFormat({ timeStyle: "short" }).format(inCalendar(ms));
 }
 
 export function formatDate(ms: number): string {
-  return new Intl.DateTimeFormat(regional, { day: "numeric", month: "long" }).format(inCalendar(ms));
+  return dateFormat({ day: "numeric", month: "long" }).format(inCalendar(ms));
 }
 
 /** The date with its year, and the time, as short as they can be. */
 export function formatShort(ms: number): string {
-  return new Intl.DateTimeFormat(regional, { dateStyle: "medium", timeStyle: "short" }).format(inCalendar(ms));
+  return dateFormat({ dateStyle: "medium", timeStyle: "short" }).format(inCalendar(ms));
 }
 
 /** How long ago or ahead, in the largest unit that fits. */
@@ -133,7 +141,7 @@ export function formatNumber(number: number): string {
 }
 
 export function formatMoment(ms: number): string {
-  return new Intl.DateTimeFormat(regional, { dateStyle: "long", timeStyle: "short" }).format(inCalendar(ms));
+  return dateFormat({ dateStyle: "long", timeStyle: "short" }).format(inCalendar(ms));
 }
 
 /** "Today", "Yesterday", or the date, with the year once it is another one. */
@@ -142,7 +150,7 @@ export function formatDay(ms: number, nowMs: number): string {
   if (daysAgo === 0) return t("day-today");
   if (daysAgo === 1) return t("day-yesterday");
   const sameYear = new Date(inCalendar(ms)).getFullYear() === new Date(nowMs).getFullYear();
-  return new Intl.DateTimeFormat(regional, {
+  return dateFormat({
     weekday: "long",
     day: "numeric",
     month: "long",

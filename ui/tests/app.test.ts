@@ -37,7 +37,7 @@ describe("the relay", () => {
     const page = await open();
     await at(page, "show-relay").click();
     await at(page, "change-relay").click();
-    expect(await at(page, "relay-change-dialog").innerText()).toContain("have to change to the same relay");
+    expect(await at(page, "relay-change-dialog").innerText()).toContain("have to switch to the same relay");
     await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
     await at(page, "save-relay").click();
     await page.getByText("relay.example.net").first().waitFor();
@@ -165,7 +165,7 @@ describe("the settings", () => {
   it("say what is lost without a tray", async () => {
     const page = await open("?scene=passphrase-kept");
     await at(page, "settings").click();
-    expect(await at(page, "settings-start").innerText()).toContain("No tray shows");
+    expect(await at(page, "settings-start").innerText()).toContain("has no tray");
   });
 });
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { at, play, sample, useWindows } from "./fixture";
+import { allScenes } from "./scenes";
 
 const open = useWindows();
 
@@ -15,7 +16,7 @@ describe("a backup", () => {
     await at(page, "backup-dialog").waitFor();
     // The cursor stands in the field already.
     await page.keyboard.type("short");
-    expect(await at(page, "passphrase-strength").innerText()).toBe("Too short yet.");
+    expect(await at(page, "passphrase-strength").innerText()).toBe("Still too short.");
     await page.keyboard.type(" lantern piano cliff");
     expect(await at(page, "passphrase-strength").innerText()).toBe("Good.");
     await page.keyboard.press("Tab");
@@ -81,7 +82,15 @@ describe("a restore", () => {
     await page.locator('[data-group="restored"]').waitFor();
     await page.locator("dialog").waitFor({ state: "detached" });
     await at(page, "ended-group").waitFor();
-    expect(await at(page, "ended-group").innerText()).toContain("came out of a backup");
+    expect(await at(page, "ended-group").innerText()).toContain("is from a backup");
+  });
+
+  it("doesn't say of one file what was wrong with the last", async () => {
+    const page = await open();
+    await allScenes["restore-foreign"]?.go?.(page);
+    await at(page, "error").waitFor();
+    await at(page, "choose-backup").click();
+    await at(page, "error").waitFor({ state: "detached" });
   });
 
   it("waits for a file, and keeps the one it has when none is chosen", async () => {

@@ -99,9 +99,13 @@ describe.each(looks.slice(0, 2))("the code of the longest invitation (%s)", (_, 
     }, sample("svg"));
     const side = / viewBox="0 0 (\d+) /.exec(sample("svg"))?.[1];
     await at(page, "qr-code").locator(`svg[viewBox="0 0 ${side} ${side}"]`).waitFor();
-    const small = shrink(await pictureOf(page), 240);
-    expect(decode(new Uint8ClampedArray(small.data), small.width, small.height, { inversionAttempts: "dontInvert" })?.data).toBe(sample("txt"));
-    expect(decodeWithZbar(small)).toBe(sample("txt"));
+    // At little more than two dots for a module, one place alone can be read by luck.
+    for (const shift of [0, 0.25, 0.5, 0.75]) {
+      await at(page, "qr-card").evaluate((card, px) => void Object.assign(card.style, { position: "relative", left: `${px}px`, top: `${px * 2}px` }), shift);
+      const small = shrink(await pictureOf(page), 240);
+      expect(decode(new Uint8ClampedArray(small.data), small.width, small.height, { inversionAttempts: "dontInvert" })?.data).toBe(sample("txt"));
+      expect(decodeWithZbar(small)).toBe(sample("txt"));
+    }
   });
 });
 

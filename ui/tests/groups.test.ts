@@ -139,7 +139,7 @@ describe("the members", () => {
     await page.locator("dialog").waitFor({ state: "detached" });
     await expect.poll(() => sample(page, (app) => app.group("devices").members.length)).toBe(2);
     await at(page, "remove-member").click();
-    await expect.poll(() => at(page, "confirm").innerText()).toMatch(/What this does[^]*nothing more[^]*What it doesn’t do[^]*it keeps/);
+    await expect.poll(() => at(page, "confirm").innerText()).toMatch(/What this does[^]*no new messages[^]*Keep in mind[^]*keeps the messages/);
     await at(page, "confirm-go").click();
     await page.getByText("Members (2)").waitFor();
   });

@@ -51,6 +51,10 @@ function faults(page: Page): Promise<string[]> {
       const what = `${part.className} ${part.innerText.slice(0, 30)}`;
       if (part.checkVisibility() && !part.matches(".visually-hidden") && (box.right > innerWidth + 1 || box.left < -1)) found.push(`${what} sticks out`);
     }
+    const list = document.querySelector("nav");
+    if (list !== null && list.scrollWidth > list.clientWidth) found.push("the list of groups sticks out of its column");
+    const waysOn = document.querySelectorAll('nav, [data-testid="back"], [data-testid="show-groups"], [data-testid="close-panel"]');
+    if (list !== null && ![...waysOn].some((way) => way.checkVisibility())) found.push("nothing leads back to the groups");
     for (const sentence of document.querySelectorAll<HTMLElement>('[data-testid="group"] .sentence')) {
       if (sentence.checkVisibility() && sentence.scrollWidth > sentence.clientWidth) found.push(`${sentence.innerText} is cut off`);
     }
@@ -94,11 +98,11 @@ export function holdInEveryLook(scenes: Record<string, Scene>): void {
       await bringAxe(page);
       const hasPanel = (await page.locator(".panel").count()) > 0;
       for (const look of looks) {
-        // At the default size, only a panel is arranged in another way; other words have the
+        // At the default size, only a panel is arranged in another way; another language has the
         // same colours.
         if (look.name === "default" && !hasPanel) continue;
-        const isWords = scene.isVariant || scene.address.includes("lang=");
-        if (isWords && look.name !== "light" && look.name !== "narrow") continue;
+        if (scene.address.includes("lang=") && look.name !== "light" && look.name !== "narrow") continue;
+        if (scene.isVariant && (look.name === "default" || look.name === "zoom-200")) continue;
         const { colorScheme, forcedColors, width, height } = look;
         await page.emulateMedia({ colorScheme, forcedColors, reducedMotion: "reduce" });
         await page.setViewportSize({ width, height });

@@ -33,7 +33,7 @@ describe("phones", () => {
   it("are turned away where the digits differ, with words for what that means", async () => {
     const page = await open("?scene=phones:compare");
     await press("phones-open", "phone-different")(page);
-    expect(await at(page, "pairing-ended").innerText()).toMatch(/turned away[^]*somebody in this network/);
+    expect(await at(page, "pairing-ended").innerText()).toMatch(/turned away[^]*somebody on this network/);
     expect(await at(page, "phone").count()).toBe(1);
   });
 
@@ -56,7 +56,7 @@ describe("phones", () => {
     await press("phones-open")(page);
     const seen = at(page, "passed-over-seen");
     await seen.first().waitFor();
-    expect(await page.locator('[data-code="phone-passed-over"]').first().innerText()).toMatch(/^16 things[^]*write it again[^]*Code:.*phone-passed-over/);
+    expect(await page.locator('[data-code="phone-passed-over"]').first().innerText()).toMatch(/^16 items[^]*write it again[^]*Error code:.*phone-passed-over/);
     await seen.first().click();
     await expect.poll(() => seen.count()).toBe(1);
     expect(await at(page, "phones-open").getAttribute("aria-label")).toMatch(/1 needs a look/);

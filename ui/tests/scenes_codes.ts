@@ -56,6 +56,7 @@ export const codeScenes: Record<string, Scene> = {
       change("given", { step: "reaching", code: null, failure }),
       async (page) => at(page, "web-address").fill("https://relay.example.org"),
       press("use-web-address"),
+      change("given", { relay: "https://relay.example.org" }),
       async (page) => at(page, "web-address").scrollIntoViewIfNeeded(),
     ),
   },

@@ -67,7 +67,7 @@ export const groupScenes: Record<string, Scene> = {
   "message-too-long": { address: "", go: async (page) => at(page, "composer").fill("x".repeat(61_500)) },
   "members": { address: "", go: press("show-members") },
   "members-german": { address: "?lang=de", go: press("show-members") },
-  "members-32-all": { address: "", tall: 2_300, isVariant: true, go: after(group("full"), press("show-members")) },
+  "members-32-all": { address: "", tall: 2_800, isVariant: true, go: after(group("full"), press("show-members")) },
   "members-32": { address: "", go: after(group("full"), press("show-members")) },
   "member": { address: "", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("compare"), async (page) => at(page, "compare-code").waitFor()) },
   "member-this-device": { address: "", go: after(press("show-members"), async (page) => at(page, "member").first().locator("button").click()) },

@@ -34,5 +34,5 @@ export const phoneScenes: Record<string, Scene> = {
   "phones-port-ask": { address: "?scene=phones:port", isVariant: true, go: dialog(null, "phones-open", "phones-new-port") },
   "phones-unusable": { address: "?scene=phones:unusable", isVariant: true, go: phones },
   "phones-no-network": { address: "?scene=phones:no-network", isVariant: true, go: phones },
-  "message-via": { address: "", go: group("states") },
+  "message-via": { address: "", tall: 760, go: group("states") },
 };

@@ -23,6 +23,13 @@ use crate::view::{
 /// The shortest time between two views.
 const PACE: Duration = Duration::from_millis(50);
 
+/// The same while messages pour in. Each view then replaces every row on the screen, faster than
+/// anybody reads, and the window needs its time for the keys that are pressed.
+const BURST_PACE: Duration = Duration::from_millis(250);
+
+/// So many new messages for one view are a burst.
+const BURST_MIN: usize = 8;
+
 /// How long it waits for news at most before it looks whether the app is gone.
 const PATIENCE: Duration = Duration::from_secs(10);
 
@@ -35,6 +42,8 @@ pub(super) struct ChangedRows {
     from: Option<u64>,
     /// The first row that is new, and not only changed.
     stored_from: Option<u64>,
+    /// How many rows are new.
+    stored: usize,
     /// Rows whose position has to be looked up.
     ids: BTreeSet<MessageId>,
 }
@@ -61,9 +70,9 @@ pub(super) async fn run(app: Weak<Shared>) {
         let wait = tokio::time::timeout(PATIENCE, shared.changed.notified());
         if wait.await.is_ok() {
             let controller = Controller { shared };
-            controller.tell(&mut last).await;
+            let stored = controller.tell(&mut last).await;
             drop(controller);
-            tokio::time::sleep(PACE).await;
+            tokio::time::sleep(if stored < BURST_MIN { PACE } else { BURST_PACE }).await;
         }
     }
 }
@@ -102,6 +111,7 @@ impl Controller {
                 rows.add_position(position);
                 let first = rows.stored_from.map_or(position, |from| from.min(position));
                 rows.stored_from = Some(first);
+                rows.stored += 1;
             }
             Event::MessageChanged { id } => {
                 state.phones.note_rows(group, Some(id));
@@ -183,9 +193,11 @@ impl Controller {
         .await;
     }
 
-    /// Tells the window and the tray all that changed since the last view.
-    async fn tell(&self, last: &mut Option<AppView>) {
+    /// Tells the window and the tray all that changed since the last view, and returns how many
+    /// messages were new.
+    async fn tell(&self, last: &mut Option<AppView>) -> usize {
         let changed_rows = std::mem::take(&mut self.state().changed_rows);
+        let stored = changed_rows.values().map(|rows| rows.stored).sum();
         for (group, rows) in &changed_rows {
             if let Some(from) = rows.stored_from {
                 self.handle_stored(group, from).await;
@@ -206,6 +218,7 @@ impl Controller {
                     .emit_messages(&MessagesChanged { group, from });
             }
         }
+        stored
     }
 
     async fn lowest_position(&self, group: &str, rows: ChangedRows) -> Option<u64> {

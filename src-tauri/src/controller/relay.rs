@@ -86,6 +86,15 @@ impl RelaySlot {
         relay.address(&host).ok()
     }
 
+    /// The running relay's address at each host that others may be given, to be pasted there.
+    fn address_texts(&self, setup: &Setup) -> Vec<String> {
+        let chosen = setup.relay_host.as_ref().map(std::slice::from_ref);
+        let hosts = chosen.unwrap_or(&self.addresses).iter();
+        hosts
+            .filter_map(|host| Some(self.running()?.address(host).ok()?.to_text()))
+            .collect()
+    }
+
     /// Empties the slot; its ports stay known.
     fn take(&mut self) -> SlotState {
         self.numbers = Numbers::default();
@@ -93,7 +102,7 @@ impl RelaySlot {
     }
 
     /// What the window shows of it.
-    pub(super) fn view(&self) -> RelayView {
+    pub(super) fn view(&self, setup: &Setup) -> RelayView {
         let (state, failure) = match &self.state {
             SlotState::Off => (RelayState::Off, None),
             SlotState::Starting => (RelayState::Starting, None),
@@ -103,7 +112,7 @@ impl RelaySlot {
         RelayView {
             state,
             failure,
-            addresses: self.addresses.clone(),
+            addresses: self.address_texts(setup),
             receive_port: self.settings.map_or(0, |settings| settings.receive_port),
             push_port: self.settings.map_or(0, |settings| settings.push_port),
             waiting_blobs: self.numbers.blobs,

@@ -104,7 +104,7 @@ impl Controller {
             device_name: profile.and_then(Profile::device_name).unwrap_or_default(),
             suggested_device_name: setup.suggested_device_name.clone(),
             groups,
-            relay: state.relay.view(),
+            relay: state.relay.view(setup),
             network: self.network_view(state),
             phones: self.phones_view(state),
             codes: state

@@ -50,6 +50,8 @@ impl Controller {
         let _ = blocking(move || clear_unfinished(&cleared, &*store).is_ok()).await;
         self.state().key_store = Some(Arc::clone(&keys));
         self.state().held_elsewhere.clear();
+        // Every group is tried anew, and says again what is still wrong with it.
+        self.state().failure = None;
         self.resume_relay(&profile, &keys).await;
         let spare = profile.listed(SPARE_GROUPS);
         for namespace in namespaces {

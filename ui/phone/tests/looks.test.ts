@@ -178,14 +178,14 @@ describe("every look holds", () => {
     await holds(page, "unpair");
     await page.getByTestId("unpair-cancel").click();
     await desktop.litter(16);
-    await expect.poll(() => page.locator("main header").innerText()).toContain("16 things");
+    await expect.poll(() => page.locator("main header").innerText()).toContain("16 items");
     await holds(page, "passed-over", true);
     await page.getByTestId("noted").click();
     await relay.stop();
     relay.lose();
     await relay.start();
     // The next attempt finds the mailbox gone and makes a new one.
-    await expect.poll(() => page.locator("main header").innerText()).toContain("had lost");
+    await expect.poll(() => page.locator("main header").innerText()).toContain("lost its data");
     await holds(page, "unconfirmed", true);
     await phone.close();
   });

@@ -169,7 +169,7 @@ describe("pairing", () => {
     const code = await cancelled.show(made.url);
     for (const [address, words] of [
       ["milk", "isn’t the address"],
-      [cancelled.code("http://other.test/p"), "another address"],
+      [cancelled.code("http://other.test/p"), "a different address"],
       [made.url, "isn’t the address"],
       [`${made.url}#v=1&i=x&k=short`, "isn’t complete"],
     ] as const) {
@@ -247,7 +247,7 @@ describe("pairing", () => {
     });
     const page = await made.tab(await desktop.show(made.url));
     await page.getByTestId("dead-end").waitFor();
-    await expect.poll(() => text(page, "dead-end")).toContain("This browser keeps nothing here");
+    await expect.poll(() => text(page, "dead-end")).toContain("This browser can’t store anything here");
   });
 
   it("of a phone that is paired asks first, and keeps or replaces", async () => {
@@ -408,7 +408,7 @@ describe("the link", () => {
     await page.getByTestId("composer").fill("from the tunnel");
     await page.getByTestId("send").click();
     const own = page.locator('[data-testid="message"].own').last();
-    await expect.poll(() => plain(own)).toContain("Waits on this phone");
+    await expect.poll(() => plain(own)).toContain("Waiting on this phone");
     await expect.poll(() => text(page, "link-line")).toContain("no network");
     await page.getByTestId("composer").fill("and a second one");
     await page.getByTestId("send").click();
@@ -448,7 +448,7 @@ describe("the link", () => {
     await page.reload();
     await page.getByTestId("group").click();
     await expect.poll(() => page.getByTestId("message").count()).toBe(3);
-    await expect.poll(() => plain(page.getByTestId("message").last())).toContain("Waits on this phone");
+    await expect.poll(() => plain(page.getByTestId("message").last())).toContain("Waiting on this phone");
   });
 
   it("keeps its texts when a damaged code is opened and left again", async () => {
@@ -569,9 +569,9 @@ describe("the link", () => {
   it.each([
     [403, "wrong_token", "Something else has taken this phone’s place"],
     [404, "claims_closed", "The relay doesn’t know this phone any more"],
-    [421, "bad_host", "doesn’t answer under this address"],
+    [421, "bad_host", "doesn’t answer at this address"],
     [503, "unavailable", "The relay is busy"],
-    [401, "unauthorized", "are of different versions"],
+    [401, "unauthorized", "have different versions"],
     [500, "internal", "No connection to"],
   ])("answered %i %s says what that means and loses nothing", async (status, error, words) => {
     const { phone: made, desktop, page } = await paired();
@@ -608,9 +608,9 @@ describe("the link", () => {
   it("says what came and can't be read, after a reload too, until it was seen; and loses nothing", async () => {
     const { desktop, page } = await paired();
     await desktop.litter(16);
-    await expect.poll(() => text(page, "link-line")).toContain("16 things that came for this phone");
+    await expect.poll(() => text(page, "link-line")).toContain("16 items that came for this phone");
     await page.reload();
-    await expect.poll(() => text(page, "link-line")).toContain("16 things that came for this phone");
+    await expect.poll(() => text(page, "link-line")).toContain("16 items that came for this phone");
     desktop.messages.push(message(3, "After the damaged ones."));
     await desktop.tellTail("home");
     await expect.poll(() => text(page, "group")).toContain("After the damaged ones.");
@@ -645,7 +645,7 @@ describe("the page", () => {
   it("speaks German, and the language that was chosen", async () => {
     const { page } = await paired("de-AT");
     await page.getByTestId("this-phone").click();
-    await expect.poll(() => page.locator("h1").innerText()).toBe("Dieses Telefon");
+    await expect.poll(() => page.locator("h1").innerText()).toBe("Dieses Handy");
     await page.getByTestId("language").selectOption("en");
     await expect.poll(() => page.locator("h1").innerText()).toBe("This phone");
     await page.reload();

@@ -11,7 +11,7 @@ export type RelayView = {
  */
 state: RelayState, 
 /**
- * The addresses of this computer at which other devices can reach it, best first.
+ * Its relay addresses (`trueseal://…`) for other devices, best first; none unless it runs.
  */
 addresses: Array<string>, 
 /**

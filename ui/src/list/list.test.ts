@@ -20,6 +20,11 @@ describe("rows", () => {
     expect(rows.map((row) => row.dayMs !== null)).toEqual([true, true, false, false]);
   });
 
+  it("open the right days again after a clock that was far ahead", () => {
+    const rows = buildRows([1, 400, 1, 1, 2].map((day, index) => message(index + 1, day * DAY_MS)), null, dayOf);
+    expect(rows.map((row) => row.dayMs !== null)).toEqual([true, true, true, false, true]);
+  });
+
   it("name the author again after another one, after a while, and where something new begins", () => {
     const rows = buildRows([message(1, 0), message(2, 1), message(3, 2, "me"), message(4, 3), message(5, HOUR_MS), message(6, HOUR_MS + 1)], 6, dayOf);
     expect(rows.map((row) => row.isFirstOfRun)).toEqual([true, false, true, true, true, true]);

@@ -1,7 +1,7 @@
 // The rows of the message list: messages with what stands above them. Pure.
 //
 // Invariants: the order is the order of arrival on this device; a day is never opened
-// twice, even if this computer's clock went back in between.
+// twice, even if this computer's clock went back in between, unless it was days ahead.
 
 import type { MessageView } from "../bindings/MessageView";
 
@@ -16,6 +16,8 @@ export interface Row {
 }
 
 const RUN_MS = 10 * 60_000;
+/** A clock that goes back by more was wrong, and its date must not stand over all that follows. */
+const SET_BACK_MS = 2 * 86_400_000;
 
 export function buildRows(
   messages: readonly MessageView[],
@@ -26,7 +28,7 @@ export function buildRows(
   let before: MessageView | null = null;
   return messages.map((message) => {
     const day = dayOf(message.storedAtMs);
-    const opensDay = day > lastDay;
+    const opensDay = day > lastDay || (before !== null && before.storedAtMs - message.storedAtMs > SET_BACK_MS);
     if (opensDay) lastDay = day;
     const isFirstNew = message.position === firstNew;
     const row: Row = {

@@ -82,7 +82,7 @@
     </p>
   {/if}
   <div class="line">
-    <textarea class="input" rows="1" dir="auto" bind:this={field} bind:value={() => text, (now) => desk.drafts.keep(group.id, now)} onkeydown={handleKey} aria-label={t("composer-label")}
+    <textarea class="input" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, (now) => desk.drafts.keep(group.id, now)} onkeydown={handleKey} aria-label={t("composer-label")}
       placeholder={t("composer-label")} aria-invalid={isTooLong} data-testid="composer"></textarea>
     <button type="submit" class="button primary" disabled={!canSend} aria-label={t("send")} title={t("send")} data-testid="send"><Icon name="send" /></button>
   </div>

@@ -48,7 +48,7 @@
   <section>
     <h3>{t("confirm-does-not")}</h3>
     <ul>
-      {#each doesNot as line (line)}<li><Icon name="close" size="small" />{line}</li>{/each}
+      {#each doesNot as line (line)}<li><Icon name="forward" size="small" />{line}</li>{/each}
     </ul>
   </section>
   {#if understood}
@@ -62,6 +62,11 @@
 </Dialog>
 
 <style>
+  /* Buttons that stuck to the edge would hide what has to be read and ticked before them. */
+  div.actions {
+    position: static;
+  }
+
   section {
     display: grid;
     gap: 0.375rem;

@@ -45,6 +45,8 @@
     </header>
     {@render children()}
   </div>
+  <div class="shade"></div>
+  <div class="end"></div>
 </dialog>
 
 <style>
@@ -52,6 +54,8 @@
     width: min(32rem, calc(100vw - 2rem));
     max-height: calc(100vh - 2rem);
     padding: 0;
+    /* What is brought into sight stays clear of the title and the buttons that stick to the edges. */
+    scroll-padding-block: 4.5rem;
     border: 1px solid var(--line);
     border-radius: var(--radius);
     background: var(--sheet);
@@ -73,6 +77,25 @@
     flex-direction: column;
     gap: 1rem;
     padding: 1.25rem;
+  }
+
+  /* Says that there is more below, until the end has come and covers it. */
+  .shade,
+  .end {
+    height: 0.75rem;
+    margin-top: -0.75rem;
+    pointer-events: none;
+  }
+
+  .shade {
+    position: sticky;
+    bottom: 0;
+    background: linear-gradient(transparent, var(--edge));
+  }
+
+  .end {
+    position: relative;
+    background: var(--sheet);
   }
 
   header {

@@ -6,7 +6,7 @@
 
   interface Props {
     error: AppError;
-    /** Whether it is said aloud at once; not for errors that were there before. */
+    /** Whether it is said aloud and shown at once; not for errors that were there before. */
     announce?: boolean;
     /** Puts it away, where that is all there is to do. */
     onclose?: () => void;
@@ -15,15 +15,22 @@
   const { error, announce = true, onclose, closeId }: Props = $props();
 
   const words = $derived(errorText(error));
+  const code = $derived(words.code);
+
+  /** Below the edge of a small window, it would look as if the button had done nothing. */
+  function bringIntoSight(element: HTMLElement): void {
+    void code;
+    if (announce) element.scrollIntoView({ block: "nearest" });
+  }
 </script>
 
-<div class="error" role={announce ? "alert" : undefined} data-testid="error" data-code={words.code}>
+<div class="error" role={announce ? "alert" : undefined} data-testid="error" data-code={code} {@attach bringIntoSight}>
   <Icon name="failed" />
   <div class="words">
     <p class="what">{words.what}</p>
     {#if words.why}<p>{words.why}</p>{/if}
     {#if words.action}<p>{words.action}</p>{/if}
-    <p class="code">{t("error-code", { code: words.code })}</p>
+    <p class="code">{t("error-code", { code })}</p>
   </div>
   {#if onclose}
     <button type="button" class="icon-button" aria-label={t("close")} onclick={onclose} data-testid={closeId}><Icon name="close" /></button>
@@ -38,6 +45,7 @@
     border: 1px solid var(--bad);
     border-radius: var(--radius-small);
     background: var(--bad-tint);
+    scroll-margin-block: 0.75rem;
   }
 
   .error > :global(svg) {

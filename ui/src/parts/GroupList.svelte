@@ -75,7 +75,7 @@
 <style>
   nav {
     display: grid;
-    grid-template-rows: auto 1fr auto;
+    grid-template: auto 1fr auto / minmax(0, 1fr);
     min-height: 0;
     height: 100%;
     background: var(--desk);
@@ -90,7 +90,8 @@
   }
 
   header {
-    gap: 0.25rem;
+    gap: 0;
+    padding-inline-end: 0.25rem;
   }
 
   header h2 {

@@ -27,7 +27,7 @@
     relay: "M10 10.5v6m-3 0h6M10 10.5a1.5 1.5 0 1 0 0-3a1.5 1.5 0 0 0 0 3Zm-3.5 2.2a5 5 0 0 1 0-7.4m7 0a5 5 0 0 1 0 7.4M4.2 15a8.2 8.2 0 0 1 0-12m11.6 0a8.2 8.2 0 0 1 0 12",
     retry: "M4 10a6 6 0 0 1 10.5-4M16 10a6 6 0 0 1-10.5 4M15 2.5V6h-3.5M5 17.5V14h3.5",
     search: "M8.75 14a5.25 5.25 0 1 0 0-10.5a5.25 5.25 0 0 0 0 10.5Zm3.8-1.45 4 4",
-    settings: "M4 6h7m4 0h1M4 14h1m4 0h7M13 6a2 2 0 1 1-4 0a2 2 0 0 1 4 0ZM9 14a2 2 0 1 1-4 0a2 2 0 0 1 4 0Z",
+    settings: "M4 6h7m4 0h1M4 14h1m4 0h7M15 6a2 2 0 1 1-4 0a2 2 0 0 1 4 0ZM9 14a2 2 0 1 1-4 0a2 2 0 0 1 4 0Z",
     send: "M10 16V4.5M5 9.5l5-5 5 5",
     sending: "M3.5 10h12m-4.5-4.5 4.5 4.5-4.5 4.5",
     skipped: "M6 10h8",
@@ -37,6 +37,9 @@
   } as const;
 
   export type IconName = keyof typeof shapes;
+
+  /** These point along the line of text, whichever way that runs. */
+  const directed: IconName[] = ["back", "forward", "leave", "sending"];
 </script>
 
 <script lang="ts">
@@ -47,7 +50,7 @@
   const { name, size = "normal" }: Props = $props();
 </script>
 
-<svg viewBox="0 0 20 20" class={size} aria-hidden="true" focusable="false">
+<svg viewBox="0 0 20 20" class={size} class:directed={directed.includes(name)} aria-hidden="true" focusable="false">
   <path d={shapes[name]} />
 </svg>
 
@@ -59,6 +62,10 @@
     stroke-width: 1.5;
     stroke-linecap: round;
     stroke-linejoin: round;
+  }
+
+  :global([dir="rtl"]) .directed {
+    scale: -1 1;
   }
 
   .normal {

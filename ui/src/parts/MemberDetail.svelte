@@ -57,7 +57,9 @@
     {#if member.addedAtMs !== null}
       <div><dt>{t("member-since")}</dt><dd>{formatMoment(member.addedAtMs)}</dd></div>
     {/if}
-    <div><dt>{t("member-added-by")}</dt><dd><bdi>{member.addedBy ? cleanName(member.addedBy) : t("member-added-by-unknown")}</bdi></dd></div>
+    {#if !isMe || member.addedBy}
+      <div><dt>{t("member-added-by")}</dt><dd><bdi>{member.addedBy ? cleanName(member.addedBy) : t("member-added-by-unknown")}</bdi></dd></div>
+    {/if}
     {#if !isMe}
       <div><dt>{t("member-last-message")}</dt><dd>{member.lastMessageAtMs === null ? t("member-no-message") : formatAgo(member.lastMessageAtMs, clock.nowMs)}</dd></div>
     {/if}
@@ -71,7 +73,7 @@
         <div><button type="button" class="button" onclick={compare} data-testid="compare">{t("compare-show")}</button></div>
       {:else}
         <p class="code mono" data-testid="compare-code">{code}</p>
-        <p class="hint">{t("compare-how", { name })}</p>
+        <p class="hint">{t("compare-how", { name, me: cleanName(group.me.name) })}</p>
         <div><CopyButton text={code} label={t("copy")} small /></div>
       {/if}
       {#if failure}<ErrorText error={failure} />{/if}

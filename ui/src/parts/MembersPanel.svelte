@@ -133,8 +133,4 @@
     display: flex;
     color: var(--ink-soft);
   }
-
-  :global([dir="rtl"]) .forward {
-    transform: scaleX(-1);
-  }
 </style>

@@ -37,7 +37,9 @@
   const SPARE_PX = 700;
   const NEAR_END_PX = 40;
   const OLDER_AT_ROWS = 40;
-  const FIRST_DISTANCE_PX = 140;
+  /** How much shows of what stands before the message to begin at; a low window has no room for it. */
+  const FIRST_DISTANCE_PX = innerHeight < 500 ? 8 : 140;
+  const SEEN_FROM_PX = 48;
 
   let scroller: HTMLElement | undefined = $state();
   let scrollTop = $state(0);
@@ -52,7 +54,9 @@
     void measured;
     return offsetsOf(rows.length, (index) => heightOf(rows[index]));
   });
-  const span = $derived(spanBetween(offsets, scrollTop - SPARE_PX, scrollTop + viewHeight + SPARE_PX));
+  // The scroller follows the end only once that is drawn; rows at its old place would never be seen.
+  const viewTop = $derived(isAtEnd ? (offsets[rows.length] ?? 0) - viewHeight : scrollTop);
+  const span = $derived(spanBetween(offsets, viewTop - SPARE_PX, viewTop + viewHeight + SPARE_PX));
   const drawn = $derived(rows.slice(span.from, span.to));
   const spaceAbove = $derived(offsets[span.from] ?? 0);
   const spaceBelow = $derived((offsets[rows.length] ?? 0) - (offsets[span.to] ?? 0));
@@ -111,7 +115,13 @@
       if (index >= 0) wanted = Math.min(end, Math.max(0, (offsets[index] ?? 0) - distance));
     }
     if (Math.abs(scroller.scrollTop - wanted) > 1) scroller.scrollTop = wanted;
+    // A list that need not move is never scrolled, and so would never learn whether it is at its end.
+    else if (anchor !== null && wanted === 0 && isMeasured()) return handleScroll();
     readPlace();
+  }
+
+  function isMeasured(): boolean {
+    return drawn.every((row) => heights.has(row.message.id));
   }
 
   /** Where a panel stands in its stead nothing is seen, and nothing is read or moved. */
@@ -139,8 +149,14 @@
     viewHeight = scroller.clientHeight;
     if (more && span.from < OLDER_AT_ROWS && rows.length > 0) onolder();
     if (newer && rows.length - span.to < OLDER_AT_ROWS && rows.length > 0) onnewer();
-    const last = rows[indexAt(offsets, scrollTop + viewHeight - 1)];
-    if (last !== undefined) onseen(last.message.position);
+    tellSeen(scroller);
+  }
+
+  /** By where the rows really stand: a guessed height or a row's upper edge has shown nothing. */
+  function tellSeen(list: HTMLElement): void {
+    const edge = list.getBoundingClientRect().bottom - SEEN_FROM_PX;
+    const last = [...list.querySelectorAll("article")].findLast((message) => message.getBoundingClientRect().top <= edge);
+    if (last !== undefined) onseen(Number(last.parentElement?.dataset.position));
   }
 
   $effect(() => {

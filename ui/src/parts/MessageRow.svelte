@@ -44,7 +44,7 @@
   {/if}
   <article class="slip">
     {#if row.isFirstOfRun && !message.own}
-      <header data-testid="author"><bdi>{name}</bdi>{#if via}<span class="via"> · {via}</span>{/if}</header>
+      <header data-testid="author"><bdi>{name}</bdi>{#if via}<span class="via">&nbsp;· {via}</span>{/if}</header>
     {:else if row.isFirstOfRun && via}
       <header data-testid="author"><span class="visually-hidden">{t("message-mine")} · </span><span class="via">{via}</span></header>
     {:else}

@@ -35,7 +35,7 @@
             <button type="button" class="button wide" aria-pressed={chosen === relay.address} onclick={() => onchoose(relay)} data-testid="found-relay">
               <span class="who">
                 <strong><bdi>{cleanName(relay.name)}</bdi></strong>
-                <span class="hint"><bdi>{relay.host}</bdi>{#if relay.isHere}{" · "}{t("relay-here")}{/if}</span>
+                <span class="hint"><bdi>{relay.host}</bdi>{#if relay.isHere}{" · "}{t("cause-here")}{/if}</span>
                 <span class="hint mono"><bdi>{relay.fingerprint}</bdi></span>
               </span>
             </button>

@@ -6,7 +6,7 @@
 
   interface Props {
     title: string;
-    onback?: () => void;
+    onback?: (() => void) | undefined;
   }
   const { title, onback }: Props = $props();
 

@@ -41,6 +41,7 @@
 
 <style>
   aside {
+    scroll-padding-top: 3rem;
     overflow: auto;
     min-height: 0;
     height: 100%;
@@ -50,6 +51,10 @@
   }
 
   header {
+    position: sticky;
+    top: -0.75rem;
+    z-index: 1;
+    background: var(--paper);
     display: flex;
     align-items: center;
     justify-content: space-between;

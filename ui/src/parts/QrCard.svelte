@@ -10,9 +10,11 @@
   const { svg }: Props = $props();
 
   let paper: HTMLElement | undefined = $state();
+  // Every change of the app's view hands the same text over anew; only another one is drawn.
+  const source = $derived(svg);
 
   $effect(() => {
-    const drawing = readDrawing(svg);
+    const drawing = readDrawing(source);
     if (drawing === null) paper?.replaceChildren();
     else paper?.replaceChildren(drawing);
   });
@@ -28,8 +30,10 @@
   .stamp {
     --tooth: 0.4rem;
     --step: calc(var(--tooth) * 3);
-    /* A whole number of teeth on each side; the card is square. */
-    width: min(24rem, round(down, 100%, 1.2rem));
+    /* A whole number of teeth on each side; the card is square. Without the tenth of a pixel, a
+       width that fits exactly is rounded down by a whole tooth. */
+    width: min(24rem, round(down, 100% + 0.1px, 1.2rem));
+    margin-inline: auto;
     padding: calc(var(--tooth) * 1.75);
     background: var(--code-paper);
     forced-color-adjust: none;
@@ -41,12 +45,6 @@
 
   .shade {
     filter: drop-shadow(0 0 1px var(--code-edge)) drop-shadow(0 1px 1px var(--code-shade));
-  }
-
-  .paper {
-    /* On top of the four modules that the drawing brings itself. */
-    padding: 2.5%;
-    background: var(--code-paper);
   }
 
   .paper :global(svg) {

@@ -34,8 +34,8 @@
 </script>
 
 <Dialog title={t("relay-change")} {onclose} testid="relay-change-dialog">
-  <RelayChoice bind:address />
   {#if memberCount(group) > 1}<p>{t("relay-change-others")}</p>{/if}
+  <RelayChoice bind:address />
   <p class="hint">{t("relay-change-kept")}</p>
   {#if address !== null && address.trim() !== ""}<RelayTest of={{ kind: "address", address: address.trim() }} />{/if}
   {#if failure}<ErrorText error={failure} />{/if}

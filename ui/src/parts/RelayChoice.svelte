@@ -55,6 +55,10 @@
     font-weight: 550;
   }
 
+  .field {
+    margin-bottom: 0.75rem;
+  }
+
   label:not(.field) {
     display: flex;
     align-items: center;

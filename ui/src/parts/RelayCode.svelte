@@ -41,7 +41,7 @@
 <style>
   .card-place {
     display: grid;
-    grid-template-columns: minmax(0, 24rem);
+    grid-template-columns: minmax(0, min(24rem, 100vh - 8rem));
     justify-content: center;
   }
 

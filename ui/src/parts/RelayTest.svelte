@@ -34,6 +34,12 @@
     asked = false;
   }
 
+  /** Of a test that failed, the step says more than the verdict. */
+  function showOutcome(verdict: HTMLElement): void {
+    const failed = verdict.previousElementSibling?.querySelector(".failed");
+    (failed ?? verdict).scrollIntoView({ block: "nearest" });
+  }
+
   $effect(() => {
     if (test?.done) desk.say(testSummary(test));
   });
@@ -64,7 +70,7 @@
       </li>
     {/each}
   </ol>
-  {#if test.done}<p class="sum">{testSummary(test)}</p>{/if}
+  {#if test.done}<p class="sum" {@attach showOutcome}>{testSummary(test)}</p>{/if}
 {/if}
 
 <style>
@@ -133,6 +139,7 @@
   }
 
   .sum {
+    scroll-margin-block: 0.75rem;
     font-weight: 600;
   }
 </style>

@@ -18,13 +18,17 @@
 
   const desk = useDesk();
   let chosen = $state<string | null>(null);
+  /** What was wrong with one file is not said of the next, which may have its name. */
+  let choices = $state(0);
   let isCancelled = $state(false);
   let failure = $state.raw<AppError | null>(null);
 
   async function choose(): Promise<void> {
     failure = await attempt(async () => {
       const { name } = await desk.api.chooseBackup();
-      chosen = name ?? chosen;
+      if (name === null) return;
+      chosen = name;
+      choices += 1;
     });
   }
 
@@ -54,7 +58,7 @@
     </button>
   </div>
   {#if isCancelled}<p class="notice" role="status" data-testid="restore-cancelled">{t("restore-cancelled")}</p>{/if}
-  {#if chosen !== null}<PassphraseForm action={t("restore-go")} onsubmit={restore} />{/if}
+  {#if chosen !== null}{#key choices}<PassphraseForm action={t("restore-go")} onsubmit={restore} />{/key}{/if}
 </DataDialog>
 
 <style>

@@ -60,7 +60,7 @@
   }
 </script>
 
-<div class="stack showing">
+<div class="stack">
   {#if failure}<ErrorText error={failure} />{/if}
   {#if group.staleRequest}
     <div class="caution" role="status" data-testid="stale-request">
@@ -69,12 +69,12 @@
     </div>
   {/if}
   {#if group.pairing}
-    <div class="code">
-      <div class="stack side">
+    <div class="code-and-text">
+      <div class="stack">
         <QrCard svg={group.pairing.qrSvg} />
         <div><button type="button" class="button small" onclick={saveImage} data-testid="save-code"><Icon name="picture" />{t("code-save")}</button></div>
       </div>
-      <div class="stack side">
+      <div class="stack">
         {#if group.pairing.requests.length === 0}<Steps label={t("pair-how")} {steps} isColumn />{/if}
         <Countdown untilMs={group.pairing.expiresAtMs} />
         <label class="field">
@@ -101,28 +101,6 @@
 </div>
 
 <style>
-  .showing {
-    container-type: inline-size;
-  }
-
-  /* The code is large enough to be read across a table, also the longest one. */
-  .code {
-    display: grid;
-    grid-template-columns: 24rem minmax(0, 1fr);
-    gap: 1.25rem 1.75rem;
-    align-items: start;
-  }
-
-  .side {
-    gap: 0.75rem;
-  }
-
-  @container (max-width: 42rem) {
-    .code {
-      grid-template-columns: minmax(0, 1fr);
-    }
-  }
-
   input {
     text-overflow: ellipsis;
   }

@@ -77,7 +77,7 @@ export function appCommands(app: SampleState) {
       if (passphrase !== "correct horse") throw refusal("backup-passphrase-wrong");
       if (!(await work(app, "restore"))) return { isDone: false, groups: 0, messages: 0 };
       const back = { ...group("restored", "Choir", []), status: "notJoined" as const, statusReason: "restored" as const };
-      app.messages.set("restored", []);
+      app.messages.set("restored", [...(app.messages.get("left") ?? [])]);
       app.set({ groups: [...app.view.groups, back], screen: "ready", deviceName: "Laptop" });
       return { isDone: true, groups: 1, messages: MESSAGES };
     },

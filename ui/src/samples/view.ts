@@ -200,8 +200,8 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "relay-starting") setRelay(view, { ...relayOff, state: "starting" }, { state: "connecting", reason: null });
   if (name === "relay-failed") setRelay(view, { ...relayOff, state: "failed", failure: { code: "relay-port-in-use", args: { port: 7700 } } });
   if (name === "network") view.network = { state: detail === "blocked" ? "blocked" : "quiet", relays: [] };
-  if (name === "found-again") view.groups.forEach((one) => Object.assign(one, { foundAgain: "192.168.178.40", relayFoundHost: one.relayIsHere ? null : "192.168.178.40" }));
-  if (name === "no-network") view.relay = { ...relayOn, addresses: [] };
+  if (name === "found-again") view.groups.forEach((one) => Object.assign(one, { connection: { state: "connected", reason: null }, foundAgain: "192.168.178.40", relayFoundHost: one.relayIsHere ? null : "192.168.178.40" }));
+  if (name === "no-network") view.relay = { ...relayOn, addresses: [], isAnnounced: false, devices: 1 };
   if (name === "connection") view.groups.forEach((one) => Object.assign(one, { connection: connectionOf(detail) }, detail === "noRelay" ? { relayHost: "", relayIsHere: false } : {}));
   if (name === "status") view.groups.forEach((one) => Object.assign(one, detail === "destroying" ? { status: "destroying" } : { status: "notJoined", statusReason: detail }));
   if (name === "dropped") view.groups.forEach((one) => (one.droppedAdmission = { name: "Pixel 9", reason: detail === "removed" ? "removed" : "groupFull" }));

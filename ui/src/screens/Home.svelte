@@ -82,7 +82,7 @@
     {:else if place.at === "start" || group === null}
       <Start />
     {:else if isJoining(group)}
-      {#key group.id}<Join {group} />{/key}
+      {#key group.id}<Join {group} onback={isNarrow.current ? () => (desk.isListShown = true) : undefined} />{/key}
     {:else}
       {#key `${group.id} ${desk.landings}`}<Conversation {group} {isCovered} jumpTo={"jumpTo" in place ? place.jumpTo : undefined} />{/key}
     {/if}

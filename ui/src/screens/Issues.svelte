@@ -49,7 +49,7 @@
   {:else if !issues.loaded}
     <Waiting text={t("issues-loading")} />
   {:else if issues.list.length === 0}
-    <Empty picture="none" title={t("issues-none")} about={t("issues-none-about")} testid="no-issues" />
+    <Empty picture="wait" title={t("issues-none")} about={t("issues-none-about")} testid="no-issues" />
   {:else}
     <p class="hint">{t("issues-about")}</p>
     <ul class="stack" bind:this={list}>

@@ -16,8 +16,10 @@
 
   interface Props {
     group: GroupView;
+    /** Shows the other groups, where they don't stand beside it. */
+    onback: (() => void) | undefined;
   }
-  const { group }: Props = $props();
+  const { group, onback }: Props = $props();
 
   const waitKeys = {
     queued: "join-wait-relay",
@@ -41,7 +43,7 @@
 </script>
 
 <main class="sheet-page stack" aria-labelledby="page-title">
-  <PageHead title={isRefused ? t("join-refused-title") : isConfirmed ? t("join-wait-title") : t("join-title")} />
+  <PageHead title={isRefused ? t("join-refused-title") : isConfirmed ? t("join-wait-title") : t("join-title")} {onback} />
   {#if failure}<ErrorText error={failure} />{/if}
   {#if group.join === null}
     <Waiting text={t("join-preparing")} />
@@ -49,7 +51,7 @@
     <div class="lead"><Picture name="compare" size={isConfirmed ? "small" : "big"} /><p>{isConfirmed ? t("join-wait-about") : t("join-about")}</p></div>
     <Words words={group.join.words} size={isConfirmed ? "small" : "big"} />
   {/if}
-  {#if group.join !== null && !isConfirmed}
+  {#if group.join !== null && !isConfirmed && !isRefused}
     <div class="row answers">
       <button type="button" class="button primary" disabled={busy} onclick={() => run(() => desk.api.wordsSame(group.id))} data-testid="words-same">
         {t("words-same")}

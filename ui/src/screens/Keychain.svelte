@@ -6,6 +6,7 @@
   import { useDesk } from "../desk";
   import { attempt } from "../state.svelte";
   import { formatTime, t } from "../text";
+  import DataDirectory from "../parts/DataDirectory.svelte";
   import ErrorText from "../parts/ErrorText.svelte";
   import PassphraseForm from "../parts/PassphraseForm.svelte";
   import Seal from "../parts/Seal.svelte";
@@ -24,6 +25,8 @@
   const mayChoose = $derived(desk.view?.keychain?.mayChoosePassphrase ?? false);
   /** Locked by the person or by itself; once that doesn't open, the keychain is what is wrong. */
   const isLocked = $derived(desk.isLocked && triedMs === null);
+  /** What is wrong is mended outside of the app, perhaps with its files. */
+  const isAboutData = $derived(kind === "damaged" || kind === "otherProfile");
   let choosing = $state(false);
   let busy = $state(false);
   let failure = $state.raw<AppError | null>(null);
@@ -46,8 +49,10 @@
       <p>{t("locked-about")}</p>
     {:else}
       <h1 id="page-title" data-testid="keychain-trouble" data-kind={kind}>{t(key)}</h1>
-      <p>{t(`${key}.why`)}</p>
-      <p>{t(`${key}.action`)}</p>
+      {#if !choosing}
+        <p>{t(`${key}.why`)}</p>
+        <p>{t(`${key}.action`)}</p>
+      {/if}
     {/if}
     {#if failure}<ErrorText error={failure} />
     {:else if triedMs !== null}<p class="hint" role="status">{t("keychain-still", { time: formatTime(triedMs) })}</p>{/if}
@@ -58,7 +63,9 @@
       {#if mayChoose && !choosing}
         <button type="button" class="button" onclick={() => (choosing = true)} data-testid="use-passphrase">{t("keychain-use-passphrase")}</button>
       {/if}
+      {#if isAboutData}<button type="button" class="button" onclick={() => attempt(() => desk.api.quit())} data-testid="quit">{t("quit")}</button>{/if}
     </div>
+    {#if isAboutData && desk.view}<DataDirectory path={desk.view.settings.dataDirectory} />{/if}
     {#if mayChoose && choosing}
       <section class="card stack" aria-labelledby="passphrase-title">
         <h2 id="passphrase-title">{t("passphrase-choose-title")}</h2>

@@ -6,6 +6,7 @@
   import { canPair, connectionMood, connectionSentence, groupName } from "../groups";
   import Empty from "../parts/Empty.svelte";
   import EnterCode from "../parts/EnterCode.svelte";
+  import Icon from "../parts/Icon.svelte";
   import PageHead from "../parts/PageHead.svelte";
   import RelayTest from "../parts/RelayTest.svelte";
   import ShowCode from "../parts/ShowCode.svelte";
@@ -46,9 +47,8 @@
         </p>
       {/if}
       {#if connectionMood(group) === "trouble"}
-        <!-- Nobody can come in while the relay isn't reached: here is why. -->
         <div class="stack trouble" data-testid="pair-trouble">
-          <p class="hint" role="status">{connectionSentence(group)}</p>
+          <div class="caution" role="status"><Icon name="failed" /><p><strong>{connectionSentence(group)}</strong><br />{t("pair-needs-relay")}</p></div>
           <RelayTest of={{ kind: "group", group: group.id }} />
         </div>
       {/if}
@@ -70,6 +70,10 @@
 <style>
   .trouble {
     margin-bottom: 1.25rem;
+  }
+
+  .trouble :global(.button.wide) {
+    width: auto;
   }
 
   .alone {

@@ -66,14 +66,15 @@
           </div>
         {/if}
       {/if}
-      {#if phones.phones.length === 0}
+      <!-- Phones whose data can't be opened aren't listed, and are there all the same. -->
+      {#if phones.phones.length === 0 && !phones.failure}
         <div class="card">
           <Empty picture="give" title={t("phones-none")} about={t("phones-none-about")} testid="no-phones">
             <button type="button" class="button primary" onclick={() => pair()} disabled={busy || phones.door === "relayOff"} data-testid="pair-phone"><Icon name="pair" />{t("phone-pair")}</button>
           </Empty>
         </div>
       {:else}
-        <div><button type="button" class="button primary" onclick={() => pair()} disabled={busy || phones.door === "relayOff"} data-testid="pair-phone"><Icon name="pair" />{t("phone-pair")}</button></div>
+        <div><button type="button" class="button" class:primary={!phones.failure} onclick={() => pair()} disabled={busy || phones.door === "relayOff"} data-testid="pair-phone"><Icon name="pair" />{t("phone-pair")}</button></div>
       {/if}
     {/if}
     {#if phones.phones.length > 0}

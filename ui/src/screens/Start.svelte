@@ -75,10 +75,10 @@
         <span class="hint" class:problem={nameProblem !== null} id="name-hint" aria-live="polite">{nameProblem ?? t("name-hint")}</span>
       </label>
     {:else}
-      <PageHead title={t("start-title")} />
+      <PageHead title={t("start-title")} onback={() => desk.back()} />
     {/if}
 
-    <div class="ways">
+    <div class="ways" class:uneven={address !== null}>
       <section class="card stack" aria-labelledby="way-start">
         <div class="title"><h2 id="way-start">{t("way-start")}</h2><Picture name="start" /></div>
         <p class="hint">{t("way-start-about")}</p>
@@ -119,7 +119,7 @@
 <style>
   .inner {
     width: min(100%, var(--page));
-    gap: 1.5rem;
+    gap: 1rem;
   }
 
   header {
@@ -129,7 +129,7 @@
   }
 
   h1 {
-    font-size: clamp(1.5rem, 5vw, 2rem);
+    font-size: clamp(1.5rem, 5vw, 1.75rem);
   }
 
   .lead {
@@ -156,6 +156,14 @@
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(min(100%, 17rem), 1fr));
     gap: 1rem;
+  }
+
+  .uneven {
+    align-items: start;
+  }
+
+  .back + .back {
+    margin-top: -0.75rem;
   }
 
   .ways > .stack {

@@ -106,6 +106,26 @@ async fn keys_that_are_gone_never_lead_to_a_fresh_identity() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn who_renames_the_directory_of_lost_keys_can_begin_anew() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.start_group().await;
+    app.controller.quit().await;
+
+    let emptied = Arc::new(MemoryStore::new());
+    let app = App::start(data.path(), "default", &emptied).await;
+    let view = app.controller.view().await;
+    assert_eq!(view.screen, Screen::Keychain);
+    app.controller.quit().await;
+    let shown = view.settings.data_directory;
+    std::fs::rename(&shown, format!("{shown}-old")).unwrap();
+
+    let app = App::start(data.path(), "default", &emptied).await;
+    assert_eq!(app.controller.view().await.screen, Screen::FirstStart);
+    app.start_group().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_keychain_that_fails_in_the_middle_is_no_dead_end() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;

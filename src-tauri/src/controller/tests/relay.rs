@@ -185,7 +185,9 @@ async fn a_group_follows_the_address_of_its_computer() {
         .window
         .until("the new one", |view| is_at(view, "127.0.0.2"))
         .await;
-    assert_eq!(view.relay.addresses, ["127.0.0.2", "127.0.0.3"]);
+    let pasted = |text: &String| RelayAddress::parse(text).unwrap().host().to_owned();
+    let hosts: Vec<_> = view.relay.addresses.iter().map(pasted).collect();
+    assert_eq!(hosts, ["127.0.0.2", "127.0.0.3"]);
     assert!(app.link(&group).await.contains("@127.0.0.2:"));
 
     app.controller.quit().await;

@@ -53,6 +53,20 @@ async fn a_group_that_is_damaged_is_not_tried_again_and_another_failure_stays() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_failure_that_is_over_is_not_shown_after_a_lock() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = Namespace::parse(&app.start_group().await).unwrap();
+    app.controller
+        .note_unopened(group, OpenError::Storage(StorageFault::Unavailable));
+    assert!(app.controller.view().await.failure.is_some());
+    app.controller.lock().await.unwrap();
+    app.controller.try_keychain_again().await.unwrap();
+    let view = app.controller.view().await;
+    assert_eq!((view.screen, view.failure), (Screen::Ready, None));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_clock_that_was_set_is_blamed_no_more() {
     const YEAR_MS: u64 = 365 * 86_400_000;
     let data = tempfile::tempdir().unwrap();

@@ -116,7 +116,6 @@
 
 <style>
   .read-out {
-    container-type: inline-size;
     gap: 0.75rem;
   }
 

@@ -57,7 +57,7 @@
     <div><button type="submit" class="button primary" disabled={busy || desk.textToHand === "" || (!isHere && relay.trim() === "")} data-testid="text-get-code">{t("texts-get-code")}</button></div>
   </form>
 {:else}
-  <section class="card stack going" data-testid="text-code" data-step={code.step}>
+  <section class="card stack" data-testid="text-code" data-step={code.step}>
     {#if code.failure}<ErrorText error={code.failure} />{/if}
     {#if code.code !== null && code.step === "waiting"}
       <SpokenCode {code} />
@@ -75,10 +75,6 @@
 {/if}
 
 <style>
-  .going {
-    container-type: inline-size;
-  }
-
   .tell {
     overflow-wrap: anywhere;
   }

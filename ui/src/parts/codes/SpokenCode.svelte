@@ -43,7 +43,7 @@
 
   /* It is read across a table, and never broken within a word. */
   .code {
-    font-size: clamp(1.25rem, 6cqi, 1.75rem);
+    font-size: clamp(1.25rem, 3.5vw, 1.75rem);
     font-weight: 650;
     line-height: 1.25;
   }

@@ -51,7 +51,7 @@
   }
 </script>
 
-<section class="card stack pairing" aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
+<section class="card stack" aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
   {#if pairing.step === "compare"}
     <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-compare-title")}</h2>
     <p>{t("phone-compare", { name })}</p>
@@ -67,11 +67,11 @@
     <Waiting text={t("phone-finishing")} />
     <p class="hint">{t("phone-finishing-about")}</p>
   {:else}
-    <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-pairing-title")}</h2>
+    <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{pairing.step === "contacted" ? t("phone-finishing") : t("phone-pairing-title")}</h2>
     <div class="caution" data-testid="phone-network"><Icon name="info" /><p><strong>{t("phone-network")}</strong> {t("phone-network-about")}</p></div>
     {#if failure}<ErrorText error={failure} />{/if}
-    <div class="code">
-      <div class="stack side">
+    <div class="code-and-text">
+      <div class="stack">
         {#if pairing.qrSvg !== null}
           <QrCard svg={pairing.qrSvg} />
         {:else if pairing.step === "contacted"}
@@ -80,7 +80,7 @@
           <Waiting text={t("code-preparing")} />
         {/if}
       </div>
-      <div class="stack side">
+      <div class="stack">
         {#if pairing.step === "contacted"}
           <Waiting text={t("phone-contacted")} />
         {:else}
@@ -105,27 +105,6 @@
 </section>
 
 <style>
-  .pairing {
-    container-type: inline-size;
-  }
-
-  .code {
-    display: grid;
-    grid-template-columns: 24rem minmax(0, 1fr);
-    gap: 1.25rem 1.75rem;
-    align-items: start;
-  }
-
-  .side {
-    gap: 0.75rem;
-  }
-
-  @container (max-width: 42rem) {
-    .code {
-      grid-template-columns: minmax(0, 1fr);
-    }
-  }
-
   .how {
     display: grid;
     gap: 0.5rem;

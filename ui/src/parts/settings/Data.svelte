@@ -6,7 +6,7 @@
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import BackUp from "../BackUp.svelte";
-  import CopyButton from "../CopyButton.svelte";
+  import DataDirectory from "../DataDirectory.svelte";
   import Export from "../Export.svelte";
   import Notice from "../Notice.svelte";
   import RestoreBackup from "../RestoreBackup.svelte";
@@ -36,11 +36,7 @@
 </script>
 
 <Section title={t("settings-data")} testid="settings-data">
-  <p class="label">{t("data-directory")}</p>
-  <div class="row">
-    <code class="mono" data-testid="data-directory"><bdi>{settings.dataDirectory}</bdi></code>
-    <CopyButton text={settings.dataDirectory} label={t("copy")} small />
-  </div>
+  <DataDirectory path={settings.dataDirectory} />
   {#if settings.profile !== ""}<p class="hint">{t("data-profile", { profile: settings.profile })}</p>{/if}
   <p class="hint">{t("backup-about")}</p>
   <div class="row">
@@ -68,11 +64,3 @@
 {:else if asking === "bundle"}
   <SupportBundle onclose={() => (asking = null)} />
 {/if}
-
-<style>
-  code {
-    flex: 1;
-    min-width: 0;
-    word-break: break-all;
-  }
-</style>
