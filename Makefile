@@ -10,7 +10,7 @@ HISTORIES ?= 4000
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 18
 
-setup: ## install what this machine lacks: Debian packages, node modules, cargo-deny
+setup: ## install what this machine lacks: Debian packages, node modules, cargo-deny, nextest
 	@scripts/setup
 
 run: setup ## build and open the app (in a virtual display where there is none)
@@ -72,7 +72,7 @@ bench-wormhole: setup ## measure the wormhole door beside the Python mailbox ser
 bench-membership: setup ## count what one admission sends, beside the published rule
 	@$(MEMBERSHIP_RUN) --bin bench-membership
 
-bench-app: setup ## measure start, memory, idle work and 50,000 messages of the app; about ten minutes
+bench-app: setup ## measure start, memory, idle work and 50,000 messages of the app; about half an hour the first time
 	@npm run --silent build
 	@cargo build --quiet --release --package sealpost --bin sealpost-app
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-tests --bin sealpost-relay --bin bench-app
@@ -95,7 +95,7 @@ wormhole: setup ## the tests of Magic Wormhole's client and server, Python and R
 screenshots: setup ## a picture of every screen in target/screenshots; ONLY=name, or ONLY=--docs for docs/pictures
 	@scripts/screenshots $(ONLY)
 
-package: setup ## packages of the app and the relay in target/packages; about twelve minutes the first time
+package: setup ## packages of the app and the relay in target/packages; about half an hour the first time
 	@scripts/package
 
 package-test: setup ## install the packages on a clean Debian system made for it, use and remove them; needs root
