@@ -77,9 +77,12 @@ impl Folded {
 }
 
 /// Letter by letter, without its surroundings: a sigma is one wherever it stands. By way of
-/// the large letter, because ß has two of them.
+/// the large letters, because ß has two of them; and small before that, because ẞ is one.
 fn fold_case(letter: char) -> impl Iterator<Item = char> {
-    letter.to_uppercase().flat_map(char::to_lowercase)
+    letter
+        .to_lowercase()
+        .flat_map(char::to_uppercase)
+        .flat_map(char::to_lowercase)
 }
 
 /// Whether it belongs to the letter before: a mark, the later parts of a Hangul syllable, or
@@ -102,6 +105,7 @@ mod tests {
     fn spellings_of_one_text_are_alike() {
         let alike = [
             ("Straße", "STRASSE"),
+            ("Straße", "STRAẞE"),
             ("ΟΔΥΣΣΕΎΣ", "οδυσσεύς"),
             ("Привет, Ёж", "привет, ёж"),
             ("caf\u{e9}", "cafe\u{301}"),
@@ -116,6 +120,18 @@ mod tests {
         }
         for (one, other) in [("schon", "schön"), ("か", "が"), ("e", "é")] {
             assert_ne!(fold(one), fold(other));
+        }
+    }
+
+    #[test]
+    fn every_letter_folds_like_its_large_and_its_small_form_and_for_good() {
+        let letters = char::MIN..=char::MAX;
+        let cased = letters.filter(|letter| letter.is_lowercase() || letter.is_uppercase());
+        for letter in cased.map(String::from) {
+            let folded = fold(&letter);
+            for form in [&letter.to_lowercase(), &letter.to_uppercase(), &folded] {
+                assert_eq!(fold(form), folded, "{letter} as {form}");
+            }
         }
     }
 
