@@ -1,31 +1,53 @@
 //! The notification server of a Linux desktop, as the Desktop Notifications Specification
 //! describes it.
 //!
-//! Its signals are listened to from before the first notification is shown, by one listener
-//! for all of them, so that no click comes too early and none is lost while another one is
-//! read. Numbers of notifications that other programs show come through here too.
+//! GNOME and dunst tell what the person did only to the connection that showed the notification;
+//! others tell everybody. So one connection shows all of them and listens from before the first,
+//! and no click comes too early or goes elsewhere. Numbers of notifications that other programs
+//! show may come through here too. `notify-rust` makes a connection for each notification, and
+//! says only what nobody answers (decision 241).
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::thread::JoinHandle;
 
-use notify_rust::{Hint, Notification};
+use notify_rust::Notification;
+use zbus::blocking::{Connection, MessageIterator};
+use zbus::zvariant::{DynamicType, Value};
 
 use super::{End, OnEnd};
 use crate::notification::words::Words;
 use crate::options::{DESKTOP_ENTRY, ICON_NAME, PRODUCT_NAME};
 
-pub(in crate::notification) use notify_rust::NotificationHandle as Handle;
+/// The name of the server and of its interface.
+const NAME: &str = "org.freedesktop.Notifications";
+const PATH: &str = "/org/freedesktop/Notifications";
+
+/// A click anywhere on a notification is the action of this name.
+const DEFAULT_ACTION: &str = "default";
+
+/// The number that replaces no notification.
+const NEW: u32 = 0;
+
+/// The server decides how long a notification stays.
+const USUAL_TIME: i32 = -1;
+
+/// The number that the server gave.
+pub(in crate::notification) type Handle = u32;
 
 pub(in crate::notification) struct Server {
     on_end: OnEnd,
-    listener: Option<JoinHandle<()>>,
+    /// What a server calls the click where it shows it as a button.
+    open: String,
+    line: Option<(Connection, JoinHandle<()>)>,
 }
 
 impl Server {
-    pub(in crate::notification) fn new(on_end: OnEnd, _open: String) -> Self {
+    pub(in crate::notification) fn new(on_end: OnEnd, open: String) -> Self {
         Self {
             on_end,
-            listener: None,
+            open,
+            line: None,
         }
     }
 
@@ -35,61 +57,66 @@ impl Server {
         words: &Words,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
-        self.listen();
-        let body = body(&words.body);
-        if let Some(mut handle) = old {
-            handle.summary(&words.title).body(&body);
-            if handle.update().is_ok() {
-                // A server that was started anew gives it another number.
-                return Some((handle.id(), handle));
-            }
-        }
-        let mut notification = plain(&words.title, &body);
-        notification
-            .action(DEFAULT_ACTION, DEFAULT_ACTION)
-            .hint(Hint::DesktopEntry(DESKTOP_ENTRY.to_owned()))
-            .hint(Hint::Category("im.received".to_owned()));
-        let handle = notification.show().ok()?;
-        Some((handle.id(), handle))
+        let (body, open) = (self.body(&words.body), self.open.clone());
+        let hints = HashMap::from([
+            ("desktop-entry", Value::from(DESKTOP_ENTRY)),
+            ("category", Value::from("im.received")),
+        ]);
+        let arguments = (
+            PRODUCT_NAME,
+            old.unwrap_or(NEW),
+            ICON_NAME,
+            &words.title,
+            body,
+            vec![DEFAULT_ACTION, &open],
+            hints,
+            USUAL_TIME,
+        );
+        // A server that was started anew gives it another number.
+        let number = self.call("Notify", &arguments)?.body().deserialize().ok()?;
+        Some((number, number))
     }
 
-    #[expect(clippy::unused_self, reason = "the servers of other systems need it")]
     pub(in crate::notification) fn close(&mut self, handle: Handle) {
-        handle.close();
+        self.call("CloseNotification", &handle);
     }
 
-    /// Listens to what the person answers, before there is anything to be answered.
-    fn listen(&mut self) {
-        if self.listener.as_ref().is_none_or(JoinHandle::is_finished) {
-            self.listener = listen(Arc::clone(&self.on_end));
+    /// A server that reads markup gets none from us: names and texts are other people's.
+    fn body(&mut self, text: &str) -> String {
+        let answer = self.call("GetCapabilities", &());
+        let capabilities: Option<Vec<String>> =
+            answer.and_then(|answer| answer.body().deserialize().ok());
+        match capabilities {
+            Some(all) if !all.iter().any(|one| one == "body-markup") => text.to_owned(),
+            _ => escaped(text),
         }
+    }
+
+    /// Asks the server on the connection that listens; nothing where there is no bus or server.
+    fn call(
+        &mut self,
+        method: &str,
+        arguments: &(impl serde::Serialize + DynamicType),
+    ) -> Option<zbus::Message> {
+        self.line.take_if(|(_, listener)| listener.is_finished());
+        if self.line.is_none() {
+            self.line = connect(Arc::clone(&self.on_end)).ok();
+        }
+        let (bus, _) = self.line.as_ref()?;
+        bus.call_method(Some(NAME), PATH, Some(NAME), method, arguments)
+            .ok()
     }
 }
 
 /// Says something that nobody answers.
 pub fn say(words: &Words) {
     // Where nothing shows notifications, there is no other place to say it.
-    let _ = plain(&words.title, &words.body).show();
-}
-
-fn plain(title: &str, body: &str) -> Notification {
-    let mut notification = Notification::new();
-    notification
+    let _ = Notification::new()
         .appname(PRODUCT_NAME)
         .icon(ICON_NAME)
-        .summary(title)
-        .body(body);
-    notification
-}
-
-/// A server that reads markup gets none from us: names and texts are other people's.
-fn body(text: &str) -> String {
-    let capabilities = notify_rust::get_capabilities().unwrap_or_default();
-    if capabilities.iter().any(|one| one == "body-markup") {
-        escaped(text)
-    } else {
-        text.to_owned()
-    }
+        .summary(&words.title)
+        .body(&words.body)
+        .show();
 }
 
 fn escaped(text: &str) -> String {
@@ -98,24 +125,13 @@ fn escaped(text: &str) -> String {
         .replace('>', "&gt;")
 }
 
-/// Where the signals come from, as the specification of notifications names it.
-const SIGNALS: &str = "type='signal',sender='org.freedesktop.Notifications',\
-     interface='org.freedesktop.Notifications',path='/org/freedesktop/Notifications'";
-
-/// A click anywhere on a notification is the action of this name.
-const DEFAULT_ACTION: &str = "default";
-
-/// Begins to listen, and listens on return. The listener ends with the session bus; nothing
-/// when there is none.
-fn listen(on_end: OnEnd) -> Option<JoinHandle<()>> {
-    let subscribe = || -> zbus::Result<zbus::blocking::MessageIterator> {
-        let bus = zbus::blocking::Connection::session()?;
-        // Before the rule, so that nothing comes between the two.
-        let signals = zbus::blocking::MessageIterator::from(&bus);
-        zbus::blocking::fdo::DBusProxy::new(&bus)?.add_match_rule(SIGNALS.try_into()?)?;
-        Ok(signals)
-    };
-    let signals = subscribe().ok()?;
+/// A connection that listens on return. Its listener ends with the session bus.
+fn connect(on_end: OnEnd) -> zbus::Result<(Connection, JoinHandle<()>)> {
+    let bus = Connection::session()?;
+    // Before the rule, so that nothing comes between the two.
+    let signals = MessageIterator::from(&bus);
+    let rule = format!("type='signal',sender='{NAME}',interface='{NAME}',path='{PATH}'");
+    zbus::blocking::fdo::DBusProxy::new(&bus)?.add_match_rule(rule.as_str().try_into()?)?;
     let thread = std::thread::Builder::new().name("notification-answers".to_owned());
     let listener = thread.spawn(move || {
         for signal in signals {
@@ -124,8 +140,8 @@ fn listen(on_end: OnEnd) -> Option<JoinHandle<()>> {
                 on_end(end);
             }
         }
-    });
-    listener.ok()
+    })?;
+    Ok((bus, listener))
 }
 
 fn end_of(signal: &zbus::Message) -> Option<End> {
@@ -155,9 +171,7 @@ mod tests {
         member: &str,
         body: &(impl serde::Serialize + zbus::zvariant::Type),
     ) -> zbus::Message {
-        let path = "/org/freedesktop/Notifications";
-        let interface = "org.freedesktop.Notifications";
-        let message = zbus::Message::signal(path, interface, member).expect("names");
+        let message = zbus::Message::signal(PATH, NAME, member).expect("names");
         message.build(body).expect("a body")
     }
 
