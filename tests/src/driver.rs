@@ -1,7 +1,11 @@
 //! One window of the app, driven by WebDriver.
 //!
-//! Each window has a WebKitWebDriver of its own, because one driver holds one session; the
-//! driver starts the app. What is on the page is asked of it as a [`Page`].
+//! Each window has a WebKitWebDriver of its own, because one driver holds one session. What is on
+//! the page is asked of it as a [`Page`].
+//!
+//! The app is started here and not by the driver. The driver would draw a port for the two to meet
+//! at and let it go again; where another test gets that port meanwhile, or the app dies, it waits
+//! for ever and says nothing.
 //!
 //! A dropped window is gone with everything that it started. `WebKitWebDriver` takes its
 //! screenshots from the page and not from the screen, so windows may cover each other.
@@ -9,25 +13,24 @@
 use std::fs::File;
 use std::ops::Deref;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::time::Instant;
 
-use anyhow::{Context as _, bail};
-use rustix::process::{Pid, Signal, kill_process};
-use serde_json::{Value, json};
+use anyhow::{Context as _, anyhow, bail, ensure};
+use serde_json::{Map, Value, json};
 
 use crate::desktop::Desktop;
 pub use crate::page::PATIENCE;
 use crate::page::{POLL, Page};
 use crate::port::free_ports;
-use crate::process::{OwnedProcess, child_of, is_alive, wait_until};
+use crate::process::OwnedProcess;
 
 /// A window of the app.
 #[derive(Debug)]
 pub struct AppWindow {
     page: Page,
-    driver: OwnedProcess,
-    app: Pid,
+    app: OwnedProcess,
+    _driver: OwnedProcess,
 }
 
 impl Deref for AppWindow {
@@ -45,74 +48,72 @@ impl AppWindow {
     ///
     /// # Errors
     ///
-    /// When the driver or the app doesn't start.
+    /// When the driver or the app doesn't start, or the app ends before it has a page.
     pub async fn open(
         desktop: &Desktop,
         binary: &Path,
         arguments: &[&str],
         log_path: &Path,
     ) -> anyhow::Result<Self> {
-        let [port] = free_ports()?;
+        let [driver_port, inspector_port] = free_ports()?;
+        let inspector = format!("127.0.0.1:{inspector_port}");
         let log = File::options().create(true).append(true).open(log_path)?;
-        let mut command = Command::new("WebKitWebDriver");
-        desktop
-            .place(&mut command)
-            .arg(format!("--port={port}"))
-            .env("TAURI_WEBVIEW_AUTOMATION", "true")
-            .env("SEALPOST_LOG", "trace")
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log);
-        let driver = OwnedProcess::start("WebKitWebDriver", &mut command)?;
-        let options = json!({ "binary": binary, "args": arguments });
-        let capabilities = [("webkitgtk:browserOptions".to_owned(), options)];
-        let page = Page::open(port, capabilities.into_iter().collect())
-            .await
-            .with_context(|| format!("the log ends with:\n{}", end_of(log_path)))?;
-        let own = binary.canonicalize()?;
-        let app = child_of(driver.id(), |program| program == own);
-        let app = app.context("the driver started no app")?;
-        Ok(Self { page, driver, app })
+        let start = |name: &str, command: &mut Command| {
+            desktop
+                .place(command)
+                .stdin(Stdio::null())
+                .stdout(log.try_clone()?)
+                .stderr(log.try_clone()?);
+            OwnedProcess::start(name, command)
+        };
+        let mut app = start(
+            "the app",
+            Command::new(binary)
+                .args(arguments)
+                .env("WEBKIT_INSPECTOR_SERVER", &inspector)
+                .env("TAURI_WEBVIEW_AUTOMATION", "true")
+                .env("SEALPOST_LOG", "trace"),
+        )?;
+        let driver = start(
+            "WebKitWebDriver",
+            Command::new("WebKitWebDriver")
+                .arg(format!("--port={driver_port}"))
+                .arg(format!("--target={inspector}")),
+        )?;
+        let page = tokio::select! {
+            page = Page::open(driver_port, Map::new()) => page,
+            status = until_ended(&mut app) => Err(anyhow!("the app ended: {status}")),
+        };
+        let page = page.with_context(|| format!("the log ends with:\n{}", end_of(log_path)))?;
+        Ok(Self {
+            page,
+            app,
+            _driver: driver,
+        })
     }
 
     /// The process id of the app.
     #[must_use]
     pub fn app_id(&self) -> u32 {
-        self.app.as_raw_nonzero().get().unsigned_abs()
+        self.app.id()
     }
 
-    /// Kills the app with SIGKILL, and then whatever it left behind.
-    /// Its files are closed and its names are free on return.
+    /// Kills the app and all that it started with SIGKILL. Its files are closed and its names
+    /// are free on return.
+    pub fn kill(mut self) {
+        self.app.kill();
+    }
+
+    /// Ends the app as the end of a session does, and waits for that: an app that starts while
+    /// an earlier one is still ending would hand its work over to that one.
     ///
     /// # Errors
     ///
-    /// When it doesn't die in time.
-    pub fn kill(mut self) -> anyhow::Result<()> {
-        let _ = kill_process(self.app, Signal::KILL);
-        let app = self.app_id();
-        let end = wait_until("the end of the app", PATIENCE, || {
-            (!is_alive(app)).then_some(())
-        });
-        self.driver.kill();
-        end
-    }
-
-    /// Closes the WebDriver session, which closes the app, and waits for its end: an app that
-    /// starts while an earlier one is still ending would hand its work over to that one.
-    ///
-    /// # Errors
-    ///
-    /// When the driver refuses, or the app doesn't end in time.
-    pub async fn close(self) -> anyhow::Result<()> {
-        self.client()
-            .clone()
-            .close()
-            .await
-            .context("the window did not close")?;
-        let app = self.app_id();
-        wait_until("the end of the app", PATIENCE, || {
-            (!is_alive(app)).then_some(())
-        })
+    /// When it doesn't end in time, or not well.
+    pub fn close(mut self) -> anyhow::Result<()> {
+        let status = self.app.terminate(PATIENCE)?;
+        ensure!(status.success(), "the app ended badly: {status}");
+        Ok(())
     }
 
     /// Reads the QR code that the window shows off a picture of it, which is left at `path`.
@@ -177,6 +178,15 @@ impl AppWindow {
     }
 }
 
+async fn until_ended(process: &mut OwnedProcess) -> ExitStatus {
+    loop {
+        match process.status() {
+            Some(status) => return status,
+            None => tokio::time::sleep(POLL).await,
+        }
+    }
+}
+
 /// Reads the only QR code of a picture. Its dots may by chance look like the corner of another,
 /// so only what can be decoded counts.
 fn read_qr_code(picture: &image::DynamicImage) -> anyhow::Result<String> {
@@ -210,6 +220,7 @@ mod tests {
 
     use super::*;
     use crate::desktop::Keychain;
+    use crate::process::is_alive;
 
     /// Shows that the desktop and the driver work before any window of the app is blamed.
     #[tokio::test]
@@ -232,7 +243,18 @@ mod tests {
             .unwrap();
         assert!(picture.width() > 100);
         let app = window.app_id();
-        window.kill().unwrap();
+        window.kill();
         assert!(!is_alive(app));
+    }
+
+    #[tokio::test]
+    async fn an_app_that_ends_before_its_page_is_not_waited_for() {
+        let desktop = Desktop::start(Keychain::Missing).unwrap();
+        let log = desktop.folder().join("driver.log");
+        let arguments = ["-c", "echo last words; exit 7"];
+        let opened = AppWindow::open(&desktop, Path::new("sh"), &arguments, &log).await;
+        let said = format!("{:#}", opened.unwrap_err());
+        assert!(said.contains("last words"), "{said}");
+        assert!(said.contains("exit status: 7"), "{said}");
     }
 }

@@ -58,7 +58,7 @@ impl OwnedProcess {
 
     /// Whether the process is still there.
     pub fn is_running(&mut self) -> bool {
-        self.poll().is_none()
+        self.status().is_none()
     }
 
     /// Stops the process where it is, or lets it go on.
@@ -81,7 +81,7 @@ impl OwnedProcess {
     ///
     /// When it is still running after `patience`.
     pub fn terminate(&mut self, patience: Duration) -> anyhow::Result<ExitStatus> {
-        if self.poll().is_none() {
+        if self.status().is_none() {
             // It may end between the look and the signal; waiting tells.
             let _ = kill_process(self.pid(), Signal::TERM);
         }
@@ -96,7 +96,7 @@ impl OwnedProcess {
     pub fn wait(&mut self, patience: Duration) -> anyhow::Result<ExitStatus> {
         let deadline = Instant::now() + patience;
         loop {
-            if let Some(status) = self.poll() {
+            if let Some(status) = self.status() {
                 return Ok(status);
             }
             if Instant::now() >= deadline {
@@ -114,7 +114,8 @@ impl OwnedProcess {
         }
     }
 
-    fn poll(&mut self) -> Option<ExitStatus> {
+    /// How the process ended, if it has.
+    pub fn status(&mut self) -> Option<ExitStatus> {
         if self.ended.is_none() {
             self.ended = self.child.try_wait().ok().flatten();
         }

@@ -301,5 +301,5 @@ async fn look_in_window(stage: &Stage) -> anyhow::Result<()> {
     window.element("is-announced").await?;
     window.click("announce-relay").await?;
     wait_until("the end of the announcement", BACK_MAX, is_listed(false))?;
-    window.close().await
+    window.close()
 }

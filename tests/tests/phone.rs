@@ -80,7 +80,7 @@ async fn play(network: LocalNetwork) -> anyhow::Result<()> {
         let (there, here) = (phone.seen().await, stage.window.seen().await);
         return Err(error.context(format!("phone: {there}\nwindow: {here}")));
     }
-    stage.window.close().await
+    stage.window.close()
 }
 
 impl Stage {

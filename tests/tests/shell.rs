@@ -262,7 +262,7 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
         .await
         .unwrap();
     stage.until_on_screen(true).unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

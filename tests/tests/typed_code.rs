@@ -179,7 +179,7 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     // The door was opened for the code alone.
     until_shut(&relay).await.unwrap();
     for window in [anna, ben] {
-        window.close().await.unwrap();
+        window.close().unwrap();
     }
 }
 
@@ -308,7 +308,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     .await
     .unwrap();
     for window in [anna, ben] {
-        window.close().await.unwrap();
+        window.close().unwrap();
     }
 }
 
@@ -345,14 +345,14 @@ async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
 
     // Killed in the middle: the code is gone, and that is said.
     ensure_given(&anna).await.unwrap();
-    anna.kill().unwrap();
+    anna.kill();
     ben.type_into("invitation-input", &next).await.unwrap();
     ben.type_into("code-relay", &relay).await.unwrap();
     ben.click("connect").await.unwrap();
     until_error(&ben, "code-relay-unreached-refused")
         .await
         .unwrap();
-    ben.kill().unwrap();
+    ben.kill();
     for (profile, lost) in [("anna", "given"), ("ben", "taken")] {
         let window = stage.open(profile).await.unwrap();
         window.element("lost-code").await.unwrap();
@@ -369,7 +369,7 @@ async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
             .until_view("nothing lost", |view| view["codes"]["lost"].is_null())
             .await
             .unwrap();
-        window.close().await.unwrap();
+        window.close().unwrap();
     }
 }
 

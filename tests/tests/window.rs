@@ -92,7 +92,7 @@ async fn two_people_pair_and_write_to_each_other_while_one_is_killed() {
     stage.check_that_profile_is_locked(&anna).unwrap();
     stage.measure_warm_start(&mut ben).await.unwrap();
     for person in [anna, ben] {
-        person.window.unwrap().close().await.unwrap();
+        person.window.unwrap().close().unwrap();
     }
 }
 
@@ -113,7 +113,7 @@ async fn a_computer_without_a_keychain_asks_for_a_passphrase() {
     window.type_into("device-name", person.name).await.unwrap();
     window.click("start-group").await.unwrap();
     window.element("qr-code").await.unwrap();
-    person.window.take().unwrap().kill().unwrap();
+    person.window.take().unwrap().kill();
 
     // The keys are in the file now, and only the passphrase opens it.
     stage.open(&mut person).await.unwrap();
@@ -234,7 +234,7 @@ impl Stage {
             ben.write().await?;
             anna.write().await?;
         }
-        ben.window.take().context("no window")?.kill()?;
+        ben.window.take().context("no window")?.kill();
         for _ in 0..PART {
             anna.write().await?;
         }
@@ -309,7 +309,7 @@ impl Stage {
     /// How long a window takes until a person can write in it, when all of it was used just
     /// before. Kept beside the pictures; a busy machine is no failure here.
     async fn measure_warm_start(&self, person: &mut Person) -> anyhow::Result<()> {
-        person.window.take().context("no window")?.close().await?;
+        person.window.take().context("no window")?.close()?;
         let start = Instant::now();
         self.open(person).await?;
         person.window()?.element("composer").await?;

@@ -59,7 +59,7 @@ async fn measure() -> anyhow::Result<()> {
     for host in HOSTS {
         phones.push(pair_phone(&window, host).await?);
     }
-    window.close().await?;
+    window.close()?;
 
     let mut command = Command::new(&app);
     desktop

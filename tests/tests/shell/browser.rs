@@ -38,5 +38,5 @@ async fn a_browser_gets_the_link_and_what_the_person_set_but_nothing_that_the_ap
     assert!(seen.contains("WEBKIT_SKIA_ENABLE_CPU_RENDERING=1"));
     let own = std::fs::read_to_string(format!("/proc/{}/environ", window.app_id())).unwrap();
     assert!(own.contains("WEBKIT_DISABLE_") && !seen.contains("WEBKIT_DISABLE_"));
-    window.close().await.unwrap();
+    window.close().unwrap();
 }

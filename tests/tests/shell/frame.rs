@@ -18,14 +18,14 @@ async fn keys_zoom_from_the_first_screen_on_and_the_next_start_keeps_it() {
             .await
             .unwrap();
     }
-    window.close().await.unwrap();
+    window.close().unwrap();
 
     let window = stage.open(&[]).await.unwrap();
     window.element("device-name").await.unwrap();
     until_zoom(&window, 200).await.unwrap();
     zoom_by(&stage, &window, "ctrl+minus", 175).await.unwrap();
     zoom_by(&stage, &window, "ctrl+0", 100).await.unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 }
 
 async fn zoom_by(

@@ -30,7 +30,7 @@ async fn a_locked_keychain_is_named_and_tried_again() {
     stage.desktop.unlock_keychain().unwrap();
     window.click("try-keychain-again").await.unwrap();
     window.element("device-name").await.unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -65,7 +65,7 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
     stage.desktop.unlock_keychain().unwrap();
     window.click("try-keychain-again").await.unwrap();
     window.element("device-name").await.unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -76,7 +76,7 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
     window.type_into("device-name", "Anna").await.unwrap();
     window.click("start-group").await.unwrap();
     window.element("qr-code").await.unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 
     let secrets = Secrets::of(&stage.desktop).unwrap();
     let kept = secrets.read_all().unwrap();
@@ -95,7 +95,7 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
     secrets.write_all(&kept, <[u8]>::to_vec).unwrap();
     window.click("try-keychain-again").await.unwrap();
     window.element("group").await.unwrap();
-    window.close().await.unwrap();
+    window.close().unwrap();
 
     secrets.remove_all().unwrap();
     let window = stage.open(&[]).await.unwrap();
@@ -108,5 +108,5 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
         secrets.read_all().unwrap().is_empty(),
         "keys were made anew"
     );
-    window.close().await.unwrap();
+    window.close().unwrap();
 }

@@ -1,9 +1,12 @@
 //! A click on a notification leads to its group, whatever state the window is in.
 
+use std::process::Command;
+
 use anyhow::ensure;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
+use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
 use serde_json::json;
 
@@ -49,7 +52,51 @@ async fn a_click_leads_out_of_hiding_off_the_task_bar_and_through_a_dialog() {
         click_next(&window, &notices, &guest, dialog).await.unwrap();
         assert!(!window.is_shown("close-dialog").await, "{dialog} covers it");
     }
-    window.close().await.unwrap();
+    window.close().unwrap();
+}
+
+/// Like GNOME's, it tells of a click only to the connection that showed the notification.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_click_in_dunst_brings_the_window_back() -> anyhow::Result<()> {
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let stage = Stage::set(Keychain::Unlocked)?;
+    let _tray = TrayHost::start(&stage.desktop)?;
+    let mut dunst = Command::new("dunst");
+    // Nothing goes away by itself, however slow the machine is.
+    let settings = stage.desktop.folder().join("dunstrc");
+    std::fs::write(&settings, "[urgency_normal]\ntimeout = 0\n")?;
+    dunst.arg("-config").arg(settings);
+    let _dunst = OwnedProcess::start("dunst", stage.desktop.place(&mut dunst))?;
+    let until_shown = |count: &str| {
+        wait_until(&format!("{count} notifications"), PATIENCE, || {
+            (dunstctl(&stage, &["count", "displayed"]).ok()? == count).then_some(())
+        })
+    };
+    until_shown("0")?;
+    let window = stage.open(&[]).await?;
+    let guest = Device::new("guest", "Ben")?;
+    pair(&window, &guest).await?;
+    window.element("composer").await?;
+    stage.close_window()?;
+    // It says once that it goes on in the tray.
+    until_shown("1")?;
+    dunstctl(&stage, &["close-all"])?;
+    until_shown("0")?;
+    guest.run_well(&["send", "hello", "--wait", "20"])?;
+    until_shown("1")?;
+    dunstctl(&stage, &["action", "0"])?;
+    stage.until_on_screen(true)?;
+    window
+        .run_until("the message", LAST_TEXT_IS, vec![json!("hello")])
+        .await?;
+    window.close()
+}
+
+fn dunstctl(stage: &Stage, arguments: &[&str]) -> anyhow::Result<String> {
+    let mut command = Command::new("dunstctl");
+    let output = stage.desktop.place(&mut command).args(arguments).output()?;
+    ensure!(output.status.success(), "dunstctl failed: {output:?}");
+    Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
 /// Has the other device write, clicks on what comes of it, and waits until it is shown.

@@ -12,7 +12,7 @@ use image::RgbImage;
 use rustix::process::{Pid, Signal, kill_process};
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::driver::PATIENCE;
-use sealpost_tests::process::{child_of, wait_until};
+use sealpost_tests::process::{OwnedProcess, child_of, wait_until};
 
 use super::stage::{ONE_AT_A_TIME, Stage};
 
@@ -57,14 +57,68 @@ async fn the_renderer_that_the_app_chooses_draws_and_imitates_no_graphics_card()
     assert!(may_have_card || !loaded.contains("libLLVM"));
 }
 
+/// Without a graphics card the other renderer is the first, so the app is shown the sign of one.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
+    const WITH_CARD: &str = r#"
+        set -e
+        cd "$XDG_RUNTIME_DIR"
+        mkdir dev
+        mount --rbind /dev dev
+        mount -t tmpfs tmpfs /dev
+        ln -s "$PWD"/dev/* /dev
+        touch /dev/dxg
+        if [ -e /sys/module/nvidia ]; then mount -t tmpfs tmpfs /sys/module; fi
+        exec "$0" "$@"
+    "#;
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let mut stage = Stage::set(Keychain::Unlocked).unwrap();
+    stage.desktop.leave_renderer_open();
+    let app = stage.command(&[]);
+    let mut command = Command::new("unshare");
+    stage
+        .desktop
+        .place(&mut command)
+        .args(["--map-current-user", "--keep-caps", "--mount"])
+        .args(["sh", "-c", WITH_CARD])
+        .arg(app.get_program())
+        .args(app.get_args());
+    let mut app = OwnedProcess::start("the app", &mut command).unwrap();
+    let mut killed = HashSet::new();
+    wait_until("the other renderer", PATIENCE, || {
+        let page = page_of(app.id());
+        let environment = std::fs::read(format!("/proc/{}/environ", app.id())).ok()?;
+        if String::from_utf8_lossy(&environment).contains("WEBKIT_DISABLE_DMABUF_RENDERER=1") {
+            return Some(());
+        }
+        // As a bad driver would, again and again.
+        kill_process(page?, Signal::KILL).ok()?;
+        killed.insert(page);
+        None
+    })
+    .unwrap();
+    assert!(!killed.is_empty(), "the first renderer was never tried");
+    until_still(&stage, "the page is drawn", has_letters).unwrap();
+    // It is the one app of its profile again.
+    stage.start_again(&[]).unwrap();
+    assert!(app.terminate(PATIENCE).unwrap().success());
+}
+
 /// The smooth edges of letters have more shades than an empty window with its frame.
 fn has_letters(picture: &RgbImage) -> bool {
     const SHADES_MIN: usize = 700;
     picture.pixels().collect::<HashSet<_>>().len() >= SHADES_MIN
 }
 
+/// The page's process, once it talks to the app: WebKit aborts an app whose page dies earlier.
 fn page_of(app: u32) -> Option<Pid> {
-    child_of(app, |program: &Path| program.ends_with("WebKitWebProcess"))
+    let page = child_of(app, |program: &Path| program.ends_with("WebKitWebProcess"))?;
+    let threads = std::fs::read_dir(format!("/proc/{}/task", page.as_raw_nonzero())).ok()?;
+    threads
+        .flatten()
+        .filter_map(|thread| std::fs::read_to_string(thread.path().join("comm")).ok())
+        .any(|name| name.contains("ReceiveQueue"))
+        .then_some(page)
 }
 
 /// Waits for a picture of the screen in which something is so, twice in a row.

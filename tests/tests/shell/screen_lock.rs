@@ -35,5 +35,5 @@ async fn a_locked_screen_locks_the_app_whoever_says_so() {
         window.click("try-keychain-again").await.unwrap();
         window.element("group").await.unwrap();
     }
-    window.close().await.unwrap();
+    window.close().unwrap();
 }

@@ -34,5 +34,5 @@ async fn a_request_to_join_stays_in_sight_when_something_else_changes() -> anyho
     window.invoke("rename_group", renamed).await?;
     window.run_until("the new name", IS_RENAMED, vec![]).await?;
     assert_eq!(window.run(ACCEPT_IS_IN_SIGHT, vec![]).await?, true);
-    window.close().await
+    window.close()
 }

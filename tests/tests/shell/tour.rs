@@ -53,7 +53,7 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
     window.click("issues").await?;
     window.element("issue").await?;
     picture(&window, "issues").await?;
-    window.close().await
+    window.close()
 }
 
 /// Each text is shown before the next is written, and the window's own reach the relay.

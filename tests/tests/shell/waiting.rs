@@ -38,7 +38,7 @@ async fn what_waits_for_a_relay_outlives_a_kill_and_goes_once_it_is_on() {
     window.type_into("composer", DRAFT).await.unwrap();
     let is_kept = |view: &Value| view["groups"][0]["draft"] == DRAFT;
     window.until_view("the draft", is_kept).await.unwrap();
-    window.kill().unwrap();
+    window.kill();
 
     // All is as it was, and the relay is off as it was.
     let window = stage.open(&[]).await.unwrap();
@@ -60,7 +60,7 @@ async fn what_waits_for_a_relay_outlives_a_kill_and_goes_once_it_is_on() {
     let message = reading.wait_for("message").unwrap();
     assert_eq!(message["text"], TEXT);
     drop(reading);
-    window.close().await.unwrap();
+    window.close().unwrap();
 }
 
 /// Switches the relay in its panel and closes that.

@@ -90,12 +90,12 @@ async fn measure() -> anyhow::Result<()> {
         MEMORY_GOAL,
     )?);
     let files = mapped_files(window.app_id());
-    window.close().await?;
+    window.close()?;
 
     let window = stage
         .start("warm start to a usable window", "1.5 s")
         .await?;
-    window.close().await?;
+    window.close()?;
     drop_from_cache(&files);
     let window = stage.start("cold start to a usable window", "-").await?;
     long_history(&window, messages).await?;
@@ -105,7 +105,7 @@ async fn measure() -> anyhow::Result<()> {
         window.app_id(),
         MEMORY_GOAL,
     )?);
-    window.close().await?;
+    window.close()?;
     idle(&stage).await
 }
 
