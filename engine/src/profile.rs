@@ -26,9 +26,11 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 use serde::{Deserialize, Serialize};
 
 use crate::backup;
+use crate::core::error::StorageFault;
 use crate::durable_file;
 use crate::link::Links;
 use crate::namespace::Namespace;
+use crate::store::salvage;
 
 /// The format of `profile.json` that this version writes.
 const FORMAT: u32 = 1;
@@ -356,6 +358,16 @@ impl Profile {
     /// [`ProfileError::Io`] when the directory can't be listed.
     pub fn namespaces(&self) -> Result<Vec<Namespace>, ProfileError> {
         list_namespaces(&self.directory)
+    }
+
+    /// Takes a group whose database can't be opened for good out of [`Self::namespaces`]. The
+    /// file is kept under its name with `.damaged-` and a number. The group must not be open.
+    ///
+    /// # Errors
+    ///
+    /// What keeps the file from being kept; it stays where it was then.
+    pub fn retire_group(&self, namespace: &Namespace) -> Result<(), StorageFault> {
+        salvage::retire(&database_path(self.directory(), namespace))
     }
 
     /// Names a new group. Nothing is written but the count of groups, so that no name is

@@ -117,7 +117,7 @@ pub enum AppErrorCode {
     KeychainUnusable,
     /// One of the keys of the device that asks belongs to a member.
     KeysMismatch,
-    /// The keys are of a newer version of this app.
+    /// The keys are of a newer version of this app: format `found`, and it knows `known`.
     KeysTooNew,
     /// Only addresses that begin with http or https are opened.
     LinkRefused,
@@ -153,6 +153,8 @@ pub enum AppErrorCode {
     PhonePairingOver,
     /// There is no such phone.
     PhoneUnknown,
+    /// What is known of the phones can't be opened again; `kind` says why.
+    PhonesLost,
     /// This computer is in no network in which a phone could reach it.
     PhonesNeedNetwork,
     /// The relay on this computer doesn't run, and phones come in through it.

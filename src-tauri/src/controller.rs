@@ -44,13 +44,14 @@ mod support;
 mod tests;
 mod upkeep;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use sealpost_engine::clock::Clock;
 use sealpost_engine::discovery::Discovery;
+use sealpost_engine::engine::OpenError;
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::Profile;
@@ -141,10 +142,8 @@ struct State {
     network: NetworkSlot,
     phones: PhonesSlot,
     codes: CodesSlot,
-    /// What went wrong at the start without ending it.
-    failure: Option<AppError>,
-    /// The groups whose database another program holds.
-    held_elsewhere: BTreeSet<Namespace>,
+    /// The groups that couldn't be opened, and why.
+    unopened: BTreeMap<Namespace, OpenError>,
     has_tray: bool,
     changed_rows: BTreeMap<String, ChangedRows>,
     /// How groups ended, or that they go on, as far as it isn't on disk yet.

@@ -474,6 +474,9 @@ pub struct RelayView {
     /// How many messages wait in it.
     #[ts(type = "number")]
     pub waiting_blobs: u64,
+    /// For how many devices they wait.
+    #[ts(type = "number")]
+    pub waiting_inboxes: u64,
     /// How many bytes they take.
     #[ts(type = "number")]
     pub stored_bytes: u64,

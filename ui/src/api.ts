@@ -84,6 +84,7 @@ export interface Api {
   unlock(passphrase: string): Promise<void>;
   copyText(text: string): Promise<void>;
   ready(): Promise<void>;
+  retireDamagedGroups(): Promise<void>;
   arrived(id: number): Promise<void>;
   showing(group: string | null, issues: boolean): Promise<void>;
   used(): Promise<void>;
@@ -120,6 +121,7 @@ export interface Api {
   setPhonesOn(on: boolean): Promise<void>;
   tryPhoneDoorAgain(): Promise<void>;
   choosePhonePort(): Promise<void>;
+  startPhonesAnew(): Promise<void>;
   relayCode(group: string | null): Promise<RelayCode>;
   setRelayPorts(args: SetRelayPorts): Promise<void>;
   setSettings(args: SetSettings): Promise<void>;
@@ -184,6 +186,7 @@ export function makeApi(channel: Channel): Api {
     unlock: (passphrase) => call("unlock", { passphrase }),
     copyText: (text) => call("copy_text", { text }),
     ready: () => call("ready"),
+    retireDamagedGroups: () => call("retire_damaged_groups"),
     arrived: (id) => call("arrived", { id }),
     showing: (group, issues) => call("showing", { group, issues }),
     used: () => call("used"),
@@ -220,6 +223,7 @@ export function makeApi(channel: Channel): Api {
     setPhonesOn: (on) => call("set_phones_on", { on }),
     tryPhoneDoorAgain: () => call("try_phone_door_again"),
     choosePhonePort: () => call("choose_phone_port"),
+    startPhonesAnew: () => call("start_phones_anew"),
     relayCode: (group) => call("relay_code", { group }),
     setRelayPorts: (args) => call("set_relay_ports", args),
     setSettings: (args) => call("set_settings", args),

@@ -190,7 +190,7 @@ export class GroupMessages {
     const page = await this.#page(newest + 1, limit);
     if (jump !== this.#jumps) return;
     const first = page.messages[0]?.position ?? newest;
-    const kept = this.rows.filter((row) => row.position < first);
+    const kept = page.more ? this.rows.filter((row) => row.position < first) : [];
     const after = this.rows.filter((row) => row.position > newest);
     this.rows = [...kept, ...page.messages, ...after];
   }
@@ -228,7 +228,8 @@ export class GroupMessages {
       this.newer = true;
       return;
     }
-    const kept = more && first > last + 1 ? [] : this.rows.filter((row) => row.position < first);
+    // Where the app has nothing older, what stands before was deleted.
+    const kept = !more || first > last + 1 ? [] : this.rows.filter((row) => row.position < first);
     if (kept.length === 0) this.more = more;
     const rows = [...kept, ...fetched];
     if (rows.length <= ROWS_MAX || this.isReadAtEnd) {

@@ -125,6 +125,18 @@ describe("the loaded messages", () => {
     expect(positions(messages)).toEqual(range(401, 700));
   });
 
+  it("lose what was deleted, wherever it stood and wherever they reach", async () => {
+    for (const [count, deleted, place] of [[1, 1, null], [5, 1, null], [5, 3, null], [5, 5, null], [1_000, 1, 10], [1_000, 7, 10]] as const) {
+      const store = new Store(count);
+      const messages = new GroupMessages(store.api, "g");
+      await (place === null ? messages.open() : messages.jumpTo(place));
+      const before = positions(messages);
+      store.rows = store.rows.filter((row) => row.position !== deleted);
+      await messages.handleChanged(deleted);
+      expect(positions(messages)).toEqual(before.filter((position) => position !== deleted));
+    }
+  });
+
   it("of an empty group are none, and the first one appears", async () => {
     const store = new Store(0);
     const messages = new GroupMessages(store.api, "g");

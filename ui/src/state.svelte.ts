@@ -233,8 +233,12 @@ export class Desk {
       if (hasJustPaired(before?.groups.find(({ id }) => id === group.id), group)) this.#handlePaired(group.id);
     }
     this.#keepPlaceValid(before, view);
-    // Whoever unlocks the app need not be whoever a text was for.
-    if (view.screen !== "ready" && view.screen !== "firstStart") this.reception.forget();
+    // Whoever stands at a locked app, or unlocks it, need not be whoever a text was for.
+    if (view.screen !== "ready" && view.screen !== "firstStart") {
+      this.reception.forget();
+      if (before?.screen !== view.screen) this.spoken = "";
+    }
+    if (this.search.hits.some((hit) => this.group(hit.group) === null)) this.search.type("");
     if (view.destination !== null && view.screen !== "starting") this.#arrive(view.destination);
   }
 

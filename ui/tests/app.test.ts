@@ -43,6 +43,23 @@ describe("the relay", () => {
     await page.getByText("relay.example.net").first().waitFor();
   });
 
+  it("speaks the verdict on a new address in its dialog, keeps it for no other, and can be tested afterwards", async () => {
+    const page = await open();
+    await at(page, "show-relay").click();
+    await at(page, "test-relay").click();
+    await page.locator('[data-step="web"][data-state="ok"]').waitFor();
+    await at(page, "change-relay").click();
+    const dialog = at(page, "relay-change-dialog");
+    await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
+    await sample(page, (app) => (app.failingStep = "key"));
+    await dialog.getByTestId("test-relay").click();
+    await dialog.locator("[aria-live]").getByText("Check its key").waitFor({ state: "attached" });
+    await at(page, "relay-address").fill("trueseal://x@other.example.net:7700");
+    await dialog.getByTestId("test-steps").waitFor({ state: "detached" });
+    await at(page, "close-dialog").click();
+    expect(await at(page, "test-relay").isEnabled()).toBe(true);
+  });
+
   it("keeps the ports that it was given, and takes no others than ports", async () => {
     const page = await open();
     await at(page, "show-relay").click();
@@ -140,6 +157,16 @@ describe("the settings", () => {
     await at(page, "locked").waitFor();
     await at(page, "try-keychain-again").click();
     await page.locator('[data-testid="keychain-trouble"][data-kind="locked"]').waitFor();
+  });
+
+  it("leave no message for a screen reader behind the lock", async () => {
+    const page = await open("?scene=passphrase-kept");
+    await at(page, "composer").waitFor();
+    await play(page, "receive", "devices", "a rare canary");
+    await at(page, "spoken").getByText("canary").waitFor({ state: "attached" });
+    await page.keyboard.press("Control+l");
+    await at(page, "passphrase").waitFor();
+    expect(await page.locator("body").textContent()).not.toContain("canary");
   });
 
   it("lock nobody out who is there: keys and the pointer are told to the app", async () => {

@@ -1,7 +1,7 @@
 // The main job, as a person does it: start, pair from either side, write, read.
 
 import { describe, expect, it } from "vitest";
-import { at, openGroup, play, settled, useWindows } from "./fixture";
+import { at, openGroup, play, sample, settled, useWindows } from "./fixture";
 
 const KEY = "38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a1260027e4b46c1f4884c67";
 const LINK = `trueseal://${KEY}@192.168.178.24:7700?push=7701#tsp1_q83vASNFZ4mrze8BI0Vni`;
@@ -53,6 +53,17 @@ describe("the admitting side", () => {
     await at(page, "close-code").click();
     await at(page, "new-code").click();
     await at(page, "qr-code").locator("svg").waitFor();
+  });
+
+  it("opens no new code by itself when one closes that was there before its page", async () => {
+    const page = await open();
+    await at(page, "pair-device").click();
+    await at(page, "qr-code").waitFor();
+    for (const tab of [1, 0]) await page.getByRole("tab").nth(tab).click();
+    await at(page, "close-code").click();
+    await at(page, "new-code").waitFor();
+    await settled(page);
+    expect(await sample(page, (app) => app.group("devices").pairing)).toBeNull();
   });
 });
 
@@ -194,6 +205,17 @@ describe("the panels", () => {
     await page.keyboard.press("Escape");
     await page.locator("dialog").waitFor({ state: "detached" });
     expect(await state.evaluate((button) => button === document.activeElement)).toBe(true);
+  });
+});
+
+describe("a group that is damaged", () => {
+  it.each([["failed:storage", "start-group"], ["one-closed", "composer"]])("can be left behind in %s", async (scene, then) => {
+    const page = await open(`?scene=${scene}`);
+    await at(page, "retire-group").click();
+    expect(await page.locator("dialog").innerText()).toContain("Nothing is deleted");
+    await at(page, "confirm-go").click();
+    await at(page, then).waitFor();
+    await at(page, "error").waitFor({ state: "detached" });
   });
 });
 

@@ -193,6 +193,13 @@ describe("the ways out", () => {
     await page.locator('[data-group="destroyed"]').waitFor({ state: "detached" });
   });
 
+  it("keep within reach what was being written when the group ended", async () => {
+    const page = await open();
+    await at(page, "composer").fill("half a thought");
+    await play(page, "change", "devices", { status: "notJoined", statusReason: "removed" });
+    expect(await at(page, "unsent-draft").inputValue()).toBe("half a thought");
+  });
+
   it("destroy nothing before it was understood", async () => {
     const page = await open();
     await at(page, "show-members").click();
@@ -237,6 +244,19 @@ describe("the search", () => {
     await page.locator(".found").getByText("图书馆").waitFor();
     await settled(page);
     await expect.poll(() => page.evaluate(() => document.activeElement?.classList.contains("found"))).toBe(true);
+  });
+
+  it("keeps nothing of a group that was erased", async () => {
+    const page = await open();
+    await play(page, "receive", "destroyed", "a rare canary");
+    await page.keyboard.press("Control+f");
+    await page.keyboard.type("canary");
+    await at(page, "search-hit").click();
+    await at(page, "erase-group").click();
+    await at(page, "confirm-go").click();
+    await page.locator('[data-group="destroyed"]').waitFor({ state: "detached" });
+    await page.keyboard.press("Control+f");
+    expect(await at(page, "search-page").innerText()).not.toContain("rare");
   });
 
   it("shows text only, never markup, and says when there is nothing", async () => {

@@ -116,6 +116,15 @@ describe("phones", () => {
     await at(page, "phones-new-port").waitFor({ state: "detached" });
   });
 
+  it("have a way out where their data is lost", async () => {
+    const page = await open("?scene=phones:lost");
+    await press("phones-open", "phones-anew")(page);
+    expect(await page.locator("dialog").innerText()).toContain("paired again");
+    await at(page, "confirm-go").click();
+    await at(page, "no-phones").waitFor();
+    expect(await at(page, "error").count()).toBe(0);
+  });
+
   it("say what was refused where it was asked for", async () => {
     const page = await open("?scene=phones:list");
     await play(page, "refuse", "start_phone_pairing", "phones-need-network");

@@ -32,7 +32,8 @@ export const phoneScenes: Record<string, Scene> = {
   "phones-off": { address: "?scene=phones:off", isVariant: true, go: phones },
   "phones-port": { address: "?scene=phones:port", go: phones },
   "phones-port-ask": { address: "?scene=phones:port", isVariant: true, go: dialog(null, "phones-open", "phones-new-port") },
-  "phones-unusable": { address: "?scene=phones:unusable", isVariant: true, go: phones },
+  "phones-lost": { address: "?scene=phones:lost", isVariant: true, go: phones },
+  "phones-lost-ask": { address: "?scene=phones:lost", isVariant: true, go: dialog(null, "phones-open", "phones-anew") },
   "phones-no-network": { address: "?scene=phones:no-network", isVariant: true, go: phones },
   "message-via": { address: "", tall: 760, go: group("states") },
 };

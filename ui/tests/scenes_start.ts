@@ -27,6 +27,7 @@ export const startScenes: Record<string, Scene> = {
   "keychain-other-profile": { address: "?scene=keychain:otherProfile" },
   "passphrase-choose": { address: "?scene=keychain:missing", go: press("use-passphrase") },
   "passphrase": { address: "?scene=passphrase" },
+  "passphrase-lost": { address: "?scene=passphrase", isVariant: true, go: press("passphrase-lost") },
   "passphrase-wrong": {
     address: "?scene=passphrase",
     isVariant: true,
@@ -40,6 +41,7 @@ export const startScenes: Record<string, Scene> = {
   "keychain-missing-german": { address: "?scene=keychain:missing&lang=de" },
   "failed": { address: "?scene=failed:profile-in-use" },
   "failed-storage": { address: "?scene=failed:storage" },
+  "failed-retire": { address: "?scene=failed:storage", isVariant: true, go: press("retire-group") },
   "failed-newer-data": { address: "?scene=failed:profile-too-new" },
   "pair-code": { address: "", go: press("pair-device") },
   "pair-group-of-one": { address: "", go: after(group("alone"), press("pair-first"), async (page) => at(page, "pair-alone").waitFor()) },

@@ -41,10 +41,10 @@ pub(crate) fn key_store_error(error: KeyStoreError) -> Failure {
             "The profile was copied or moved without its keys.",
             "Use the profile that they belong to. No new keys were made.",
         ),
-        KeyStoreError::TooNew => keys(
+        KeyStoreError::TooNew { found, known } => keys(
             "keys-too-new",
             "The stored keys were written by a newer version of Sealpost.",
-            "This version can't read them.",
+            format!("Their format is {found}; this program knows up to {known}."),
             "Update this program. Nothing was changed.",
         ),
         KeyStoreError::WrongPassphrase => keys(

@@ -21,7 +21,8 @@ pub(crate) fn links_open_error(error: LinksOpenError) -> Failure {
             Exit::Keys,
             "The key of the links is gone.",
             "Their data is here, but the keychain or the key file has no key for it.",
-            "Restore the keychain or the key file from a backup. No new key was made.",
+            "Restore the keychain or the key file from a backup, or move links.db away and pair \
+             again. No new key was made.",
         ),
         LinksOpenError::Storage(fault) => storage_fault(fault),
         LinksOpenError::StoreTooNew { found, known } => Failure::new(

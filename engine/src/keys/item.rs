@@ -192,7 +192,10 @@ impl KeyItem {
         let mut body = body.strip_prefix(MAGIC).ok_or(KeyStoreError::Damaged)?;
         let [format, found] = *take::<2>(&mut body)?;
         if format == 0 || format > FORMAT {
-            return Err(KeyStoreError::TooNew);
+            return Err(KeyStoreError::TooNew {
+                found: format,
+                known: FORMAT,
+            });
         }
         if found != kind {
             return Err(KeyStoreError::Damaged);
@@ -503,7 +506,10 @@ mod tests {
         let newer = KeyItem::from_bytes(bytes);
         assert_eq!(
             GroupKeys::decode(&newer, &other).unwrap_err(),
-            KeyStoreError::TooNew
+            KeyStoreError::TooNew {
+                found: FORMAT + 1,
+                known: FORMAT
+            }
         );
     }
 

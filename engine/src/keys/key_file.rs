@@ -305,7 +305,10 @@ impl<'a> Head<'a> {
         let mut rest = covered.strip_prefix(MAGIC).ok_or(KeyStoreError::Damaged)?;
         let [format, protection] = *take::<2>(&mut rest)?;
         if format != FORMAT {
-            return Err(KeyStoreError::TooNew);
+            return Err(KeyStoreError::TooNew {
+                found: format,
+                known: FORMAT,
+            });
         }
         let sealing = match protection {
             OPEN => None,

@@ -71,8 +71,13 @@ pub enum KeyStoreError {
     #[error("the stored keys belong to another profile")]
     OtherProfile,
     /// The keys were written by a newer version of this program.
-    #[error("the stored keys were written by a newer version of this program")]
-    TooNew,
+    #[error("the stored keys have format {found}; this version knows {known}")]
+    TooNew {
+        /// The format that was found.
+        found: u8,
+        /// The newest format that this program knows.
+        known: u8,
+    },
     /// The passphrase doesn't open the key file.
     #[error("this passphrase does not open the key file")]
     WrongPassphrase,
@@ -103,7 +108,7 @@ impl KeyStoreError {
             Self::Dismissed => "keyStoreDismissed",
             Self::Damaged => "keyStoreDamaged",
             Self::OtherProfile => "keyStoreOtherProfile",
-            Self::TooNew => "keyStoreTooNew",
+            Self::TooNew { .. } => "keyStoreTooNew",
             Self::WrongPassphrase => "wrongPassphrase",
             Self::Exposed { .. } => "keyFileExposed",
             Self::AlreadyThere => "keyFileAlreadyThere",

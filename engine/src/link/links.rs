@@ -27,6 +27,7 @@ use super::transport::{LinkAddress, LinkTransport};
 use crate::clock::Clock;
 use crate::keys::KeyStore;
 use crate::profile::ProfileId;
+use crate::store::salvage;
 
 /// What the links of a profile are opened with.
 pub struct LinksOptions {
@@ -64,6 +65,17 @@ impl Links {
     pub fn exist(directory: &Path) -> bool {
         // What can't be looked at is there, so that opening it tells.
         LinkStore::exists(&store::path(directory)).unwrap_or(true)
+    }
+
+    /// Gives up the links of the profile in `directory`, whose store can't be opened for good:
+    /// the next [`Self::open`] begins with an empty one. The file is kept under its name with
+    /// `.damaged-` and a number. The links must not be open.
+    ///
+    /// # Errors
+    ///
+    /// [`LinksOpenError::Storage`] when the file can't be kept; it stays where it was then.
+    pub fn retire(directory: &Path) -> Result<(), LinksOpenError> {
+        Ok(salvage::retire(&store::path(directory))?)
     }
 
     /// Opens the links of a profile, with an empty store where there is none, and goes on with

@@ -57,10 +57,7 @@ pub(crate) fn repair(
     now_ms: u64,
     is_whole: impl FnOnce(&Store) -> bool,
 ) -> Result<(), OpenFault> {
-    let kept = (1..=KEPT_MAX)
-        .map(|number| beside(path, &format!(".damaged-{number}")))
-        .find(|kept| !kept.exists())
-        .ok_or(StorageFault::Damaged)?;
+    let kept = free_place(path)?;
     let fresh = beside(path, FRESH);
     let mut outcome = copy(path, &kept)
         .and_then(|()| remove(&fresh))
@@ -456,6 +453,21 @@ enum Fault {
 
 fn is_refused(error: &rusqlite::Error) -> bool {
     error.sqlite_error_code() == Some(rusqlite::ErrorCode::ConstraintViolation)
+}
+
+/// Leaves no store at `path`. The one that was there is kept as a damaged one is.
+pub(crate) fn retire(path: &Path) -> Result<(), StorageFault> {
+    copy(path, &free_place(path)?)
+        .and_then(|()| remove(path))
+        .map_err(|error| io_fault(&error))
+}
+
+/// Where the next damaged file of this name is kept.
+fn free_place(path: &Path) -> Result<PathBuf, StorageFault> {
+    (1..=KEPT_MAX)
+        .map(|number| beside(path, &format!(".damaged-{number}")))
+        .find(|kept| !kept.exists())
+        .ok_or(StorageFault::Damaged)
 }
 
 fn beside(path: &Path, suffix: &str) -> PathBuf {

@@ -169,7 +169,7 @@ impl Controller {
     }
 
     /// The profile and the key store, also where no group could be opened.
-    fn opened_data(&self) -> Result<(Arc<Profile>, Arc<dyn KeyStore>), AppError> {
+    pub(super) fn opened_data(&self) -> Result<(Arc<Profile>, Arc<dyn KeyStore>), AppError> {
         self.state()
             .opened_data()
             .ok_or(AppErrorCode::Closed.into())

@@ -3,7 +3,7 @@
 //! Owns the one translation. An error without a name of its own there becomes the vaguest
 //! one that is still true.
 
-use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::error::{EngineError, StorageFault};
 use sealpost_engine::engine::OpenError;
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::link::{LinksError, LinksOpenError};
@@ -38,7 +38,7 @@ pub(super) fn keychain_trouble(error: KeyStoreError) -> KeychainTrouble {
     match error {
         KeyStoreError::Locked => KeychainTrouble::Locked,
         KeyStoreError::Dismissed => KeychainTrouble::Dismissed,
-        KeyStoreError::Damaged | KeyStoreError::TooNew => KeychainTrouble::Damaged,
+        KeyStoreError::Damaged => KeychainTrouble::Damaged,
         KeyStoreError::OtherProfile => KeychainTrouble::OtherProfile,
         _ => KeychainTrouble::Missing,
     }
@@ -60,7 +60,9 @@ impl KeychainTrouble {
 impl From<KeyStoreError> for AppError {
     fn from(error: KeyStoreError) -> Self {
         match error {
-            KeyStoreError::TooNew => AppErrorCode::KeysTooNew.into(),
+            KeyStoreError::TooNew { found, known } => Self::new(AppErrorCode::KeysTooNew)
+                .with_number("found", found.into())
+                .with_number("known", known.into()),
             KeyStoreError::WrongPassphrase => AppErrorCode::PassphraseWrong.into(),
             KeyStoreError::Exposed { .. } => {
                 Self::new(AppErrorCode::KeyFileUnusable).with_word("kind", "exposed")
@@ -71,6 +73,14 @@ impl From<KeyStoreError> for AppError {
             other => Self::new(AppErrorCode::KeychainUnusable)
                 .with_word("kind", keychain_trouble(other).word()),
         }
+    }
+}
+
+/// What kept a key file from being opened: no keychain is to blame for that.
+pub(super) fn key_file_error(error: KeyStoreError) -> AppError {
+    match error {
+        KeyStoreError::Damaged => AppErrorCode::KeyFileUnusable.into(),
+        other => other.into(),
     }
 }
 
@@ -157,9 +167,11 @@ impl From<StartError> for AppError {
 impl From<LinksOpenError> for AppError {
     fn from(error: LinksOpenError) -> Self {
         let unusable = |kind| Self::new(AppErrorCode::PhonesUnusable).with_word("kind", kind);
+        let lost = |kind| Self::new(AppErrorCode::PhonesLost).with_word("kind", kind);
         match error {
             LinksOpenError::KeyStore(error) => error.into(),
-            LinksOpenError::KeyMissing => unusable("keyMissing"),
+            LinksOpenError::KeyMissing => lost("keyMissing"),
+            LinksOpenError::Storage(fault @ StorageFault::Damaged) => lost(fault.code()),
             LinksOpenError::Storage(fault) => unusable(fault.code()),
             LinksOpenError::StoreTooNew { .. } => unusable("tooNew"),
         }

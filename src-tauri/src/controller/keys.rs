@@ -11,7 +11,7 @@ use sealpost_engine::keys::{
 };
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
-use super::failure::keychain_trouble;
+use super::failure::{key_file_error, keychain_trouble};
 use super::{Controller, Stage, blocking};
 use crate::app_error::{AppError, AppErrorCode};
 use crate::settings::Settings as _;
@@ -61,7 +61,7 @@ impl Controller {
         let path = profile.key_file_path();
         match blocking(move || KeyFileStore::open(&path)).await {
             Ok(Ok(store)) => self.open_groups(profile, Arc::new(store)).await,
-            Ok(Err(error)) => self.set_stage(Stage::Failed(error.into())),
+            Ok(Err(error)) => self.set_stage(Stage::Failed(key_file_error(error))),
             Err(error) => self.set_stage(Stage::Failed(error)),
         }
     }
@@ -104,8 +104,8 @@ impl Controller {
     pub async fn unlock(&self, args: Passphrase) -> Result<(), AppError> {
         let _lifecycle = self.shared.lifecycle.lock().await;
         let profile = self.waiting_profile(|stage| matches!(stage, Stage::Passphrase))?;
-        let path = profile.key_file_path();
-        let store = blocking(move || PassphraseFileStore::open(&path, &args.passphrase)).await??;
+        let locked = Arc::clone(&profile);
+        let store = blocking(move || open_passphrase_file(&locked, &args.passphrase)).await??;
         self.open_groups(profile, Arc::new(store)).await;
         Ok(())
     }
@@ -118,6 +118,14 @@ impl Controller {
             _ => Err(AppErrorCode::Closed.into()),
         }
     }
+}
+
+/// Opens the key file of a profile.
+pub(super) fn open_passphrase_file(
+    profile: &Profile,
+    passphrase: &str,
+) -> Result<PassphraseFileStore, AppError> {
+    PassphraseFileStore::open(&profile.key_file_path(), passphrase).map_err(key_file_error)
 }
 
 /// Refuses a passphrase that is too short.
@@ -139,9 +147,9 @@ fn create_key_file(profile: &Profile, passphrase: &str) -> Result<Arc<dyn KeySto
     let path = profile.key_file_path();
     let store = match PassphraseFileStore::create(&path, passphrase) {
         // Left by an attempt that ended before the choice was kept; it holds no keys.
-        Err(KeyStoreError::AlreadyThere) => PassphraseFileStore::open(&path, passphrase),
-        made => made,
-    }?;
+        Err(KeyStoreError::AlreadyThere) => open_passphrase_file(profile, passphrase)?,
+        made => made?,
+    };
     profile.set_key_store(KeyStoreKind::PassphraseFile)?;
     Ok(Arc::new(store))
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError, PassphraseFileStore};
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
-use super::keys::check_passphrase;
+use super::keys::{check_passphrase, open_passphrase_file};
 use super::{Controller, Stage, blocking};
 use crate::app_error::{AppError, AppErrorCode};
 use crate::view::{ChangePassphrase, KeychainTrouble, Passphrase};
@@ -32,7 +32,7 @@ impl Controller {
         let keychain = Arc::clone(&self.shared.setup.keychain);
         self.reopen_after(profile, move || match moving.key_store() {
             Some(KeyStoreKind::PassphraseFile) => {
-                let store = PassphraseFileStore::open(&moving.key_file_path(), &args.current)?;
+                let store = open_passphrase_file(&moving, &args.current)?;
                 store.change_passphrase(&args.passphrase)?;
                 Ok(Arc::new(store))
             }
@@ -65,11 +65,10 @@ impl Controller {
         let keychain = Arc::clone(&self.shared.setup.keychain);
         self.reopen_after(profile, move || {
             keychain.check()?;
-            let path = moving.key_file_path();
-            let file = PassphraseFileStore::open(&path, &args.passphrase)?;
+            let file = open_passphrase_file(&moving, &args.passphrase)?;
             move_keys(&moving, &file, &*keychain, KeyStoreKind::Keychain)?;
             // A file that stays is opened by its passphrase only, as before.
-            let _ = std::fs::remove_file(path);
+            let _ = std::fs::remove_file(moving.key_file_path());
             let keys: Arc<dyn KeyStore> = keychain;
             Ok(keys)
         })

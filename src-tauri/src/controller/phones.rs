@@ -26,7 +26,7 @@ use sealpost_engine::link::{LinkName, LinkState, Links, LinksOptions};
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::message_id::MessageId;
 
-use super::{Controller, State};
+use super::{Controller, State, blocking};
 use crate::app_error::{AppError, AppErrorCode};
 use crate::settings::{PhonesSettings, Settings as _};
 use crate::view::{
@@ -150,6 +150,27 @@ impl Controller {
         self.change_phones(|settings| drop(settings.phones.remove(phone.as_str())))?;
         self.changed();
         Ok(())
+    }
+
+    /// Gives up all phones where their data is lost, so that they can be paired again. Data that
+    /// has come back meanwhile is used as it is.
+    ///
+    /// # Errors
+    ///
+    /// `phones-unusable`, `phone-port-in-use`, what keeps the keychain from being used.
+    pub async fn start_phones_anew(&self) -> Result<(), AppError> {
+        let _lifecycle = self.shared.lifecycle.lock().await;
+        let (profile, keys) = self.opened()?;
+        let mut opened = self.make_links(&profile, &keys).await;
+        if matches!(&opened, Err(error) if error.code == AppErrorCode::PhonesLost) {
+            let directory = profile.directory().to_owned();
+            blocking(move || Links::retire(&directory)).await??;
+            opened = self.make_links(&profile, &keys).await;
+        }
+        self.changed();
+        opened?;
+        self.let_phones_in(&profile).await;
+        self.door_answer()
     }
 
     /// Opens the links of the profile, if it has ever had one, and lets its phones in.

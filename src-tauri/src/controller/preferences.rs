@@ -70,6 +70,17 @@ impl Controller {
         kept
     }
 
+    /// Takes the tick out of the tray once the time is over: a click on it would mute for good.
+    pub(super) fn end_mute_if_over(&self) {
+        let now_ms = self.now_ms();
+        let mut state = self.state();
+        let until_ms = &mut state.preferences.muted_until_ms;
+        if until_ms.take_if(|until| *until <= now_ms).is_some() {
+            drop(state);
+            self.changed();
+        }
+    }
+
     async fn keep_mute(&self, until_ms: Option<u64>) -> Result<(), AppError> {
         let profile = self.state().profile.clone();
         let profile = profile.ok_or(AppErrorCode::Closed)?;

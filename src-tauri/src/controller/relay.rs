@@ -116,6 +116,7 @@ impl RelaySlot {
             receive_port: self.settings.map_or(0, |settings| settings.receive_port),
             push_port: self.settings.map_or(0, |settings| settings.push_port),
             waiting_blobs: self.numbers.blobs,
+            waiting_inboxes: self.numbers.inboxes,
             stored_bytes: self.numbers.bytes,
             devices: self.numbers.receive_sessions,
             first_expiry_ms: self.numbers.first_expiry_ms,

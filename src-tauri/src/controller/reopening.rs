@@ -1,8 +1,8 @@
-//! Groups whose database another program holds at the moment.
+//! Groups that couldn't be opened.
 //!
-//! Owns which those are and when they are tried again: every few seconds, until the other
-//! program lets go of them or the app closes. Meanwhile the failure says so. Anything else
-//! that keeps a group from opening is not tried again.
+//! Owns which those are, why, and what becomes of them. One whose database another program holds
+//! is tried again every few seconds; one that is damaged can be retired by the person. Anything
+//! else waits for the next start. Meanwhile the failure says so.
 
 use std::sync::Weak;
 use std::time::Duration;
@@ -11,13 +11,16 @@ use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::engine::OpenError;
 use sealpost_engine::namespace::Namespace;
 
-use super::{Controller, Shared, Stage};
+use super::group::GROUPS_ON_RELAY_HERE;
+use super::{Controller, Shared, Stage, State, blocking};
 use crate::app_error::AppError;
+use crate::settings::Settings as _;
 
 /// How often they are tried. Each try itself waits for the other program for a moment.
 const INTERVAL: Duration = Duration::from_secs(3);
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);
+const DAMAGED: OpenError = OpenError::Storage(StorageFault::Damaged);
 
 /// Tries until the app is gone.
 pub(super) async fn run(app: Weak<Shared>) {
@@ -28,80 +31,94 @@ pub(super) async fn run(app: Weak<Shared>) {
     }
 }
 
+impl State {
+    /// Why a group is missing, if one is.
+    pub(super) fn failure(&self) -> Option<AppError> {
+        self.unopened.values().last().map(|&error| error.into())
+    }
+
+    /// Everything is open, unless there is nothing but a failure to show.
+    pub(super) fn stage_of_groups(&self) -> Stage {
+        let alone = self.failure().filter(|_| self.groups.is_empty());
+        alone.map_or(Stage::Open, Stage::Failed)
+    }
+
+    fn unopened_for(&self, reason: OpenError) -> Vec<Namespace> {
+        let found = self.unopened.iter().filter(|(_, error)| **error == reason);
+        found.map(|(namespace, _)| namespace.clone()).collect()
+    }
+}
+
 impl Controller {
+    /// Goes on without the groups that are damaged beyond repair. Their files and keys are kept.
+    ///
+    /// # Errors
+    ///
+    /// `storage` when a file can't be kept, `profile-not-writable`, `closed`.
+    pub async fn retire_damaged_groups(&self) -> Result<(), AppError> {
+        let _lifecycle = self.shared.lifecycle.lock().await;
+        let damaged = self.state().unopened_for(DAMAGED);
+        for namespace in damaged {
+            let (profile, keys) = self.opened_data()?;
+            // Somebody may have put a good copy in its place meanwhile.
+            let opened = self.open_group(&profile, &keys, namespace.clone(), None);
+            let mut error = opened.await.err();
+            if error == Some(DAMAGED) {
+                let retired = namespace.clone();
+                blocking(move || -> Result<(), AppError> {
+                    profile.retire_group(&retired).map_err(OpenError::from)?;
+                    Ok(profile.unlist(GROUPS_ON_RELAY_HERE, retired.as_str())?)
+                })
+                .await??;
+                error = None;
+            }
+            self.note_tried(namespace, error);
+        }
+        Ok(())
+    }
+
     /// Keeps why a group couldn't be opened.
     pub(super) fn note_unopened(&self, namespace: Namespace, error: OpenError) {
-        let mut state = self.state();
-        if error == HELD {
-            state.held_elsewhere.insert(namespace);
-        }
-        state.failure = Some(error.into());
+        self.state().unopened.insert(namespace, error);
     }
 
     /// Tries the groups that another program held.
     pub(super) async fn reopen_groups(&self) {
-        if self.state().held_elsewhere.is_empty() {
+        if self.state().unopened_for(HELD).is_empty() {
             return;
         }
         let _lifecycle = self.shared.lifecycle.lock().await;
-        let held = self.state().held_elsewhere.clone();
+        let held = self.state().unopened_for(HELD);
         for namespace in held {
-            let opened = {
-                let state = self.state();
-                match (&state.stage, state.profile.clone(), state.key_store.clone()) {
-                    (Stage::Open | Stage::Failed(_), Some(profile), Some(keys)) => {
-                        Some((profile, keys))
-                    }
-                    _ => None,
-                }
-            };
-            let Some((profile, keys)) = opened else {
+            let Ok((profile, keys)) = self.opened_data() else {
                 return;
             };
-            let opened = self
-                .open_group(&profile, &keys, namespace.clone(), None)
-                .await;
-            let error = opened.err();
+            let opened = self.open_group(&profile, &keys, namespace.clone(), None);
+            let error = opened.await.err();
             if error != Some(HELD) {
-                self.state().held_elsewhere.remove(&namespace);
-                self.settle_failure(error.map(AppError::from));
+                self.note_tried(namespace, error);
             }
         }
         // The relay here may have moved while they were held.
         self.follow_address().await;
     }
 
-    /// Shows the groups that are open by now where nothing but a failure was shown.
+    /// Shows what is open by now, and of the failures what is still so.
     pub(super) fn show_what_is_open(&self) {
         let mut state = self.state();
-        if let Stage::Failed(error) = &state.stage
-            && !state.groups.is_empty()
-        {
-            state.failure = Some(error.clone());
-            state.stage = Stage::Open;
+        if matches!(state.stage, Stage::Failed(_)) {
+            state.stage = state.stage_of_groups();
         }
         drop(state);
         self.changed();
     }
 
-    /// Shows what is open by now, and of the failures what is still so.
-    fn settle_failure(&self, fresh: Option<AppError>) {
-        let mut state = self.state();
-        let shown = match &state.stage {
-            Stage::Failed(error) => Some(error.clone()),
-            _ => state.failure.clone(),
-        };
-        let is_over = state.held_elsewhere.is_empty() && shown == Some(HELD.into());
-        let failure = fresh.or(shown.filter(|_| !is_over));
-        match (&state.stage, state.groups.is_empty(), &failure) {
-            (Stage::Failed(_), true, Some(error)) => state.stage = Stage::Failed(error.clone()),
-            (Stage::Failed(_), _, _) => {
-                state.stage = Stage::Open;
-                state.failure = failure;
-            }
-            _ => state.failure = failure,
+    /// Keeps and shows what is still wrong with a group that was tried again.
+    fn note_tried(&self, namespace: Namespace, error: Option<OpenError>) {
+        match error {
+            Some(error) => self.note_unopened(namespace, error),
+            None => drop(self.state().unopened.remove(&namespace)),
         }
-        drop(state);
-        self.changed();
+        self.show_what_is_open();
     }
 }

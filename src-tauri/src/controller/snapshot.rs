@@ -94,7 +94,7 @@ impl Controller {
         let profile = state.profile.as_deref();
         let failure = match &state.stage {
             Stage::Failed(error) => Some(error.clone()),
-            _ => state.failure.clone(),
+            _ => state.failure(),
         };
         let issue_count = groups.iter().map(|group| group.issue_count).sum();
         AppView {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use rand_core::OsRng;
 use sealpost_engine::backup::clear_unfinished;
 use sealpost_engine::engine::{Engine, OpenError, OpenOptions};
-use sealpost_engine::keys::KeyStore;
+use sealpost_engine::keys::{KeyStore, KeyStoreError};
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::address::RelayAddress;
@@ -49,9 +49,8 @@ impl Controller {
         // What a restore left that was stopped. What can't be removed now is in nobody's way.
         let _ = blocking(move || clear_unfinished(&cleared, &*store).is_ok()).await;
         self.state().key_store = Some(Arc::clone(&keys));
-        self.state().held_elsewhere.clear();
         // Every group is tried anew, and says again what is still wrong with it.
-        self.state().failure = None;
+        self.state().unopened.clear();
         self.resume_relay(&profile, &keys).await;
         let spare = profile.listed(SPARE_GROUPS);
         for namespace in namespaces {
@@ -86,13 +85,7 @@ impl Controller {
     pub(super) fn finish_start(&self) {
         self.find_lost_code();
         let mut state = self.state();
-        state.stage = match state.failure.take() {
-            Some(failure) if state.groups.is_empty() => Stage::Failed(failure),
-            failure => {
-                state.failure = failure;
-                Stage::Open
-            }
-        };
+        state.stage = state.stage_of_groups();
         drop(state);
         self.changed();
     }
@@ -171,8 +164,10 @@ impl Controller {
 /// The keychain screen that an error leads to.
 fn key_trouble(error: &OpenError) -> Option<KeychainTrouble> {
     match error {
+        OpenError::KeyStore(KeyStoreError::TooNew { .. })
+        | OpenError::Storage(_)
+        | OpenError::StoreTooNew { .. } => None,
         OpenError::KeyStore(error) => Some(keychain_trouble(*error)),
         OpenError::KeysMissing => Some(KeychainTrouble::Damaged),
-        OpenError::Storage(_) | OpenError::StoreTooNew { .. } => None,
     }
 }

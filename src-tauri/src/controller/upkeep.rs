@@ -1,7 +1,7 @@
 //! What has to be looked at from time to time.
 //!
-//! Owns the one slow loop of the app: pairing windows whose time is over, the numbers and
-//! the addresses of the relay on this computer, and a clock that jumped because the
+//! Owns the one slow loop of the app: pairing windows and a mute whose time is over, the numbers
+//! and the addresses of the relay on this computer, and a clock that jumped because the
 //! computer slept.
 
 use std::sync::Weak;
@@ -42,6 +42,7 @@ impl Controller {
         }
         self.lock_if_unused().await;
         self.close_expired_windows().await;
+        self.end_mute_if_over();
         self.refresh_numbers();
         if slept || with_addresses {
             self.refresh_addresses().await;

@@ -27,6 +27,10 @@ pushPort: number,
  */
 waitingBlobs: number, 
 /**
+ * For how many devices they wait.
+ */
+waitingInboxes: number, 
+/**
  * How many bytes they take.
  */
 storedBytes: number, 

@@ -1,6 +1,7 @@
 <!-- A window in the window: named, closed by Escape, and the focus goes back by itself. -->
 <script lang="ts">
   import type { Snippet } from "svelte";
+  import { useDesk } from "../desk";
   import { t } from "../text";
   import Icon from "./Icon.svelte";
 
@@ -15,6 +16,8 @@
   const { title, onclose, testid, isWide = false, children }: Props = $props();
 
   const id = $props.id();
+  const desk = useDesk();
+  const spokenBefore = desk.spoken;
   let dialog: HTMLDialogElement | undefined = $state();
   /** Whoever took it away knows, and may have put another one in its place. */
   let isGone = false;
@@ -45,6 +48,8 @@
     </header>
     {@render children()}
   </div>
+  <!-- What lies behind a dialog is not spoken, the window's own region included. -->
+  <div class="visually-hidden" aria-live="polite" data-testid="spoken-in-dialog">{desk.spoken === spokenBefore ? "" : desk.spoken}</div>
   <div class="shade"></div>
   <div class="end"></div>
 </dialog>

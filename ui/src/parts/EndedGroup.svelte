@@ -2,7 +2,10 @@
      what happened, what that means here, and the way to what is left. -->
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
+  import { useDesk } from "../desk";
   import { connectionSentence, endedSentence } from "../groups";
+  import { t } from "../text";
+  import CopyButton from "./CopyButton.svelte";
   import GroupEnding from "./GroupEnding.svelte";
   import Icon from "./Icon.svelte";
 
@@ -10,6 +13,9 @@
     group: GroupView;
   }
   const { group }: Props = $props();
+
+  const desk = useDesk();
+  const draft = $derived(desk.drafts.text(group.id, group.draft).trim());
 </script>
 
 <section aria-label={connectionSentence(group)} data-testid="ended-group" data-status={group.status}>
@@ -19,6 +25,15 @@
       <p class="hint">{endedSentence(group)}</p>
     </div>
     <GroupEnding {group} isFramed />
+    {#if draft !== ""}
+      <div class="draft">
+        <label class="field">
+          <span>{t("composer-unsent")}</span>
+          <textarea class="input" readonly rows="2" dir="auto" value={draft} data-testid="unsent-draft"></textarea>
+        </label>
+        <CopyButton text={draft} label={t("copy")} small />
+      </div>
+    {/if}
   </div>
 </section>
 
@@ -39,6 +54,14 @@
 
   .words {
     flex: 1 1 20rem;
+  }
+
+  .draft {
+    display: grid;
+    flex-basis: 100%;
+    grid-template-columns: 1fr auto;
+    align-items: end;
+    gap: 0.5rem;
   }
 
   .what {

@@ -37,7 +37,8 @@
   {#if memberCount(group) > 1}<p>{t("relay-change-others")}</p>{/if}
   <RelayChoice bind:address />
   <p class="hint">{t("relay-change-kept")}</p>
-  {#if address !== null && address.trim() !== ""}<RelayTest of={{ kind: "address", address: address.trim() }} />{/if}
+  <!-- A verdict belongs to the address that was tested. -->
+  {#key address}{#if address !== null && address.trim() !== ""}<RelayTest of={{ kind: "address", address: address.trim() }} />{/if}{/key}
   {#if failure}<ErrorText error={failure} />{/if}
   <div class="actions">
     <button type="button" class="button" onclick={onclose}>{t("cancel")}</button>

@@ -84,12 +84,6 @@
     gap: 0.75rem;
   }
 
-  summary {
-    padding: 0.25rem 0;
-    color: var(--accent);
-    cursor: pointer;
-  }
-
   .command {
     display: grid;
     gap: 0.25rem;

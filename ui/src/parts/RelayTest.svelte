@@ -23,7 +23,9 @@
   let asked = $state(false);
   let failure = $state.raw<AppError | null>(null);
   const test = $derived(desk.relayTest !== null && desk.relayTest.run === run ? desk.relayTest : null);
-  const isRunning = $derived(asked || (run !== null && failure === null && !(test?.done ?? false)));
+  /** The app tells of the latest test only: nothing more is heard of this one. */
+  const isOvertaken = $derived(run !== null && (desk.relayTest?.run ?? 0) > run);
+  const isRunning = $derived(asked || (run !== null && !isOvertaken && !(test?.done ?? false)));
 
   async function start(): Promise<void> {
     asked = true;

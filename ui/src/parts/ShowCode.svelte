@@ -38,7 +38,7 @@
   // The first code comes by itself; after one has closed, the next one is asked for.
   $effect(() => {
     if (group.pairing !== null) wasShown = true;
-    if (asked || group.pairing !== null) return;
+    if (asked || wasShown) return;
     asked = true;
     void show();
   });

@@ -12,7 +12,7 @@ export function pairingCommands(app: SampleState) {
   return {
     start_group: ({ deviceName }: Args) => {
       const made = group(`group-${app.view.groups.length + 1}`, "", []);
-      const relay = { ...relayOn, waitingBlobs: 0, storedBytes: 0, devices: 1 };
+      const relay = { ...relayOn, waitingBlobs: 0, waitingInboxes: 0, storedBytes: 0, devices: 1 };
       app.set({ deviceName: String(deviceName), screen: "ready", groups: [...app.view.groups, made], relay });
       return { group: made.id };
     },

@@ -58,8 +58,8 @@ export function samplePhones(scene: string | undefined): PhonesView {
       return { ...open, on: false, door: "off", phones: [moto] };
     case "port":
       return { ...open, door: "failed", failure: { code: "phone-port-in-use", args: { port: 24_817 } }, phones: [moto] };
-    case "unusable":
-      return { ...open, failure: { code: "phones-unusable", args: { kind: "keyMissing" } } };
+    case "lost":
+      return { ...open, failure: { code: "phones-lost", args: { kind: "keyMissing" } } };
     case "no-network":
       return { ...open, host: null };
     case "code":
@@ -114,6 +114,7 @@ export function phoneCommands(app: SampleState) {
     try_phone_door_again: () => {
       throw app.view.phones.failure ?? refusal("internal");
     },
+    start_phones_anew: () => change({ failure: null }),
     choose_phone_port: () => change({ port: 25_001, door: "open", failure: null }),
   };
 }

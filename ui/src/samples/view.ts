@@ -85,6 +85,7 @@ export const relayOff: RelayView = {
   receivePort: 0,
   pushPort: 0,
   waitingBlobs: 0,
+  waitingInboxes: 0,
   storedBytes: 0,
   devices: 0,
   firstExpiryMs: null,
@@ -100,6 +101,7 @@ export const relayOn: RelayView = {
   receivePort: 7700,
   pushPort: 7701,
   waitingBlobs: 12,
+  waitingInboxes: 2,
   storedBytes: 148_220,
   devices: 3,
   firstExpiryMs: Date.now() + 9 * DAY_MS,
@@ -176,7 +178,7 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "starting") return base("starting", language);
   if (name === "passphrase") return base("passphrase", language);
   if (name === "failed") {
-    return { ...base("failed", language), isDataOpen: detail === "storage", failure: { code: (detail ?? "profile-in-use") as AppErrorCode, args: { found: 3, known: 2 } } };
+    return { ...base("failed", language), isDataOpen: detail === "storage", failure: { code: (detail ?? "profile-in-use") as AppErrorCode, args: detail === "storage" ? { kind: "damaged" } : { found: 3, known: 2 } } };
   }
   if (name === "keychain") {
     const kind = (detail ?? "missing") as KeychainTrouble;

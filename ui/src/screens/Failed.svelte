@@ -7,6 +7,7 @@
   import ErrorText from "../parts/ErrorText.svelte";
   import Export from "../parts/Export.svelte";
   import RestoreBackup from "../parts/RestoreBackup.svelte";
+  import RetireGroup from "../parts/RetireGroup.svelte";
   import Seal from "../parts/Seal.svelte";
   import Versions from "../parts/Versions.svelte";
 
@@ -26,6 +27,7 @@
       <div class="row">
         <button type="button" class="button" onclick={() => (asking = "restore")} data-testid="restore">{t("restore")}</button>
         <button type="button" class="button" onclick={() => (asking = "export")} data-testid="export">{t("export")}</button>
+        <RetireGroup />
       </div>
     {/if}
     <div><button type="button" class="button primary" onclick={() => attempt(() => desk.api.quit())} data-testid="quit">{t("quit")}</button></div>

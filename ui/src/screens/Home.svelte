@@ -10,6 +10,7 @@
   import GroupList from "../parts/GroupList.svelte";
   import MembersPanel from "../parts/MembersPanel.svelte";
   import RelayPanel from "../parts/RelayPanel.svelte";
+  import RetireGroup from "../parts/RetireGroup.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
   import About from "./About.svelte";
   import Conversation from "./Conversation.svelte";
@@ -59,7 +60,7 @@
   <div class="list"><GroupList /></div>
   <div class="place" bind:this={placeElement}>
     {#if failure && failure.code !== hidden}
-      <div class="failure"><ErrorText error={failure} onclose={() => (hidden = failure.code)} /></div>
+      <div class="failure stack"><ErrorText error={failure} onclose={() => (hidden = failure.code)} /><RetireGroup /></div>
     {/if}
     {#if desk.trouble}
       <div class="failure"><ErrorText error={desk.trouble} onclose={() => (desk.trouble = null)} closeId="close-trouble" /></div>

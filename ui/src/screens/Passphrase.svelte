@@ -2,6 +2,7 @@
 <script lang="ts">
   import { useDesk } from "../desk";
   import { t } from "../text";
+  import DataDirectory from "../parts/DataDirectory.svelte";
   import PassphraseForm from "../parts/PassphraseForm.svelte";
   import Seal from "../parts/Seal.svelte";
 
@@ -14,5 +15,12 @@
     <h1 id="page-title">{t("passphrase-title")}</h1>
     <p>{t("passphrase-about")}</p>
     <PassphraseForm action={t("passphrase-unlock")} onsubmit={(text) => desk.api.unlock(text)} />
+    <details>
+      <summary data-testid="passphrase-lost">{t("passphrase-lost")}</summary>
+      <div class="stack">
+        <p>{t("passphrase-lost-about")}</p>
+        {#if desk.view}<DataDirectory path={desk.view.settings.dataDirectory} />{/if}
+      </div>
+    </details>
   </div>
 </main>

@@ -11,6 +11,7 @@
   import Picture from "../parts/Picture.svelte";
   import RelayChoice from "../parts/RelayChoice.svelte";
   import RestoreBackup from "../parts/RestoreBackup.svelte";
+  import RetireGroup from "../parts/RetireGroup.svelte";
   import Seal from "../parts/Seal.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
 
@@ -66,7 +67,7 @@
           <p class="lead">{t("first-lead")}</p>
         </div>
       </header>
-      {#if desk.view?.failure}<ErrorText error={desk.view.failure} />{/if}
+      {#if desk.view?.failure}<ErrorText error={desk.view.failure} /><RetireGroup />{/if}
       <LostCode />
       <label class="field">
         <span>{t("name-label")}</span>

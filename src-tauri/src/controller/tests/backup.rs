@@ -195,7 +195,40 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     let refused = app.controller.back_up(passphrase("four plain words")).await;
     assert_eq!(refused.err(), Some(AppErrorCode::BackupWouldReplace.into()));
     assert_eq!(std::fs::read(&kept).unwrap(), was);
+    // Without the damaged one a backup is whole again.
+    app.controller.retire_damaged_groups().await.unwrap();
+    let view = app.controller.view().await;
+    assert_eq!((view.groups.len(), view.failure), (1, None));
+    let made = app.controller.back_up(passphrase("four plain words"));
+    assert_eq!(made.await.unwrap().messages, 2);
     app.controller.quit().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_group_without_a_backup_is_no_dead_end_and_one_that_was_mended_stays() {
+    for is_mended in [false, true] {
+        let data = tempfile::tempdir().unwrap();
+        let app = App::fresh(data.path(), "default").await;
+        let group = app.start_group().await;
+        app.controller.quit().await;
+        let profile = data.path().join("default");
+        let whole = std::fs::read(profile.join(format!("trueseal_{group}.db"))).unwrap();
+        let path = damage(&profile, &group);
+        let damaged = std::fs::read(&path).unwrap();
+        let app = app.restart(data.path(), "default").await;
+        assert_eq!(app.controller.view().await.screen, Screen::Failed);
+        if is_mended {
+            std::fs::write(&path, whole).unwrap();
+        }
+        app.controller.retire_damaged_groups().await.unwrap();
+        let kept = std::fs::read(path.with_extension("db.damaged-1")).ok();
+        assert!(kept == (!is_mended).then_some(damaged));
+        app.start_group().await;
+        let app = app.restart(data.path(), "default").await;
+        let view = app.controller.view().await;
+        assert_eq!(view.groups.len(), 1 + usize::from(is_mended));
+        assert_eq!(view.failure, None);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

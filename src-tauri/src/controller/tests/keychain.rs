@@ -1,3 +1,5 @@
+use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore};
+
 use super::*;
 use crate::view::{KeychainTrouble, Passphrase, Screen};
 
@@ -123,6 +125,34 @@ async fn who_renames_the_directory_of_lost_keys_can_begin_anew() {
     let app = App::start(data.path(), "default", &emptied).await;
     assert_eq!(app.controller.view().await.screen, Screen::FirstStart);
     app.start_group().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_of_a_newer_version_are_not_called_damaged_and_both_formats_are_named() {
+    /// Answers, and holds only what this version can't read.
+    struct Newer;
+    impl KeyStore for Newer {
+        fn load(&self, _: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
+            Err(KeyStoreError::TooNew { found: 9, known: 2 })
+        }
+        fn save(&self, _: &KeyItemName, _: &KeyItem) -> Result<(), KeyStoreError> {
+            panic!("keys were written over")
+        }
+        fn remove(&self, _: &KeyItemName) -> Result<(), KeyStoreError> {
+            panic!("keys were removed")
+        }
+    }
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.start_group().await;
+    let (profile, _) = app.controller.opened().unwrap();
+    app.controller.close_groups().await;
+    app.controller.open_groups(profile, Arc::new(Newer)).await;
+    let view = app.controller.view().await;
+    let named = AppError::new(AppErrorCode::KeysTooNew)
+        .with_number("found", 9)
+        .with_number("known", 2);
+    assert_eq!((view.screen, view.failure), (Screen::Failed, Some(named)));
 }
 
 #[tokio::test(flavor = "multi_thread")]

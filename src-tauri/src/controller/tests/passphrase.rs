@@ -221,3 +221,24 @@ async fn messages_that_arrive_keep_no_app_open() {
     phone.controller.lock_if_unused().await;
     assert!(!is_open(), "nobody has used it for longer than was chosen");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_key_file_is_not_blamed_on_the_keychain() {
+    const WORDS: &str = "correct horse battery";
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.start_group().await;
+    let controller = &app.controller;
+    controller
+        .change_passphrase(change("", WORDS))
+        .await
+        .unwrap();
+    let path = controller.opened().unwrap().0.key_file_path();
+    let whole = std::fs::read(&path).unwrap();
+    std::fs::write(&path, &whole[..whole.len() / 2]).unwrap();
+    let unusable = Err(AppErrorCode::KeyFileUnusable.into());
+    controller.lock().await.unwrap();
+    assert_eq!(controller.unlock(passphrase(WORDS)).await, unusable);
+    std::fs::write(&path, whole).unwrap();
+    controller.unlock(passphrase(WORDS)).await.unwrap();
+}

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::link::{
     LinkContent, LinkEnd, LinkName, LinkState, LinkTrouble, Links, LinksOptions,
 };
@@ -649,6 +650,50 @@ async fn phones_are_known_after_a_restart_and_after_the_keys_have_moved() {
         _ => None,
     });
     assert_eq!(answer.await, "groupGone");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phones_whose_data_is_lost_can_be_paired_again_and_data_that_came_back_is_kept() {
+    for is_key_lost in [true, false] {
+        let data = tempfile::tempdir().unwrap();
+        let mut app = App::fresh(data.path(), "default").await;
+        let group = app.start_group().await;
+        let old = app.pair_phone("Moto").await;
+        let (profile, keychain) = app.controller.opened().unwrap();
+        let name = KeyItemName::links(&profile.id());
+        let file = profile.directory().join("links.db");
+        drop(profile);
+        let key = keychain.load(&name).unwrap().unwrap();
+        for comes_back in [true, false] {
+            app.controller.quit().await;
+            let whole = std::fs::read(&file).unwrap();
+            if is_key_lost {
+                keychain.remove(&name).unwrap();
+            } else {
+                std::fs::write(&file, vec![7; whole.len()]).unwrap();
+            }
+            app = app.restart(data.path(), "default").await;
+            let failure = app.phones().await.failure.unwrap();
+            assert_eq!(failure.code, AppErrorCode::PhonesLost);
+            if comes_back {
+                keychain.save(&name, &key).unwrap();
+                std::fs::write(&file, whole).unwrap();
+            }
+            let before = std::fs::read(&file).unwrap();
+            app.controller.start_phones_anew().await.unwrap();
+            let shown = app.phones().await;
+            assert_eq!((shown.failure, shown.door), (None, PhoneDoor::Open));
+            assert_eq!(shown.phones.len(), usize::from(comes_back));
+            let kept = std::fs::read(file.with_extension("db.damaged-1")).ok();
+            assert!(kept == (!comes_back).then_some(before));
+        }
+        let is_lost = |state: &LinkState| *state == LinkState::Lost;
+        old.until("that its mailbox is gone", is_lost).await;
+        let new = app.pair_phone("Moto").await;
+        new.write(&group, "again").await;
+        app.until_messages(&group, "it", |rows| rows.len() == 1)
+            .await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -95,9 +95,11 @@ async fn mute_ends_by_itself() {
     app.controller.mute(mute).await.unwrap();
     let settings = app.controller.view().await.settings;
     assert_eq!(settings.muted_until_ms, Some(until_ms));
+    let is_muted = |view: &AppView| view.tray().muted;
+    app.window.until("the tick", is_muted).await;
     app.clock.added_ms.store(60_000, Ordering::SeqCst);
-    let settings = app.controller.view().await.settings;
-    assert_eq!(settings.muted_until_ms, None);
+    // Unasked, and though nothing else happens.
+    app.window.until("no tick", |view| !is_muted(view)).await;
     app.controller.switch_mute().await.unwrap();
     let until_ms = app.controller.view().await.settings.muted_until_ms;
     assert!(until_ms.is_some_and(|until| until < (1 << 53)));

@@ -44,8 +44,12 @@ async fn a_group_that_is_damaged_is_not_tried_again_and_another_failure_stays() 
     let view = app.controller.view().await;
     assert_eq!(view.screen, Screen::Failed);
     // One that can be opened again doesn't hide what is wrong with the other.
-    let namespace = Namespace::parse(&group).unwrap();
-    app.controller.state().held_elsewhere.insert(namespace);
+    let [this, other] = [&group, "other"].map(|name| Namespace::parse(name).unwrap());
+    let fault = OpenError::Storage;
+    app.controller
+        .note_unopened(other, fault(StorageFault::Damaged));
+    app.controller
+        .note_unopened(this, fault(StorageFault::InUse));
     app.controller.reopen_groups().await;
     let view = app.controller.view().await;
     let damaged = AppError::new(AppErrorCode::Storage).with_word("kind", "damaged");

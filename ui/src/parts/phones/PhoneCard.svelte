@@ -154,9 +154,6 @@
   }
 
   summary {
-    min-height: 1.75rem;
-    cursor: pointer;
-    color: var(--accent);
     font-weight: 550;
   }
 

@@ -17,7 +17,7 @@
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
-  let isAsking = $state(false);
+  let asking: "port" | "anew" | null = $state(null);
   const relay = $derived(desk.view?.relay.state ?? "off");
   /** Without a relay nobody comes in, whether a phone was paired or not. */
   const needsRelay = $derived(relay === "off" || relay === "failed");
@@ -41,19 +41,30 @@
   <div class="row">
     <button type="button" class="button" disabled={busy} onclick={() => run(() => desk.api.tryPhoneDoorAgain())} data-testid="phones-try-again">{t("try-again")}</button>
     {#if phones.failure.code === "phone-port-in-use"}
-      <button type="button" class="button" disabled={busy} onclick={() => (isAsking = true)} data-testid="phones-new-port">{t("phones-new-port")}</button>
+      <button type="button" class="button" disabled={busy} onclick={() => (asking = "port")} data-testid="phones-new-port">{t("phones-new-port")}</button>
+    {:else if phones.failure.code === "phones-lost"}
+      <button type="button" class="button" disabled={busy} onclick={() => (asking = "anew")} data-testid="phones-anew">{t("phones-anew")}</button>
     {/if}
   </div>
 {:else if phones.on && phones.host === null && relay === "on"}
   <div class="caution" role="status" data-testid="phones-no-network"><Icon name="failed" /><p>{t("phones-no-network")}</p></div>
 {/if}
-{#if isAsking}
+{#if asking === "port"}
   <ConfirmDialog
     title={t("phones-new-port-title")}
     does={[t("phones-new-port-does-move"), t("phones-new-port-does-pair")]}
     doesNot={[t("phones-new-port-not-groups")]}
     confirm={t("phones-new-port")}
     run={() => desk.api.choosePhonePort()}
-    onclose={() => (isAsking = false)}
+    onclose={() => (asking = null)}
+  />
+{:else if asking === "anew"}
+  <ConfirmDialog
+    title={t("phones-anew-title")}
+    does={[t("phones-anew-does-pair"), t("phones-anew-does-drop")]}
+    doesNot={[t("phones-anew-not-groups")]}
+    confirm={t("phones-anew")}
+    run={() => desk.api.startPhonesAnew()}
+    onclose={() => (asking = null)}
   />
 {/if}
