@@ -74,6 +74,9 @@ pub(super) struct Actor {
     /// How often in a row the store failed.
     failures: u32,
     jumps: ClockJumps,
+    /// The last reading of the clock, which was looked at for a jump. Machines get no other: the
+    /// clock may be set between any two readings, and what it makes old is given up.
+    now_ms: u64,
     _around: Watching,
 }
 
@@ -112,7 +115,7 @@ impl Actor {
 
     /// How long an input may be waited for.
     fn patience(&self) -> Duration {
-        let now_ms = self.now_ms();
+        let now_ms = self.clock.now_ms();
         let links = self.links.values().filter_map(Entry::next_timer);
         let pairings = self.pairings.values().filter_map(PairingEntry::next_timer);
         let erasing = self.erasing.iter().filter_map(Erasing::next_timer);
@@ -127,10 +130,10 @@ impl Actor {
     /// Takes an input and those that wait behind it, and what is due. Returns who closes the
     /// links, if somebody does.
     fn turn(&mut self, first: Option<Input>) -> Option<Option<oneshot::Sender<()>>> {
-        self.look_at_clock(self.now_ms());
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
+            self.look_at_clock();
             match input {
                 Input::Close(closed) => return Some(Some(closed)),
                 Input::Abandon => return Some(None),
@@ -141,14 +144,17 @@ impl Actor {
             let has_room = taken < INPUTS_AT_ONCE_MAX;
             next = has_room.then(|| self.inputs.try_recv().ok()).flatten();
         }
+        self.look_at_clock();
         self.revive();
         self.look_at_timers();
         self.shared.listeners.publish();
         None
     }
 
-    /// Notices a clock that jumped, before anything is measured by it.
-    fn look_at_clock(&mut self, now_ms: u64) {
+    /// Reads the clock, and notices that it jumped before anything is measured by it.
+    fn look_at_clock(&mut self) {
+        let now_ms = self.clock.now_ms();
+        self.now_ms = now_ms;
         let Some(by_ms) = self.jumps.jumped_by(Instant::now(), now_ms) else {
             return;
         };
@@ -189,7 +195,7 @@ impl Actor {
     }
 
     fn take_answer(&mut self, run: u64, id: RequestId, outcome: Result<Answer, LinkFailure>) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let (failure, answer) = match outcome {
             Ok(answer) => (None, answer),
             Err(failure) => (Some(failure), Answer::NoAnswer),
@@ -250,7 +256,7 @@ impl Actor {
     }
 
     fn feed_watch(&mut self, name: &LinkName, direction: Direction, event: WatchEvent) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let entry = self.links.get_mut(name);
         if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
             link.handle_watch(direction, event, now_ms, &mut OsRng);
@@ -308,7 +314,7 @@ impl Actor {
 
     /// Tries at once what waits for a relay that is meant.
     fn hurry_those(&mut self, is_meant: impl Fn(Option<&str>) -> bool) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         for name in self.names_where(|entry| is_meant(entry.relay())) {
             let entry = self.links.get_mut(&name);
             if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
@@ -327,7 +333,7 @@ impl Actor {
 
     fn set_watching(&mut self, is_watching: bool) {
         self.is_watching = is_watching;
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         for name in self.names_where(|_| true) {
             let entry = self.links.get_mut(&name);
             if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
@@ -338,9 +344,7 @@ impl Actor {
     }
 
     fn look_at_timers(&mut self) {
-        let now_ms = self.now_ms();
-        // What the clock makes old is given up below: not by a clock that was just set.
-        self.look_at_clock(now_ms);
+        let now_ms = self.now_ms;
         let is_due = |entry: &Entry| entry.next_timer().is_some_and(|due| due <= now_ms);
         for name in self.names_where(is_due) {
             let entry = self.links.get_mut(&name);
@@ -361,9 +365,5 @@ impl Actor {
     fn names_where(&self, is_meant: impl Fn(&Entry) -> bool) -> Vec<LinkName> {
         let meant = self.links.iter().filter(|(_, entry)| is_meant(entry));
         meant.map(|(name, _)| name.clone()).collect()
-    }
-
-    fn now_ms(&self) -> u64 {
-        self.clock.now_ms()
     }
 }

@@ -2,13 +2,18 @@
 //! device is away (paired mailbox, 6.7).
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 
+use sealpost_engine::clock::Clock;
 use sealpost_engine::core::link::{Answer, Refused};
 use sealpost_engine::core::link::{LinkRequest, RefusedError};
 use sealpost_engine::link::{LinkEnd, LinkState, Links, LinksError};
 use sealpost_relay::{Claims, WebConfig};
 
 use super::rig::{Home, Pair, ShiftedClock, TestRelay, info, send, state, until};
+
+/// Far more than anything of a link is kept.
+const YEARS_MS: u64 = 3 * 366 * 24 * 3_600_000;
 
 /// No byte of the link's key is left in the database and its log.
 fn database(pair: &Pair) -> Vec<u8> {
@@ -93,7 +98,7 @@ async fn a_clock_that_is_set_right_gives_up_neither_an_erase_nor_what_waits() {
     relay.stop().await;
     send(&pair.b, &pair.on_b, "still there").await;
     other.b.unpair(&other.on_b).await.unwrap();
-    clock.shift(3 * 366 * 24 * 3_600_000);
+    clock.shift(YEARS_MS);
     // Whatever comes next looks at the clock, and so does a start.
     for _ in 0..2 {
         let rows = pair.b.outbox(&pair.on_b).await.unwrap();
@@ -111,6 +116,44 @@ async fn a_clock_that_is_set_right_gives_up_neither_an_erase_nor_what_waits() {
     until("it is erased", || other.b.erasing() == 0).await;
     pair.close().await;
     other.close().await;
+}
+
+/// Is set ahead by years between two of its readings.
+#[derive(Default)]
+struct LurkingClock {
+    clock: ShiftedClock,
+    readings_left: AtomicU32,
+}
+
+impl Clock for LurkingClock {
+    fn now_ms(&self) -> u64 {
+        let count = |left: u32| left.checked_sub(1);
+        if self.readings_left.fetch_update(SeqCst, SeqCst, count) == Ok(1) {
+            self.clock.shift(YEARS_MS);
+        }
+        self.clock.now_ms()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_moment_at_which_the_clock_is_set_gives_up_an_erase() {
+    let mut relay = TestRelay::start().await;
+    let clock = Arc::new(LurkingClock::default());
+    let homes = (Home::new(), Home::with_clock(Arc::clone(&clock) as _));
+    let pair = Pair::make_of(&relay, homes).await;
+    relay.stop().await;
+    pair.b.unpair(&pair.on_b).await.unwrap();
+    for reading in 1..=40 {
+        clock.readings_left.store(reading, SeqCst);
+        let mut has_come = false;
+        while !has_come {
+            has_come = clock.readings_left.load(SeqCst) == 0;
+            pair.b.hurry();
+            assert!(pair.b.outbox(&pair.on_b).await.is_err());
+        }
+        assert_eq!(pair.b.erasing(), 1, "set at reading {reading}");
+    }
+    pair.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

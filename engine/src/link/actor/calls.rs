@@ -35,7 +35,7 @@ impl Actor {
     ) -> Result<PairingStarted> {
         let my_name = cleaned(&options.my_name)?;
         self.check_room()?;
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let (key, id) = (LinkKey::generate(&mut OsRng), LinkId::generate(&mut OsRng));
         let expires_at_ms = now_ms.saturating_add(LINK_PAIRING_MS);
         let code = PairingCode::new(
@@ -65,7 +65,7 @@ impl Actor {
         let my_name = cleaned(my_name)?;
         self.check_room()?;
         let me = (my_name.as_str(), std::env::consts::OS);
-        let machine = LinkPairing::join(&code, me, self.now_ms(), &mut OsRng);
+        let machine = LinkPairing::join(&code, me, self.now_ms, &mut OsRng);
         self.begin_pairing(Role::B, Some(relay.to_text()), machine, None)
     }
 
@@ -81,7 +81,7 @@ impl Actor {
             position: None,
             name: name.clone(),
             relay,
-            made_at_ms: self.now_ms(),
+            made_at_ms: self.now_ms,
         };
         let entry = PairingEntry::new(of, (role, self.ways.count()), machine, url);
         self.pairings.insert(name.clone(), entry);
@@ -160,7 +160,7 @@ impl Actor {
 
     /// Ends a link, because the person wants it.
     pub(super) fn end_link(&mut self, name: &LinkName) -> Result<()> {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         self.entry(name)?.working()?.unpair(now_ms, &mut OsRng);
         self.settle(name)
     }
@@ -196,7 +196,7 @@ impl Actor {
         body: Vec<u8>,
         id: Option<PayloadId>,
     ) -> Result<PayloadId> {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let kind = match content {
             LinkContent::Message => RowKind::Msg,
             LinkContent::State { key } => RowKind::State { collapse: key },

@@ -38,7 +38,7 @@ impl Actor {
             run: self.ways.count(),
             relay,
             address,
-            erasure: Erasure::start(row, self.clock.now_ms()),
+            erasure: Erasure::start(row, self.now_ms),
             traffic: Traffic::default(),
             is_over: false,
         });
@@ -48,7 +48,7 @@ impl Actor {
 
     /// A relay answered, or didn't.
     pub(super) fn take_erased(&mut self, place: usize, id: RequestId, answer: Answer) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         if let Some(erasing) = self.erasing.get_mut(place) {
             let erasure = &mut erasing.erasure;
             erasure.handle_answer(id, answer, now_ms, &mut OsRng);
@@ -59,7 +59,7 @@ impl Actor {
 
     /// Tries those that are meant at once.
     pub(super) fn hurry_erasing(&mut self, is_meant: impl Fn(&Erasing) -> bool) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         for place in 0..self.erasing.len() {
             if let Some(erasing) = self.erasing.get_mut(place)
                 && is_meant(erasing)

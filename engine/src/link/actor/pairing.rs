@@ -130,7 +130,7 @@ impl Actor {
         name: &LinkName,
         feed: impl FnOnce(&mut LinkPairing, u64),
     ) -> Result<(), LinksError> {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let Some(entry) = self.pairings.get_mut(name) else {
             return Err(LinksError::NotPairing);
         };
@@ -244,7 +244,7 @@ impl Actor {
     }
 
     fn end_pairing(&mut self, name: &LinkName) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         self.erase_code(name);
         let Some(entry) = self.pairings.get_mut(name) else {
             return;

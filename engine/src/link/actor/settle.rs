@@ -38,7 +38,7 @@ impl Actor {
 
     /// Puts what is stored of a link on the thread.
     pub(super) fn enter(&mut self, record: LinkRecord) -> Result<LinkName, StorageFault> {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let snapshot = self.store.snapshot(&record)?;
         let arrived = self.store.arrived_count(record.position)?;
         let machine = snapshot.map_or(Machine::Ended(LinkEnd::ByPeer), |snapshot| {
@@ -68,7 +68,7 @@ impl Actor {
 
     /// Lets a machine begin.
     fn start_link(&mut self, name: &LinkName) {
-        let (now_ms, is_watching) = (self.now_ms(), self.is_watching);
+        let (now_ms, is_watching) = (self.now_ms, self.is_watching);
         let entry = self.links.get_mut(name);
         if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
             link.set_visible(is_watching, now_ms, &mut OsRng);
@@ -139,7 +139,7 @@ impl Actor {
 
     /// What arrived and wasn't handled is bounded: the machine has to know how much it is.
     pub(super) fn set_arrived(&mut self, name: &LinkName, arrived: u64) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         let Some(entry) = self.links.get_mut(name) else {
             return;
         };
@@ -237,7 +237,7 @@ impl Actor {
         }
         let rest_ms = doubled_ms(REST_FIRST_MS, self.failures, REST_MAX_MS);
         self.rest = Some(Rest {
-            until_ms: self.now_ms().saturating_add(rest_ms),
+            until_ms: self.now_ms.saturating_add(rest_ms),
             failures: self.failures,
         });
         self.failures = self.failures.saturating_add(1);
@@ -249,7 +249,7 @@ impl Actor {
 
     /// Builds those machines anew whose rest is over.
     pub(super) fn revive(&mut self) {
-        let now_ms = self.now_ms();
+        let now_ms = self.now_ms;
         if self.rest.is_some_and(|rest| rest.lasts(now_ms)) {
             return;
         }

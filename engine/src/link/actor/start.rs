@@ -64,6 +64,7 @@ impl Actor {
             rest: None,
             failures: 0,
             jumps: ClockJumps::new(Instant::now(), now_ms),
+            now_ms,
             _around: around,
         };
         for record in actor.store.links()? {
