@@ -63,7 +63,8 @@ failed-title = Sealpost kann deine Gruppen nicht öffnen
 failed-ways = Du kannst daneben eine Sicherung einspielen und exportieren, was sich noch lesen lässt.
 retire-group = Ohne diese Gruppe weitermachen
 retire-group-title = Ohne die beschädigte Gruppe weitermachen?
-retire-group-does = Sealpost versucht nicht mehr, sie zu öffnen. Du kannst sie aus einer Sicherung zurückholen oder dich neu mit ihr koppeln.
+retire-group-export-first = Willst du behalten, was sich davon noch lesen lässt, exportiere zuerst deine Nachrichten. Spätere Exporte lassen sie aus.
+retire-group-does = Sealpost versucht nicht mehr, sie und andere beschädigte Gruppen zu öffnen. Du kannst sie aus einer Sicherung zurückholen oder dich neu mit ihr koppeln.
 retire-group-not-deleted = Gelöscht wird nichts: Ihre Datei bleibt unter anderem Namen im Ordner des Profils.
 retire-group-not-told = Die anderen Mitglieder erfahren nichts davon. Eines von ihnen kann den alten Eintrag dieses Geräts entfernen.
 failed-untouched = Nichts wurde geändert oder gelöscht. Deine Daten sind, wie sie waren.
@@ -370,7 +371,7 @@ empty-group-about = Was du schreibst, geht an jedes Gerät dieser Gruppe, und so
 empty-ended = Keine Nachrichten
 empty-ended-about = Von dieser Gruppe sind keine Nachrichten auf diesem Gerät.
 composer-label = Nachricht schreiben
-composer-unsent = Dein Entwurf, der auf diesem Gerät geblieben ist
+composer-unsent = Dein Entwurf. Kopiere ihn jetzt, wenn du ihn brauchst: Er wird nicht aufbewahrt.
 composer-left = { $left ->
     [one] noch ein Byte
    *[other] noch { $left } Bytes

@@ -62,7 +62,8 @@ failed-title = Sealpost can’t open your groups
 failed-ways = You can restore a backup alongside your data, and export what can still be read.
 retire-group = Go on without this group
 retire-group-title = Go on without the damaged group?
-retire-group-does = Sealpost stops trying to open it. You can restore it from a backup, or pair with it again.
+retire-group-export-first = If you want what can still be read of it, export your messages first. Later exports leave it out.
+retire-group-does = Sealpost stops trying to open it, and any other group that is damaged. You can restore it from a backup, or pair with it again.
 retire-group-not-deleted = Nothing is deleted: its file stays in the profile folder under another name.
 retire-group-not-told = The other members aren’t told. One of them can remove this device’s old entry.
 failed-untouched = Nothing was changed or deleted. Your data is as it was.
@@ -369,7 +370,7 @@ empty-group-about = What you write goes to every device in this group, and nobod
 empty-ended = No messages
 empty-ended-about = None of this group’s messages are on this device.
 composer-label = Write a message
-composer-unsent = Your draft, which stayed on this device
+composer-unsent = Your draft. Copy it now if you need it: it won’t be kept.
 composer-left = { $left ->
     [one] one byte left
    *[other] { $left } bytes left

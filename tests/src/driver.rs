@@ -12,7 +12,7 @@
 
 use std::fs::File;
 use std::ops::Deref;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Instant;
 
@@ -24,6 +24,7 @@ pub use crate::page::PATIENCE;
 use crate::page::{POLL, Page};
 use crate::port::free_ports;
 use crate::process::OwnedProcess;
+use crate::terminal::say;
 
 /// A window of the app.
 #[derive(Debug)]
@@ -31,6 +32,20 @@ pub struct AppWindow {
     page: Page,
     app: OwnedProcess,
     _driver: OwnedProcess,
+    log_path: PathBuf,
+}
+
+/// A test that waited in vain can't tell an app that died from one that hangs; this is shown with
+/// its failure.
+impl Drop for AppWindow {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            let state = self.app.status();
+            let state = state.map_or("still running".to_owned(), |status| status.to_string());
+            let log = end_of(&self.log_path);
+            say(&format!("the app: {state}; its log ends with:\n{log}"));
+        }
+    }
 }
 
 impl Deref for AppWindow {
@@ -89,6 +104,7 @@ impl AppWindow {
             page,
             app,
             _driver: driver,
+            log_path: log_path.to_owned(),
         })
     }
 
@@ -216,8 +232,6 @@ fn end_of(log: &Path) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::PathBuf;
-
     use super::*;
     use crate::desktop::Keychain;
     use crate::process::is_alive;

@@ -39,6 +39,7 @@ export const groupScenes: Record<string, Scene> = {
   "group-store-reset": { address: "?scene=status:storeReset", isVariant: true },
   "group-list": { address: "", isVariant: true, go: async (page) => void (await reach(page, at(page, "search"))) },
   "group-left": { address: "", go: group("left") },
+  "group-ended-draft": { address: "", isVariant: true, go: (page) => play(page, "change", "devices", { status: "notJoined", statusReason: "removed", draft: "Half a thought about the keys to the shed" }) },
   "group-removed": { address: "", go: group("removed") },
   "group-destroyed": { address: "", go: group("destroyed") },
   "group-leaving": { address: "", go: group("leaving") },

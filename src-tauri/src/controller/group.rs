@@ -35,6 +35,9 @@ use crate::view::{
 /// The groups whose join was taken back.
 pub(super) const SPARE_GROUPS: NamespaceList = NamespaceList("spareGroups");
 
+/// The groups that were damaged and given up. Their keys stay with the others, for the kept file.
+pub(super) const RETIRED_GROUPS: NamespaceList = NamespaceList("retiredGroups");
+
 /// The groups that were started on the relay of this computer.
 pub(super) const GROUPS_ON_RELAY_HERE: NamespaceList = NamespaceList("groupsOnRelayHere");
 

@@ -9,11 +9,14 @@
 use std::sync::Arc;
 
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError, PassphraseFileStore};
+use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
+use super::group::RETIRED_GROUPS;
 use super::keys::{check_passphrase, open_passphrase_file};
 use super::{Controller, Stage, blocking};
 use crate::app_error::{AppError, AppErrorCode};
+use crate::settings::Settings as _;
 use crate::view::{ChangePassphrase, KeychainTrouble, Passphrase};
 
 impl Controller {
@@ -127,7 +130,9 @@ fn move_keys(
     kind: KeyStoreKind,
 ) -> Result<(), AppError> {
     let id = profile.id();
-    let groups = profile.namespaces()?;
+    let mut groups = profile.namespaces()?;
+    let retired = profile.listed(RETIRED_GROUPS);
+    groups.extend(retired.iter().flat_map(|name| Namespace::parse(name)));
     let mut names: Vec<KeyItemName> = groups
         .iter()
         .map(|namespace| KeyItemName::group(&id, namespace))

@@ -11,7 +11,7 @@ use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::engine::OpenError;
 use sealpost_engine::namespace::Namespace;
 
-use super::group::GROUPS_ON_RELAY_HERE;
+use super::group::RETIRED_GROUPS;
 use super::{Controller, Shared, Stage, State, blocking};
 use crate::app_error::AppError;
 use crate::settings::Settings as _;
@@ -66,8 +66,8 @@ impl Controller {
             if error == Some(DAMAGED) {
                 let retired = namespace.clone();
                 blocking(move || -> Result<(), AppError> {
-                    profile.retire_group(&retired).map_err(OpenError::from)?;
-                    Ok(profile.unlist(GROUPS_ON_RELAY_HERE, retired.as_str())?)
+                    profile.list(RETIRED_GROUPS, retired.as_str())?;
+                    Ok(profile.retire_group(&retired).map_err(OpenError::from)?)
                 })
                 .await??;
                 error = None;

@@ -4,6 +4,7 @@
 //! WebDriver goes with the page, so this looks at the screen: what a person sees.
 
 use std::collections::{HashMap, HashSet};
+use std::fs::File;
 use std::path::Path;
 use std::process::Command;
 
@@ -75,6 +76,7 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
     let mut stage = Stage::set(Keychain::Unlocked).unwrap();
     stage.desktop.leave_renderer_open();
     let app = stage.command(&[]);
+    let log = stage.desktop.folder().join("app.log");
     let mut command = Command::new("unshare");
     stage
         .desktop
@@ -82,9 +84,9 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
         .args(["--map-current-user", "--keep-caps", "--mount"])
         .args(["sh", "-c", WITH_CARD])
         .arg(app.get_program())
-        .args(app.get_args());
+        .args(app.get_args())
+        .stderr(File::create(&log).unwrap());
     let mut app = OwnedProcess::start("the app", &mut command).unwrap();
-    let mut killed = HashSet::new();
     wait_until("the other renderer", PATIENCE, || {
         let page = page_of(app.id());
         let environment = std::fs::read(format!("/proc/{}/environ", app.id())).ok()?;
@@ -93,11 +95,15 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
         }
         // As a bad driver would, again and again.
         kill_process(page?, Signal::KILL).ok()?;
-        killed.insert(page);
         None
     })
     .unwrap();
-    assert!(!killed.is_empty(), "the first renderer was never tried");
+    // On a slow machine the window may be found empty before there is a page to kill.
+    let log = std::fs::read_to_string(log).unwrap();
+    assert!(
+        log.contains("GiveUp") || log.contains("stays empty"),
+        "{log}"
+    );
     until_still(&stage, "the page is drawn", has_letters).unwrap();
     // It is the one app of its profile again.
     stage.start_again(&[]).unwrap();

@@ -18,6 +18,7 @@
   const id = $props.id();
   const desk = useDesk();
   const spokenBefore = desk.spoken;
+  let hasSpoken = $state(false);
   let dialog: HTMLDialogElement | undefined = $state();
   /** Whoever took it away knows, and may have put another one in its place. */
   let isGone = false;
@@ -28,6 +29,10 @@
       isGone = true;
       dialog?.close();
     };
+  });
+
+  $effect(() => {
+    if (desk.spoken !== spokenBefore) hasSpoken = true;
   });
 
   function handleClose(): void {
@@ -49,7 +54,7 @@
     {@render children()}
   </div>
   <!-- What lies behind a dialog is not spoken, the window's own region included. -->
-  <div class="visually-hidden" aria-live="polite" data-testid="spoken-in-dialog">{desk.spoken === spokenBefore ? "" : desk.spoken}</div>
+  <div class="visually-hidden" aria-live="polite" data-testid="spoken-in-dialog">{hasSpoken ? desk.spoken : ""}</div>
   <div class="shade"></div>
   <div class="end"></div>
 </dialog>

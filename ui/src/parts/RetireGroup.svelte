@@ -14,6 +14,7 @@
   {#if isAsking}
     <ConfirmDialog
       title={t("retire-group-title")}
+      warning={t("retire-group-export-first")}
       does={[t("retire-group-does")]}
       doesNot={[t("retire-group-not-deleted"), t("retire-group-not-told")]}
       confirm={t("retire-group")}

@@ -218,7 +218,7 @@ async fn a_damaged_group_without_a_backup_is_no_dead_end_and_one_that_was_mended
         let app = app.restart(data.path(), "default").await;
         assert_eq!(app.controller.view().await.screen, Screen::Failed);
         if is_mended {
-            std::fs::write(&path, whole).unwrap();
+            std::fs::write(&path, &whole).unwrap();
         }
         app.controller.retire_damaged_groups().await.unwrap();
         let kept = std::fs::read(path.with_extension("db.damaged-1")).ok();
@@ -228,6 +228,20 @@ async fn a_damaged_group_without_a_backup_is_no_dead_end_and_one_that_was_mended
         let view = app.controller.view().await;
         assert_eq!(view.groups.len(), 1 + usize::from(is_mended));
         assert_eq!(view.failure, None);
+        // Its key goes where the others go, so a good copy still opens.
+        let words = "four plain words";
+        let change = crate::view::ChangePassphrase {
+            current: String::new(),
+            passphrase: words.to_owned(),
+        };
+        app.controller.change_passphrase(change).await.unwrap();
+        assert!(app.keychain.is_empty());
+        app.controller.lock().await.unwrap();
+        if !is_mended {
+            std::fs::write(&path, &whole).unwrap();
+        }
+        app.controller.unlock(passphrase(words)).await.unwrap();
+        assert_eq!(app.controller.view().await.groups.len(), 2);
     }
 }
 
