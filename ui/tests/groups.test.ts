@@ -197,7 +197,8 @@ describe("the ways out", () => {
     const page = await open();
     await at(page, "composer").fill("half a thought");
     await play(page, "change", "devices", { status: "notJoined", statusReason: "removed" });
-    expect(await at(page, "unsent-draft").inputValue()).toBe("half a thought");
+    await at(page, "copy-draft").click();
+    await expect.poll(() => sample(page, (app) => app.copied)).toEqual(["half a thought"]);
   });
 
   it("destroy nothing before it was understood", async () => {

@@ -26,12 +26,9 @@
     </div>
     <GroupEnding {group} isFramed />
     {#if draft !== ""}
-      <div class="draft">
-        <label class="field">
-          <span>{t("composer-unsent")}</span>
-          <textarea class="input" readonly rows="2" dir="auto" value={draft} data-testid="unsent-draft"></textarea>
-        </label>
-        <CopyButton text={draft} label={t("copy")} small />
+      <div class="row">
+        <p class="hint">{t("composer-unsent")}</p>
+        <CopyButton text={draft} label={t("composer-unsent-copy")} testid="copy-draft" small />
       </div>
     {/if}
   </div>
@@ -54,14 +51,6 @@
 
   .words {
     flex: 1 1 20rem;
-  }
-
-  .draft {
-    display: grid;
-    flex-basis: 100%;
-    grid-template-columns: 1fr auto;
-    align-items: end;
-    gap: 0.5rem;
   }
 
   .what {

@@ -17,7 +17,7 @@
       warning={t("retire-group-export-first")}
       does={[t("retire-group-does")]}
       doesNot={[t("retire-group-not-deleted"), t("retire-group-not-told")]}
-      confirm={t("retire-group")}
+      confirm={t("retire-group-do")}
       run={() => desk.api.retireDamagedGroups()}
       onclose={() => (isAsking = false)}
     />
