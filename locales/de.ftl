@@ -571,7 +571,11 @@ relay-waiting-count = { $count ->
    *[other] { $count } Nachrichten
 }
 relay-bytes = Belegter Platz
-relay-waiting-devices = Geräte mit wartenden Nachrichten
+relay-waiting-for = Bestimmt für
+relay-waiting-devices = { $count ->
+    [one] ein Gerät
+   *[other] { $count } Geräte
+}
 relay-devices = Verbundene Geräte
 relay-port-receive = Port zum Empfangen
 relay-port-push = Port zum Senden

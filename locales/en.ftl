@@ -560,7 +560,11 @@ relay-waiting-count = { $count ->
    *[other] { $count } messages
 }
 relay-bytes = Space used
-relay-waiting-devices = Devices with waiting messages
+relay-waiting-for = Waiting for
+relay-waiting-devices = { $count ->
+    [one] one device
+   *[other] { $count } devices
+}
 relay-devices = Devices connected
 relay-port-receive = Port for receiving
 relay-port-push = Port for sending

@@ -57,7 +57,7 @@
         {:else if relay.state === "on"}
           <dl class="facts">
             <div><dt>{t("relay-waiting")}</dt><dd>{t("relay-waiting-count", { count: relay.waitingBlobs })}</dd></div>
-            {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-devices")}</dt><dd data-testid="relay-waiting-devices">{relay.waitingInboxes}</dd></div>{/if}
+            {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-for")}</dt><dd>{t("relay-waiting-devices", { count: relay.waitingInboxes })}</dd></div>{/if}
             <div><dt>{t("relay-bytes")}</dt><dd>{formatBytes(relay.storedBytes)}</dd></div>
             {#if relay.firstExpiryMs !== null}<div><dt>{t("relay-first-expiry")}</dt><dd>{formatDate(relay.firstExpiryMs)}</dd></div>{/if}
             <div><dt>{t("relay-devices")}</dt><dd>{relay.devices}</dd></div>
