@@ -75,7 +75,7 @@ describe("the keys that the window uses", () => {
     expect(keys.filter((key) => !english.has(key))).toEqual([]);
   });
 
-  // Delivery issues are compared with the engine's codes by tests/tests/delivery_issues.rs.
+  // Delivery issues are compared with the engine's codes by tests/tests/system/delivery_issues.rs.
   it("are all there is, but for what has a code, and what Rust shows", () => {
     const rust = sources("src-tauri/src", /\.rs$/);
     const idle = [...english.keys()].filter((key) => {

@@ -63,7 +63,7 @@ struct Stage {
 
 #[test]
 fn a_phone_scans_pairs_talks_and_is_unpaired() {
-    let name = "a_phone_scans_pairs_talks_and_is_unpaired";
+    let name = "phone::a_phone_scans_pairs_talks_and_is_unpaired";
     let Some(network) = LocalNetwork::enter(name).unwrap() else {
         return;
     };

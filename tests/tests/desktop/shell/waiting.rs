@@ -6,7 +6,7 @@ use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
 use serde_json::{Value, json};
 
-use super::stage::{ONE_AT_A_TIME, Stage, VALUE_OF, pair};
+use super::stage::{Stage, VALUE_OF, pair};
 
 const DRAFT: &str = "half a thou";
 const TEXT: &str = "written while the relay is off";
@@ -20,7 +20,7 @@ const SAYS: &str = "return document.querySelector(`[data-testid=\"${arguments[0]
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_waits_for_a_relay_outlives_a_kill_and_goes_once_it_is_on() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let window = stage.open(&[]).await.unwrap();
     let guest = Device::new("guest", "Ben").unwrap();

@@ -132,7 +132,7 @@ fn play(stage: &Stage, with_messages: usize) -> anyhow::Result<()> {
 
 #[test]
 fn a_relay_that_moved_is_found_again_by_both_devices() {
-    let name = "a_relay_that_moved_is_found_again_by_both_devices";
+    let name = "home_network::a_relay_that_moved_is_found_again_by_both_devices";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };
@@ -157,7 +157,7 @@ fn a_relay_that_moved_is_found_again_by_both_devices() {
 
 #[test]
 fn the_same_holds_without_ipv6() {
-    let name = "the_same_holds_without_ipv6";
+    let name = "home_network::the_same_holds_without_ipv6";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };
@@ -167,7 +167,7 @@ fn the_same_holds_without_ipv6() {
 
 #[test]
 fn a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_works() {
-    let name = "a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_works";
+    let name = "home_network::a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_works";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };
@@ -185,7 +185,7 @@ fn a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_w
 /// Nobody who watches the network may take the search for a relay for an attack.
 #[test]
 fn a_device_whose_relay_is_silent_sends_nothing_but_to_who_was_named() {
-    let name = "a_device_whose_relay_is_silent_sends_nothing_but_to_who_was_named";
+    let name = "home_network::a_device_whose_relay_is_silent_sends_nothing_but_to_who_was_named";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };
@@ -260,7 +260,7 @@ fn network_silence(
 
 #[test]
 fn the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to() {
-    let name = "the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to";
+    let name = "home_network::the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };

@@ -15,7 +15,7 @@ use sealpost_tests::desktop::Keychain;
 use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::{OwnedProcess, child_of, wait_until};
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 /// Points of the screen, in a thousand, that may differ between two pictures of one page: the
 /// cursor blinks.
@@ -27,7 +27,7 @@ const DRAWN_MIN: usize = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_page_whose_process_was_killed_is_drawn_again() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let app = stage.start(&[]).unwrap();
     stage.until_on_screen(true).unwrap();
@@ -45,7 +45,7 @@ async fn a_page_whose_process_was_killed_is_drawn_again() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_renderer_that_the_app_chooses_draws_and_imitates_no_graphics_card() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Unlocked).unwrap();
     stage.desktop.leave_renderer_open();
     let app = stage.start(&[]).unwrap();
@@ -72,7 +72,7 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
         if [ -e /sys/module/nvidia ]; then mount -t tmpfs tmpfs /sys/module; fi
         exec "$0" "$@"
     "#;
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Unlocked).unwrap();
     stage.desktop.leave_renderer_open();
     let app = stage.command(&[]);

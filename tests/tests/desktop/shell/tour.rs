@@ -8,11 +8,11 @@ use sealpost_tests::program::target_folder;
 use serde_json::json;
 
 use super::push_rubbish;
-use super::stage::{ONE_AT_A_TIME, Stage, admit};
+use super::stage::{Stage, admit};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;
     stage.store_frame((1180, 760), false)?;
     let window = stage.open(&[]).await?;

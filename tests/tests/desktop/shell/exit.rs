@@ -10,7 +10,7 @@ use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::OwnedProcess;
 use sealpost_tests::program::Program;
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 /// Runs a program until `end` has seen it go. Returns its exit code, and whether it ran handlers.
 fn traced(
@@ -54,7 +54,7 @@ fn client_and_relay_end_without_exit_handlers_whether_they_fail_or_not() -> anyh
 
 #[tokio::test]
 async fn the_app_ends_without_exit_handlers() -> anyhow::Result<()> {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;
     let ended = traced(&mut stage.command(&[]), |app| {
         stage.until_on_screen(true)?;

@@ -5,11 +5,11 @@ use sealpost_tests::driver::{AppWindow, PATIENCE};
 use sealpost_tests::session_bus::TrayHost;
 use serde_json::json;
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_zoom_from_the_first_screen_on_and_the_next_start_keeps_it() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let window = stage.open(&[]).await.unwrap();
     window.element("device-name").await.unwrap();
@@ -55,7 +55,7 @@ async fn until_zoom(window: &AppWindow, percent: u16) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_maximised_window_stays_so_through_hidden_starts() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     stage.store_frame((800, 600), true).unwrap();
     for is_looked_at in [false, true] {

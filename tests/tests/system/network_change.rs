@@ -59,7 +59,7 @@ fn read_all(tail: &mut RunningCommand, prefix: &str) -> anyhow::Result<()> {
 
 #[test]
 fn a_device_that_slept_without_its_link_is_back_in_time_once_and_with_everything() {
-    let name = "a_device_that_slept_without_its_link_is_back_in_time_once_and_with_everything";
+    let name = "network_change::a_device_that_slept_without_its_link_is_back_in_time_once_and_with_everything";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };

@@ -16,7 +16,6 @@ use sealpost_tests::driver::{AppWindow, PATIENCE};
 use sealpost_tests::program::{Program, target_folder};
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
-use tokio::sync::Mutex;
 use tokio::time::sleep;
 
 /// The four words of a window, once they are there.
@@ -49,9 +48,6 @@ const WAITING_MAX: Duration = Duration::from_secs(10);
 
 /// How long a machine with nothing else to do takes to open a window of the app.
 const WINDOW_USUAL: Duration = Duration::from_millis(1_500);
-
-/// Windows draw on the processor here; two tests at once would only slow each other down.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 struct Stage {
     desktop: Desktop,
@@ -142,7 +138,7 @@ async fn until_error(window: &AppWindow, code: &str) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_windows_pair_by_a_code_that_is_read_out() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
     let anna = stage.open("anna").await.unwrap();
     let begun = Instant::now();
@@ -251,7 +247,7 @@ fn is_read_as(typed: &str, word: &str) -> bool {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
     let begun = Instant::now();
     let anna = stage.open("anna").await.unwrap();
@@ -319,7 +315,7 @@ fn answer(command: &mut RunningCommand, answer: &str) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
     let anna = stage.open("anna").await.unwrap();
     let ben = stage.open("ben").await.unwrap();

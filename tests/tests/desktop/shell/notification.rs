@@ -10,7 +10,7 @@ use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
 use serde_json::json;
 
-use super::stage::{HAS_FOCUS, ONE_AT_A_TIME, Stage, pair};
+use super::stage::{HAS_FOCUS, Stage, pair};
 
 /// The newest message on the screen.
 const LAST_TEXT_IS: &str = "return [...document.querySelectorAll('[data-testid=\"message-text\"]')].at(-1)?.textContent.trim() === arguments[0]";
@@ -19,7 +19,7 @@ const TAKE_FOCUS_AWAY: &str = "document.activeElement?.blur()";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_click_leads_out_of_hiding_off_the_task_bar_and_through_a_dialog() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let _tray = TrayHost::start(&stage.desktop).unwrap();
     let notices = NotificationServer::start(&stage.desktop).unwrap();
@@ -58,7 +58,7 @@ async fn a_click_leads_out_of_hiding_off_the_task_bar_and_through_a_dialog() {
 /// Like GNOME's, it tells of a click only to the connection that showed the notification.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_click_in_dunst_brings_the_window_back() -> anyhow::Result<()> {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;
     let _tray = TrayHost::start(&stage.desktop)?;
     let mut dunst = Command::new("dunst");

@@ -5,27 +5,16 @@
 //! them and does what a person would do with them. The second device is the command-line
 //! client.
 
-#[path = "shell/browser.rs"]
 mod browser;
-#[path = "shell/exit.rs"]
 mod exit;
-#[path = "shell/frame.rs"]
 mod frame;
-#[path = "shell/keychain.rs"]
 mod keychain;
-#[path = "shell/notification.rs"]
 mod notification;
-#[path = "shell/page.rs"]
 mod page;
-#[path = "shell/screen_lock.rs"]
 mod screen_lock;
-#[path = "shell/scrolling.rs"]
 mod scrolling;
-#[path = "shell/stage.rs"]
 mod stage;
-#[path = "shell/tour.rs"]
 mod tour;
-#[path = "shell/waiting.rs"]
 mod waiting;
 
 use anyhow::{Context as _, ensure};
@@ -39,7 +28,7 @@ use sealpost_tests::relay_session::RelaySession;
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
 use serde_json::{Value, json};
 
-use stage::{HAS_FOCUS, INVITATION_IS, ONE_AT_A_TIME, Stage, pair};
+use stage::{HAS_FOCUS, INVITATION_IS, Stage, pair};
 
 /// Puts a blob into the app's inbox that is no message.
 async fn push_rubbish(link: &str) -> anyhow::Result<()> {
@@ -60,7 +49,7 @@ async fn push_rubbish(link: &str) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tray_and_notifications_lead_to_the_right_place() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let tray = TrayHost::start(&stage.desktop).unwrap();
     let notices = NotificationServer::start(&stage.desktop).unwrap();
@@ -218,7 +207,7 @@ async fn check_second_start(stage: &Stage, window: &AppWindow, link: &str) -> an
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let tray = TrayHost::start(&stage.desktop).unwrap();
     let mut app = stage.start(&["--hidden"]).unwrap();
@@ -245,7 +234,7 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let mut hidden = stage.start(&["--hidden"]).unwrap();
     // The window is there for the task bar, minimised.
@@ -267,7 +256,7 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let _tray = TrayHost::start(&stage.desktop).unwrap();
     // The loader stops at the first file of a name, also at one that is no library.

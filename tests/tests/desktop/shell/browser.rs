@@ -7,7 +7,7 @@ use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::wait_until;
 use serde_json::json;
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 /// Leaves its address and its environment beside itself.
 const BROWSER: &str =
@@ -15,7 +15,7 @@ const BROWSER: &str =
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_browser_gets_the_link_and_what_the_person_set_but_nothing_that_the_app_set() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Unlocked).unwrap();
     let folder = stage.desktop.folder().to_owned();
     let opener = folder.join("xdg-open");

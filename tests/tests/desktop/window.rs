@@ -20,7 +20,6 @@ use sealpost_tests::driver::{AppWindow, PATIENCE};
 use sealpost_tests::log_canary::LogCanary;
 use sealpost_tests::program::{Program, target_folder};
 use serde_json::{Value, json};
-use tokio::sync::Mutex;
 
 /// Messages that each person writes in each of the three parts.
 const PART: usize = 6;
@@ -66,9 +65,6 @@ struct Row {
     state: Option<String>,
 }
 
-/// Windows draw on the processor here; two tests at once would only slow each other down.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
-
 struct Stage {
     desktop: Desktop,
     app: PathBuf,
@@ -77,7 +73,7 @@ struct Stage {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_people_pair_and_write_to_each_other_while_one_is_killed() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let mut anna = Person::new("Canary Anna", "canary-anna");
     let mut ben = Person::new("Canary Ben", "canary-ben");
@@ -98,7 +94,7 @@ async fn two_people_pair_and_write_to_each_other_while_one_is_killed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_computer_without_a_keychain_asks_for_a_passphrase() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Missing).unwrap();
     let mut person = Person::new("Canary Carl", "canary-carl");
     stage.open(&mut person).await.unwrap();

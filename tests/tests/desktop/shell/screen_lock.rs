@@ -4,14 +4,14 @@ use sealpost_tests::desktop::Keychain;
 use sealpost_tests::session_bus::ScreenSaver;
 use serde_json::{Value, json};
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 const CHOOSE: &str = "const choice = document.querySelector(`[data-testid=\"${arguments[0]}\"]`); \
      choice.value = arguments[1]; choice.dispatchEvent(new Event('change', { bubbles: true }));";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_locked_screen_locks_the_app_whoever_says_so() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let window = stage.open(&[]).await.unwrap();
     window.type_into("device-name", "Anna").await.unwrap();

@@ -5,7 +5,7 @@ use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
 use serde_json::json;
 
-use super::stage::{ONE_AT_A_TIME, Stage, VALUE_OF};
+use super::stage::{Stage, VALUE_OF};
 
 const ACCEPT_IS_IN_SIGHT: &str = "return document.querySelector('[data-testid=accept]')\
      .getBoundingClientRect().bottom <= innerHeight";
@@ -14,7 +14,7 @@ const IS_RENAMED: &str =
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_to_join_stays_in_sight_when_something_else_changes() -> anyhow::Result<()> {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;
     stage.store_frame((1180, 760), false)?;
     let window = stage.open(&[]).await?;

@@ -1,5 +1,5 @@
 //! Each trouble with the keychain has its screen and a way on, and none ends in a fresh start
-//! over a profile that exists. A computer without a keychain is in `tests/tests/window.rs`.
+//! over a profile that exists. A computer without a keychain is in `tests/tests/desktop/window.rs`.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use sealpost_tests::desktop::Keychain;
 use sealpost_tests::secret_service::{Prompter, Secrets};
 use serde_json::json;
 
-use super::stage::{ONE_AT_A_TIME, Stage};
+use super::stage::Stage;
 
 const ANY_KIND: &str =
     "return document.querySelector('[data-testid=\"keychain-trouble\"]')?.dataset.kind";
@@ -17,7 +17,7 @@ const KIND: &str = "return document.querySelector('[data-testid=\"keychain-troub
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_locked_keychain_is_named_and_tried_again() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Locked).unwrap();
     let window = stage.open(&[]).await.unwrap();
     // With nothing that could show its question, it is over before anybody could close it;
@@ -37,7 +37,7 @@ async fn a_locked_keychain_is_named_and_tried_again() {
 async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() {
     /// As long as a person looks at a question before closing it.
     const A_LOOK: Duration = Duration::from_secs(1);
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Locked).unwrap();
     let prompter = Prompter::start(&stage.desktop, A_LOOK).unwrap();
     let window = stage.open(&[]).await.unwrap();
@@ -70,7 +70,7 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are_back() {
-    let _turn = ONE_AT_A_TIME.lock().await;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let window = stage.open(&[]).await.unwrap();
     window.type_into("device-name", "Anna").await.unwrap();

@@ -11,13 +11,9 @@ use sealpost_tests::driver::{AppWindow, PATIENCE};
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::program::Program;
 use serde_json::json;
-use tokio::sync::Mutex;
 
 /// How long a key may take to close the window.
 const TRY: Duration = Duration::from_secs(3);
-
-/// Windows draw on the processor here; two tests at once would only slow each other down.
-pub(crate) static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 /// The four words of a window, once they are there.
 const READ_WORDS: &str = r#"

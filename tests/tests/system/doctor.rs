@@ -98,7 +98,7 @@ fn at_ports(address: &str, receive: u16, push: u16) -> anyhow::Result<String> {
 
 #[test]
 fn each_fault_of_a_network_is_named_on_both_sides_in_time() {
-    let name = "each_fault_of_a_network_is_named_on_both_sides_in_time";
+    let name = "doctor::each_fault_of_a_network_is_named_on_both_sides_in_time";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };
@@ -179,7 +179,7 @@ fn break_ways(stage: &Stage, address: &str) -> anyhow::Result<()> {
 
 #[test]
 fn each_fault_of_a_relay_or_an_address_is_named_on_both_sides_in_time() {
-    let name = "each_fault_of_a_relay_or_an_address_is_named_on_both_sides_in_time";
+    let name = "doctor::each_fault_of_a_relay_or_an_address_is_named_on_both_sides_in_time";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
         return;
     };

@@ -1,0 +1,24 @@
+//! Tests of the whole system that need no window: the real programs, the simulations, and the
+//! rules for the repository itself.
+
+mod architecture;
+mod bad_input;
+mod canary;
+mod crash;
+mod delivery_issues;
+mod doctor;
+mod documents;
+mod home_and_away;
+mod home_network;
+mod hostile_relay;
+mod kept_data;
+mod keychain;
+mod link_simulation;
+mod membership;
+mod membership_simulation;
+mod network_change;
+mod pairing;
+mod relay_program;
+mod simulation;
+mod soak;
+mod wormhole_simulation;
