@@ -1,1 +1,28 @@
 //! Fixtures that the tests of all Sealpost crates share.
+//!
+//! | need | use |
+//! |---|---|
+//! | a relay in this process | [`TestRelay`] |
+//! | a wall clock that the test moves | [`TestClock`] |
+//! | to wait for a condition or a future | [`wait`] |
+//! | everything that is logged | [`CapturedLog`] |
+//! | a test in a process of its own | [`subprocess`] |
+//!
+//! Fixtures panic instead of returning errors, because a test can't continue without them.
+//!
+//! # Unit tests of the engine and the relay
+//!
+//! This crate depends on `sealpost-engine` and `sealpost-relay`. Their unit tests are compiled as
+//! a second copy of the crate, whose types and traits differ from the ones used here. Those tests
+//! can use everything that doesn't name their own crate: the engine's can start a [`TestRelay`],
+//! for example, but must implement `crate::clock::Clock` for [`TestClock`] themselves.
+
+mod clock;
+mod log;
+mod relay;
+pub mod subprocess;
+pub mod wait;
+
+pub use clock::TestClock;
+pub use log::CapturedLog;
+pub use relay::{TestRelay, TestRelayBuilder, loopback_config};

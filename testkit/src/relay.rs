@@ -1,0 +1,232 @@
+//! A real relay in the test's process, on loopback.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use rand_core::OsRng;
+use sealpost_engine::link::RelayUrl;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoiseSecret;
+use sealpost_relay::{Clock, Config, Numbers, Ports, Relay, StartError, SystemClock, WebConfig};
+use tempfile::TempDir;
+
+const FREE_PORT: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
+
+const STORE_FILE: &str = "inbox.db";
+
+/// Returns a configuration with free loopback ports, no web port and a store in `directory`.
+///
+/// The reserve of free disk space is off, so that tests also pass on a nearly full disk.
+pub fn loopback_config(directory: &Path) -> Config {
+    let mut config = Config {
+        store_path: directory.join(STORE_FILE),
+        listen_receive: FREE_PORT,
+        listen_push: FREE_PORT,
+        listen_health: Some(FREE_PORT),
+        ..Config::default()
+    };
+    config.store.disk_free_bytes_min = 0;
+    config
+}
+
+/// Configures a [`TestRelay`]. The defaults are [`loopback_config`] in a new temporary directory,
+/// a new key and the system clock.
+#[must_use]
+pub struct TestRelayBuilder {
+    config: Config,
+    key: NoiseSecret,
+    clock: Arc<dyn Clock>,
+    directory: Arc<TempDir>,
+}
+
+impl TestRelayBuilder {
+    /// Changes the configuration.
+    pub fn config(mut self, change: impl FnOnce(&mut Config)) -> Self {
+        change(&mut self.config);
+        self
+    }
+
+    /// Enables the web port, with a server's defaults as changed by `change`.
+    pub fn web(mut self, change: impl FnOnce(&mut WebConfig)) -> Self {
+        let web = &mut self.config.web;
+        change(web.get_or_insert_with(|| WebConfig::server(FREE_PORT)));
+        self
+    }
+
+    /// Sets the relay's static key.
+    pub fn key(self, key: NoiseSecret) -> Self {
+        Self { key, ..self }
+    }
+
+    /// Sets the relay's wall clock.
+    pub fn clock(self, clock: Arc<impl Clock>) -> Self {
+        Self { clock, ..self }
+    }
+
+    /// Keeps the store in `directory`, which may be another relay's.
+    pub fn directory(mut self, directory: Arc<TempDir>) -> Self {
+        self.config.store_path = directory.path().join(STORE_FILE);
+        Self { directory, ..self }
+    }
+
+    /// Starts the relay and returns once it listens.
+    pub async fn start(self) -> TestRelay {
+        self.try_start().await.expect("the relay starts")
+    }
+
+    /// Like [`Self::start`], for tests that expect a failure.
+    ///
+    /// # Errors
+    ///
+    /// Returns the error of [`Relay::start`].
+    pub async fn try_start(self) -> Result<TestRelay, StartError> {
+        let relay = self.start_relay().await?;
+        Ok(TestRelay {
+            ports: relay.ports(),
+            running: Some(relay),
+            setup: self,
+        })
+    }
+
+    async fn start_relay(&self) -> Result<Relay, StartError> {
+        let clock = Arc::clone(&self.clock);
+        Relay::start(self.config.clone(), self.key.clone(), clock).await
+    }
+}
+
+/// A relay that can be stopped and started again with the same key and store.
+///
+/// Dropping it aborts the relay and deletes its directory.
+pub struct TestRelay {
+    // Declared first, so that it is dropped before its directory.
+    running: Option<Relay>,
+    ports: Ports,
+    setup: TestRelayBuilder,
+}
+
+impl TestRelay {
+    /// Returns a builder with the defaults.
+    pub fn builder() -> TestRelayBuilder {
+        let directory = tempfile::tempdir().expect("a temporary directory can be created");
+        TestRelayBuilder {
+            config: loopback_config(directory.path()),
+            key: NoiseSecret::generate(&mut OsRng),
+            clock: Arc::new(SystemClock),
+            directory: Arc::new(directory),
+        }
+    }
+
+    /// Starts a relay with the defaults.
+    pub async fn start() -> Self {
+        Self::builder().start().await
+    }
+
+    /// Starts a relay with a changed configuration.
+    pub async fn start_with(change: impl FnOnce(&mut Config)) -> Self {
+        Self::builder().config(change).start().await
+    }
+
+    /// Shuts the relay down gracefully.
+    pub async fn stop(&mut self) {
+        let relay = self.running.take().expect("the relay is running");
+        relay.stop().await;
+    }
+
+    /// Drops the relay without a graceful shutdown. Its directory stays.
+    pub fn abort(&mut self) {
+        drop(self.running.take().expect("the relay is running"));
+    }
+
+    /// Starts the stopped relay on its previous ports, so that clients can reconnect.
+    pub async fn resume(&mut self) {
+        self.start_on(self.ports).await;
+    }
+
+    /// Stops the relay and starts it on free ports. Unlike [`Self::resume`], this can't lose a
+    /// port to another test.
+    pub async fn restart(&mut self) {
+        self.stop().await;
+        let free = Ports {
+            receive: 0,
+            push: 0,
+            health: None,
+            web: None,
+        };
+        self.start_on(free).await;
+    }
+
+    async fn start_on(&mut self, ports: Ports) {
+        assert!(self.running.is_none(), "the relay is already running");
+        let config = &mut self.setup.config;
+        config.listen_receive.set_port(ports.receive);
+        config.listen_push.set_port(ports.push);
+        if let Some(health) = &mut config.listen_health {
+            health.set_port(ports.health.unwrap_or(0));
+        }
+        if let Some(web) = &mut config.web {
+            web.listen.set_port(ports.web.unwrap_or(0));
+        }
+        let relay = self.setup.start_relay().await.expect("the relay restarts");
+        self.ports = relay.ports();
+        self.running = Some(relay);
+    }
+
+    /// Returns the configuration for the next [`Self::resume`] or [`Self::restart`].
+    pub const fn config_mut(&mut self) -> &mut Config {
+        &mut self.setup.config
+    }
+
+    /// Returns the relay itself, which must be running.
+    #[track_caller]
+    pub const fn running(&self) -> &Relay {
+        self.running.as_ref().expect("the relay is running")
+    }
+
+    /// Returns the statistics of the running relay.
+    #[track_caller]
+    pub fn stats(&self) -> Numbers {
+        self.running().numbers()
+    }
+
+    /// Returns the ports of the latest start, also while the relay is stopped.
+    pub const fn ports(&self) -> Ports {
+        self.ports
+    }
+
+    /// Returns the address that devices connect to.
+    pub fn address(&self) -> RelayAddress {
+        let Ports { receive, push, .. } = self.ports;
+        let address = RelayAddress::new(self.setup.key.public(), "127.0.0.1", receive, push);
+        address.expect("a loopback address is valid")
+    }
+
+    /// Returns the URL of the web port, which must be enabled with [`TestRelayBuilder::web`].
+    #[track_caller]
+    pub fn url(&self) -> RelayUrl {
+        let port = self.ports.web.expect("the web port is enabled");
+        RelayUrl::parse(&format!("http://127.0.0.1:{port}")).expect("a loopback URL is valid")
+    }
+
+    /// Returns the directory of the store.
+    pub fn directory(&self) -> Arc<TempDir> {
+        Arc::clone(&self.setup.directory)
+    }
+
+    /// Returns the path of the database file.
+    pub fn store_path(&self) -> PathBuf {
+        self.setup.config.store_path.clone()
+    }
+
+    /// Deletes the database of the stopped relay, including its WAL.
+    pub fn delete_store(&self) {
+        assert!(self.running.is_none(), "the relay is still running");
+        for suffix in ["", "-wal", "-shm"] {
+            let mut path = self.store_path().into_os_string();
+            path.push(suffix);
+            if Path::new(&path).exists() {
+                std::fs::remove_file(path).expect("the store can be deleted");
+            }
+        }
+    }
+}
