@@ -244,10 +244,7 @@ fn a_relay_that_is_away_keeps_nothing_from_being_queued_or_unpaired() {
 
 /// A file of a certificate of nobody's.
 fn certificate(name: &str) -> String {
-    let folder = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../relay/tests/link/certificate"
-    );
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../relay/tests/certificate");
     format!("{folder}/{name}")
 }
 

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use sealpost_protocol::frame::Frame;
 use tokio::io::AsyncWriteExt;
 
-use crate::client::{Said, Session, device, envelope};
-use crate::raw_client::{PREFIX, connect, read_to_end, record};
-use crate::test_relay::TestRelay;
+use crate::peer::client::{Said, Session, device, envelope};
+use crate::peer::raw_client::{PREFIX, connect, read_to_end, record};
+use crate::peer::test_relay::TestRelay;
 
 /// Later than this nobody would call it the deadline; the machine may be busy.
 const SOON: Duration = Duration::from_secs(10);
@@ -115,5 +115,8 @@ pub(crate) async fn blobs_do_not_keep_a_silent_device_connected() {
         tokio::time::sleep(Duration::from_millis(20)).await;
         assert!(begin.elapsed() < SOON);
     }
-    assert_eq!(crate::client::number_of(&silent.hear_blob().await.1), 0);
+    assert_eq!(
+        crate::peer::client::number_of(&silent.hear_blob().await.1),
+        0
+    );
 }

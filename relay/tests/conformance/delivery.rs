@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::{Frame, Refusal};
 
-use crate::client::{Said, Session, envelope, new_device, number_of};
-use crate::test_relay::{TestRelay, wait_until};
+use crate::peer::client::{Said, Session, envelope, new_device, number_of};
+use crate::peer::test_relay::{TestRelay, wait_until};
 
 pub(crate) async fn a_blob_waits_is_delivered_and_leaves_when_acknowledged(relay: RelayAddress) {
     let alice = new_device();

@@ -3,8 +3,8 @@
 use sealpost_protocol::address::RelayAddress;
 use tokio::io::AsyncWriteExt;
 
-use crate::client::{Said, Session, new_device};
-use crate::raw_client::RawClient;
+use crate::peer::client::{Said, Session, new_device};
+use crate::peer::raw_client::RawClient;
 
 /// Error, one byte, malformed.
 const MALFORMED: &[u8] = &[0x05, 0, 0, 0, 1, 0x02];
@@ -183,7 +183,7 @@ pub(crate) async fn records_that_are_no_noise_messages_close_the_session(relay: 
 pub(crate) async fn a_repeated_record_closes_the_session(relay: RelayAddress) {
     let mut client = RawClient::receive(&relay, &new_device()).await;
     let message = client.seal(HEARTBEAT);
-    let record = crate::raw_client::record(&message);
+    let record = crate::peer::raw_client::record(&message);
     client.stream.write_all(&record).await.unwrap();
     assert_eq!(client.read().await.unwrap(), HEARTBEAT);
     client.stream.write_all(&record).await.unwrap();
@@ -193,7 +193,7 @@ pub(crate) async fn a_repeated_record_closes_the_session(relay: RelayAddress) {
 pub(crate) async fn frames_that_arrive_byte_by_byte_are_put_together(relay: RelayAddress) {
     let mut client = RawClient::receive(&relay, &new_device()).await;
     let message = client.seal(HEARTBEAT);
-    for byte in crate::raw_client::record(&message) {
+    for byte in crate::peer::raw_client::record(&message) {
         client.stream.write_all(&[byte]).await.unwrap();
         client.stream.flush().await.unwrap();
         tokio::task::yield_now().await;

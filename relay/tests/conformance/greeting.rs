@@ -3,8 +3,8 @@
 use sealpost_protocol::address::RelayAddress;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use crate::client::{Said, Session, new_device};
-use crate::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
+use crate::peer::client::{Said, Session, new_device};
+use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
 
 const UNSUPPORTED: &[u8] = b"unsupported 1..1\n";
 
@@ -121,7 +121,9 @@ pub(crate) async fn the_third_message_must_prove_the_devices_key(relay: RelayAdd
     let mut stream = connect_to(&relay, Door::Receive).await;
     let hello = [PREFIX.as_slice(), &record(&[7; 32])].concat();
     stream.write_all(&hello).await.unwrap();
-    let reply = crate::raw_client::read_record(&mut stream).await.unwrap();
+    let reply = crate::peer::raw_client::read_record(&mut stream)
+        .await
+        .unwrap();
     assert_eq!(reply.len(), 96);
     stream.write_all(&record(&[7; 64])).await.unwrap();
     assert_eq!(read_to_end(&mut stream).await, b"");

@@ -7,9 +7,9 @@ use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::{BLOB_OVERHEAD_BYTES, Clock, Relay};
 
-use crate::client::{PATIENCE, Said, Session, device, envelope, new_device};
-use crate::raw_client::{connect, read_to_end};
-use crate::test_relay::{TestRelay, config_in, relay_key, wait_until};
+use crate::peer::client::{PATIENCE, Said, Session, device, envelope, new_device};
+use crate::peer::raw_client::{connect, read_to_end};
+use crate::peer::test_relay::{TestRelay, config_in, relay_key, wait_until};
 
 pub(crate) async fn a_full_inbox_refuses_and_others_do_not() {
     let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 3).await;

@@ -14,14 +14,9 @@ mod delivery;
 mod frames;
 mod greeting;
 mod limits;
-
-#[path = "../peer/client.rs"]
-#[expect(dead_code, reason = "the tests of the program use the rest")]
-mod client;
-#[path = "../peer/raw_client.rs"]
-mod raw_client;
-#[path = "../peer/test_relay.rs"]
-mod test_relay;
+#[path = "../peer/mod.rs"]
+#[expect(dead_code, reason = "the `relay` test binary uses the rest")]
+mod peer;
 
 use std::process::ExitCode;
 
@@ -29,7 +24,7 @@ use libtest_mimic::{Arguments, Trial};
 use sealpost_protocol::address::RelayAddress;
 use tokio::runtime::Runtime;
 
-use self::test_relay::{Reachable as _, TestRelay};
+use self::peer::test_relay::{Reachable as _, TestRelay};
 
 /// The relay to ask instead of one of the suite's own.
 const RELAY_VARIABLE: &str = "SEALPOST_RELAY";

@@ -10,8 +10,8 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
-use crate::raw_client::{Door, connect_to, socket_address};
-use crate::test_relay::Reachable;
+use super::raw_client::{Door, connect_to, socket_address};
+use super::test_relay::Reachable;
 
 /// Nothing in these tests takes this long unless it is broken.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);

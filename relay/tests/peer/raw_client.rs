@@ -9,8 +9,8 @@ use snow::{Builder, HandshakeState, TransportState};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::client::PATIENCE;
-use crate::test_relay::Reachable;
+use super::client::PATIENCE;
+use super::test_relay::Reachable;
 
 pub(crate) const PREFIX: [u8; 6] = *b"TSRL\x00\x01";
 

@@ -8,7 +8,7 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::{Config, Relay, StartError, SystemClock};
 use tempfile::TempDir;
 
-use crate::client::PATIENCE;
+use super::client::PATIENCE;
 
 /// A relay that peers can talk to: one of a test's own, or one that somebody runs.
 pub(crate) trait Reachable {

@@ -126,12 +126,12 @@ mod tests {
     use super::*;
 
     const FIRST: [&str; 2] = [
-        include_str!("../../../tests/link/certificate/cert.pem"),
-        include_str!("../../../tests/link/certificate/key.pem"),
+        include_str!("../../../tests/certificate/cert.pem"),
+        include_str!("../../../tests/certificate/key.pem"),
     ];
     const SECOND: [&str; 2] = [
-        include_str!("../../../tests/link/certificate/renewed_cert.pem"),
-        include_str!("../../../tests/link/certificate/renewed_key.pem"),
+        include_str!("../../../tests/certificate/renewed_cert.pem"),
+        include_str!("../../../tests/certificate/renewed_key.pem"),
     ];
 
     /// Writes both files, at a moment that no earlier ones have.

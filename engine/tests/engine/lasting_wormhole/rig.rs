@@ -1,0 +1,227 @@
+//! A relay and two devices with a lasting wormhole in one process, over real sockets.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rand_core::OsRng;
+use sealpost_engine::clock::SystemClock;
+use sealpost_engine::keys::MemoryStore;
+use sealpost_engine::link::RelayUrl;
+use sealpost_engine::profile::ProfileId;
+use sealpost_engine::wormhole::{
+    WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesOptions,
+};
+use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_relay::{Config, Relay, WebConfig};
+use zeroize::Zeroizing;
+
+/// A condition that hasn't come true by then never will.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// Waits until `condition` holds.
+pub(crate) async fn until(what: &str, mut condition: impl FnMut() -> bool) {
+    let wait = async {
+        while !condition() {
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, wait).await.expect(what);
+}
+
+/// A relay with a web door that can be stopped and started again on the same port.
+pub(crate) struct TestRelay {
+    directory: tempfile::TempDir,
+    key: NoiseSecret,
+    port: u16,
+    /// The longest frame that it takes, from its next start on.
+    pub(crate) frame_bytes_max: Option<usize>,
+    relay: Option<Relay>,
+}
+
+impl TestRelay {
+    pub(crate) async fn start() -> Self {
+        let mut relay = Self {
+            directory: tempfile::tempdir().unwrap(),
+            key: NoiseSecret::generate(&mut OsRng),
+            port: 0,
+            frame_bytes_max: None,
+            relay: None,
+        };
+        relay.resume().await;
+        relay
+    }
+
+    /// Starts it again.
+    pub(crate) async fn resume(&mut self) {
+        let mut web = WebConfig::server(([127, 0, 0, 1], self.port).into());
+        if let Some(bytes) = self.frame_bytes_max {
+            web.wormhole.as_mut().unwrap().rules.limits.frame_bytes_max = bytes;
+        }
+        let config = Config {
+            store_path: self.store(),
+            listen_receive: ([127, 0, 0, 1], 0).into(),
+            listen_push: ([127, 0, 0, 1], 0).into(),
+            listen_health: None,
+            web: Some(web),
+            ..Config::default()
+        };
+        let clock = Arc::new(sealpost_relay::SystemClock);
+        let relay = Relay::start(config, self.key.clone(), clock).await.unwrap();
+        self.port = relay.ports().web.unwrap();
+        self.relay = Some(relay);
+    }
+
+    pub(crate) async fn stop(&mut self) {
+        self.relay.take().unwrap().stop().await;
+    }
+
+    pub(crate) fn running(&self) -> &Relay {
+        self.relay.as_ref().unwrap()
+    }
+
+    pub(crate) fn store(&self) -> PathBuf {
+        self.directory.path().join("inbox.db")
+    }
+
+    /// Removes what it had stored; it is stopped.
+    pub(crate) fn lose_store(&self) {
+        for name in ["inbox.db", "inbox.db-wal", "inbox.db-shm"] {
+            let path = self.directory.path().join(name);
+            if path.exists() {
+                std::fs::remove_file(path).unwrap();
+            }
+        }
+    }
+
+    pub(crate) fn url(&self) -> RelayUrl {
+        RelayUrl::parse(&format!("http://127.0.0.1:{}", self.port)).unwrap()
+    }
+}
+
+/// What of a device survives its process.
+pub(crate) struct Home {
+    pub(crate) directory: tempfile::TempDir,
+    profile_id: ProfileId,
+    keys: Arc<MemoryStore>,
+}
+
+impl Home {
+    pub(crate) fn new() -> Self {
+        Self {
+            directory: tempfile::tempdir().unwrap(),
+            profile_id: ProfileId::generate(&mut OsRng),
+            keys: Arc::new(MemoryStore::default()),
+        }
+    }
+
+    pub(crate) async fn open(&self) -> Wormholes {
+        let options = WormholesOptions {
+            directory: self.directory.path().to_owned(),
+            profile_id: self.profile_id,
+            key_store: Arc::<MemoryStore>::clone(&self.keys),
+            clock: Arc::new(SystemClock),
+        };
+        Wormholes::open(options).await.unwrap()
+    }
+
+    pub(crate) fn database(&self) -> PathBuf {
+        self.directory.path().join("wormholes.db")
+    }
+}
+
+/// One of two devices.
+pub(crate) struct Device {
+    pub(crate) home: Home,
+    pub(crate) all: Wormholes,
+    pub(crate) name: WormholeName,
+}
+
+impl Device {
+    pub(crate) fn info(&self) -> WormholeInfo {
+        self.all.info(&self.name).unwrap()
+    }
+
+    pub(crate) async fn send(&self, text: &str) -> u64 {
+        let body = Zeroizing::new(text.as_bytes().to_vec());
+        self.all.send(&self.name, body).await.unwrap()
+    }
+
+    /// The process ends and another one begins.
+    pub(crate) async fn restart(&mut self) {
+        self.all.close().await;
+        self.all = self.home.open().await;
+    }
+
+    /// Everything that has arrived by now, in order, handled.
+    pub(crate) async fn take_arrived(&self) -> Vec<String> {
+        let mut texts = Vec::new();
+        loop {
+            let arrived = self.all.arrived(&self.name, None, 256).await.unwrap();
+            let Some(last) = arrived.last().map(|message| message.number) else {
+                return texts;
+            };
+            let read = |message: &[u8]| String::from_utf8(message.to_vec()).unwrap();
+            texts.extend(arrived.iter().map(|message| read(&message.body)));
+            self.all.handled(&self.name, last).await.unwrap();
+        }
+    }
+
+    /// Waits until so much has arrived, and takes it. Only a standstill fails: how long thousands
+    /// of messages take is up to the machine.
+    pub(crate) async fn take(&self, count: usize) -> Vec<String> {
+        let mut texts = Vec::new();
+        while texts.len() < count {
+            let before = texts.len();
+            let more = async {
+                while texts.len() == before {
+                    texts.extend(self.take_arrived().await);
+                    tokio::time::sleep(Duration::from_millis(2)).await;
+                }
+            };
+            let waited = tokio::time::timeout(PATIENCE, more).await;
+            assert!(waited.is_ok(), "only {before} of {count} arrived");
+        }
+        texts
+    }
+}
+
+/// The code of a wormhole that is being made.
+pub(crate) async fn code_of(all: &Wormholes, name: &WormholeName) -> WormholeCode {
+    let mut code = None;
+    until("there is a code", || {
+        if let Some(WormholeState::ByCode(Some(found))) = all.info(name).map(|info| info.state) {
+            code = Some(found);
+        }
+        code.is_some()
+    })
+    .await;
+    code.unwrap()
+}
+
+/// Two devices with a wormhole that both have heard something in.
+pub(crate) async fn two(relay: &TestRelay) -> (Device, Device) {
+    let (home_a, home_b) = (Home::new(), Home::new());
+    let (all_a, all_b) = (home_a.open().await, home_b.open().await);
+    let name_a = all_a.make(relay.url(), "Anna").await.unwrap();
+    let code = code_of(&all_a, &name_a).await;
+    let name_b = all_b.join(relay.url(), code, "Bert").await.unwrap();
+    let a = Device {
+        home: home_a,
+        all: all_a,
+        name: name_a,
+    };
+    let b = Device {
+        home: home_b,
+        all: all_b,
+        name: name_b,
+    };
+    for device in [&a, &b] {
+        until("the wormhole works", || {
+            device.info().state == WormholeState::Active
+        })
+        .await;
+    }
+    (a, b)
+}

@@ -1,0 +1,110 @@
+//! Texts that were written on a phone of a device, as its engine sends them.
+
+use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::status::Status;
+use sealpost_engine::history::StoredMessage;
+
+use super::devices::{Home, TestRelay, pair, until};
+
+const ID: [u8; 16] = [7; 16];
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
+    let relay = TestRelay::start().await;
+    let (home_a, home_b) = (Home::new("Laptop"), Home::new("Tower"));
+    let a = home_a.start(Some(relay.address())).await;
+    let b = home_b.start(Some(relay.address())).await;
+    pair(&a, &b).await;
+    let send = |text: &str| {
+        a.engine
+            .write_phone_text(ID, "Mo\u{202e}to\n", text.to_owned())
+    };
+    let first = send("from the sofa").await.unwrap();
+    // The program stopped before it had said that the phone's message was handled.
+    assert_eq!(send("from the sofa").await, Ok(first));
+    a.engine.send_text("from the desk").await.unwrap();
+    b.until_received(2).await;
+    for device in [&a, &b] {
+        let rows = device.engine.messages_before(None, 10).await.unwrap();
+        let told: Vec<_> = rows
+            .iter()
+            .map(|row| (row.content.text().unwrap_or(""), row.via.as_deref()))
+            .collect();
+        assert_eq!(
+            told,
+            [("from the sofa", Some("Moto")), ("from the desk", None)]
+        );
+    }
+    // And not after a restart either.
+    a.engine.close().await;
+    let again = home_a.start(Some(relay.address())).await;
+    let sent = again
+        .engine
+        .write_phone_text(ID, "Moto", "from the sofa".to_owned());
+    assert_eq!(sent.await, Ok(first));
+    assert_eq!(again.engine.outbox_copies().await, Ok(0));
+    assert_eq!(again.engine.message_count().await, Ok(2));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_phones_text_is_refused_like_one_of_the_device() {
+    let relay = TestRelay::start().await;
+    let (home_a, home_b) = (Home::new("Laptop"), Home::new("Tower"));
+    let a = home_a.start(Some(relay.address())).await;
+    let b = home_b.start(Some(relay.address())).await;
+    pair(&a, &b).await;
+    b.engine.leave().await.unwrap();
+    until("it has left", || b.engine.status() == Status::NotJoined).await;
+    let late = b.engine.write_phone_text(ID, "Moto", "hello?".to_owned());
+    assert!(matches!(late.await, Err(EngineError::NotMember { .. })));
+    let max = a.engine.max_payload_bytes();
+    // The id and the name take room too.
+    let long = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 24));
+    assert_eq!(long.await, Err(EngineError::PayloadTooLarge { max }));
+    let fits = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 28));
+    assert!(fits.await.is_ok());
+}
+
+/// What a group of one holds: each text, where it was written, and that it goes to nobody.
+fn kept(rows: &[StoredMessage]) -> Vec<(&str, Option<&str>)> {
+    assert!(rows.iter().all(|row| row.own && row.deliveries.is_empty()));
+    let told = rows.iter();
+    told.map(|row| (row.content.text().unwrap_or(""), row.via.as_deref()))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_computer_and_its_phone_write_to_each_other_without_anybody_else() {
+    let relay = TestRelay::start().await;
+    let (home_a, home_b) = (Home::new("Laptop"), Home::new("Tower"));
+    let a = home_a.start(Some(relay.address())).await;
+    assert!(a.engine.is_group_of_one());
+    a.engine.write_text("from the desk").await.unwrap();
+    let send = |text: &str| a.engine.write_phone_text(ID, "Moto", text.to_owned());
+    let first = send("from the sofa").await;
+    assert_eq!(send("from the sofa").await, first, "taken once");
+    a.engine.close().await;
+    let a = home_a.start(None).await;
+    let again = a
+        .engine
+        .write_phone_text(ID, "Moto", "from the sofa".to_owned());
+    assert_eq!(again.await, first, "after a restart neither");
+    let rows = a.engine.messages_before(None, 10).await.unwrap();
+    let written = [("from the desk", None), ("from the sofa", Some("Moto"))];
+    assert_eq!(kept(&rows), written);
+    assert_eq!(a.engine.outbox_copies().await, Ok(0));
+    assert_eq!(a.engine.unread().await, Ok(0));
+    let found = a.engine.search("sofa", None, 9).await.unwrap();
+    assert_eq!(found.len(), 1);
+    a.engine.delete_message(rows[0].position).await.unwrap();
+    // Whoever comes later gets what is written from then on.
+    let b = home_b.start(Some(relay.address())).await;
+    pair(&a, &b).await;
+    assert!(!a.engine.is_group_of_one());
+    a.engine.write_text("to all of us").await.unwrap();
+    b.until_received(1).await;
+    assert_eq!(b.history().await.1, ["to all of us"]);
+    assert_eq!(a.engine.message_count().await, Ok(2));
+    let rows = a.engine.messages_before(None, 1).await.unwrap();
+    assert_eq!(rows[0].deliveries.len(), 1);
+}

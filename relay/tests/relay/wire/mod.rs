@@ -1,0 +1,13 @@
+//! The relay's program, its life and its crashes, over real sockets on the loopback interface.
+//! What any relay must do is in the conformance suite.
+
+mod backup;
+mod crash;
+#[cfg(target_os = "linux")]
+mod full_disk;
+mod health;
+mod hostile;
+mod lifecycle;
+mod metrics;
+mod packaging;
+mod program;
