@@ -241,12 +241,11 @@ impl State {
 #[cfg(test)]
 mod tests {
     use std::sync::mpsc;
-    use std::time::Duration;
+
+    use sealpost_testkit::wait::TIMEOUT;
 
     use super::*;
     use crate::core::status::{Connection, Status, StatusReason};
-
-    const SOON: Duration = Duration::from_secs(10);
 
     fn status(status: Status) -> Event {
         Event::StatusChanged {
@@ -265,7 +264,7 @@ mod tests {
         notices.tell(Event::ConnectionChanged(Connection::Connected));
         let (told, tells) = mpsc::channel();
         let _subscription = notices.listen(move |event| told.send(event).unwrap());
-        let next = || tells.recv_timeout(SOON).unwrap();
+        let next = || tells.recv_timeout(TIMEOUT).unwrap();
         assert!(matches!(
             next(),
             Event::StatusChanged {
@@ -302,7 +301,7 @@ mod tests {
         notices.tell(status(Status::Member));
         broken.cancel();
         notices.tell(status(Status::Leaving));
-        let mut seen = std::iter::from_fn(|| tells.recv_timeout(SOON).ok());
+        let mut seen = std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok());
         assert!(seen.any(|event| matches!(
             event,
             Event::StatusChanged {
@@ -322,12 +321,12 @@ mod tests {
         let _subscription = notices.listen(move |event| {
             if let Event::MessageChanged { id } = event {
                 told.send(id).unwrap();
-                let _ = may_go_on.lock().unwrap().recv_timeout(SOON);
+                let _ = may_go_on.lock().unwrap().recv_timeout(TIMEOUT);
             }
         });
         let id = |number| MessageId::from_bytes([number; 32]);
         notices.tell(Event::MessageChanged { id: id(0) });
-        assert_eq!(tells.recv_timeout(SOON).unwrap(), id(0));
+        assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), id(0));
         // It is busy with that one, while seven steps of two others are told, and one more
         // of its own: that isn't what it reads now, so it is told again.
         for number in [1, 2, 1, 1, 2, 0, 2, 1] {
@@ -349,7 +348,7 @@ mod tests {
         assert!(notices.has_issue_listener());
         notices.raise(DeliveryIssue::Unauthorized);
         assert_eq!(
-            tells.recv_timeout(SOON).unwrap(),
+            tells.recv_timeout(TIMEOUT).unwrap(),
             DeliveryIssue::Unauthorized
         );
         notices.close();

@@ -238,6 +238,8 @@ fn signed(at_ms: u64) -> i64 {
 mod tests {
     use std::sync::mpsc::{Receiver, channel};
 
+    use sealpost_testkit::wait::TIMEOUT;
+
     use super::*;
     use crate::clock::SteppedClock;
 
@@ -294,7 +296,7 @@ mod tests {
             .collect();
         clock.advance(60_000);
         let mut seen: Vec<i32> = (0..3)
-            .map(|_| notices.recv_timeout(10 * LOOK_EVERY).unwrap())
+            .map(|_| notices.recv_timeout(TIMEOUT).unwrap())
             .collect();
         seen.sort_unstable();
         assert_eq!(seen, [0, 1, 2]);

@@ -189,6 +189,8 @@ mod tests {
 
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
+    use sealpost_testkit::wait::within;
+
     use super::*;
     use sealpost_protocol::key::NoiseSecret;
 
@@ -276,8 +278,7 @@ mod tests {
                 .starts_with("HTTP/1.1 200 ")
             {}
         };
-        let served = tokio::time::timeout(Duration::from_secs(30), served).await;
-        assert!(served.is_ok(), "the places stay taken");
+        within("a connection slot is free", served).await;
         for mut stream in crowd {
             // However it ends, it ends.
             let _ = stream.read_to_end(&mut Vec::new()).await;

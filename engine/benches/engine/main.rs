@@ -12,7 +12,7 @@
 mod bystander;
 mod catch_up;
 #[expect(dead_code, reason = "the tests of whole engines use more of it")]
-#[path = "../../tests/pairing/devices.rs"]
+#[path = "../../tests/engine/pairing/devices.rs"]
 mod devices;
 mod log_size;
 #[path = "../../../relay/benches/push/open_relay.rs"]

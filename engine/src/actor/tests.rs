@@ -6,6 +6,8 @@ mod storage;
 use std::path::PathBuf;
 use std::sync::mpsc;
 
+use sealpost_testkit::wait::{TIMEOUT, until};
+
 use super::*;
 use crate::clock::SteppedClock;
 use crate::core::issue::Unreadable;
@@ -17,7 +19,6 @@ use crate::profile::{ProfileId, database_path};
 use crate::store::Store;
 use crate::subscription::Subscription;
 
-const SOON: Duration = Duration::from_secs(20);
 const NOW_MS: u64 = 1_790_812_800_000;
 
 /// What of a group survives its actor.
@@ -115,7 +116,7 @@ async fn every_call_of_a_burst_is_answered() {
     let holder = Arc::clone(&actor);
     let held = tokio::spawn(async move {
         holder
-            .query(move |_, _| Ok(released.recv_timeout(SOON).is_ok()))
+            .query(move |_, _| Ok(released.recv_timeout(TIMEOUT).is_ok()))
             .await
     });
     let calls: Vec<_> = (0..3 * INPUTS_AT_ONCE_MAX)
@@ -153,7 +154,7 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_recovers() {
         Box::new(move |committed| answered.send(committed).unwrap())
     })));
     let refused = Err(EngineError::Storage(StorageFault::Full));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), refused);
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), refused);
     assert_eq!(
         actor.query(|store, _| store.issues(None, 9)).await.unwrap(),
         Vec::new()
@@ -291,9 +292,9 @@ async fn issues_from_before_the_first_listener_are_told_to_it_even_after_a_resta
     let (told, tells) = mpsc::channel();
     let _subscription = actor.listen_to_issues(move |issue| told.send(issue).unwrap());
     let malformed = DeliveryIssue::Unreadable(Unreadable::Malformed);
-    assert_eq!(tells.recv_timeout(SOON).unwrap(), malformed);
+    assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), malformed);
     actor.shared_input(bad_frame());
-    assert_eq!(tells.recv_timeout(SOON).unwrap(), malformed);
+    assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), malformed);
     let untold = actor.query(|store, _| store.untold_issues()).await.unwrap();
     assert!(untold.is_empty());
     assert_eq!(
@@ -345,12 +346,11 @@ fn a_sleep_and_a_clock_that_was_set_are_noticed_once() {
 async fn a_group_without_relay_or_handler_says_so() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
-    let began = Instant::now();
     let expected = Connection::Disconnected(Some(crate::core::status::ConnectFailure::NoRelay));
-    while actor.view().connection != expected && began.elapsed() < SOON {
-        tokio::time::sleep(Duration::from_millis(2)).await;
-    }
-    assert_eq!(actor.view().connection, expected);
+    until("the missing relay is reported", || {
+        actor.view().connection == expected
+    })
+    .await;
     assert_eq!(actor.view().status, Status::NotJoined);
 }
 
@@ -428,12 +428,12 @@ async fn a_store_that_can_not_be_read_is_asked_at_growing_intervals_and_for_a_ca
     }
     let (call, answer) = naming_call("refused");
     actor.turn(Some(call));
-    let refused = answer.recv_timeout(SOON).unwrap();
+    let refused = answer.recv_timeout(TIMEOUT).unwrap();
     assert!(matches!(refused, Err(EngineError::Storage(_))));
     actor.group.store.hide_tables(false);
     let (call, answer) = naming_call("taken");
     actor.turn(Some(call));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert_eq!((actor.rest, actor.stale), (None, None));
 }
 
@@ -456,7 +456,7 @@ async fn only_a_step_that_wrote_something_ends_the_row_of_failures() {
     }
     let (call, answer) = naming_call("written");
     actor.turn(Some(call));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert_eq!(actor.rest, None);
 }
 
@@ -484,7 +484,7 @@ async fn a_rebuilt_machine_keeps_the_open_window_and_says_what_changed() {
     actor.rebuild(StorageFault::Full);
     assert_eq!(window(&actor), before);
     let is_told = |wanted: fn(&Event) -> bool| {
-        std::iter::from_fn(|| tells.recv_timeout(SOON).ok()).any(|event| wanted(&event))
+        std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok()).any(|event| wanted(&event))
     };
     assert!(is_told(|event| matches!(
         event,
@@ -555,7 +555,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
         join.is_some_and(|join| join.words.is_some())
     };
     while !has_words(&actor) || actor.is_computing {
-        let input = actor.inputs.recv_timeout(SOON).unwrap();
+        let input = actor.inputs.recv_timeout(TIMEOUT).unwrap();
         actor.turn(Some(input));
     }
     assert_eq!(
@@ -572,7 +572,7 @@ impl Drop for ThreadsOwn {
     fn drop(&mut self) {
         if let Some((begun, released)) = self.0.get() {
             let _ = begun.send(());
-            let _ = released.recv_timeout(SOON);
+            let _ = released.recv_timeout(TIMEOUT);
         }
     }
 }
@@ -599,7 +599,7 @@ async fn a_closed_groups_thread_is_gone_with_all_it_kept() {
     };
     assert!(!is_closed().await);
     // By now the group has answered, and its thread hasn't given back what it kept.
-    begun.recv_timeout(SOON).unwrap();
+    begun.recv_timeout(TIMEOUT).unwrap();
     assert!(!is_closed().await);
     release.send(()).unwrap();
     closing.await;
@@ -635,9 +635,9 @@ async fn a_send_is_told_with_its_position_and_pushed_in_the_same_turn() {
     let _subscription = actor.shared.notices.listen(listener);
     let (call, answer) = sending_call(b"one");
     actor.turn(Some(call));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let is_told = |wanted: fn(&Event) -> bool| {
-        std::iter::from_fn(|| tells.recv_timeout(SOON).ok()).any(|event| wanted(&event))
+        std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok()).any(|event| wanted(&event))
     };
     assert!(is_told(|event| matches!(
         event,
@@ -661,7 +661,7 @@ async fn what_was_answered_is_there_although_the_rest_could_not_be_written() {
     actor.group.store.hide_tables(true);
     let (call, answer) = sending_call(b"one");
     actor.turn(Some(call));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert!(actor.stale.is_some());
     actor.group.store.hide_tables(false);
     home.clock.advance(REST_MAX_MS);
@@ -695,7 +695,7 @@ async fn a_quiet_group_indexes_its_texts_and_gives_the_log_back() {
         None
     };
     actor.turn(Some(Input::Query(Box::new(query))));
-    assert_eq!(is_done.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(is_done.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert!(actor.tidy_at.is_some());
     actor.tidy_at = Some(Instant::now());
     actor.turn(None);

@@ -386,6 +386,7 @@ mod tests {
 
     use mdns_sd::ServiceInfo;
     use sealpost_protocol::announcement::AnnouncedPorts;
+    use sealpost_testkit::wait::within;
     use tokio::sync::mpsc;
     use tokio::time::timeout;
 
@@ -438,8 +439,8 @@ mod tests {
 
         /// Waits until something of what was heard is so; fails where it never will be.
         async fn until(&mut self, is_so: impl FnMut(&Heard) -> bool) -> Heard {
-            let waited = timeout(Duration::from_secs(60), self.heard.wait_for(is_so));
-            waited.await.expect("it is heard").unwrap().clone()
+            let heard = within("the expected mDNS state", self.heard.wait_for(is_so));
+            heard.await.unwrap().clone()
         }
     }
 

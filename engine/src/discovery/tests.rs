@@ -1,15 +1,14 @@
 //! The search around a whole group and real relays; what the network says is played.
 
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
-use sealpost_relay::{Config, Relay};
+use sealpost_testkit::wait::{until, within};
+use sealpost_testkit::{TestClock, TestRelay};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::time::timeout;
 
 use super::*;
 use crate::clock::{Clock, SystemClock};
@@ -19,36 +18,17 @@ use crate::keys::MemoryStore;
 use crate::namespace::Namespace;
 use crate::profile::ProfileId;
 
-/// A condition that hasn't come true by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
-
-/// The clock of the system, moved on by what a test adds.
-#[derive(Default)]
-struct MovedClock {
-    added_ms: AtomicU64,
-}
-
-impl Clock for MovedClock {
+// The testkit implements the trait of the library build, which is not this build's.
+impl Clock for TestClock {
     fn now_ms(&self) -> u64 {
-        SystemClock
-            .now_ms()
-            .saturating_add(self.added_ms.load(Ordering::SeqCst))
+        Self::now_ms(self)
     }
 }
 
-async fn relay(folder: &std::path::Path, key: u8) -> (Relay, RelayAddress) {
-    let anywhere = "127.0.0.1:0".parse().unwrap();
-    let config = Config {
-        store_path: folder.join("inbox.db"),
-        listen_receive: anywhere,
-        listen_push: anywhere,
-        listen_health: None,
-        ..Config::default()
-    };
+async fn relay(key: u8) -> (TestRelay, RelayAddress) {
     let key = NoiseSecret::from_bytes([key; 32]);
-    let clock = Arc::new(sealpost_relay::SystemClock);
-    let relay = Relay::start(config, key, clock).await.unwrap();
-    let address = relay.address("127.0.0.1").unwrap();
+    let relay = TestRelay::builder().key(key).start().await;
+    let address = relay.address();
     (relay, address)
 }
 
@@ -104,8 +84,7 @@ impl Porch {
 
     async fn until(&self, what: &str, holds: impl FnMut(&Counts) -> bool) {
         let mut counts = self.counts.clone();
-        let wait = timeout(PATIENCE, counts.wait_for(holds)).await;
-        drop(wait.expect(what).expect(what));
+        drop(within(what, counts.wait_for(holds)).await.expect(what));
     }
 }
 
@@ -117,7 +96,7 @@ async fn settled() {
 /// A group whose relay is watched over.
 struct Stage {
     engine: Engine,
-    clock: Arc<MovedClock>,
+    clock: Arc<TestClock>,
     heard: watch::Sender<Heard>,
     told: Arc<Mutex<Vec<FoundAgain>>>,
     finder: Finder,
@@ -142,12 +121,9 @@ impl Stage {
         handled.map(drop).unwrap();
         let (heard, heard_of) = watch::channel(Heard::default());
         let discovery = Discovery::of(heard_of, told_nobody(), OpenEar::default());
-        let (clock, told) = (
-            Arc::<MovedClock>::default(),
-            Arc::<Mutex<Vec<_>>>::default(),
-        );
+        let (clock, told) = (TestClock::running(), Arc::<Mutex<Vec<_>>>::default());
         let telling = Arc::clone(&told);
-        let searching: Arc<dyn Clock> = Arc::<MovedClock>::clone(&clock);
+        let searching: Arc<dyn Clock> = Arc::<TestClock>::clone(&clock);
         let finder = Finder::begin(engine.clone(), discovery, searching, move |again| {
             telling.lock().unwrap().push(again);
         });
@@ -162,12 +138,7 @@ impl Stage {
     }
 
     async fn until(&self, what: &str, mut holds: impl FnMut(&Self) -> bool) {
-        let wait = async {
-            while !holds(self) {
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        timeout(PATIENCE, wait).await.expect(what);
+        until(what, || holds(self)).await;
     }
 
     async fn until_connected(&self) {
@@ -181,7 +152,7 @@ impl Stage {
         self.until("silent", is_silent).await;
         // The silence was seen; now it lasts.
         tokio::time::sleep(Duration::from_millis(50)).await;
-        self.clock.added_ms.fetch_add(60_000, Ordering::SeqCst);
+        self.clock.advance(60_000);
     }
 
     /// Lets the network announce a relay at these addresses.
@@ -197,7 +168,7 @@ impl Stage {
 
     /// Lets time pass, also for the search.
     async fn pass(&self, time_ms: u64) {
-        self.clock.added_ms.fetch_add(time_ms, Ordering::SeqCst);
+        self.clock.advance(time_ms);
         self.heard.send_modify(|_| ());
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
@@ -210,9 +181,8 @@ impl Stage {
 
 #[tokio::test]
 async fn a_relay_that_moved_is_used_remembered_and_told() {
-    let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
-    let (here, given) = relay(folders[0].path(), 7).await;
-    let (there, later) = relay(folders[1].path(), 7).await;
+    let (mut here, given) = relay(7).await;
+    let (mut there, later) = relay(7).await;
     let stage = Stage::set(given.clone()).await;
     stage.until_connected().await;
     // While it answers it is left where it is, whatever is announced.
@@ -234,9 +204,8 @@ async fn a_relay_that_moved_is_used_remembered_and_told() {
 
 #[tokio::test]
 async fn an_impostor_with_the_right_announcement_is_never_used() {
-    let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
-    let (here, given) = relay(folders[0].path(), 7).await;
-    let (impostor, its) = relay(folders[1].path(), 8).await;
+    let (mut here, given) = relay(7).await;
+    let (mut impostor, its) = relay(8).await;
     let stage = Stage::set(given.clone()).await;
     stage.until_connected().await;
     here.stop().await;
@@ -254,7 +223,7 @@ async fn an_impostor_with_the_right_announcement_is_never_used() {
     porch.until("asked", |counts| counts.left == 1).await;
     settled().await;
     assert!(stage.engine.relay().unwrap() == given);
-    assert_eq!(impostor.numbers().receive_sessions, 0);
+    assert_eq!(impostor.stats().receive_sessions, 0);
     assert!(stage.told.lock().unwrap().is_empty());
     stage.close().await;
     impostor.stop().await;
@@ -262,10 +231,9 @@ async fn an_impostor_with_the_right_announcement_is_never_used() {
 
 #[tokio::test]
 async fn a_relay_that_somebody_chose_during_a_trial_is_kept() {
-    let folders = [(); 3].map(|()| tempfile::tempdir().unwrap());
-    let (here, given) = relay(folders[0].path(), 7).await;
-    let (there, later) = relay(folders[1].path(), 7).await;
-    let (other, chosen) = relay(folders[2].path(), 9).await;
+    let (mut here, given) = relay(7).await;
+    let (mut there, later) = relay(7).await;
+    let (mut other, chosen) = relay(9).await;
     let stage = Stage::set(given.clone()).await;
     stage.until_connected().await;
     here.stop().await;
@@ -308,9 +276,8 @@ async fn closed_port() -> u16 {
 
 #[tokio::test]
 async fn an_announcement_with_one_wrong_port_is_never_remembered() {
-    let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
-    let (here, given) = relay(folders[0].path(), 7).await;
-    let (there, later) = relay(folders[1].path(), 7).await;
+    let (mut here, given) = relay(7).await;
+    let (mut there, later) = relay(7).await;
     let stage = Stage::set(given.clone()).await;
     stage.until_connected().await;
     here.stop().await;
@@ -346,8 +313,7 @@ async fn an_announcement_with_one_wrong_port_is_never_remembered() {
 
 #[tokio::test]
 async fn a_port_for_pushing_that_moved_is_noticed_while_messages_still_come_in() {
-    let folder = tempfile::tempdir().unwrap();
-    let (there, now) = relay(folder.path(), 7).await;
+    let (mut there, now) = relay(7).await;
     let (receive, closed) = (now.receive_port(), closed_port().await);
     let before = RelayAddress::new(*now.public_key(), "127.0.0.1", receive, closed).unwrap();
     let stage = Stage::set(before).await;
@@ -358,15 +324,14 @@ async fn a_port_for_pushing_that_moved_is_noticed_while_messages_still_come_in()
             stage.pass(500).await;
         }
     };
-    timeout(PATIENCE, wait).await.expect("moved");
+    within("the new address is used", wait).await;
     stage.close().await;
     there.stop().await;
 }
 
 #[tokio::test]
 async fn a_relay_that_is_full_is_not_left_for_one_that_passes_everything_on() {
-    let folder = tempfile::tempdir().unwrap();
-    let (relay, now) = relay(folder.path(), 7).await;
+    let (mut relay, now) = relay(7).await;
     // Its port for pushing takes connections and closes each without a byte.
     let full = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
     let push = full.local_addr().unwrap().port();
@@ -392,7 +357,7 @@ async fn a_relay_that_is_full_is_not_left_for_one_that_passes_everything_on() {
                 stage.pass(5_000).await;
             }
         };
-        timeout(PATIENCE, asked).await.expect("asked");
+        within("the push port is probed", asked).await;
         for _ in 0..20 {
             stage.pass(5_000).await;
         }
@@ -428,8 +393,7 @@ async fn the_ear_is_told_whose_announcements_count_as_long_as_somebody_looks() {
 
 #[tokio::test]
 async fn the_best_address_is_tried_first() {
-    let folder = tempfile::tempdir().unwrap();
-    let (here, given) = relay(folder.path(), 7).await;
+    let (mut here, given) = relay(7).await;
     let mut porches = [Porch::before(1).await, Porch::before(1).await];
     // The order of the list is another than that of the texts.
     porches.sort_by_key(|porch| std::cmp::Reverse(porch.port));

@@ -3,7 +3,8 @@ use std::sync::Arc;
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Relay, SystemClock as RelayClock, WebConfig};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 
@@ -98,24 +99,13 @@ async fn answering(bytes: Vec<u8>) -> RelayAddress {
     RelayAddress::new(key, "127.0.0.1", port, port).unwrap()
 }
 
-/// A relay with a web door, and an exam of it.
-async fn relay_in(folder: &std::path::Path) -> (Relay, RelayExam) {
-    let config = Config {
-        store_path: folder.join("inbox.db"),
-        listen_receive: "127.0.0.1:0".parse().unwrap(),
-        listen_push: "127.0.0.1:0".parse().unwrap(),
-        listen_health: None,
-        web: Some(WebConfig::server("127.0.0.1:0".parse().unwrap())),
-        ..Config::default()
-    };
-    let key = NoiseSecret::generate(&mut OsRng);
-    let relay = Relay::start(config, key, Arc::new(RelayClock))
-        .await
-        .unwrap();
+/// Starts a relay with a web port, and returns it with an exam of it.
+async fn start_relay() -> (TestRelay, RelayExam) {
+    let relay = TestRelay::builder().web(|_| ()).start().await;
     let web = format!("http://127.0.0.1:{}", relay.ports().web.unwrap());
     let exam = RelayExam {
         web: Some(RelayUrl::parse(&web).unwrap()),
-        ..RelayExam::of(relay.address("localhost").unwrap())
+        ..RelayExam::of(relay.running().address("localhost").unwrap())
     };
     (relay, exam)
 }
@@ -123,8 +113,7 @@ async fn relay_in(folder: &std::path::Path) -> (Relay, RelayExam) {
 #[tokio::test]
 async fn a_clock_that_is_a_year_off_is_named_and_keeps_from_nothing_else() {
     const YEAR_MS: u64 = 365 * 86_400_000;
-    let directory = tempfile::tempdir().unwrap();
-    let (relay, exam) = relay_in(directory.path()).await;
+    let (mut relay, exam) = start_relay().await;
     let now_ms = SystemClock.now_ms();
     for here_ms in [now_ms - YEAR_MS, now_ms + YEAR_MS] {
         let clock = crate::clock::SteppedClock::new(here_ms);
@@ -151,8 +140,7 @@ async fn a_clock_that_is_a_year_off_is_named_and_keeps_from_nothing_else() {
 
 #[tokio::test]
 async fn a_web_door_that_was_promised_and_is_shut_is_named_and_the_rest_goes_on() {
-    let directory = tempfile::tempdir().unwrap();
-    let (relay, exam) = relay_in(directory.path()).await;
+    let (mut relay, exam) = start_relay().await;
     let shut = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
     let url = format!("http://127.0.0.1:{}", shut.local_addr().unwrap().port());
     drop(shut);
@@ -171,8 +159,7 @@ async fn a_web_door_that_was_promised_and_is_shut_is_named_and_the_rest_goes_on(
 
 #[tokio::test]
 async fn a_relay_that_works_passes_every_step_and_keeps_nothing() {
-    let directory = tempfile::tempdir().unwrap();
-    let (relay, exam) = relay_in(directory.path()).await;
+    let (mut relay, exam) = start_relay().await;
     let (ended, told) = tested(&exam).await;
     assert_eq!(ended, Ok(()));
     let steps: Vec<RelayStep> = told.iter().map(|report| report.step).collect();
@@ -186,14 +173,7 @@ async fn a_relay_that_works_passes_every_step_and_keeps_nothing() {
         }
     }
     // The relay has read the acknowledgement; it commits what it read by itself.
-    let kept = || relay.numbers().blobs;
-    for _ in 0..2_000 {
-        if kept() == 0 {
-            break;
-        }
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
-    assert_eq!(kept(), 0);
+    until("the blob is deleted", || relay.stats().blobs == 0).await;
     relay.stop().await;
 }
 
@@ -218,8 +198,7 @@ fn at_ports(address: &RelayAddress, receive: u16, push: u16) -> RelayAddress {
 
 #[tokio::test]
 async fn ports_where_nothing_listens_are_told_apart() {
-    let directory = tempfile::tempdir().unwrap();
-    let (relay, exam) = relay_in(directory.path()).await;
+    let (mut relay, exam) = start_relay().await;
     let (address, shut) = (&exam.relay, shut_port().await);
     let (receive, push) = (address.receive_port(), address.push_port());
     let foreign = answering(b"220 ready\r\n".to_vec()).await.receive_port();
@@ -270,9 +249,8 @@ async fn another_program_at_the_receive_port_leads_whatever_the_push_port_does()
 
 #[tokio::test]
 async fn what_has_the_push_port_of_a_relay_that_was_proven_is_named() {
-    let (directory, elsewhere) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let (relay, exam) = relay_in(directory.path()).await;
-    let (other_relay, other) = relay_in(elsewhere.path()).await;
+    let (mut relay, exam) = start_relay().await;
+    let (mut other_relay, other) = start_relay().await;
     let receive = exam.relay.receive_port();
     let web = exam.web.as_ref().unwrap().authority();
     let web = web.rsplit_once(':').unwrap().1.parse().unwrap();

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::mpsc::channel;
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::keys::{
@@ -16,11 +16,10 @@ use sealpost_engine::keys::{
 };
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
+use sealpost_testkit::subprocess;
+use sealpost_testkit::wait::blocking_until;
 use secret_service::EncryptionType;
 use secret_service::blocking::SecretService;
-
-/// What a daemon hasn't done by then it never does.
-const SOON: Duration = Duration::from_secs(120);
 
 const SCENARIO: &str = "SEALPOST_KEYCHAIN_SCENARIO";
 
@@ -78,13 +77,7 @@ fn run(bus: &Bus, scenario: &str) {
     }
     let output = command.env(SCENARIO, scenario).output();
     let output = output.expect("dbus-run-session and gnome-keyring-daemon: see `make setup`");
-    let told = String::from_utf8_lossy(&output.stdout);
-    let error = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{scenario}\n{told}\n{error}");
-    assert!(
-        told.contains("1 passed"),
-        "{scenario} did not run\n{told}\n{error}"
-    );
+    subprocess::assert_one_test_passed(&output);
 }
 
 struct Home(tempfile::TempDir);
@@ -190,10 +183,9 @@ fn name(profile: &ProfileId, namespace: &str) -> KeyItemName {
 /// The keychain, once the daemon has made its first collection.
 fn ready() -> KeychainStore {
     let store = KeychainStore::new();
-    let began = Instant::now();
-    while store.check() == Err(KeyStoreError::Missing) && began.elapsed() < SOON {
-        sleep(Duration::from_millis(10));
-    }
+    blocking_until("the keychain has a collection", || {
+        store.check() != Err(KeyStoreError::Missing)
+    });
     assert_eq!(store.check(), Ok(()));
     store
 }

@@ -2,7 +2,6 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
 
-mod captured_log;
 mod first_open;
 #[cfg(target_os = "linux")]
 mod keychain;

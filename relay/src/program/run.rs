@@ -266,6 +266,6 @@ mod tests {
             });
             done.send(())
         });
-        ended.recv_timeout(Duration::from_secs(20)).unwrap();
+        ended.recv_timeout(sealpost_testkit::wait::TIMEOUT).unwrap();
     }
 }

@@ -270,9 +270,11 @@ fn tell_closed(order: Order) {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
-    use std::time::{Duration, Instant};
+    use std::time::Duration;
 
     use proptest::prelude::*;
+
+    use sealpost_testkit::wait::until;
 
     use super::*;
     use crate::limits::StoreLimits;
@@ -370,11 +372,7 @@ mod tests {
         let store = open(&folder.path().join("inbox.db"));
         store.check().await.unwrap();
         store.orders.send(Order::Close).unwrap();
-        let begin = Instant::now();
-        while store.has_writer() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-            assert!(begin.elapsed() < Duration::from_secs(10));
-        }
+        until("the writer has stopped", || !store.has_writer()).await;
         assert_eq!(store.check().await, Err(StoreError::Closed));
     }
 
@@ -385,14 +383,10 @@ mod tests {
         let store = open(&path);
         put_all(&store, 1, 1, 10).await;
         store.delete(device(1), ids(&store, 1).await[0]);
-        let begin = Instant::now();
-        while !recipient_rows(&path).is_empty() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-            assert!(
-                begin.elapsed() < Duration::from_secs(10),
-                "the delete never came"
-            );
-        }
+        until("the delete is committed", || {
+            recipient_rows(&path).is_empty()
+        })
+        .await;
     }
 
     #[tokio::test]
@@ -410,15 +404,10 @@ mod tests {
         for id in ids(&store, 1).await {
             store.delete(device(1), id);
         }
-        let begin = Instant::now();
-        while files() > peak / 20 {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-            assert!(
-                begin.elapsed() < Duration::from_secs(30),
-                "{} of {peak}",
-                files()
-            );
-        }
+        until("the files have shrunk to a twentieth", || {
+            files() <= peak / 20
+        })
+        .await;
     }
 
     /// The log starts over only at a moment without a reader, so reads mustn't overlap for long.

@@ -3,11 +3,11 @@
 use std::time::{Duration, Instant};
 
 use sealpost_protocol::frame::Frame;
+use sealpost_testkit::TestRelay;
 use tokio::io::AsyncWriteExt;
 
 use crate::peer::client::{Said, Session, device, envelope};
 use crate::peer::raw_client::{PREFIX, connect, read_to_end, record};
-use crate::peer::test_relay::TestRelay;
 
 /// Later than this nobody would call it the deadline; the machine may be busy.
 const SOON: Duration = Duration::from_secs(10);
@@ -21,12 +21,12 @@ pub(crate) async fn a_handshake_that_does_not_come_is_not_waited_for() {
     let half_hello = [PREFIX.as_slice(), &record(&[7; 48])[..20]].concat();
     let hello = [PREFIX.as_slice(), &record(&[7; 32])].concat();
     for (port, first) in [
-        (relay.push_port(), &b""[..]),
-        (relay.push_port(), b"TS"),
-        (relay.push_port(), &half_hello),
-        (relay.receive_port(), b""),
+        (relay.ports().push, &b""[..]),
+        (relay.ports().push, b"TS"),
+        (relay.ports().push, &half_hello),
+        (relay.ports().receive, b""),
         // The relay has answered, and the third message is missing.
-        (relay.receive_port(), &hello),
+        (relay.ports().receive, &hello),
     ] {
         let begin = Instant::now();
         let mut stream = connect(port).await;
@@ -40,7 +40,7 @@ pub(crate) async fn a_slow_handshake_has_one_deadline_over_all_its_parts() {
     let limit = Duration::from_millis(400);
     let relay = TestRelay::start_with(|config| config.sessions.handshake = limit).await;
     let begin = Instant::now();
-    let mut stream = connect(relay.push_port()).await;
+    let mut stream = connect(relay.ports().push).await;
     for byte in [PREFIX.as_slice(), &record(&[7; 48])].concat() {
         if stream.write_all(&[byte]).await.is_err() {
             break;
@@ -71,7 +71,7 @@ pub(crate) async fn a_push_session_ends_in_time_however_busy_it_is() {
     }
     assert!(begin.elapsed() >= limit && begin.elapsed() < SOON);
     assert!(
-        relay.relay.numbers().blobs >= stored,
+        relay.stats().blobs >= stored,
         "what was acknowledged is there"
     );
 }
@@ -109,7 +109,7 @@ pub(crate) async fn blobs_do_not_keep_a_silent_device_connected() {
     let mut sender = Session::push(&relay).await;
     let begin = Instant::now();
     let mut number = 0;
-    while relay.relay.numbers().receive_sessions > 0 {
+    while relay.stats().receive_sessions > 0 {
         sender.store(alice.public(), &envelope(number, 100)).await;
         number += 1;
         tokio::time::sleep(Duration::from_millis(20)).await;

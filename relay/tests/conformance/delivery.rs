@@ -4,9 +4,10 @@ use std::time::{Duration, Instant};
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::{Frame, Refusal};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 
 use crate::peer::client::{Said, Session, envelope, new_device, number_of};
-use crate::peer::test_relay::{TestRelay, wait_until};
 
 pub(crate) async fn a_blob_waits_is_delivered_and_leaves_when_acknowledged(relay: RelayAddress) {
     let alice = new_device();
@@ -119,13 +120,13 @@ pub(crate) async fn a_foreign_acknowledgement_deletes_nothing(relay: RelayAddres
 }
 
 pub(crate) async fn unacknowledged_blobs_survive_a_restart_in_order() {
-    let relay = TestRelay::start().await;
+    let mut relay = TestRelay::start().await;
     let alice = new_device();
     let mut sender = Session::push(&relay).await;
     for number in 0..50 {
         sender.store(alice.public(), &envelope(number, 2_000)).await;
     }
-    let relay = relay.restart().await;
+    relay.restart().await;
     let mut sender = Session::push(&relay).await;
     sender.store(alice.public(), &envelope(50, 2_000)).await;
     let mut session = Session::receive(&relay, &alice).await;
@@ -317,8 +318,5 @@ pub(crate) async fn a_device_that_does_not_read_still_heartbeats_and_acknowledge
 const BLOCKING_BLOBS: u64 = 80;
 
 async fn wait_for_blobs(relay: &TestRelay, blobs: u64) {
-    wait_until("the blobs are as many", || {
-        relay.relay.numbers().blobs == blobs
-    })
-    .await;
+    until("the blobs are as many", || relay.stats().blobs == blobs).await;
 }

@@ -1,15 +1,14 @@
 //! Quotas, rates and caps (specification 2.8).
 
-use std::sync::Arc;
-
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{BLOB_OVERHEAD_BYTES, Clock, Relay};
+use sealpost_relay::BLOB_OVERHEAD_BYTES;
+use sealpost_testkit::wait::{until, within};
+use sealpost_testkit::{TestClock, TestRelay};
 
-use crate::peer::client::{PATIENCE, Said, Session, device, envelope, new_device};
+use crate::peer::client::{Said, Session, device, envelope, new_device};
 use crate::peer::raw_client::{connect, read_to_end};
-use crate::peer::test_relay::{TestRelay, config_in, relay_key, wait_until};
 
 pub(crate) async fn a_full_inbox_refuses_and_others_do_not() {
     let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 3).await;
@@ -59,7 +58,7 @@ pub(crate) async fn a_pipelined_burst_does_not_go_over_the_quota() {
         }
     }
     assert_eq!(stored, 10);
-    assert_eq!(relay.relay.numbers().blobs, 10);
+    assert_eq!(relay.stats().blobs, 10);
 }
 
 pub(crate) async fn the_whole_relay_has_one_cap() {
@@ -85,28 +84,13 @@ pub(crate) async fn a_disk_below_its_floor_refuses() {
         sender.store(device(1).public(), &[0; 10]).await,
         unavailable
     );
-    assert_eq!(relay.relay.numbers().blobs, 0);
-}
-
-struct LostClock;
-
-impl Clock for LostClock {
-    fn now_ms(&self) -> u64 {
-        3_600_000
-    }
-
-    fn is_set(&self) -> bool {
-        false
-    }
+    assert_eq!(relay.stats().blobs, 0);
 }
 
 pub(crate) async fn a_relay_that_does_not_know_the_time_stores_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let relay = Relay::start(config_in(&folder), relay_key(), Arc::new(LostClock));
-    let relay = relay.await.unwrap();
-    let mut sender = Session::push_to(relay.ports().push, relay.public_key())
-        .await
-        .unwrap();
+    let clock = TestClock::unset_at(3_600_000);
+    let relay = TestRelay::builder().clock(clock).start().await;
+    let mut sender = Session::push(&relay).await;
     let unavailable = Said::Error(Refusal::Unavailable);
     assert_eq!(
         sender.store(device(1).public(), b"too early").await,
@@ -181,15 +165,14 @@ async fn enter_again(relay: &RelayAddress, device: &NoiseSecret) {
             tokio::task::yield_now().await;
         }
     };
-    let entered = tokio::time::timeout(PATIENCE, entering).await;
-    assert!(entered.is_ok(), "a place is free again");
+    within("a session slot is free again", entering).await;
 }
 
 pub(crate) async fn connections_over_the_cap_are_closed_and_the_others_go_on() {
     let relay = TestRelay::start_with(|config| config.sessions.connections_max = 2).await;
     let mut first = Session::push(&relay).await;
     let second = Session::push(&relay).await;
-    let mut over = connect(relay.push_port()).await;
+    let mut over = connect(relay.ports().push).await;
     assert_eq!(read_to_end(&mut over).await, b"");
     assert_eq!(
         first.store(device(1).public(), b"still here").await,
@@ -198,7 +181,7 @@ pub(crate) async fn connections_over_the_cap_are_closed_and_the_others_go_on() {
     // The other port has a cap of its own.
     Session::receive(&relay, &device(1)).await.hear_blob().await;
     drop(second);
-    wait_until("one is left", || relay.relay.numbers().connections <= 1).await;
+    until("one is left", || relay.stats().connections <= 1).await;
     let mut third = Session::push(&relay).await;
     assert_eq!(
         third.store(device(1).public(), b"there is room").await,

@@ -22,9 +22,8 @@ use std::process::ExitCode;
 
 use libtest_mimic::{Arguments, Trial};
 use sealpost_protocol::address::RelayAddress;
+use sealpost_testkit::TestRelay;
 use tokio::runtime::Runtime;
-
-use self::peer::test_relay::{Reachable as _, TestRelay};
 
 /// The relay to ask instead of one of the suite's own.
 const RELAY_VARIABLE: &str = "SEALPOST_RELAY";
@@ -91,7 +90,7 @@ fn main() -> ExitCode {
     };
     let relay = match (&foreign, &own) {
         (Some(address), _) => RelayAddress::parse(address).expect("a relay's address"),
-        (None, Some(own)) => own.address().clone(),
+        (None, Some(own)) => own.address(),
         (None, None) => return ExitCode::FAILURE,
     };
     let mut suite = Suite {

@@ -7,14 +7,20 @@ use rand_core::OsRng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::limit::PUSH_SESSION_MS;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
+use super::Reachable;
 use super::raw_client::{Door, connect_to, socket_address};
-use super::test_relay::Reachable;
 
-/// Nothing in these tests takes this long unless it is broken.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+/// How long one read or write may take.
+///
+/// Shorter than the testkit's timeout on purpose: a session that the relay should have closed at
+/// once must fail the test before the session's own deadline closes it.
+pub(crate) const IO_TIMEOUT: Duration = Duration::from_secs(20);
+
+const _: () = assert!(IO_TIMEOUT.as_millis() < PUSH_SESSION_MS as u128);
 
 /// A session after its handshake.
 pub(crate) struct Session {
@@ -109,7 +115,7 @@ impl Session {
 
     pub(crate) async fn say(&mut self, frame: &Frame<'_>) -> io::Result<()> {
         let record = self.sealer.seal(frame).unwrap();
-        let written = tokio::time::timeout(PATIENCE, self.stream.write_all(&record)).await;
+        let written = tokio::time::timeout(IO_TIMEOUT, self.stream.write_all(&record)).await;
         written.expect("the relay reads")
     }
 
@@ -142,7 +148,7 @@ impl Session {
                 other => panic!("a relay never says {other:?}"),
             })
         };
-        tokio::time::timeout(PATIENCE, heard)
+        tokio::time::timeout(IO_TIMEOUT, heard)
             .await
             .expect("the relay says something")
     }

@@ -2,4 +2,23 @@
 
 pub(crate) mod client;
 pub(crate) mod raw_client;
-pub(crate) mod test_relay;
+
+use sealpost_protocol::address::RelayAddress;
+use sealpost_testkit::TestRelay;
+
+/// A relay that clients can connect to: the test's own, or an external one.
+pub(crate) trait Reachable {
+    fn address(&self) -> RelayAddress;
+}
+
+impl Reachable for RelayAddress {
+    fn address(&self) -> RelayAddress {
+        self.clone()
+    }
+}
+
+impl Reachable for TestRelay {
+    fn address(&self) -> RelayAddress {
+        Self::address(self)
+    }
+}

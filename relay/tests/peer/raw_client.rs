@@ -9,8 +9,8 @@ use snow::{Builder, HandshakeState, TransportState};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use super::client::PATIENCE;
-use super::test_relay::Reachable;
+use super::Reachable;
+use super::client::IO_TIMEOUT;
 
 pub(crate) const PREFIX: [u8; 6] = *b"TSRL\x00\x01";
 
@@ -166,7 +166,7 @@ pub(crate) async fn read_record(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
         stream.read_exact(&mut message).await?;
         Ok(message)
     };
-    tokio::time::timeout(PATIENCE, read)
+    tokio::time::timeout(IO_TIMEOUT, read)
         .await
         .expect("the relay says something")
 }
@@ -175,7 +175,7 @@ pub(crate) async fn read_record(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
 pub(crate) async fn read_to_end(stream: &mut TcpStream) -> Vec<u8> {
     let mut bytes = Vec::new();
     let read = stream.read_to_end(&mut bytes);
-    let ended = tokio::time::timeout(PATIENCE, read)
+    let ended = tokio::time::timeout(IO_TIMEOUT, read)
         .await
         .expect("the relay closes");
     // A reset is a close too; what came before it is kept.

@@ -2,9 +2,8 @@
 //! device, a peer or a blob.
 
 use std::collections::BTreeSet;
-use std::io::{self, Write};
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use rand_core::OsRng;
@@ -12,34 +11,12 @@ use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
-use sealpost_relay::{Config, Hosts, Relay, StartError, SystemClock, WebConfig};
+use sealpost_relay::{Hosts, Relay, StartError, SystemClock, WebConfig};
+use sealpost_testkit::{CapturedLog, loopback_config};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tracing_subscriber::fmt::MakeWriter;
 
 const CANARY: &[u8] = b"canary-in-an-envelope-0123456789";
-
-#[derive(Clone, Default)]
-struct Log(Arc<Mutex<Vec<u8>>>);
-
-impl Write for Log {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.lock().unwrap().extend_from_slice(bytes);
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
-}
-
-impl<'a> MakeWriter<'a> for Log {
-    type Writer = Self;
-
-    fn make_writer(&'a self) -> Self {
-        self.clone()
-    }
-}
 
 /// What the sessions used that must not be found.
 #[derive(Default)]
@@ -150,13 +127,9 @@ fn every_way_to_print_a_secret_is_noticed() {
 
 #[tokio::test]
 async fn nothing_identifying_is_logged_at_any_level() {
-    let log = Log::default();
-    // Coloured letters would stand between a name and its value.
-    tracing_subscriber::fmt()
-        .with_max_level(tracing::level_filters::LevelFilter::TRACE)
-        .with_ansi(false)
-        .with_writer(log.clone())
-        .init();
+    let Some(log) = CapturedLog::in_subprocess() else {
+        return;
+    };
     let folder = tempfile::tempdir().unwrap();
     let key = NoiseSecret::generate(&mut OsRng);
     let device = NoiseSecret::generate(&mut OsRng);
@@ -193,7 +166,7 @@ async fn nothing_identifying_is_logged_at_any_level() {
     std::fs::write(folder.path().join("inbox.db"), b"no store at all").unwrap();
     let refused = start(folder.path(), key).await;
     assert!(refused.is_err(), "a store that is no store");
-    let text = String::from_utf8(log.0.lock().unwrap().clone()).unwrap();
+    let text = log.text();
     for event in EVENTS {
         assert!(text.contains(event), "{event} isn't in the log:\n{text}");
     }
@@ -224,18 +197,11 @@ const EVENTS: [&str; 17] = [
 ];
 
 async fn start(folder: &Path, key: NoiseSecret) -> Result<Relay, StartError> {
-    let free = "127.0.0.1:0".parse().unwrap();
-    let mut config = Config {
-        store_path: folder.join("inbox.db"),
-        listen_receive: free,
-        listen_push: free,
-        listen_health: Some(free),
-        dev_mode: true,
-        ..Config::default()
-    };
+    let mut config = loopback_config(folder);
+    config.dev_mode = true;
     config.sessions.handshake = Duration::from_millis(1_500);
     config.sessions.push_session = Duration::from_secs(4);
-    config.store.disk_free_bytes_min = 0;
+
     Relay::start(config, key, Arc::new(SystemClock)).await
 }
 

@@ -22,11 +22,13 @@ mod trouble;
 use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use sealpost_engine::clock::{Clock, SystemClock};
+use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::{KeyItemName, KeyStore, KeyStoreError, MemoryStore};
+use sealpost_testkit::TestClock;
+use sealpost_testkit::wait::{TIMEOUT, within};
 use tokio::sync::watch;
 
 use super::*;
@@ -38,9 +40,6 @@ use crate::view::{
     RelayChoice, RelayTestView, Screen, SendMessage, StartGroup, Theme,
 };
 use crate::window::{FileProposal, LoginStart, TrayView};
-
-/// How long anything may take on a slow machine. Nothing waits for it when all is well.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A window that records what it was told.
 struct RecordedWindow {
@@ -106,10 +105,7 @@ impl RecordedWindow {
     async fn until(&self, what: &str, is_so: impl Fn(&AppView) -> bool) -> AppView {
         let mut views = self.view.subscribe();
         let seen = views.wait_for(|view| view.as_ref().is_some_and(&is_so));
-        let seen = tokio::time::timeout(PATIENCE, seen).await;
-        let view = seen
-            .unwrap_or_else(|_| panic!("never saw: {what}"))
-            .expect("the app runs");
+        let view = within(what, seen).await.expect("the app runs");
         view.clone().expect("it was looked at")
     }
 }
@@ -214,18 +210,6 @@ impl Window for RecordedWindow {
     }
 }
 
-/// The clock of the system, moved on by what a test adds.
-#[derive(Default)]
-struct MovedClock {
-    added_ms: AtomicU64,
-}
-
-impl Clock for MovedClock {
-    fn now_ms(&self) -> u64 {
-        SystemClock.now_ms() + self.added_ms.load(Ordering::SeqCst)
-    }
-}
-
 impl Keychain for MemoryStore {
     fn check(&self) -> Result<(), KeyStoreError> {
         let any = sealpost_engine::profile::ProfileId::parse(&"0".repeat(32)).unwrap();
@@ -238,7 +222,7 @@ pub(super) struct App {
     pub(super) controller: Controller,
     window: Arc<RecordedWindow>,
     keychain: Arc<MemoryStore>,
-    clock: Arc<MovedClock>,
+    clock: Arc<TestClock>,
 }
 
 /// SQLCipher takes itself down when the process of the tests ends, under whatever thread still
@@ -277,7 +261,7 @@ impl App {
         keychain: &Arc<MemoryStore>,
         change: impl FnOnce(&mut Setup),
     ) -> Self {
-        let (window, clock) = (RecordedWindow::new(), Arc::new(MovedClock::default()));
+        let (window, clock) = (RecordedWindow::new(), TestClock::running());
         let mut setup = Setup {
             data_dir: data_dir.to_owned(),
             profile: profile.to_owned(),
@@ -289,10 +273,10 @@ impl App {
             usual_web_port: 0,
             suggested_device_name: "Computer".to_owned(),
             keychain: Arc::<MemoryStore>::clone(keychain),
-            clock: Arc::<MovedClock>::clone(&clock),
+            clock: Arc::<TestClock>::clone(&clock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::English)),
             window: Arc::<RecordedWindow>::clone(&window),
-            notice_patience: PATIENCE,
+            notice_patience: TIMEOUT,
         };
         change(&mut setup);
         let controller = Controller::new(setup);
@@ -391,7 +375,7 @@ impl App {
         are_so: impl Fn(&[MessageView]) -> bool,
     ) -> Vec<MessageView> {
         let mut rows = self.window.rows.subscribe();
-        let seen = tokio::time::timeout(PATIENCE, async {
+        let seen = within(what, async {
             loop {
                 let messages = self.messages(group).await;
                 if are_so(&messages) {
@@ -400,7 +384,7 @@ impl App {
                 rows.changed().await.expect("the app runs");
             }
         });
-        seen.await.unwrap_or_else(|_| panic!("never saw: {what}"))
+        seen.await
     }
 }
 

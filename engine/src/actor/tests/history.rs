@@ -41,7 +41,7 @@ fn with_failed_message(home: &Home) -> Actor {
     let mut actor = still_member(home);
     let (call, answer) = sending_call(b"one");
     actor.turn(Some(call));
-    assert_eq!(answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let refused = PushOutcome::Refused(Refusal::Malformed);
     for push in 1..9 {
         let device = &mut actor.group.device;
@@ -60,9 +60,9 @@ async fn of_two_retries_at_once_the_second_finds_nothing_to_send() {
     let (second, second_answer) = retrying_call();
     actor.shared.input(second);
     actor.turn(Some(first));
-    assert_eq!(first_answer.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(first_answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let refused = Err(EngineError::MemberNotFound);
-    assert_eq!(second_answer.recv_timeout(SOON).unwrap(), refused);
+    assert_eq!(second_answer.recv_timeout(TIMEOUT).unwrap(), refused);
     assert_eq!(actor.group.store.outbox_copies(), Ok(1));
 }
 
@@ -74,9 +74,9 @@ async fn a_retry_after_a_delete_sends_nothing() {
     let (retry, retried) = retrying_call();
     actor.shared.input(retry);
     actor.turn(Some(delete));
-    assert_eq!(deleted.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(deleted.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let refused = Err(EngineError::MemberNotFound);
-    assert_eq!(retried.recv_timeout(SOON).unwrap(), refused);
+    assert_eq!(retried.recv_timeout(TIMEOUT).unwrap(), refused);
     assert_eq!(actor.group.store.outbox_copies(), Ok(0));
 }
 
@@ -93,8 +93,8 @@ async fn a_delete_after_a_retry_knows_its_copies() {
     });
     actor.shared.input(delete);
     actor.turn(Some(retry));
-    assert_eq!(retried.recv_timeout(SOON).unwrap(), Ok(()));
-    assert_eq!(deleted.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(retried.recv_timeout(TIMEOUT).unwrap(), Ok(()));
+    assert_eq!(deleted.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert_eq!(actor.group.store.message_handle(1), Ok(None));
 }
 
@@ -104,7 +104,7 @@ async fn a_copy_that_goes_out_once_more_shows_as_sending() {
     let mut actor = with_failed_message(&home);
     let (retry, retried) = retrying_call();
     actor.turn(Some(retry));
-    assert_eq!(retried.recv_timeout(SOON).unwrap(), Ok(()));
+    assert_eq!(retried.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let store = &actor.group.store;
     let rows = store.messages_after(0, 9).unwrap();
     assert_eq!(rows[0].deliveries[0].state, DeliveryState::Waiting);

@@ -102,7 +102,7 @@ async fn damage_under_an_open_group_is_said_and_repaired_and_costs_what_it_hit()
     let lost = usize::try_from(MESSAGES).unwrap() - kept.len();
     assert!((1..100).contains(&lost), "{lost} rows are lost");
     let repaired = DeliveryIssue::StoreRepaired;
-    assert_eq!(tells.recv_timeout(SOON).unwrap(), repaired);
+    assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), repaired);
     rename(&actor, "after".to_owned()).await.unwrap();
     actor.close().await;
     let actor = home.open().await.unwrap();
@@ -194,7 +194,7 @@ async fn a_store_below_the_floor_starts_afresh_under_another_identity_and_says_s
         .shared
         .notices
         .listen(move |event| told.send(event).unwrap());
-    let Event::StatusChanged { status, reason } = tells.recv_timeout(SOON).unwrap() else {
+    let Event::StatusChanged { status, reason } = tells.recv_timeout(TIMEOUT).unwrap() else {
         panic!("the reset comes first");
     };
     let reset = crate::core::status::StatusReason::StoreReset;

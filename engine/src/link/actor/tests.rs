@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng;
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, Role};
+use sealpost_testkit::wait::until;
 
 use super::*;
 use crate::clock::SystemClock;
@@ -22,8 +22,6 @@ use crate::link::links::LinksOptions;
 use crate::link::store::{EndRecord, Of};
 use crate::link::transport::{LinkAddress, WatchSink};
 use crate::profile::ProfileId;
-
-const PATIENCE: Duration = Duration::from_secs(30);
 
 /// One mailbox that never fills up and refuses nothing.
 #[derive(Default)]
@@ -168,13 +166,14 @@ impl Side {
 
     /// Tries until the condition holds.
     async fn until(&self, what: &str, condition: impl Fn(&Self) -> bool) {
-        let wait = async {
-            while !condition(self) {
+        until(what, || {
+            let holds = condition(self);
+            if !holds {
                 self.actor.hurry();
-                tokio::time::sleep(Duration::from_millis(5)).await;
             }
-        };
-        tokio::time::timeout(PATIENCE, wait).await.expect(what);
+            holds
+        })
+        .await;
     }
 
     async fn texts(&self) -> Vec<String> {

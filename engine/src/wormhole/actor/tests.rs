@@ -14,6 +14,7 @@ use crate::wormhole::info::WormholeState;
 use crate::wormhole::store::{Amount, Batch, Of};
 use crate::wormhole::wormholes::WormholesOptions;
 use sealpost_protocol::wormhole::{Application, WormholeKey};
+use sealpost_testkit::wait::until_async;
 use zeroize::Zeroizing;
 
 /// Nobody listens there.
@@ -161,14 +162,11 @@ async fn an_end_that_the_other_side_never_came_for_stays_on_the_list_with_what_w
     for _ in 0..2 {
         let actor = start(at(timing::ENDING_MAX_MS)).await.unwrap();
         // Its thread comes to what is due when it comes to it.
-        for _ in 0..1_000 {
-            if state(&actor) == expected {
-                break;
-            }
+        until_async("the wormhole has ended", async || {
             actor.call(|_| Ok(())).await.unwrap();
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
-        assert_eq!(state(&actor), expected);
+            state(&actor) == expected
+        })
+        .await;
         actor.close().await;
     }
 }

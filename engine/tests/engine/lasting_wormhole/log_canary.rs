@@ -1,14 +1,17 @@
 //! Nothing identifying reaches the log, at the most verbose level.
 
-use super::rig::{TestRelay, two, until};
-use crate::captured_log::CapturedLog;
+use sealpost_testkit::CapturedLog;
+use sealpost_testkit::wait::until;
+
+use super::rig::{start_relay, two};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_log_tells_no_text_name_or_address_of_a_wormhole() {
-    // For the whole process: connections and the wormholes run on threads of their own.
-    let log = CapturedLog::of_process();
+    let Some(log) = CapturedLog::in_subprocess() else {
+        return;
+    };
 
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (a, b) = two(&relay).await;
     a.send("CanaryText").await;
     b.take(1).await;

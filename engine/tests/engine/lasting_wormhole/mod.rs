@@ -5,12 +5,13 @@ mod log_canary;
 mod rig;
 
 use futures_util::future::join_all;
-use rig::{Home, TestRelay, code_of, two, until};
+use rig::{Home, code_of, set_frame_limit, start_relay, two};
 use rusqlite::Connection;
 use sealpost_engine::core::issue::HandlerError;
 use sealpost_engine::core::wormhole::{WormholeEnd, WormholeTrouble};
 use sealpost_engine::wormhole::{WormholeState, WormholesError, WormholesTrouble};
 use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_testkit::wait::until;
 use zeroize::Zeroizing;
 
 fn numbered(word: &str, count: usize) -> Vec<String> {
@@ -21,7 +22,7 @@ fn numbered(word: &str, count: usize) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_code_makes_a_wormhole_that_both_sides_find_again_after_restarts() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (mut a, mut b) = two(&relay).await;
     assert_eq!(a.info().peer_name, "Bert");
     assert_eq!(b.info().peer_name, "Anna");
@@ -37,7 +38,7 @@ async fn a_code_makes_a_wormhole_that_both_sides_find_again_after_restarts() {
     }
     // The mailbox of the code is left, and only the wormhole's own is there.
     until("one mailbox is left", || {
-        relay.running().numbers().wormhole_mailboxes == 1
+        relay.stats().wormhole_mailboxes == 1
     })
     .await;
 }
@@ -45,7 +46,7 @@ async fn a_code_makes_a_wormhole_that_both_sides_find_again_after_restarts() {
 #[tokio::test(flavor = "multi_thread")]
 async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
     const COUNT: usize = 10_000;
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (mut a, mut b) = two(&relay).await;
     let sent = numbered("message", COUNT);
     let sender = async {
@@ -61,7 +62,7 @@ async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
     let (received, ()) = tokio::join!(b.take(COUNT), sender);
     assert_eq!(received, sent);
     until("the relay has nothing", || {
-        relay.running().numbers().wormhole_messages == 0
+        relay.stats().wormhole_messages == 0
     })
     .await;
     until("the sender knows it", || {
@@ -74,10 +75,10 @@ async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
         let size = std::fs::metadata(device.home.database()).unwrap().len();
         assert!(size < 4 << 20, "{size} bytes");
     }
-    let size = std::fs::metadata(relay.store()).unwrap().len();
+    let size = std::fs::metadata(relay.store_path()).unwrap().len();
     assert!(size < 4 << 20, "{size} bytes");
     relay.stop().await;
-    let database = Connection::open(relay.store()).unwrap();
+    let database = Connection::open(relay.store_path()).unwrap();
     let count = |table: &str| -> i64 {
         let sql = format!("SELECT count(*) FROM {table}");
         database.query_row(&sql, [], |row| row.get(0)).unwrap()
@@ -100,7 +101,7 @@ async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_survives_a_relay_that_lost_everything() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (mut a, mut b) = two(&relay).await;
     b.all.close().await;
     for text in numbered("kept", 20) {
@@ -108,7 +109,7 @@ async fn what_waits_survives_a_relay_that_lost_everything() {
     }
     until("the relay has them", || a.info().on_relay >= 20).await;
     relay.stop().await;
-    relay.lose_store();
+    relay.delete_store();
     a.send("behind").await;
     a.restart().await;
     relay.resume().await;
@@ -122,22 +123,22 @@ async fn what_waits_survives_a_relay_that_lost_everything() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_set_back_to_an_older_copy_loses_nothing_and_repeats_nothing() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (a, b) = two(&relay).await;
     for text in numbered("old", 5) {
         a.send(&text).await;
     }
     assert_eq!(b.take(5).await, numbered("old", 5));
     relay.stop().await;
-    let copy = std::fs::read(relay.store()).unwrap();
+    let copy = std::fs::read(relay.store_path()).unwrap();
     relay.resume().await;
     for text in numbered("new", 5) {
         a.send(&text).await;
     }
     assert_eq!(b.take(5).await, numbered("new", 5));
     relay.stop().await;
-    relay.lose_store();
-    std::fs::write(relay.store(), copy).unwrap();
+    relay.delete_store();
+    std::fs::write(relay.store_path(), copy).unwrap();
     relay.resume().await;
     a.send("last").await;
     assert_eq!(b.take(1).await, ["last"]);
@@ -146,7 +147,7 @@ async fn a_relay_set_back_to_an_older_copy_loses_nothing_and_repeats_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_device_set_back_to_an_older_copy_stops_and_says_so() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (mut a, b) = two(&relay).await;
     a.all.close().await;
     let copy = std::fs::read(a.home.database()).unwrap();
@@ -173,7 +174,7 @@ async fn a_device_set_back_to_an_older_copy_stops_and_says_so() {
 /// Both databases are older than what was read, and what was read is nowhere any more.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_lost_shows_until_a_person_was_told_of_it() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (mut a, mut b) = two(&relay).await;
     b.all.close().await;
     let copy = std::fs::read(b.home.database()).unwrap();
@@ -186,7 +187,7 @@ async fn what_is_lost_shows_until_a_person_was_told_of_it() {
     a.all.close().await;
     b.all.close().await;
     relay.stop().await;
-    relay.lose_store();
+    relay.delete_store();
     std::fs::write(b.home.database(), copy).unwrap();
     relay.resume().await;
     a.all = a.home.open().await;
@@ -206,7 +207,7 @@ async fn what_is_lost_shows_until_a_person_was_told_of_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_end_reaches_a_device_that_was_off_and_leaves_nothing() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (a, mut b) = two(&relay).await;
     b.all.close().await;
     a.send("last words").await;
@@ -222,7 +223,7 @@ async fn an_end_reaches_a_device_that_was_off_and_leaves_nothing() {
     b.all.dismiss(&b.name).await.unwrap();
     until("it is gone on this side too", || a.all.list().is_empty()).await;
     until("the mailbox is gone", || {
-        relay.running().numbers().wormhole_mailboxes == 0
+        relay.stats().wormhole_mailboxes == 0
     })
     .await;
     assert!(b.all.list().is_empty());
@@ -230,7 +231,7 @@ async fn an_end_reaches_a_device_that_was_off_and_leaves_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_sent_behind_the_end_of_the_other_side_is_counted_and_stays_so() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let (mut a, b) = two(&relay).await;
     a.all.close().await;
     b.all.end(&b.name).await.unwrap();
@@ -253,7 +254,7 @@ async fn what_was_sent_behind_the_end_of_the_other_side_is_counted_and_stays_so(
 /// The other side was told that they are here: whoever ends it still gets them.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_had_come_before_an_end_is_there_until_it_was_handled() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (a, mut b) = two(&relay).await;
     for text in numbered("unread", 3) {
         a.send(&text).await;
@@ -286,10 +287,10 @@ async fn what_had_come_before_an_end_is_there_until_it_was_handled() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_message_that_is_longer_than_the_relay_takes_is_named_and_goes_when_it_takes_it() {
     for bytes in [20_000, 1_500_000] {
-        let mut relay = TestRelay::start().await;
+        let mut relay = start_relay().await;
         let (a, b) = two(&relay).await;
         relay.stop().await;
-        relay.frame_bytes_max = Some(35_000);
+        let default_limit = set_frame_limit(&mut relay, 35_000);
         relay.resume().await;
         a.send("short").await;
         let long = "x".repeat(bytes);
@@ -302,7 +303,7 @@ async fn a_message_that_is_longer_than_the_relay_takes_is_named_and_goes_when_it
         until("it is named", || a.info().trouble == named).await;
         assert_eq!(a.info().waiting, 2);
         relay.stop().await;
-        relay.frame_bytes_max = None;
+        set_frame_limit(&mut relay, default_limit);
         relay.resume().await;
         assert_eq!(b.take(2).await, [long, "behind".to_owned()]);
         until("nothing is wrong any more", || a.info().trouble.is_none()).await;
@@ -311,7 +312,7 @@ async fn a_message_that_is_longer_than_the_relay_takes_is_named_and_goes_when_it
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_handler_that_fails_gets_the_message_again_and_nothing_overtakes_it() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (a, b) = two(&relay).await;
     let (handled, mut seen) = tokio::sync::mpsc::unbounded_channel();
     let failures = std::sync::atomic::AtomicU32::new(1);
@@ -343,7 +344,7 @@ async fn a_handler_that_fails_gets_the_message_again_and_nothing_overtakes_it() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wrong_code_ends_the_making_on_both_sides() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (home_a, home_b) = (Home::new(), Home::new());
     let (a, b) = (home_a.open().await, home_b.open().await);
     let name_a = a.make(relay.url(), "Anna").await.unwrap();
@@ -363,7 +364,7 @@ async fn a_wrong_code_ends_the_making_on_both_sides() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_device_that_ends_while_the_code_is_out_goes_on_with_it() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let home = Home::new();
     let all = home.open().await;
     let name = all.make(relay.url(), "Anna").await.unwrap();

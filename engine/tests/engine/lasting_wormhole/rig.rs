@@ -2,102 +2,29 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::MemoryStore;
-use sealpost_engine::link::RelayUrl;
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::wormhole::{
     WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesOptions,
 };
-use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::wormhole::WormholeCode;
-use sealpost_relay::{Config, Relay, WebConfig};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, until_async};
 use zeroize::Zeroizing;
 
-/// A condition that hasn't come true by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
-
-/// Waits until `condition` holds.
-pub(crate) async fn until(what: &str, mut condition: impl FnMut() -> bool) {
-    let wait = async {
-        while !condition() {
-            tokio::time::sleep(Duration::from_millis(2)).await;
-        }
-    };
-    tokio::time::timeout(PATIENCE, wait).await.expect(what);
+/// Starts a relay with a web port.
+pub(crate) async fn start_relay() -> TestRelay {
+    TestRelay::builder().web(|_| ()).start().await
 }
 
-/// A relay with a web door that can be stopped and started again on the same port.
-pub(crate) struct TestRelay {
-    directory: tempfile::TempDir,
-    key: NoiseSecret,
-    port: u16,
-    /// The longest frame that it takes, from its next start on.
-    pub(crate) frame_bytes_max: Option<usize>,
-    relay: Option<Relay>,
-}
-
-impl TestRelay {
-    pub(crate) async fn start() -> Self {
-        let mut relay = Self {
-            directory: tempfile::tempdir().unwrap(),
-            key: NoiseSecret::generate(&mut OsRng),
-            port: 0,
-            frame_bytes_max: None,
-            relay: None,
-        };
-        relay.resume().await;
-        relay
-    }
-
-    /// Starts it again.
-    pub(crate) async fn resume(&mut self) {
-        let mut web = WebConfig::server(([127, 0, 0, 1], self.port).into());
-        if let Some(bytes) = self.frame_bytes_max {
-            web.wormhole.as_mut().unwrap().rules.limits.frame_bytes_max = bytes;
-        }
-        let config = Config {
-            store_path: self.store(),
-            listen_receive: ([127, 0, 0, 1], 0).into(),
-            listen_push: ([127, 0, 0, 1], 0).into(),
-            listen_health: None,
-            web: Some(web),
-            ..Config::default()
-        };
-        let clock = Arc::new(sealpost_relay::SystemClock);
-        let relay = Relay::start(config, self.key.clone(), clock).await.unwrap();
-        self.port = relay.ports().web.unwrap();
-        self.relay = Some(relay);
-    }
-
-    pub(crate) async fn stop(&mut self) {
-        self.relay.take().unwrap().stop().await;
-    }
-
-    pub(crate) fn running(&self) -> &Relay {
-        self.relay.as_ref().unwrap()
-    }
-
-    pub(crate) fn store(&self) -> PathBuf {
-        self.directory.path().join("inbox.db")
-    }
-
-    /// Removes what it had stored; it is stopped.
-    pub(crate) fn lose_store(&self) {
-        for name in ["inbox.db", "inbox.db-wal", "inbox.db-shm"] {
-            let path = self.directory.path().join(name);
-            if path.exists() {
-                std::fs::remove_file(path).unwrap();
-            }
-        }
-    }
-
-    pub(crate) fn url(&self) -> RelayUrl {
-        RelayUrl::parse(&format!("http://127.0.0.1:{}", self.port)).unwrap()
-    }
+/// Sets the relay's frame size limit from its next start on, and returns the previous one.
+pub(crate) fn set_frame_limit(relay: &mut TestRelay, bytes: usize) -> usize {
+    let web = relay.config_mut().web.as_mut().unwrap();
+    let limits = &mut web.wormhole.as_mut().unwrap().rules.limits;
+    std::mem::replace(&mut limits.frame_bytes_max, bytes)
 }
 
 /// What of a device survives its process.
@@ -174,14 +101,12 @@ impl Device {
         let mut texts = Vec::new();
         while texts.len() < count {
             let before = texts.len();
-            let more = async {
-                while texts.len() == before {
-                    texts.extend(self.take_arrived().await);
-                    tokio::time::sleep(Duration::from_millis(2)).await;
-                }
-            };
-            let waited = tokio::time::timeout(PATIENCE, more).await;
-            assert!(waited.is_ok(), "only {before} of {count} arrived");
+            let what = format!("more than {before} of {count} messages have arrived");
+            until_async(&what, async || {
+                texts.extend(self.take_arrived().await);
+                texts.len() > before
+            })
+            .await;
         }
         texts
     }

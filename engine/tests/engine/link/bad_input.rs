@@ -8,10 +8,12 @@ use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
 use sealpost_engine::link::{LinkAddress, Links, LinksOpenError};
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_PAGE_ENVELOPES_MAX};
 use sealpost_protocol::link::key::{Direction, LinkToken};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, until_async};
 
 use super::rig::{
-    Home, Pair, TestRelay, info, nothing_left, numbered, received, send, send_all, state, trouble,
-    until,
+    Home, Pair, ask, info, nothing_left, numbered, received, send, send_all, start_relay, state,
+    trouble,
 };
 
 async fn put(
@@ -25,23 +27,20 @@ async fn put(
         sequence,
         envelope,
     };
-    relay.ask(mailbox, put).await
+    ask(relay, mailbox, put).await
 }
 
 /// Everything that lies in a direction.
 async fn page(relay: &TestRelay, mailbox: &LinkAddress, direction: Direction) -> Vec<PageEnvelope> {
     let after = 0;
-    match relay
-        .ask(mailbox, LinkRequest::Page { direction, after })
-        .await
-    {
+    match ask(relay, mailbox, LinkRequest::Page { direction, after }).await {
         Answer::Done(done) => done.envelopes,
         other => panic!("{other:?}"),
     }
 }
 
 async fn last(relay: &TestRelay, mailbox: &LinkAddress, direction: Direction) -> u64 {
-    match relay.ask(mailbox, LinkRequest::Head(direction)).await {
+    match ask(relay, mailbox, LinkRequest::Head(direction)).await {
         Answer::Done(done) => done.headers.last.unwrap_or(0),
         other => panic!("{other:?}"),
     }
@@ -49,7 +48,7 @@ async fn last(relay: &TestRelay, mailbox: &LinkAddress, direction: Direction) ->
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_foreign_envelope_in_the_right_slot_is_passed_over_and_removed() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     let next = last(&relay, &mailbox, Direction::AToB).await + 1;
@@ -70,7 +69,7 @@ async fn a_foreign_envelope_in_the_right_slot_is_passed_over_and_removed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_envelope_that_was_moved_or_copied_arrives_once() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     pair.b.close().await;
@@ -110,7 +109,7 @@ async fn an_envelope_that_was_moved_or_copied_arrives_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_of_nothing_but_damaged_envelopes_ends_and_is_removed() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     until("B is done", || info(&pair.a, &pair.on_a).waiting == 0).await;
@@ -126,12 +125,10 @@ async fn a_page_of_nothing_but_damaged_envelopes_ends_and_is_removed() {
     send_all(&pair.a, &pair.on_a, "a", 3).await;
     let b = pair.homes.1.open(&relay).await;
     assert_eq!(received(&b, &pair.on_b, 3).await, numbered("a", 3));
-    loop {
-        if page(&relay, &mailbox, Direction::AToB).await.is_empty() {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-    }
+    until_async("the mailbox is empty", async || {
+        page(&relay, &mailbox, Direction::AToB).await.is_empty()
+    })
+    .await;
     b.close().await;
     let b = pair.homes.1.open(&relay).await;
     let told = info(&b, &pair.on_b);
@@ -143,7 +140,7 @@ async fn a_page_of_nothing_but_damaged_envelopes_ends_and_is_removed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn another_token_is_an_error_of_the_pairing_that_stops_the_link_and_loses_nothing() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     pair.close().await;
@@ -151,15 +148,15 @@ async fn another_token_is_an_error_of_the_pairing_that_stops_the_link_and_loses_
         token: LinkToken::from_bytes([9; 32]),
         ..mailbox.clone()
     };
-    relay.ask(&mailbox, LinkRequest::Erase).await;
-    relay.ask(&other, LinkRequest::Claim).await;
+    ask(&relay, &mailbox, LinkRequest::Erase).await;
+    ask(&relay, &other, LinkRequest::Claim).await;
     let a = pair.homes.0.open(&relay).await;
     until("A is refused", || trouble(&a, &pair.on_a) == "wrongToken").await;
     send(&a, &pair.on_a, "kept").await;
     assert_eq!(info(&a, &pair.on_a).waiting, 1);
     a.close().await;
     // Whoever took it lets go: at the next start it works again.
-    relay.ask(&other, LinkRequest::Erase).await;
+    ask(&relay, &other, LinkRequest::Erase).await;
     let a = pair.homes.0.open(&relay).await;
     let b = pair.homes.1.open(&relay).await;
     assert_eq!(received(&b, &pair.on_b, 1).await, ["kept"]);

@@ -1,14 +1,17 @@
 //! Nothing identifying reaches the log, at the most verbose level.
 
-use super::rig::{Pair, TestRelay, send, trouble, until};
-use crate::captured_log::CapturedLog;
+use sealpost_testkit::CapturedLog;
+use sealpost_testkit::wait::until;
+
+use super::rig::{Pair, send, start_relay, trouble};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_log_tells_no_text_name_mailbox_token_or_address_of_a_link() {
-    // For the whole process: requests and the links run on threads of their own.
-    let log = CapturedLog::of_process();
+    let Some(log) = CapturedLog::in_subprocess() else {
+        return;
+    };
 
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     send(&pair.a, &pair.on_a, "CanaryText").await;

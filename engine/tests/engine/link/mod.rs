@@ -8,14 +8,15 @@ mod relay_faults;
 mod rig;
 mod unpairing;
 
-use rig::{Pair, TestRelay, info, nothing_left, numbered, received, send, send_all, until};
+use rig::{Pair, info, nothing_left, numbered, received, send, send_all, start_relay};
 use sealpost_engine::core::link::timing::OUTBOX_ROWS_MAX;
 use sealpost_engine::link::{LinkContent, LinksError};
 use sealpost_protocol::limit::LINK_BODY_BYTES_MAX;
+use sealpost_testkit::wait::until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_go_both_ways_in_order_and_leave_the_outbox_once_confirmed() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     send_all(&pair.a, &pair.on_a, "a", 30).await;
     send_all(&pair.b, &pair.on_b, "b", 30).await;
@@ -41,7 +42,7 @@ async fn messages_go_both_ways_in_order_and_leave_the_outbox_once_confirmed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_arrived_stays_until_it_is_handled_and_restarts_change_nothing() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let mut pair = Pair::make(&relay).await;
     send_all(&pair.a, &pair.on_a, "a", 5).await;
     until("all have arrived", || {
@@ -60,7 +61,7 @@ async fn what_arrived_stays_until_it_is_handled_and_restarts_change_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_state_replaces_the_one_before_it_and_an_id_goes_once() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     pair.b.close().await;
     let key = || LinkContent::State {
@@ -87,7 +88,7 @@ async fn a_state_replaces_the_one_before_it_and_an_id_goes_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_can_not_be_sent_is_refused_and_leaves_nothing() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let large = vec![0; LINK_BODY_BYTES_MAX + 1];
     let refused = pair

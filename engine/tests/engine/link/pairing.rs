@@ -1,17 +1,17 @@
 //! From a code to a link, and every way in which it comes to nothing.
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{SystemTime, UNIX_EPOCH};
 
-use sealpost_engine::clock::SteppedClock;
 use sealpost_engine::link::{LinkFailure, LinkPlace, LinkTrouble, Links, LinksError, RelayUrl};
 use sealpost_protocol::limit::LINK_PAIRING_MS;
 use sealpost_protocol::link::code::CodeError;
 use sealpost_relay::Claims;
-use tokio::time::timeout;
+use sealpost_testkit::TestClock;
+use sealpost_testkit::wait::{until, until_async};
 
 use super::rig::{
-    Home, Pair, ShiftedClock, TestRelay, begin, digits, info, options, send, state, until, url,
+    Home, Pair, ask, begin, digits, info, options, send, start_relay, start_relay_with, state, url,
 };
 
 const YEAR_MS: u64 = 365 * 24 * 3_600 * 1_000;
@@ -33,7 +33,7 @@ fn end(links: &Links, name: &sealpost_engine::link::LinkName) -> &'static str {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_link_has_a_key_that_the_code_does_not_open_and_the_code_is_worthless_after() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (a, b) = (Home::new(), Home::new());
     let (a, b, late) = (a.open(&relay).await, b.open(&relay).await, Home::new());
     let (on_a, on_b) = begin(&relay, &a, &b).await;
@@ -53,7 +53,7 @@ async fn a_link_has_a_key_that_the_code_does_not_open_and_the_code_is_worthless_
     let head = sealpost_engine::core::link::LinkRequest::Head(
         sealpost_protocol::link::key::Direction::AToB,
     );
-    let answer = relay.ask(&code_mailbox, head).await;
+    let answer = ask(&relay, &code_mailbox, head).await;
     assert!(matches!(
         answer,
         sealpost_engine::core::link::Answer::Refused(refused) if refused.status == 404
@@ -66,8 +66,8 @@ async fn a_link_has_a_key_that_the_code_does_not_open_and_the_code_is_worthless_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_code_is_taken_back_after_five_minutes_and_is_expired_for_who_comes_later() {
-    let relay = TestRelay::start().await;
-    let clock = Arc::new(SteppedClock::new(now_ms()));
+    let relay = start_relay().await;
+    let clock = TestClock::frozen_at(now_ms());
     let home_a = Home::with_clock(Arc::clone(&clock) as _);
     let (a, b) = (home_a.open(&relay).await, Home::new());
     let b = b.open(&relay).await;
@@ -84,7 +84,7 @@ async fn a_code_is_taken_back_after_five_minutes_and_is_expired_for_who_comes_la
     let on_b = b.join(&code, "Phone").await.unwrap();
     until("B is told", || end(&b, &on_b) == "expired").await;
     until("what B made is erased", || b.erasing() == 0).await;
-    assert_eq!(relay.running().numbers().mailboxes, 0);
+    assert_eq!(relay.stats().mailboxes, 0);
     a.dismiss(&on_a).await.unwrap();
     assert!(a.list().is_empty());
     a.close().await;
@@ -93,7 +93,7 @@ async fn a_code_is_taken_back_after_five_minutes_and_is_expired_for_who_comes_la
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_second_phone_on_one_code_ends_the_pairing_for_all() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let homes = [Home::new(), Home::new(), Home::new()];
     let (a, b) = (homes[0].open(&relay).await, homes[1].open(&relay).await);
     let c = homes[2].open(&relay).await;
@@ -112,7 +112,7 @@ async fn a_second_phone_on_one_code_ends_the_pairing_for_all() {
     until("B ends it", || state(&b, &on_b) == "ended").await;
     until("C ends it", || state(&c, &on_c) == "ended").await;
     assert_eq!(a.confirm_digits(&on_a).await, Err(LinksError::NotPairing));
-    until("it is erased", || relay.running().numbers().mailboxes == 0).await;
+    until("it is erased", || relay.stats().mailboxes == 0).await;
     for links in [&a, &b, &c] {
         links.close().await;
     }
@@ -120,7 +120,7 @@ async fn a_second_phone_on_one_code_ends_the_pairing_for_all() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refusal_on_either_side_ends_it_on_both_and_erases_everything() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (home_a, home_b) = (Home::new(), Home::new());
     let (a, b) = (home_a.open(&relay).await, home_b.open(&relay).await);
     let (on_a, on_b) = begin(&relay, &a, &b).await;
@@ -130,14 +130,14 @@ async fn a_refusal_on_either_side_ends_it_on_both_and_erases_everything() {
     let (on_a, on_b) = begin(&relay, &a, &b).await;
     b.cancel_pairing(&on_b).await.unwrap();
     until("A is told", || end(&a, &on_a) == "peerCancelled").await;
-    until("all is erased", || relay.running().numbers().mailboxes == 0).await;
+    until("all is erased", || relay.stats().mailboxes == 0).await;
     a.close().await;
     b.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pairing_that_a_stop_cut_short_leaves_nothing_behind() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let (home_a, home_b) = (Home::new(), Home::new());
     let (a, b) = (home_a.open(&relay).await, home_b.open(&relay).await);
     let (_, on_b) = begin(&relay, &a, &b).await;
@@ -145,15 +145,15 @@ async fn a_pairing_that_a_stop_cut_short_leaves_nothing_behind() {
     let a = home_a.open(&relay).await;
     assert!(a.list().is_empty());
     until("B is told", || end(&b, &on_b) == "peerCancelled").await;
-    until("all is erased", || relay.running().numbers().mailboxes == 0).await;
+    until("all is erased", || relay.stats().mailboxes == 0).await;
     a.close().await;
     b.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stop_after_the_digits_were_confirmed_leaves_no_link_that_nobody_comes_to() {
-    let relay = TestRelay::start().await;
-    let clock = Arc::new(ShiftedClock::default());
+    let relay = start_relay().await;
+    let clock = TestClock::running();
     let home_a = Home::with_clock(Arc::clone(&clock) as _);
     let (a, b) = (home_a.open(&relay).await, Home::new().open(&relay).await);
     let (on_a, on_b) = begin(&relay, &a, &b).await;
@@ -165,23 +165,24 @@ async fn a_stop_after_the_digits_were_confirmed_leaves_no_link_that_nobody_comes
     assert_eq!(state(&a, &on_a), "unconfirmed");
     assert_eq!(info(&a, &on_a).last_contact_ms, None);
     // Time goes by, in steps that aren't those of a clock that is set.
-    let pass = async {
-        while state(&a, &on_a) != "gone" {
-            clock.shift(STEP_MS);
+    until_async("the link is gone", async || {
+        let is_gone = state(&a, &on_a) == "gone";
+        if !is_gone {
+            clock.advance(STEP_MS);
             a.outbox(&on_a).await.unwrap_or_default();
-            tokio::time::sleep(Duration::from_millis(2)).await;
         }
-    };
-    timeout(Duration::from_secs(60), pass).await.unwrap();
-    until("all is erased", || relay.running().numbers().mailboxes == 0).await;
+        is_gone
+    })
+    .await;
+    until("all is erased", || relay.stats().mailboxes == 0).await;
     a.close().await;
     b.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn clocks_that_are_a_year_apart_change_nothing() {
-    let relay = TestRelay::start().await;
-    let ahead = Arc::new(SteppedClock::new(now_ms() + YEAR_MS));
+    let relay = start_relay().await;
+    let ahead = TestClock::frozen_at(now_ms() + YEAR_MS);
     let homes = (Home::new(), Home::with_clock(ahead));
     let pair = Pair::make_of(&relay, homes).await;
     send(&pair.a, &pair.on_a, "to the future").await;
@@ -213,7 +214,7 @@ async fn a_code_without_its_fragment_and_other_texts_are_refused_before_anything
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_is_away_or_makes_no_mailboxes_is_told_apart() {
-    let relay = TestRelay::start_with(Claims::Local).await;
+    let relay = start_relay_with(Claims::Local).await;
     let home = Home::new();
     let links = home.open(&relay).await;
     let on_a = links.start_pairing(options(&relay)).await.unwrap().name;

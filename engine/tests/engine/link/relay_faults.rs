@@ -4,14 +4,15 @@
 use sealpost_engine::core::link::LinkRequest;
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_SLOTS};
 use sealpost_protocol::link::key::Direction;
+use sealpost_testkit::wait::{until, until_async};
 
 use super::rig::{
-    Pair, TestRelay, info, nothing_left, numbered, received, send, send_all, trouble, until,
+    Pair, ask, info, nothing_left, numbered, received, send, send_all, start_relay, trouble,
 };
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_stops_in_the_middle_loses_and_repeats_nothing() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     send_all(&pair.a, &pair.on_a, "a", 20).await;
     relay.stop().await;
@@ -31,7 +32,7 @@ async fn a_relay_that_stops_in_the_middle_loses_and_repeats_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_lost_its_store_is_given_everything_again() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let mut pair = Pair::make(&relay).await;
     send_all(&pair.a, &pair.on_a, "old", 10).await;
     assert_eq!(pair.received_by_b(10).await, numbered("old", 10));
@@ -44,7 +45,7 @@ async fn a_relay_that_lost_its_store_is_given_everything_again() {
     all_on_relay(&pair).await;
     pair.a.close().await;
     relay.stop().await;
-    relay.lose_store();
+    relay.delete_store();
     relay.resume().await;
     pair.reopen(&relay).await;
     assert_eq!(pair.received_by_b(10).await, numbered("lost", 10));
@@ -62,24 +63,22 @@ async fn a_relay_that_lost_its_store_is_given_everything_again() {
 
 /// Waits until nothing waits on A itself.
 async fn all_on_relay(pair: &Pair) {
-    loop {
+    until_async("A's outbox is on the relay", async || {
         let rows = pair.a.outbox(&pair.on_a).await.unwrap();
-        if rows.iter().all(|row| row.progress.code() != "waiting") {
-            return;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-    }
+        rows.iter().all(|row| row.progress.code() != "waiting")
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_went_back_to_yesterday_loses_and_repeats_nothing() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let mut pair = Pair::make(&relay).await;
     send_all(&pair.a, &pair.on_a, "old", 5).await;
     assert_eq!(pair.received_by_b(5).await, numbered("old", 5));
     pair.close().await;
     relay.stop().await;
-    let yesterday = std::fs::read(relay.store()).unwrap();
+    let yesterday = std::fs::read(relay.store_path()).unwrap();
     relay.resume().await;
     pair.reopen(&relay).await;
     send_all(&pair.a, &pair.on_a, "today", 8).await;
@@ -89,8 +88,8 @@ async fn a_relay_that_went_back_to_yesterday_loses_and_repeats_nothing() {
     all_on_relay(&pair).await;
     pair.a.close().await;
     relay.stop().await;
-    relay.lose_store();
-    std::fs::write(relay.store(), yesterday).unwrap();
+    relay.delete_store();
+    std::fs::write(relay.store_path(), yesterday).unwrap();
     relay.resume().await;
     pair.reopen(&relay).await;
     assert_eq!(pair.received_by_b(8).await, numbered("gone", 8));
@@ -103,7 +102,7 @@ async fn a_relay_that_went_back_to_yesterday_loses_and_repeats_nothing() {
 #[tokio::test(flavor = "multi_thread")]
 async fn more_than_the_mailbox_holds_waits_without_a_loop_and_goes_when_it_is_collected() {
     const MORE: usize = LINK_SLOTS + 10;
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     until("nothing is on its way", || {
         info(&pair.a, &pair.on_a).waiting == 0
@@ -115,7 +114,7 @@ async fn more_than_the_mailbox_holds_waits_without_a_loop_and_goes_when_it_is_co
         trouble(&pair.a, &pair.on_a) == "blocked"
     })
     .await;
-    let asked = relay.running().numbers().web_connections;
+    let asked = relay.stats().web_connections;
     let b = pair.homes.1.open(&relay).await;
     assert_eq!(received(&b, &pair.on_b, MORE).await, numbered("a", MORE));
     until("A goes on", || trouble(&pair.a, &pair.on_a).is_empty()).await;
@@ -126,7 +125,7 @@ async fn more_than_the_mailbox_holds_waits_without_a_loop_and_goes_when_it_is_co
 
 #[tokio::test(flavor = "multi_thread")]
 async fn both_directions_full_of_strange_envelopes_are_emptied_and_used_again() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     until("B is done", || info(&pair.b, &pair.on_b).waiting == 0).await;
     let mailbox = pair.mailbox();
@@ -142,7 +141,7 @@ async fn both_directions_full_of_strange_envelopes_are_emptied_and_used_again() 
                 sequence,
                 envelope,
             };
-            relay.ask(&mailbox, put).await;
+            ask(&relay, &mailbox, put).await;
         }
     }
     let (a, b) = (
@@ -160,7 +159,7 @@ async fn both_directions_full_of_strange_envelopes_are_emptied_and_used_again() 
 /// A's database as it was is put back, as from a copy of its folder; the relay may have lost
 /// its store on top of that.
 async fn set_back(is_relay_lost: bool) {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let mut pair = Pair::make(&relay).await;
     until("nothing waits", || info(&pair.b, &pair.on_b).waiting == 0).await;
     pair.close().await;
@@ -183,7 +182,7 @@ async fn set_back(is_relay_lost: bool) {
     std::fs::write(&database, copy).unwrap();
     if is_relay_lost {
         relay.stop().await;
-        relay.lose_store();
+        relay.delete_store();
         relay.resume().await;
     }
     pair.reopen(&relay).await;

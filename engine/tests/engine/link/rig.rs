@@ -1,8 +1,6 @@
 //! A relay and paired devices in one process, over real sockets.
 
-use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use rand_core::OsRng;
@@ -12,131 +10,43 @@ use sealpost_engine::core::link::{Answer, LinkRequest};
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::link::{
     HttpTransport, LinkAddress, LinkContent, LinkInfo, LinkName, LinkPlace, LinkState,
-    LinkTransport as _, Links, LinksOptions, PairingOptions, RelayUrl,
+    LinkTransport as _, Links, LinksOptions, PairingOptions,
 };
 use sealpost_engine::profile::ProfileId;
-use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::payload::PayloadId;
-use sealpost_relay::{Claims, Config, Rate, Relay, WebConfig, WebLimits};
+use sealpost_relay::{Claims, Rate, WebLimits};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, until_async};
 
-/// A condition that hasn't come true by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Starts a relay with a web port on which anyone may create mailboxes.
+pub(crate) async fn start_relay() -> TestRelay {
+    start_relay_with(Claims::Open).await
+}
 
-/// Waits until `condition` holds.
-pub(crate) async fn until(what: &str, mut condition: impl FnMut() -> bool) {
-    let wait = async {
-        while !condition() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
+/// Starts a relay with a web port whose rate limits no test reaches.
+pub(crate) async fn start_relay_with(claims: Claims) -> TestRelay {
+    let many = Rate {
+        count: 100_000,
+        period: Duration::from_secs(1),
+        burst: 100_000,
     };
-    tokio::time::timeout(PATIENCE, wait).await.expect(what);
-}
-
-/// A relay with a web door that can be stopped and started again on the same port.
-pub(crate) struct TestRelay {
-    directory: tempfile::TempDir,
-    key: NoiseSecret,
-    port: u16,
-    claims: Claims,
-    relay: Option<Relay>,
-}
-
-impl TestRelay {
-    pub(crate) async fn start() -> Self {
-        Self::start_with(Claims::Open).await
-    }
-
-    pub(crate) async fn start_with(claims: Claims) -> Self {
-        let mut relay = Self {
-            directory: tempfile::tempdir().unwrap(),
-            key: NoiseSecret::generate(&mut OsRng),
-            port: 0,
-            claims,
-            relay: None,
-        };
-        relay.resume().await;
-        relay
-    }
-
-    /// Starts it again.
-    pub(crate) async fn resume(&mut self) {
-        let many = Rate {
-            count: 100_000,
-            period: Duration::from_secs(1),
-            burst: 100_000,
-        };
-        let limits = WebLimits {
+    let relay = TestRelay::builder().web(|web| {
+        web.claims = claims;
+        web.limits = WebLimits {
             request_rate: many,
             put_rate: many,
             failure_rate: many,
             creation_rate: many,
             ..WebLimits::default()
         };
-        let config = Config {
-            store_path: self.store(),
-            listen_receive: ([127, 0, 0, 1], 0).into(),
-            listen_push: ([127, 0, 0, 1], 0).into(),
-            listen_health: None,
-            web: Some(WebConfig {
-                claims: self.claims,
-                limits,
-                ..WebConfig::server(([127, 0, 0, 1], self.port).into())
-            }),
-            ..Config::default()
-        };
-        let clock = Arc::new(sealpost_relay::SystemClock);
-        let relay = Relay::start(config, self.key.clone(), clock).await.unwrap();
-        self.port = relay.ports().web.unwrap();
-        self.relay = Some(relay);
-    }
-
-    pub(crate) async fn stop(&mut self) {
-        self.relay.take().unwrap().stop().await;
-    }
-
-    pub(crate) fn running(&self) -> &Relay {
-        self.relay.as_ref().unwrap()
-    }
-
-    pub(crate) fn store(&self) -> PathBuf {
-        self.directory.path().join("inbox.db")
-    }
-
-    /// Removes what it had stored; it is stopped.
-    pub(crate) fn lose_store(&self) {
-        for name in ["inbox.db", "inbox.db-wal", "inbox.db-shm"] {
-            let path = self.directory.path().join(name);
-            if path.exists() {
-                std::fs::remove_file(path).unwrap();
-            }
-        }
-    }
-
-    pub(crate) fn url(&self) -> RelayUrl {
-        RelayUrl::parse(&format!("http://127.0.0.1:{}", self.port)).unwrap()
-    }
-
-    /// Plays a device that has the token, or another program.
-    pub(crate) async fn ask(&self, address: &LinkAddress, request: LinkRequest) -> Answer {
-        let transport = HttpTransport::new(self.url());
-        transport.perform(address.clone(), request).await.unwrap()
-    }
+    });
+    relay.start().await
 }
 
-/// A clock that goes, and is set by the test.
-#[derive(Default)]
-pub(crate) struct ShiftedClock(AtomicU64);
-
-impl ShiftedClock {
-    pub(crate) fn shift(&self, by_ms: u64) {
-        self.0.fetch_add(by_ms, Ordering::SeqCst);
-    }
-}
-
-impl Clock for ShiftedClock {
-    fn now_ms(&self) -> u64 {
-        SystemClock.now_ms() + self.0.load(Ordering::SeqCst)
-    }
+/// Sends one request to the relay, as any client that has the token could.
+pub(crate) async fn ask(relay: &TestRelay, address: &LinkAddress, request: LinkRequest) -> Answer {
+    let transport = HttpTransport::new(relay.url());
+    transport.perform(address.clone(), request).await.unwrap()
 }
 
 /// What of a device survives its process.
@@ -304,17 +214,14 @@ pub(crate) fn numbered(prefix: &str, count: usize) -> Vec<String> {
 /// Takes what arrives, marking it as handled, until there are `count` texts.
 pub(crate) async fn received(links: &Links, name: &LinkName, count: usize) -> Vec<String> {
     let mut texts = Vec::new();
-    let wait = async {
-        while texts.len() < count {
-            for arrived in links.arrived(name, 0, 100).await.unwrap() {
-                texts.push(String::from_utf8(arrived.body).unwrap());
-                links.handled(name, arrived.id).await.unwrap();
-            }
-            tokio::time::sleep(Duration::from_millis(5)).await;
+    until_async(&format!("{count} texts have arrived"), async || {
+        for arrived in links.arrived(name, 0, 100).await.unwrap() {
+            texts.push(String::from_utf8(arrived.body).unwrap());
+            links.handled(name, arrived.id).await.unwrap();
         }
-    };
-    let waited = tokio::time::timeout(PATIENCE, wait).await;
-    assert!(waited.is_ok(), "got {} of {count}", texts.len());
+        texts.len() >= count
+    })
+    .await;
     texts
 }
 

@@ -9,8 +9,10 @@ use sealpost_engine::core::link::{Answer, Refused};
 use sealpost_engine::core::link::{LinkRequest, RefusedError};
 use sealpost_engine::link::{LinkEnd, LinkState, Links, LinksError};
 use sealpost_relay::{Claims, WebConfig};
+use sealpost_testkit::TestClock;
+use sealpost_testkit::wait::until;
 
-use super::rig::{Home, Pair, ShiftedClock, TestRelay, info, send, state, until};
+use super::rig::{Home, Pair, ask, info, send, start_relay, state};
 
 /// Far more than anything of a link is kept.
 const YEARS_MS: u64 = 3 * 366 * 24 * 3_600_000;
@@ -25,7 +27,7 @@ fn database(pair: &Pair) -> Vec<u8> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn online_both_sides_lose_their_keys_and_the_other_is_told_who_did_it() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     send(&pair.a, &pair.on_a, "the last").await;
     until("it arrived", || info(&pair.b, &pair.on_b).arrived == 1).await;
@@ -53,10 +55,7 @@ async fn online_both_sides_lose_their_keys_and_the_other_is_told_who_did_it() {
     assert_eq!(state(&b, &pair.on_b), "ended");
     b.dismiss(&pair.on_b).await.unwrap();
     assert!(b.list().is_empty());
-    until("the mailbox is gone", || {
-        relay.running().numbers().mailboxes == 0
-    })
-    .await;
+    until("the mailbox is gone", || relay.stats().mailboxes == 0).await;
     b.close().await;
     pair.a.close().await;
     assert!(!database(&pair).is_empty());
@@ -64,7 +63,7 @@ async fn online_both_sides_lose_their_keys_and_the_other_is_told_who_did_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn offline_the_keys_go_at_once_and_the_mailbox_when_the_relay_is_back() {
-    let mut relay = TestRelay::start().await;
+    let mut relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     relay.stop().await;
     pair.a.unpair(&pair.on_a).await.unwrap();
@@ -90,15 +89,15 @@ async fn offline_the_keys_go_at_once_and_the_mailbox_when_the_relay_is_back() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_clock_that_is_set_right_gives_up_neither_an_erase_nor_what_waits() {
-    let mut relay = TestRelay::start().await;
-    let clock = Arc::new(ShiftedClock::default());
+    let mut relay = start_relay().await;
+    let clock = TestClock::running();
     let homes = || (Home::new(), Home::with_clock(Arc::clone(&clock) as _));
     let mut pair = Pair::make_of(&relay, homes()).await;
     let mut other = Pair::make_of(&relay, homes()).await;
     relay.stop().await;
     send(&pair.b, &pair.on_b, "still there").await;
     other.b.unpair(&other.on_b).await.unwrap();
-    clock.shift(YEARS_MS);
+    clock.advance(YEARS_MS);
     // Whatever comes next looks at the clock, and so does a start.
     for _ in 0..2 {
         let rows = pair.b.outbox(&pair.on_b).await.unwrap();
@@ -119,9 +118,8 @@ async fn a_clock_that_is_set_right_gives_up_neither_an_erase_nor_what_waits() {
 }
 
 /// Is set ahead by years between two of its readings.
-#[derive(Default)]
 struct LurkingClock {
-    clock: ShiftedClock,
+    clock: Arc<TestClock>,
     readings_left: AtomicU32,
 }
 
@@ -129,7 +127,7 @@ impl Clock for LurkingClock {
     fn now_ms(&self) -> u64 {
         let count = |left: u32| left.checked_sub(1);
         if self.readings_left.fetch_update(SeqCst, SeqCst, count) == Ok(1) {
-            self.clock.shift(YEARS_MS);
+            self.clock.advance(YEARS_MS);
         }
         self.clock.now_ms()
     }
@@ -137,8 +135,11 @@ impl Clock for LurkingClock {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_moment_at_which_the_clock_is_set_gives_up_an_erase() {
-    let mut relay = TestRelay::start().await;
-    let clock = Arc::new(LurkingClock::default());
+    let mut relay = start_relay().await;
+    let clock = Arc::new(LurkingClock {
+        clock: TestClock::running(),
+        readings_left: AtomicU32::new(0),
+    });
     let homes = (Home::new(), Home::with_clock(Arc::clone(&clock) as _));
     let pair = Pair::make_of(&relay, homes).await;
     relay.stop().await;
@@ -158,7 +159,7 @@ async fn no_moment_at_which_the_clock_is_set_gives_up_an_erase() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_device_that_slept_doubts_the_link_on_an_open_relay() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     pair.b.close().await;
     pair.a.unpair(&pair.on_a).await.unwrap();
@@ -169,14 +170,14 @@ async fn a_device_that_slept_doubts_the_link_on_an_open_relay() {
     b.unpair(&pair.on_b).await.unwrap();
     assert!(b.list().is_empty());
     until("it is erased again", || b.erasing() == 0).await;
-    assert_eq!(relay.running().numbers().mailboxes, 0);
+    assert_eq!(relay.stats().mailboxes, 0);
     b.close().await;
     pair.a.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_device_that_slept_knows_that_the_link_is_lost_on_a_relay_of_one_owner() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     pair.b.close().await;
     pair.a.unpair(&pair.on_a).await.unwrap();
@@ -202,14 +203,14 @@ async fn a_device_that_slept_knows_that_the_link_is_lost_on_a_relay_of_one_owner
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_mailbox_of_somebody_else_is_never_erased_in_its_place() {
-    let relay = TestRelay::start().await;
+    let relay = start_relay().await;
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     pair.close().await;
     let mut other = mailbox.clone();
     other.token = sealpost_protocol::link::key::LinkToken::from_bytes([9; 32]);
-    relay.ask(&mailbox, LinkRequest::Erase).await;
-    relay.ask(&other, LinkRequest::Claim).await;
+    ask(&relay, &mailbox, LinkRequest::Erase).await;
+    ask(&relay, &other, LinkRequest::Claim).await;
     let a = pair.homes.0.open(&relay).await;
     until("A is refused", || {
         super::rig::trouble(&a, &pair.on_a) == "wrongToken"
@@ -217,7 +218,7 @@ async fn a_mailbox_of_somebody_else_is_never_erased_in_its_place() {
     .await;
     a.unpair(&pair.on_a).await.unwrap();
     until("it is crossed off", || a.erasing() == 0).await;
-    let answer = relay.ask(&mailbox, LinkRequest::Erase).await;
+    let answer = ask(&relay, &mailbox, LinkRequest::Erase).await;
     let expected = RefusedError::WrongToken;
     assert!(matches!(answer, Answer::Refused(Refused { error, .. }) if error == expected));
     a.close().await;

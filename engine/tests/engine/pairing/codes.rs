@@ -4,8 +4,10 @@
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::{Event, JoinProgress, JoinRequest, PairingJoin, Spent};
 use sealpost_engine::core::status::Status;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 
-use super::devices::{Device, Home, TestRelay, pair, until};
+use super::devices::{Device, Home, pair};
 
 fn join(device: &Device) -> Option<PairingJoin> {
     device.engine.pairing().join

@@ -4,8 +4,10 @@ use std::fs;
 
 use sealpost_engine::Engine;
 use sealpost_engine::core::issue::DeliveryIssue;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, until_async};
 
-use super::devices::{Home, TestRelay, pair, until};
+use super::devices::{Home, pair};
 
 /// Whether an issue is on the list of a device.
 async fn has(engine: &Engine, issue: &DeliveryIssue) -> bool {
@@ -14,13 +16,10 @@ async fn has(engine: &Engine, issue: &DeliveryIssue) -> bool {
 }
 
 async fn until_either_has(engines: [&Engine; 2], issue: &DeliveryIssue) {
-    for _ in 0..12_000 {
-        if has(engines[0], issue).await || has(engines[1], issue).await {
-            return;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-    }
-    panic!("nobody was told");
+    until_async("either engine reports the issue", async || {
+        has(engines[0], issue).await || has(engines[1], issue).await
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,8 +1,7 @@
-//! A relay and devices in one process, for the tests of whole engines.
+//! Devices in one process, for the tests of whole engines.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::clock::{Clock, SystemClock};
@@ -14,82 +13,7 @@ use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{Engine, OpenError, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Relay};
-
-/// A condition that hasn't come true by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
-
-/// Waits until `condition` holds.
-pub(crate) async fn until(what: &str, mut condition: impl FnMut() -> bool) {
-    let wait = async {
-        while !condition() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(PATIENCE, wait).await.expect(what);
-}
-
-/// A relay that can be stopped and started again on the same ports with the same store.
-pub(crate) struct TestRelay {
-    directory: tempfile::TempDir,
-    key: NoiseSecret,
-    clock: Arc<dyn sealpost_relay::Clock>,
-    ports: (u16, u16),
-    relay: Option<Relay>,
-}
-
-impl TestRelay {
-    /// Starts one on free ports.
-    pub(crate) async fn start() -> Self {
-        Self::start_with(Arc::new(sealpost_relay::SystemClock)).await
-    }
-
-    /// Starts one on free ports that takes the time from that clock.
-    pub(crate) async fn start_with(clock: Arc<dyn sealpost_relay::Clock>) -> Self {
-        let directory = tempfile::tempdir().unwrap();
-        let key = NoiseSecret::generate(&mut OsRng);
-        let mut relay = Self {
-            directory,
-            key,
-            clock,
-            ports: (0, 0),
-            relay: None,
-        };
-        relay.resume().await;
-        relay
-    }
-
-    /// Starts it again.
-    pub(crate) async fn resume(&mut self) {
-        let config = Config {
-            store_path: self.directory.path().join("inbox.db"),
-            listen_receive: ([127, 0, 0, 1], self.ports.0).into(),
-            listen_push: ([127, 0, 0, 1], self.ports.1).into(),
-            listen_health: None,
-            ..Config::default()
-        };
-        let clock = Arc::clone(&self.clock);
-        let relay = Relay::start(config, self.key.clone(), clock).await.unwrap();
-        self.ports = (relay.ports().receive, relay.ports().push);
-        self.relay = Some(relay);
-    }
-
-    /// Stops it.
-    pub(crate) async fn stop(&mut self) {
-        self.relay.take().unwrap().stop().await;
-    }
-
-    /// How many blobs wait.
-    pub(crate) fn blobs(&self) -> u64 {
-        self.relay.as_ref().unwrap().numbers().blobs
-    }
-
-    /// Its address.
-    pub(crate) fn address(&self) -> RelayAddress {
-        RelayAddress::new(self.key.public(), "127.0.0.1", self.ports.0, self.ports.1).unwrap()
-    }
-}
+use sealpost_testkit::wait::{until, until_async};
 
 /// What of a device survives its process.
 pub(crate) struct Home {
@@ -214,14 +138,8 @@ impl Device {
 
     /// Waits until the history holds `count` messages of others.
     pub(crate) async fn until_received(&self, count: usize) {
-        let wait = async {
-            while self.history().await.1.len() < count {
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        tokio::time::timeout(PATIENCE, wait)
-            .await
-            .expect("messages arrive");
+        let what = format!("{count} messages have arrived");
+        until_async(&what, async || self.history().await.1.len() >= count).await;
     }
 }
 

@@ -2,33 +2,26 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
+use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::membership::Cohesion;
 use sealpost_engine::core::status::{Status, StatusReason};
 use sealpost_engine::core::timing::LEAVING_WARNING_MS;
 use sealpost_engine::history::NoteKind;
+use sealpost_testkit::wait::until;
+use sealpost_testkit::{TestClock, TestRelay};
 
-use super::devices::{Device, Home, TestRelay, pair, until};
+use super::devices::{Device, Home, pair};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// The relay's view of the clock that the devices share.
-struct SharedClock(Arc<SteppedClock>);
-
-impl sealpost_relay::Clock for SharedClock {
-    fn now_ms(&self) -> u64 {
-        self.0.now_ms()
-    }
-}
-
 /// A relay and devices whose time passes only when it is told to.
-async fn relay_and_homes(names: &[&str]) -> (Arc<SteppedClock>, TestRelay, Vec<Home>) {
-    let clock = Arc::new(SteppedClock::new(SystemClock.now_ms()));
-    let relay = TestRelay::start_with(Arc::new(SharedClock(Arc::clone(&clock)))).await;
+async fn relay_and_homes(names: &[&str]) -> (Arc<TestClock>, TestRelay, Vec<Home>) {
+    let clock = TestClock::frozen_at(SystemClock.now_ms());
+    let relay = TestRelay::builder().clock(Arc::clone(&clock)).start().await;
     let home = |name: &&str| {
         let mut home = Home::new(name);
-        home.clock = Arc::<SteppedClock>::clone(&clock);
+        home.clock = Arc::<TestClock>::clone(&clock);
         home
     };
     let homes = names.iter().map(home).collect();
@@ -66,7 +59,7 @@ async fn a_device_that_was_offline_for_29_days_is_wiped_when_it_comes_back() {
         })
         .await;
     }
-    assert!(relay.blobs() > 0, "the news waits for the third");
+    assert!(relay.stats().blobs > 0, "the news waits for the third");
     clock.advance(29 * DAY_MS);
     let c = homes[2].start(None).await;
     until("it is wiped", || c.engine.status() == Status::NotJoined).await;

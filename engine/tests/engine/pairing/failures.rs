@@ -3,16 +3,18 @@
 use std::sync::Arc;
 
 use rand_core::OsRng;
-use sealpost_engine::clock::{Clock, SteppedClock, SystemClock};
+use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status, StatusReason};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_testkit::wait::until;
+use sealpost_testkit::{TestClock, TestRelay};
 use tokio::net::TcpListener;
 
-use super::devices::{Home, TestRelay, pair, until};
+use super::devices::{Home, pair};
 
 /// What a device says of a relay at `address`.
 async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
@@ -81,8 +83,8 @@ async fn without_a_handler_nothing_is_received_and_pushing_works_all_the_same() 
 async fn a_device_that_leaves_keeps_its_history_and_comes_back_as_another() {
     let relay = TestRelay::start().await;
     let (home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
-    let clock = Arc::new(SteppedClock::new(SystemClock.now_ms()));
-    home_b.clock = Arc::<SteppedClock>::clone(&clock);
+    let clock = TestClock::frozen_at(SystemClock.now_ms());
+    home_b.clock = Arc::<TestClock>::clone(&clock);
     let a = home_a.start(Some(relay.address())).await;
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;

@@ -3,21 +3,23 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::clock::{Clock, SteppedClock, SystemClock};
+use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState;
 use sealpost_engine::history::DRAFT_BYTES_MAX;
 use sealpost_protocol::message_id::MessageId;
+use sealpost_testkit::wait::until;
+use sealpost_testkit::{TestClock, TestRelay};
 
-use super::devices::{Device, Home, TestRelay, pair, until};
+use super::devices::{Device, Home, pair};
 use super::is_on_relay;
 
 const DAY_MS: u64 = 24 * 3_600_000;
 const HOUR_MS: u64 = 3_600_000;
 
-fn stepped() -> Arc<SteppedClock> {
-    Arc::new(SteppedClock::new(SystemClock.now_ms()))
+fn stepped() -> Arc<TestClock> {
+    TestClock::frozen_at(SystemClock.now_ms())
 }
 
 async fn state(device: &Device, id: MessageId) -> DeliveryState {
@@ -73,8 +75,8 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
     let mut relay = TestRelay::start().await;
     let (mut home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let clock = stepped();
-    home_a.clock = Arc::<SteppedClock>::clone(&clock);
-    home_b.clock = Arc::<SteppedClock>::clone(&clock);
+    home_a.clock = Arc::<TestClock>::clone(&clock);
+    home_b.clock = Arc::<TestClock>::clone(&clock);
     let a = home_a.start(Some(relay.address())).await;
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;
@@ -159,8 +161,8 @@ async fn the_log_stays_small_in_a_day_of_traffic() {
     let relay = TestRelay::start().await;
     let (mut home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let clock = stepped();
-    home_a.clock = Arc::<SteppedClock>::clone(&clock);
-    home_b.clock = Arc::<SteppedClock>::clone(&clock);
+    home_a.clock = Arc::<TestClock>::clone(&clock);
+    home_b.clock = Arc::<TestClock>::clone(&clock);
     let a = home_a.start(Some(relay.address())).await;
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;

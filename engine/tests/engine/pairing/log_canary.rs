@@ -1,7 +1,9 @@
 //! Nothing identifying reaches the log, at the most verbose level.
 
-use super::devices::{Home, TestRelay, pair, until};
-use crate::captured_log::CapturedLog;
+use sealpost_testkit::wait::until;
+use sealpost_testkit::{CapturedLog, TestRelay};
+
+use super::devices::{Home, pair};
 
 /// The longest run of characters that `is_one` of them.
 fn longest_run(text: &str, is_one: impl Fn(char) -> bool) -> usize {
@@ -13,9 +15,9 @@ fn longest_run(text: &str, is_one: impl Fn(char) -> bool) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_log_tells_no_text_name_key_token_or_address() {
-    // For the whole process: sessions and actors run on threads of their own, and what the
-    // other tests of this program log meanwhile is held to the same rule.
-    let log = CapturedLog::of_process();
+    let Some(log) = CapturedLog::in_subprocess() else {
+        return;
+    };
 
     let mut relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("CanaryLaptop"), Home::new("CanaryPhone"));

@@ -10,9 +10,8 @@ mod log_canary;
 mod phone;
 
 use std::fs;
-use std::time::Duration;
 
-use devices::{Device, Home, TestRelay, pair, until};
+use devices::{Device, Home, pair};
 use sealpost_engine::OpenError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::Event;
@@ -20,6 +19,8 @@ use sealpost_engine::core::message::DeliveryState;
 use sealpost_engine::core::status::{Connection, Status, StatusReason};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::message_id::MessageId;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, within};
 
 fn numbered(prefix: &str, count: usize) -> Vec<String> {
     (0..count)
@@ -72,7 +73,7 @@ async fn two_devices_pair_and_messages_go_both_ways_in_order() {
         b.was_told(|event| matches!(event, Event::StatusChanged { reason: r, .. } if *r == reason))
     })
     .await;
-    until("everything is acknowledged", || relay.blobs() == 0).await;
+    until("everything is acknowledged", || relay.stats().blobs == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -210,10 +211,7 @@ async fn a_handler_that_hangs_or_fails_loses_nothing() {
         Box::pin(std::future::pending())
     });
     send_all(&a, &numbered("a", 3)).await;
-    tokio::time::timeout(Duration::from_secs(60), starts.recv())
-        .await
-        .unwrap()
-        .unwrap();
+    within("the handler starts", starts.recv()).await.unwrap();
     assert_eq!(engine.unread().await.unwrap(), 0);
     handler.unwrap().cancel();
     engine.close().await;

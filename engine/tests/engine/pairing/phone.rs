@@ -3,8 +3,10 @@
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::history::StoredMessage;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 
-use super::devices::{Home, TestRelay, pair, until};
+use super::devices::{Home, pair};
 
 const ID: [u8; 16] = [7; 16];
 

@@ -1,7 +1,5 @@
 //! Things that are handed over by a code, each side a courier, at a real relay.
 
-use std::time::Duration;
-
 use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
 use sealpost_engine::wormhole::{Courier, Standing};
@@ -31,29 +29,32 @@ fn take(contents: Contents, code: WormholeCode, url: &RelayUrl) -> Courier {
     Courier::take(contents, code, url.clone(), LIFE_MS, clock)
 }
 
-async fn until(courier: &Courier, is_so: impl Fn(&Standing) -> bool) -> Standing {
+async fn until_standing(courier: &Courier, is_so: impl Fn(&Standing) -> bool) -> Standing {
     let mut watch = courier.watch();
-    let seen = timeout(PATIENCE, watch.wait_for(|standing| is_so(standing))).await;
-    seen.expect("it never comes to that").unwrap().clone()
+    let seen = watch.wait_for(|standing| is_so(standing));
+    within("the courier's expected state", seen)
+        .await
+        .unwrap()
+        .clone()
 }
 
 async fn code(courier: &Courier) -> WormholeCode {
-    let out = until(courier, |standing| standing.stage == Stage::Waiting).await;
+    let out = until_standing(courier, |standing| standing.stage == Stage::Waiting).await;
     out.code.expect("a code that waits is known")
 }
 
 async fn end(courier: &Courier) -> HandOverEnd {
-    let over = until(courier, |standing| standing.end().is_some()).await;
+    let over = until_standing(courier, |standing| standing.end().is_some()).await;
     over.end().unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invitations_and_texts_are_handed_over_once_they_are_kept() {
-    let (_relay, url, _folder) = relay().await;
+    let (_relay, url) = relay().await;
     for parcel in [invitation(), text("grüß dich")] {
         let gives = give(parcel.clone(), &url);
         let takes = take(parcel.contents(), code(&gives).await, &url);
-        let here = until(&takes, |standing| standing.stage == Stage::Arrived).await;
+        let here = until_standing(&takes, |standing| standing.stage == Stage::Arrived).await;
         assert_eq!(here.arrived, Some(parcel));
         // Nobody was told yet.
         assert_eq!(gives.standing().stage, Stage::Passing);
@@ -67,7 +68,7 @@ async fn invitations_and_texts_are_handed_over_once_they_are_kept() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wrong_code_is_said_on_both_sides_and_a_new_one_is_good() {
-    let (_relay, url, _folder) = relay().await;
+    let (_relay, url) = relay().await;
     let gives = give(invitation(), &url);
     let right = code(&gives).await;
     let wrong = WormholeCode::parse(&format!("{}-velvet", right.nameplate().as_str()));
@@ -77,19 +78,19 @@ async fn a_wrong_code_is_said_on_both_sides_and_a_new_one_is_good() {
     assert_eq!(takes.standing().arrived, None);
     // The spent one leads to nobody.
     let late = take(Contents::Invitation, right, &url);
-    until(&late, |standing| standing.stage == Stage::Waiting).await;
+    until_standing(&late, |standing| standing.stage == Stage::Waiting).await;
     let gives = give(invitation(), &url);
     let takes = take(Contents::Invitation, code(&gives).await, &url);
-    until(&takes, |standing| standing.stage == Stage::Arrived).await;
+    until_standing(&takes, |standing| standing.stage == Stage::Arrived).await;
     late.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_code_for_one_use_opens_nothing_for_another() {
-    let (_relay, url, _folder) = relay().await;
+    let (_relay, url) = relay().await;
     let gives = give(invitation(), &url);
     let takes = take(Contents::Text, code(&gives).await, &url);
-    until(&takes, |standing| standing.stage == Stage::Waiting).await;
+    until_standing(&takes, |standing| standing.stage == Stage::Waiting).await;
     assert_eq!(gives.standing().stage, Stage::Waiting);
     takes.cancel();
     assert_eq!(end(&takes).await, HandOverEnd::Cancelled);
@@ -97,55 +98,51 @@ async fn a_code_for_one_use_opens_nothing_for_another() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_that_is_not_reached_is_said_and_tried_again() {
-    let (relay, url, _folder) = relay().await;
-    relay.close_web().await;
+    let (relay, url) = relay().await;
+    relay.running().close_web().await;
     let gives = give(text("later"), &url);
-    let out = until(&gives, |standing| standing.trouble.is_some()).await;
+    let out = until_standing(&gives, |standing| standing.trouble.is_some()).await;
     assert_eq!(out.trouble, Some(LinkFailure::Refused));
     assert_eq!((out.stage, out.code), (Stage::Reaching, None));
     let at = ([127, 0, 0, 1], url.port()).into();
-    relay.open_web(WebConfig::server(at)).unwrap();
+    relay.running().open_web(WebConfig::server(at)).unwrap();
     code(&gives).await;
     assert_eq!(gives.standing().trouble, None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_side_that_falls_silent_is_told_from_one_that_never_came() {
-    let (_relay, url, _folder) = relay().await;
+    let (_relay, url) = relay().await;
     let short = Some(1_500);
     let clock = || Arc::new(SystemClock);
     let alone = Courier::give(text("nobody"), url.clone(), short, clock());
     let gives = Courier::give(text("somebody"), url.clone(), short, clock());
     let takes = take(Contents::Text, code(&gives).await, &url);
     // What has arrived is never kept, as by a program that was closed.
-    until(&takes, |standing| standing.stage == Stage::Arrived).await;
+    until_standing(&takes, |standing| standing.stage == Stage::Arrived).await;
     assert_eq!(end(&gives).await, HandOverEnd::Silent);
     assert_eq!(end(&alone).await, HandOverEnd::TimedOut);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_lets_go_gives_up() {
-    let (_relay, url, _folder) = relay().await;
+    let (_relay, url) = relay().await;
     let gives = give(text("gone"), &url);
     let out = code(&gives).await;
     let mut watch = gives.watch();
     drop(gives);
-    let gone = timeout(
-        Duration::from_secs(60),
-        watch.wait_for(|s| s.end().is_some()),
-    )
-    .await;
-    let gone = gone.expect("it goes on").unwrap().end();
+    let gone = watch.wait_for(|standing| standing.end().is_some());
+    let gone = within("the hand-over ends", gone).await.unwrap().end();
     assert_eq!(gone, Some(HandOverEnd::Cancelled));
     let late = take(Contents::Text, out, &url);
-    until(&late, |standing| standing.stage == Stage::Waiting).await;
+    until_standing(&late, |standing| standing.stage == Stage::Waiting).await;
 }
 
 /// The relay closes the connection over a frame, however long that is.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_text_that_is_longer_than_the_relay_takes_is_said_to_be() {
     for bytes in [20_000, 1_500_000] {
-        let (_relay, url, _folder) = relay_with(|web| {
+        let (_relay, url) = relay_with(|web| {
             web.wormhole.as_mut().unwrap().rules.limits.frame_bytes_max = 35_000;
         })
         .await;

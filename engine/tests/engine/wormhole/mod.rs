@@ -5,52 +5,35 @@ mod hand_over;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::core::wormhole::{Start, WormholeEnd, WormholeEvent};
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::wormhole::{Meeting, MeetingEvent};
-use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::wormhole::{Application, WormholeCode};
-use sealpost_relay::{Config, Rate, Relay, WebConfig};
-use tempfile::TempDir;
-use tokio::time::timeout;
+use sealpost_relay::{Rate, WebConfig};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, within};
 use zeroize::Zeroizing;
-
-/// What hasn't come by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// In how many attempts a third side has to have been in time once.
 const ATTEMPTS: usize = 20;
 
-async fn relay() -> (Relay, RelayUrl, TempDir) {
+async fn relay() -> (TestRelay, RelayUrl) {
     relay_with(|_| {}).await
 }
 
-async fn relay_with(set: impl FnOnce(&mut WebConfig)) -> (Relay, RelayUrl, TempDir) {
-    let folder = tempfile::tempdir().unwrap();
-    let free = ([127, 0, 0, 1], 0).into();
-    let mut web = WebConfig::server(free);
-    web.wormhole.as_mut().unwrap().rates.claims = Rate {
-        count: 1_000,
-        period: Duration::from_secs(1),
-        burst: 1_000,
-    };
-    set(&mut web);
-    let config = Config {
-        store_path: folder.path().join("inbox.db"),
-        listen_receive: free,
-        listen_push: free,
-        listen_health: None,
-        web: Some(web),
-        ..Config::default()
-    };
-    let key = NoiseSecret::generate(&mut OsRng);
-    let clock = Arc::new(sealpost_relay::SystemClock);
-    let relay = Relay::start(config, key, clock).await.unwrap();
-    let port = relay.ports().web.unwrap();
-    let url = RelayUrl::parse(&format!("http://127.0.0.1:{port}")).unwrap();
-    (relay, url, folder)
+async fn relay_with(change: impl FnOnce(&mut WebConfig)) -> (TestRelay, RelayUrl) {
+    let relay = TestRelay::builder().web(|web| {
+        web.wormhole.as_mut().unwrap().rates.claims = Rate {
+            count: 1_000,
+            period: Duration::from_secs(1),
+            burst: 1_000,
+        };
+        change(web);
+    });
+    let relay = relay.start().await;
+    let url = relay.url();
+    (relay, url)
 }
 
 fn begin(url: &RelayUrl, start: Start) -> Meeting {
@@ -60,8 +43,7 @@ fn begin(url: &RelayUrl, start: Start) -> Meeting {
 
 async fn next(meeting: &mut Meeting) -> Option<WormholeEvent> {
     loop {
-        let next = timeout(PATIENCE, meeting.next()).await;
-        match next.expect("nothing happens any more")? {
+        match within("the meeting's next event", meeting.next()).await? {
             MeetingEvent::Said(event) => return Some(event),
             MeetingEvent::Unreached(_) | MeetingEvent::Reached => {}
         }
@@ -110,7 +92,7 @@ async fn meet(meeting: &mut Meeting, text: &'static str) -> Seen {
 /// three gets anything; when it comes too late, it has met nobody.
 #[tokio::test]
 async fn a_third_side_is_refused_with_the_others_or_meets_nobody() {
-    let (relay, url, _folder) = relay().await;
+    let (mut relay, url) = relay().await;
     let (mut crowds, mut late) = (0, 0);
     for _ in 0..ATTEMPTS {
         let (mut a, code) = allocated(&url).await;
@@ -144,19 +126,18 @@ async fn a_third_side_is_refused_with_the_others_or_meets_nobody() {
 /// A code that two have met by is free again: a third finds a mailbox with nobody in it.
 #[tokio::test]
 async fn whoever_comes_when_two_have_met_meets_nobody() {
-    let (relay, url, _folder) = relay().await;
+    let (mut relay, url) = relay().await;
     let (mut a, code) = allocated(&url).await;
     let mut b = begin(&url, Start::Code(code.clone()));
     let (from_b, from_a) = tokio::join!(meet(&mut a, "from a"), meet(&mut b, "from b"));
     assert_eq!(from_b.arrived, [b"from b".to_vec()]);
     assert_eq!(from_a.arrived, [b"from a".to_vec()]);
     let third = begin(&url, Start::Code(code));
-    let alone = async {
-        while relay.numbers().wormhole_mailboxes < 2 || relay.numbers().wormhole_openings < 3 {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    timeout(PATIENCE, alone).await.expect("it has no mailbox");
+    until("the third side has its own mailbox", || {
+        let stats = relay.stats();
+        stats.wormhole_mailboxes >= 2 && stats.wormhole_openings >= 3
+    })
+    .await;
     third.close(WormholeEnd::Cancelled).await;
     // The two go on as if nothing had been.
     b.send(Zeroizing::new(b"more".to_vec())).await.unwrap();

@@ -19,7 +19,7 @@ async fn a_claim_tells_when_it_was_made_and_when_it_ends() {
     );
     assert_eq!(first.header("cache-control"), Some("no-store"));
     assert!(first.body.is_empty());
-    door.clock.step(2_000);
+    door.clock.advance(2_000);
     let second = at(&[]).put().send(door.port).await;
     assert_eq!(second.said(), (204, ""));
     assert_eq!(second.number("x-relay-created"), Some(NOW_MS));
@@ -174,9 +174,9 @@ impl Door {
 #[tokio::test]
 async fn thirty_days_end_to_the_millisecond() {
     let door = Door::claimed().await;
-    door.clock.step(1_000);
+    door.clock.advance(1_000);
     door.store("a2b", 1).await;
-    door.clock.step(LINK_MAILBOX_LIFE_MS - 1);
+    door.clock.advance(LINK_MAILBOX_LIFE_MS - 1);
     let foreign = Request::new("PUT", &at(&[]).0).bearer(OTHER_TOKEN);
     let taken = at(&["a2b", "1"]).put().body(&envelope(2));
     // Nothing of this is a claim or an envelope that is stored.
@@ -193,7 +193,7 @@ async fn thirty_days_end_to_the_millisecond() {
             Some(NOW_MS / 1_000 + 1 + LIFE_S)
         );
     }
-    door.clock.step(1);
+    door.clock.advance(1);
     assert_eq!(door.head("a2b").await.status, 404);
     assert_eq!(door.store("a2b", 2).await.said(), (404, "no_mailbox"));
     let again = door.claim().await;
@@ -216,16 +216,16 @@ async fn the_protocol_and_its_limits_are_told_to_everybody() {
 /// The relay's own process and the port are two ways to the same mailboxes.
 #[tokio::test]
 async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
-    let door = Door::open().await;
-    let here = door.relay.mailboxes();
+    let mut door = Door::open().await;
+    let here = door.relay.running().mailboxes();
     assert!(here.claim(&mailbox(), &token()).await.unwrap().is_new);
     assert_eq!(door.claim().await.status, 204);
     door.store("a2b", 1).await;
     let direction = sealpost_protocol::link::key::Direction::AToB;
     let page = here.page(&mailbox(), &token(), direction, 0).await.unwrap();
     assert_eq!(page.envelopes[0].1, envelope(1));
-    door.relay.close_web().await;
-    assert_eq!(door.relay.ports().web, None);
+    door.relay.running().close_web().await;
+    assert_eq!(door.relay.running().ports().web, None);
     let refused = tokio::net::TcpStream::connect(("127.0.0.1", door.port)).await;
     assert!(refused.is_err(), "the port is closed");
     let pruned = here
@@ -233,14 +233,18 @@ async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
         .await
         .unwrap();
     assert_eq!(pruned.count, 0);
-    let port = door.relay.open_web(super::door::config()).unwrap();
+    let port = door
+        .relay
+        .running()
+        .open_web(super::door::config())
+        .unwrap();
     assert_eq!(
         at(&["a2b"]).head().send(port).await.number("x-relay-last"),
         Some(1)
     );
-    let twice = door.relay.open_web(super::door::config());
+    let twice = door.relay.running().open_web(super::door::config());
     assert!(twice.is_err(), "it is open");
-    let numbers = door.relay.numbers();
+    let numbers = door.relay.stats();
     assert_eq!((numbers.mailboxes, numbers.mailbox_envelopes), (1, 0));
     here.erase(&mailbox(), &token()).await.unwrap();
     door.relay.stop().await;

@@ -36,7 +36,7 @@ async fn what_was_stored_outlives_a_clock_that_was_set_back() {
         let page = at(&["a2b"]).get().send(door.port).await;
         assert_eq!(page.status, 200, "set back by {back_ms} ms");
         assert_eq!(sequences(&page.json()), [1, 2]);
-        door.clock.step(1);
+        door.clock.advance(1);
         assert_eq!(door.head("a2b").await.status, 404);
     }
 }
@@ -44,21 +44,18 @@ async fn what_was_stored_outlives_a_clock_that_was_set_back() {
 /// The same with a restart in between: what is written says the same as what was answered.
 #[tokio::test]
 async fn a_restart_in_the_wrong_time_changes_nothing() {
-    let door = Door::claimed().await;
+    let mut door = Door::claimed().await;
     door.store("a2b", 1).await;
     door.clock.set(NOW_MS - YEAR_MS);
     let expires = door.claim().await.number("x-relay-expires");
     door.store("b2a", 1).await;
-    let Door { relay, folder, .. } = door;
-    relay.stop().await;
-    let path = folder.path().join("inbox.db");
-    let door = Door::open_relay(|config| config.store_path = path, |_| ()).await;
+    door.relay.stop().await;
+    let door = Door::open_in(door.relay.directory(), |_| ()).await;
     for direction in ["a2b", "b2a"] {
         let head = door.head(direction).await;
         assert_eq!((head.status, head.number("x-relay-count")), (200, Some(1)));
         assert_eq!(head.number("x-relay-expires"), expires, "{direction}");
     }
-    drop(folder);
 }
 
 /// A mailbox that is made while the clock is a year back ends as soon as it is right, with what

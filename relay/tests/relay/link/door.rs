@@ -1,12 +1,12 @@
 //! A relay of a test's own with an open web port and a clock that the test steps.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MIN;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
-use sealpost_relay::{Clock, Config, Rate, Relay, WebConfig};
+use sealpost_relay::{Config, Rate, WebConfig};
+use sealpost_testkit::{TestClock, TestRelay, TestRelayBuilder};
 use tempfile::TempDir;
 
 use super::client::{Answer, Request};
@@ -27,33 +27,11 @@ pub(crate) fn token() -> LinkToken {
     LinkToken::parse(TOKEN).unwrap()
 }
 
-/// A clock that stands still until it is stepped.
-#[derive(Debug)]
-pub(crate) struct SteppedClock(AtomicU64);
-
-impl SteppedClock {
-    /// Sets it, forward or back.
-    pub(crate) fn set(&self, ms: u64) {
-        self.0.store(ms, Ordering::SeqCst);
-    }
-
-    pub(crate) fn step(&self, ms: u64) {
-        self.0.fetch_add(ms, Ordering::SeqCst);
-    }
-}
-
-impl Clock for SteppedClock {
-    fn now_ms(&self) -> u64 {
-        self.0.load(Ordering::SeqCst)
-    }
-}
-
 /// A relay whose web door is open.
 pub(crate) struct Door {
-    pub(crate) relay: Relay,
+    pub(crate) relay: TestRelay,
     pub(crate) port: u16,
-    pub(crate) clock: Arc<SteppedClock>,
-    pub(crate) folder: TempDir,
+    pub(crate) clock: Arc<TestClock>,
 }
 
 /// On a free port of the loopback interface, and without rates: a clock that stands still
@@ -87,31 +65,32 @@ impl Door {
         change_relay: impl FnOnce(&mut Config),
         change: impl FnOnce(&mut WebConfig),
     ) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let clock = Arc::new(SteppedClock(AtomicU64::new(NOW_MS)));
-        let free = "127.0.0.1:0".parse().unwrap();
-        let mut relay = Config {
-            store_path: folder.path().join("inbox.db"),
-            listen_receive: free,
-            listen_push: free,
-            listen_health: Some(free),
-            ..Config::default()
-        };
-        relay.store.disk_free_bytes_min = 0;
-        change_relay(&mut relay);
         let mut web = config();
         change(&mut web);
+        let relay = TestRelay::builder().config(change_relay);
+        Self::start(relay, TestClock::frozen_at(NOW_MS), web).await
+    }
+
+    /// Starts a relay on the store in `directory`, with a new clock.
+    pub(crate) async fn open_in(directory: Arc<TempDir>, change: impl FnOnce(&mut Config)) -> Self {
+        let relay = TestRelay::builder().directory(directory).config(change);
+        Self::start(relay, TestClock::frozen_at(NOW_MS), config()).await
+    }
+
+    /// Stops the relay, and starts one with default settings on its store `after_ms` later.
+    pub(crate) async fn restart_after(mut self, after_ms: u64) -> Self {
+        self.relay.stop().await;
+        self.clock.advance(after_ms);
+        let relay = TestRelay::builder().directory(self.relay.directory());
+        Self::start(relay, self.clock, config()).await
+    }
+
+    async fn start(relay: TestRelayBuilder, clock: Arc<TestClock>, web: WebConfig) -> Self {
         let key = NoiseSecret::from_bytes([0x77; 32]);
-        let timed = Arc::<SteppedClock>::clone(&clock);
-        let relay = Relay::start(relay, key, timed).await.unwrap();
-        let port = relay.open_web(web).unwrap();
-        assert_eq!(relay.ports().web, Some(port));
-        Self {
-            relay,
-            port,
-            clock,
-            folder,
-        }
+        let relay = relay.key(key).clock(Arc::clone(&clock)).start().await;
+        let port = relay.running().open_web(web).unwrap();
+        assert_eq!(relay.running().ports().web, Some(port));
+        Self { relay, port, clock }
     }
 
     /// With a mailbox that was claimed.

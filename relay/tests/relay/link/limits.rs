@@ -29,12 +29,13 @@ async fn an_address_that_asks_too_much_waits_and_is_told_how_long() {
     let one_more = info.send(door.port).await;
     assert_eq!(one_more.said(), (429, "rate_limited"));
     assert_eq!(one_more.number("retry-after"), Some(1));
-    door.clock.step(34);
+    door.clock.advance(34);
     assert_eq!(info.send(door.port).await.status, 200);
     assert_eq!(info.send(door.port).await.status, 429);
     // The relay's own process has no address.
     assert!(
         door.relay
+            .running()
             .mailboxes()
             .claim(&mailbox(), &token())
             .await
@@ -62,9 +63,9 @@ async fn whoever_guesses_is_answered_nothing_for_a_minute() {
     let waiting = at(&["a2b"]).get().send(door.port).await;
     assert_eq!(waiting.said(), (429, "rate_limited"), "whatever is asked");
     assert_eq!(waiting.number("retry-after"), Some(60));
-    door.clock.step(59_999);
+    door.clock.advance(59_999);
     assert_eq!(door.head("a2b").await.status, 429);
-    door.clock.step(1);
+    door.clock.advance(1);
     assert_eq!(door.head("a2b").await.status, 200);
 }
 
@@ -84,7 +85,7 @@ async fn a_direction_takes_so_many_envelopes_a_minute() {
     assert_eq!(one_more.said(), (429, "rate_limited"));
     assert_eq!(one_more.number("retry-after"), Some(1));
     assert_eq!(door.store("b2a", 1).await.status, 201);
-    door.clock.step(500);
+    door.clock.advance(500);
     assert_eq!(door.store("a2b", 121).await.status, 201);
 }
 
@@ -99,7 +100,7 @@ async fn an_address_makes_so_many_mailboxes_an_hour_and_claims_them_as_often_as_
     assert_eq!(eleventh.said(), (429, "rate_limited"));
     assert_eq!(eleventh.number("retry-after"), Some(360));
     assert_eq!(claim_of(0).send(door.port).await.status, 204);
-    door.clock.step(360_000);
+    door.clock.advance(360_000);
     assert_eq!(claim_of(10).send(door.port).await.status, 201);
 }
 
@@ -124,6 +125,7 @@ async fn only_the_relays_process_makes_mailboxes_where_claims_are_local() {
     let claim = at(&[]).put();
     assert_eq!(claim.send(door.port).await.said(), (404, "claims_closed"));
     door.relay
+        .running()
         .mailboxes()
         .claim(&mailbox(), &token())
         .await
@@ -162,22 +164,17 @@ async fn a_full_relay_takes_no_envelope_until_something_leaves() {
 /// The floor of free disk is one for all doors, too; what makes room is done all the same.
 #[tokio::test]
 async fn a_disk_below_its_floor_takes_nothing_and_lets_everything_go() {
-    let door = Door::claimed().await;
+    let mut door = Door::claimed().await;
     door.store("a2b", 1).await;
-    door.relay.close_web().await;
-    let Door { relay, folder, .. } = door;
-    relay.stop().await;
-    let path = folder.path().join("inbox.db");
-    let floor = |config: &mut sealpost_relay::Config| {
-        config.store_path = path;
-        config.store.disk_free_bytes_min = 1 << 60;
-    };
-    let door = Door::open_relay(floor, |_| ()).await;
+    door.relay.running().close_web().await;
+    door.relay.stop().await;
+    let floor = |config: &mut sealpost_relay::Config| config.store.disk_free_bytes_min = 1 << 60;
+    let door = Door::open_in(door.relay.directory(), floor).await;
     assert_eq!(door.store("a2b", 2).await.said(), (503, "unavailable"));
     let claim = claim_of(7).send(door.port).await;
     assert_eq!(claim.said(), (503, "unavailable"));
     // Every device claims its own mailbox before it asks for anything else.
-    door.clock.step(5_000);
+    door.clock.advance(5_000);
     let own = door.claim().await;
     assert_eq!(own.status, 204);
     assert_eq!(own.number("x-relay-expires"), Some(1_802_592_005));
@@ -185,7 +182,6 @@ async fn a_disk_below_its_floor_takes_nothing_and_lets_everything_go() {
     let pruned = at(&["a2b?through=1"]).delete().send(door.port).await;
     assert_eq!(pruned.status, 204);
     assert_eq!(at(&[]).delete().send(door.port).await.status, 204);
-    drop(folder);
 }
 
 /// Behind a proxy everybody has the proxy's address, so the door believes what it tells.
@@ -274,7 +270,7 @@ async fn a_proxy_holds_as_many_connections_as_there_may_be() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_envelopes_in_flight_are_answered_each_for_itself() {
     let door = Door::open().await;
-    let mailboxes = door.relay.mailboxes();
+    let mailboxes = door.relay.running().mailboxes();
     let mut tasks = Vec::new();
     for number in 0..8 {
         assert_eq!(claim_of(number).send(door.port).await.status, 201);
@@ -296,5 +292,5 @@ async fn many_envelopes_in_flight_are_answered_each_for_itself() {
         task.await.unwrap();
     }
     drop(mailboxes);
-    assert_eq!(door.relay.numbers().mailbox_envelopes, 512);
+    assert_eq!(door.relay.stats().mailbox_envelopes, 512);
 }

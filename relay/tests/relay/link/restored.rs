@@ -2,6 +2,7 @@
 
 use std::path::Path;
 use std::process::Command;
+use std::sync::Arc;
 
 use super::client::Request;
 use super::door::{Door, NOW_MS, OTHER_MAILBOX, TOKEN, at, mailbox, token};
@@ -11,7 +12,9 @@ const DAY_MS: u64 = 24 * 3_600_000;
 /// A copy as an operator makes it, while the relay works.
 fn back_up(door: &Door, copy: &Path) {
     let mut backup = Command::new(env!("CARGO_BIN_EXE_sealpost-relay"));
-    backup.current_dir(door.folder.path()).env_clear();
+    backup
+        .current_dir(door.relay.directory().path())
+        .env_clear();
     backup.args(["backup", "--data-dir", "."]).arg(copy);
     let output = backup.output().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
@@ -27,13 +30,13 @@ fn other(method: &str) -> Request {
 async fn restored() -> (Door, u64) {
     let folder = tempfile::tempdir().unwrap();
     let copy = folder.path().join("inbox.db");
-    let door = Door::claimed().await;
+    let mut door = Door::claimed().await;
     let expires = door.claim().await.number("x-relay-expires").unwrap();
     assert_eq!(other("PUT").send(door.port).await.status, 201);
     door.store("a2b", 1).await;
     door.store("b2a", 1).await;
     back_up(&door, &copy);
-    door.clock.step(DAY_MS);
+    door.clock.advance(DAY_MS);
     assert_eq!(door.claim().await.status, 204);
     for sequence in 2..=5 {
         assert_eq!(door.store("a2b", sequence).await.status, 201);
@@ -43,12 +46,10 @@ async fn restored() -> (Door, u64) {
         204
     );
     assert_eq!(other("DELETE").send(door.port).await.status, 204);
-    let Door { relay, .. } = door;
-    relay.stop().await;
-    let path = copy.clone();
-    let mut door = Door::open_relay(|config| config.store_path = path, |_| ()).await;
+    door.relay.stop().await;
+    let door = Door::open_in(Arc::new(folder), |_| ()).await;
     door.clock.set(NOW_MS + DAY_MS);
-    door.folder = folder;
+
     (door, expires)
 }
 
@@ -82,15 +83,15 @@ async fn a_restored_mailbox_says_what_it_has() {
 async fn what_was_erased_since_the_copy_goes_when_the_process_says_what_it_knows() {
     let (door, _) = restored().await;
     assert_eq!(other("PUT").send(door.port).await.status, 204, "it is back");
-    let mailboxes = door.relay.mailboxes();
+    let mailboxes = door.relay.running().mailboxes();
     mailboxes.retain(&[mailbox()]).await.unwrap();
     let path = format!("/v1/mailboxes/{OTHER_MAILBOX}/a2b");
     let head = Request::new("HEAD", &path).bearer(TOKEN);
     assert_eq!(head.send(door.port).await.status, 404);
-    assert_eq!(door.relay.numbers().mailbox_envelopes, 2);
+    assert_eq!(door.relay.stats().mailbox_envelopes, 2);
     assert_eq!(door.head("a2b").await.number("x-relay-count"), Some(1));
     mailboxes.retain(&[mailbox()]).await.unwrap();
     assert!(mailboxes.claim(&mailbox(), &token()).await.is_ok());
     mailboxes.retain(&[]).await.unwrap();
-    assert_eq!(door.relay.numbers().mailbox_envelopes, 0);
+    assert_eq!(door.relay.stats().mailbox_envelopes, 0);
 }

@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use sealpost_protocol::link::key::Direction;
+use sealpost_testkit::wait::{until_async, within};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
@@ -13,16 +14,13 @@ use super::door::{Door, TOKEN, at, mailbox, token};
 
 const SHORT: Duration = Duration::from_millis(50);
 
-/// How long a test that fails may take. What is waited for here comes by itself.
-const FAILING: Duration = Duration::from_secs(120);
-
 async fn connect(door: &Door) -> TcpStream {
     TcpStream::connect(("127.0.0.1", door.port)).await.unwrap()
 }
 
 /// However it ends, it ends.
 async fn ends(mut stream: TcpStream) {
-    let _ = stream.read_to_end(&mut Vec::new()).await;
+    let _ = within("the relay closes", stream.read_to_end(&mut Vec::new())).await;
 }
 
 #[tokio::test]
@@ -60,7 +58,7 @@ async fn a_header_that_trickles_in_has_one_time_for_all_of_it() {
 async fn a_body_that_does_not_come_is_not_waited_for() {
     let door = Door::open_with(|web| web.limits.body_read = SHORT).await;
     // A commit may take longer than that on a busy disk; the relay's process waits.
-    let mailboxes = door.relay.mailboxes();
+    let mailboxes = door.relay.running().mailboxes();
     mailboxes.claim(&mailbox(), &token()).await.unwrap();
     let path = at(&["a2b", "1"]).0;
     let mut stream = connect(&door).await;
@@ -112,7 +110,7 @@ async fn whoever_does_not_read_is_let_go_and_others_are_served_meanwhile() {
     })
     .await;
     // A commit may take longer than that on a busy disk; the relay's process waits.
-    let mailboxes = door.relay.mailboxes();
+    let mailboxes = door.relay.running().mailboxes();
     mailboxes.claim(&mailbox(), &token()).await.unwrap();
     for sequence in 1..=16 {
         let large = vec![7; 65_536].into();
@@ -126,19 +124,14 @@ async fn whoever_does_not_read_is_let_go_and_others_are_served_meanwhile() {
     let get = at(&["a2b"]).get().head().repeat(100);
     let _ = tokio::time::timeout(SHORT, deaf.write_all(get.as_bytes())).await;
     // The only place comes free without a word of that connection.
-    loop {
+    until_async("another client is served", async || {
         let mut stream = connect(&door).await;
-        let _ = stream
-            .write_all(at(&["a2b"]).head().head().as_bytes())
-            .await;
-        if read_answer(&mut stream, true)
-            .await
-            .is_some_and(|answer| answer.status == 200)
-        {
-            break;
-        }
-        tokio::time::sleep(SHORT / 5).await;
-    }
+        let head = at(&["a2b"]).head().head();
+        let _ = stream.write_all(head.as_bytes()).await;
+        let answer = read_answer(&mut stream, true).await;
+        answer.is_some_and(|answer| answer.status == 200)
+    })
+    .await;
     drop(deaf);
 }
 
@@ -165,9 +158,7 @@ async fn a_page_that_is_not_read_is_not_in_memory() {
     assert_eq!(pruned.status, 204);
     let mut came = Vec::new();
     // A connection that is cut may end in any way.
-    let _ = tokio::time::timeout(FAILING, slow.read_to_end(&mut came))
-        .await
-        .expect("the page neither goes on nor is cut");
+    let _ = within("the page ends or is cut", slow.read_to_end(&mut came)).await;
     let announced = 16 * 65_536 * 4 / 3;
     assert!(came.starts_with(b"HTTP/1.1 200 "), "no page came");
     assert!(

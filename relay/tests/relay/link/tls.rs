@@ -108,7 +108,7 @@ async fn a_handshake_that_does_not_come_is_not_waited_for() {
 #[tokio::test]
 async fn a_certificate_that_is_of_no_use_is_told_and_opens_nothing() {
     let door = Door::open().await;
-    door.relay.close_web().await;
+    door.relay.running().close_web().await;
     let folder = tempfile::tempdir().unwrap();
     let empty = folder.path().join("empty.pem");
     fs::write(&empty, b"").unwrap();
@@ -141,10 +141,10 @@ async fn a_certificate_that_is_of_no_use_is_told_and_opens_nothing() {
             cert: cert.clone(),
             key: key.clone(),
         });
-        let opened = door.relay.open_web(WebConfig { tls, ..config() });
+        let opened = door.relay.running().open_web(WebConfig { tls, ..config() });
         assert_eq!(opened, Err(StartError::Certificate(expected)));
     }
-    assert_eq!(door.relay.ports().web, None);
+    assert_eq!(door.relay.running().ports().web, None);
 }
 
 const OTHER_KEY: &str = include_str!("../../certificate/other_key.pem");

@@ -5,6 +5,7 @@ use std::time::Duration;
 use sealpost_protocol::limit::LINK_MAILBOX_LIFE_MS;
 use sealpost_protocol::link::key::Direction;
 use sealpost_relay::store::{WatchEnd, WatchFrame};
+use sealpost_testkit::wait::until;
 use tokio::net::TcpStream;
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
@@ -97,7 +98,7 @@ async fn a_watch_tells_what_happens_in_its_direction() {
     at(&["a2b?through=42"]).delete().send(door.port).await;
     let pruned = serde_json::json!({"type": "pruned", "count": 0});
     assert_eq!(frame(&mut socket).await, pruned);
-    assert_eq!(door.relay.numbers().watches, 2);
+    assert_eq!(door.relay.stats().watches, 2);
 }
 
 /// A browser offers two subprotocols; the one with the token is never echoed.
@@ -154,7 +155,7 @@ async fn every_other_end_has_another_code() {
     }
     assert_eq!(close(&mut oldest).await, (4409, "replaced".to_owned()));
     let mut socket = watch(&door, "b2a").await;
-    let closing = door.relay.close_web();
+    let closing = door.relay.running().close_web();
     let (closed, ()) = tokio::join!(close(&mut socket), closing);
     assert_eq!(closed, (1001, "going away".to_owned()));
 }
@@ -164,11 +165,11 @@ async fn every_other_end_has_another_code() {
 async fn a_watch_whose_mailbox_expires_is_told_so() {
     let door = Door::open_with(|web| web.limits.watch_beat = Duration::from_millis(20)).await;
     door.claim().await;
-    door.clock.step(1_000);
+    door.clock.advance(1_000);
     let mut socket = watch(&door, "a2b").await;
     frame(&mut socket).await;
     assert_eq!(frame(&mut socket).await["type"], "beat");
-    door.clock.step(LINK_MAILBOX_LIFE_MS - 1_000);
+    door.clock.advance(LINK_MAILBOX_LIFE_MS - 1_000);
     assert_eq!(close(&mut socket).await, (4410, "expired".to_owned()));
 }
 
@@ -181,14 +182,14 @@ async fn a_phone_that_wakes_before_its_desktop_does_is_not_lost() {
         web.limits.watch_beat = Duration::from_millis(20);
     })
     .await;
-    let mailboxes = door.relay.mailboxes();
+    let mailboxes = door.relay.running().mailboxes();
     mailboxes.claim(&mailbox(), &token()).await.unwrap();
     let mut desktop = mailboxes
         .watch(&mailbox(), &token(), Direction::BToA)
         .unwrap();
     desktop.next().await.unwrap();
     let mut phone = watch(&door, "a2b").await;
-    door.clock.step(LINK_MAILBOX_LIFE_MS);
+    door.clock.advance(LINK_MAILBOX_LIFE_MS);
     assert_eq!(close(&mut phone).await, (4410, "expired".to_owned()));
     assert_eq!(door.head("a2b").await.said(), (404, "no_mailbox"));
     assert_eq!(door.store("b2a", 1).await.said(), (404, "no_mailbox"));
@@ -222,13 +223,10 @@ async fn a_watch_beats_and_pings_and_ends_when_nobody_answers() {
         assert_eq!(frame(&mut socket).await["type"], "beat");
     }
     // Without reading there are no answers.
-    let wait = async {
-        while door.relay.numbers().watches > 0 {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    let waited = tokio::time::timeout(Duration::from_secs(30), wait).await;
-    assert!(waited.is_ok(), "the watch of somebody who is gone stays");
+    until("the unanswered watch is closed", || {
+        door.relay.stats().watches == 0
+    })
+    .await;
 }
 
 /// A process that stood still for longer than its beats takes nobody for gone.
@@ -244,7 +242,7 @@ async fn beats_that_were_missed_do_not_come_at_once() {
         std::thread::sleep(10 * beat);
         assert_eq!(frame(&mut socket).await["type"], "beat");
     }
-    assert_eq!(door.relay.numbers().watches, 1);
+    assert_eq!(door.relay.stats().watches, 1);
 }
 
 #[tokio::test]

@@ -13,10 +13,10 @@ use std::time::Duration;
 use rand_core::{OsRng, RngCore};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::key_file;
+use sealpost_testkit::wait::until;
 
 use super::program::{Running, run_command};
 use crate::peer::client::{Said, Session, device, envelope, number_of};
-use crate::peer::test_relay::wait_until;
 
 const ROUNDS: u64 = 8;
 const SENDERS: u64 = 4;
@@ -88,7 +88,7 @@ async fn run_and_kill(folder: &Path, round: u64, dice: &mut Dice, ledger: &mut L
     let taker = tokio::spawn(take_until_killed(running.receive_port, key));
     // A slow disk gets as far as a fast one, only later.
     let enough = ACKNOWLEDGED_PER_ROUND_MIN + dice.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
-    wait_until("enough is acknowledged", || {
+    until("enough is acknowledged", || {
         answered.load(Relaxed) >= enough
     })
     .await;

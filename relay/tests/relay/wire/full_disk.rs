@@ -8,14 +8,14 @@ use std::fs::{self, File};
 use std::io::{Write, stderr};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::key_file;
+use sealpost_testkit::wait::until_async;
 
 use super::program::{Running, run_command};
-use crate::peer::client::{PATIENCE, Said, Session, device, envelope, number_of};
+use crate::peer::client::{Said, Session, device, envelope, number_of};
 
 const TO: u8 = 1;
 const ENVELOPE_BYTES: usize = 60_000;
@@ -147,11 +147,10 @@ impl SmallDisk {
     }
 
     async fn push_until_stored(&self, number: u64) {
-        let begin = Instant::now();
-        while self.push(number).await != Said::Ack {
-            assert!(begin.elapsed() < PATIENCE, "pushes are still refused");
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        until_async("a push is stored again", async || {
+            self.push(number).await == Said::Ack
+        })
+        .await;
     }
 
     /// Takes and acknowledges everything that was stored.

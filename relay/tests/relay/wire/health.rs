@@ -1,12 +1,12 @@
 //! The health endpoint (specification 2.10).
 
+use sealpost_testkit::TestRelay;
 use tokio::io::AsyncWriteExt;
 
 use crate::peer::raw_client::{connect, read_to_end};
-use crate::peer::test_relay::TestRelay;
 
 async fn ask(relay: &TestRelay, method: &str, path: &str) -> String {
-    let mut stream = connect(relay.relay.ports().health.unwrap()).await;
+    let mut stream = connect(relay.ports().health.unwrap()).await;
     let request = format!("{method} {path} HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.unwrap();
     String::from_utf8(read_to_end(&mut stream).await).unwrap()

@@ -5,12 +5,13 @@ use std::io;
 use std::time::Duration;
 
 use sealpost_protocol::frame::Frame;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::peer::client::{PATIENCE, Said, Session, envelope, new_device, number_of};
+use crate::peer::client::{IO_TIMEOUT, Said, Session, envelope, new_device, number_of};
 use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, record};
-use crate::peer::test_relay::{TestRelay, wait_until};
 
 /// A deadline that ends within a test, and long enough for an honest handshake on a machine
 /// that is busy.
@@ -39,8 +40,8 @@ async fn assert_honest_go_on(relay: &TestRelay) {
 }
 
 async fn wait_until_alone(relay: &TestRelay) {
-    wait_until("the relay has got rid of them", || {
-        relay.relay.numbers().connections == 0
+    until("the relay has got rid of them", || {
+        relay.stats().connections == 0
     })
     .await;
 }
@@ -216,7 +217,7 @@ async fn pushers_that_never_read_their_answers_are_stopped_and_hold_nobody_up() 
     drop(honest);
     assert_honest_go_on(&relay).await;
     for pushing in crowd {
-        let ended = tokio::time::timeout(PATIENCE, pushing).await;
+        let ended = tokio::time::timeout(IO_TIMEOUT, pushing).await;
         assert!(ended.unwrap().unwrap().is_err(), "it was cut off");
     }
     wait_until_alone(&relay).await;
@@ -277,7 +278,7 @@ async fn floods_of_malformed_frames_and_heartbeats_hold_nobody_up() {
     let beating = tokio::spawn(send_until_closed(beating, &[0x03, 0, 0, 0, 0]));
     assert_honest_go_on(&relay).await;
     for client in crowd {
-        let ended = tokio::time::timeout(PATIENCE, client).await;
+        let ended = tokio::time::timeout(IO_TIMEOUT, client).await;
         assert!(ended.unwrap().unwrap().is_err(), "sent away");
     }
     beating.abort();

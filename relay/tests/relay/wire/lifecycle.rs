@@ -4,65 +4,51 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
-use sealpost_relay::{Port, Relay, StartError, StoreOpenError, SystemClock, WebConfig};
+use sealpost_relay::{Port, StartError, StoreOpenError, WebConfig};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 
 use crate::peer::client::{Said, Session, device, envelope, number_of};
 use crate::peer::raw_client::{connect, read_to_end};
-use crate::peer::test_relay::{TestRelay, config_in, relay_key, wait_until};
 
 #[tokio::test]
 async fn an_address_names_the_ports_it_got() {
     let relay = TestRelay::start().await;
-    let address = relay.relay.address("relay.example").unwrap();
-    assert_eq!(*address.public_key(), relay_key().public());
-    assert_eq!(address.receive_port(), relay.receive_port());
-    assert_eq!(address.push_port(), relay.push_port());
+    let address = relay.running().address("relay.example").unwrap();
+    assert_eq!(address.public_key(), relay.address().public_key());
+    assert_eq!(address.receive_port(), relay.ports().receive);
+    assert_eq!(address.push_port(), relay.ports().push);
 }
 
 #[tokio::test]
 async fn a_port_in_use_is_named_for_each_port() {
     let relay = TestRelay::start().await;
-    let ports = relay.relay.ports();
+    let ports = relay.ports();
     let address = |port: u16| format!("127.0.0.1:{port}").parse().unwrap();
-    let web = relay.relay.open_web(WebConfig::server(address(0))).unwrap();
+    let web = relay
+        .running()
+        .open_web(WebConfig::server(address(0)))
+        .unwrap();
     for port in [Port::Receive, Port::Push, Port::Health, Port::Web] {
         let folder = Arc::new(tempfile::tempdir().unwrap());
-        let place = Arc::clone(&folder);
-        let (number, started) = match port {
-            Port::Receive => (
-                ports.receive,
-                TestRelay::start_in(folder, |config| {
-                    config.listen_receive = address(ports.receive);
-                })
-                .await,
-            ),
-            Port::Push => (
-                ports.push,
-                TestRelay::start_in(folder, |config| {
-                    config.listen_push = address(ports.push);
-                })
-                .await,
-            ),
-            Port::Health => (
-                ports.health.unwrap(),
-                TestRelay::start_in(folder, |config| {
-                    config.listen_health = ports.health.map(address);
-                })
-                .await,
-            ),
-            Port::Web => (
-                web,
-                TestRelay::start_in(folder, |config| {
-                    config.web = Some(WebConfig::server(address(web)));
-                })
-                .await,
-            ),
+        let number = match port {
+            Port::Receive => ports.receive,
+            Port::Push => ports.push,
+            Port::Health => ports.health.unwrap(),
+            Port::Web => web,
         };
-        let error = started.err().unwrap();
+        let second = TestRelay::builder().directory(Arc::clone(&folder));
+        let second = second.config(|config| match port {
+            Port::Receive => config.listen_receive = address(number),
+            Port::Push => config.listen_push = address(number),
+            Port::Health => config.listen_health = Some(address(number)),
+            Port::Web => config.web = Some(WebConfig::server(address(number))),
+        });
+        let error = second.try_start().await.err().unwrap();
         assert_eq!(error, StartError::PortInUse { port, number });
         let text = format!("the {port} port {number} is in use by another program");
         assert_eq!(error.to_string(), text);
-        let files = std::fs::read_dir(place.path()).unwrap().count();
+        let files = std::fs::read_dir(folder.path()).unwrap().count();
         assert_eq!(
             files, 0,
             "a port that is in use is told before anything is made"
@@ -73,7 +59,8 @@ async fn a_port_in_use_is_named_for_each_port() {
 #[tokio::test]
 async fn two_relays_do_not_share_a_store() {
     let relay = TestRelay::start().await;
-    let second = TestRelay::start_in(Arc::clone(&relay.folder), |_| ()).await;
+    let second = TestRelay::builder().directory(relay.directory());
+    let second = second.try_start().await;
     assert_eq!(
         second.err().unwrap(),
         StartError::Store(StoreOpenError::InUse)
@@ -90,10 +77,8 @@ async fn a_data_folder_that_cannot_be_written_is_told_and_no_port_stays_open() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("file");
     std::fs::write(&file, b"").unwrap();
-    let mut config = config_in(&folder);
-    config.store_path = file.join("inbox.db");
-    let error = Relay::start(config.clone(), relay_key(), Arc::new(SystemClock)).await;
-    let error = error.err().unwrap();
+    let relay = TestRelay::builder().config(|config| config.store_path = file.join("inbox.db"));
+    let error = relay.try_start().await.err().unwrap();
     assert!(
         matches!(error, StartError::Store(StoreOpenError::NotWritable(_))),
         "{error}"
@@ -102,32 +87,27 @@ async fn a_data_folder_that_cannot_be_written_is_told_and_no_port_stays_open() {
 
 #[tokio::test]
 async fn a_configuration_above_the_ceiling_does_not_start() {
-    let folder = Arc::new(tempfile::tempdir().unwrap());
-    let started = TestRelay::start_in(folder, |config| {
-        config.sessions.body_bytes_max = 61_441;
-    });
+    let relay = TestRelay::builder().config(|config| config.sessions.body_bytes_max = 61_441);
+    let started = relay.try_start();
     assert!(matches!(started.await.err(), Some(StartError::Config(_))));
 }
 
 #[tokio::test]
 async fn the_same_ports_can_be_taken_again_after_a_stop() {
-    let relay = TestRelay::start().await;
-    let ports = relay.relay.ports();
+    let mut relay = TestRelay::start().await;
+    let ports = relay.ports();
     let mut session = Session::receive(&relay, &device(1)).await;
     session.assert_nothing_waits().await;
-    relay.relay.stop().await;
+    relay.stop().await;
     session.assert_closed().await;
-    let again = TestRelay::start_in(relay.folder, |config| {
-        config.listen_receive.set_port(ports.receive);
-        config.listen_push.set_port(ports.push);
-    });
-    assert_eq!(again.await.unwrap().receive_port(), ports.receive);
+    relay.resume().await;
+    assert_eq!(relay.running().ports(), ports);
 }
 
 /// Step 2 of stopping: what was read is committed and answered.
 #[tokio::test]
 async fn a_stopping_relay_answers_what_it_has_taken() {
-    let relay = TestRelay::start_with(|config| config.sessions.push_rate.burst = 10_000).await;
+    let mut relay = TestRelay::start_with(|config| config.sessions.push_rate.burst = 10_000).await;
     let alice = device(1);
     let mut sender = Session::push(&relay).await;
     assert_eq!(
@@ -141,14 +121,14 @@ async fn a_stopping_relay_answers_what_it_has_taken() {
             .unwrap();
     }
     assert_eq!(sender.hear().await.unwrap(), Said::Ack);
-    let folder = Arc::clone(&relay.folder);
-    relay.relay.stop().await;
+
+    relay.stop().await;
     let mut acknowledged = 1;
     while let Ok(answer) = sender.hear().await {
         assert_eq!(answer, Said::Ack);
         acknowledged += 1;
     }
-    let relay = TestRelay::start_in(folder, |_| ()).await.unwrap();
+    relay.resume().await;
     let mut session = Session::receive(&relay, &alice).await;
     for number in 0..=acknowledged {
         assert_eq!(number_of(&session.hear_blob().await.1), number);
@@ -157,19 +137,19 @@ async fn a_stopping_relay_answers_what_it_has_taken() {
 
 #[tokio::test]
 async fn a_stop_does_not_wait_for_idle_or_unfinished_connections() {
-    let relay = TestRelay::start().await;
+    let mut relay = TestRelay::start().await;
     let _idle_push = Session::push(&relay).await;
     let _idle_receive = Session::receive(&relay, &device(1)).await;
-    let _silent = connect(relay.push_port()).await;
-    let stopped = tokio::time::timeout(Duration::from_secs(5), relay.relay.stop());
+    let _silent = connect(relay.ports().push).await;
+    let stopped = tokio::time::timeout(Duration::from_secs(5), relay.stop());
     stopped.await.expect("the stop is quick");
 }
 
 #[tokio::test]
 async fn a_stopped_relay_refuses_connections() {
-    let relay = TestRelay::start().await;
-    let ports = relay.relay.ports();
-    relay.relay.stop().await;
+    let mut relay = TestRelay::start().await;
+    let ports = relay.ports();
+    relay.stop().await;
     for port in [ports.receive, ports.push, ports.health.unwrap()] {
         assert!(
             tokio::net::TcpStream::connect(("127.0.0.1", port))
@@ -181,15 +161,15 @@ async fn a_stopped_relay_refuses_connections() {
 
 #[tokio::test]
 async fn a_dropped_relay_ends_its_sessions() {
-    let relay = TestRelay::start().await;
-    let mut stream = connect(relay.push_port()).await;
-    drop(relay.relay);
+    let mut relay = TestRelay::start().await;
+    let mut stream = connect(relay.ports().push).await;
+    relay.abort();
     assert_eq!(read_to_end(&mut stream).await, b"");
 }
 
 #[tokio::test]
 async fn numbers_count_and_name_nobody() {
-    let relay = TestRelay::start().await;
+    let mut relay = TestRelay::start().await;
     let (alice, bob) = (device(1), device(2));
     let before_ms = std::time::SystemTime::UNIX_EPOCH
         .elapsed()
@@ -201,18 +181,18 @@ async fn numbers_count_and_name_nobody() {
     sender.store(bob.public(), &[0; 7]).await;
     let mut session = Session::receive(&relay, &alice).await;
     session.hear_blob().await;
-    let numbers = relay.relay.numbers();
+    let numbers = relay.stats();
     assert_eq!((numbers.blobs, numbers.bytes, numbers.inboxes), (3, 157, 2));
     assert_eq!((numbers.connections, numbers.receive_sessions), (2, 1));
     let expiry_ms = numbers.first_expiry_ms.unwrap();
     assert!(expiry_ms.abs_diff(before_ms + RELAY_LIFE_MS_MAX) < 60_000);
-    let folder = Arc::clone(&relay.folder);
+
     drop((sender, session));
-    wait_until("all have left", || relay.relay.numbers().connections == 0).await;
-    assert_eq!(relay.relay.numbers().receive_sessions, 0);
-    relay.relay.stop().await;
-    let relay = TestRelay::start_in(folder, |config| config.life_ms = 60_000).await;
-    let numbers = relay.unwrap().relay.numbers();
+    until("all have left", || relay.stats().connections == 0).await;
+    assert_eq!(relay.stats().receive_sessions, 0);
+    relay.config_mut().life_ms = 60_000;
+    relay.restart().await;
+    let numbers = relay.stats();
     assert_eq!(
         numbers.first_expiry_ms,
         Some(expiry_ms),

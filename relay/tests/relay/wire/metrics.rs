@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
 use sealpost_relay::WebConfig;
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until;
 use tokio::io::AsyncWriteExt;
 
 use crate::peer::client::{Said, Session, device, envelope};
 use crate::peer::raw_client::{connect, read_to_end};
-use crate::peer::test_relay::{TestRelay, wait_until};
 
 /// A page as a scraper understands it.
 struct Page {
@@ -57,7 +58,7 @@ impl Page {
 }
 
 async fn ask(relay: &TestRelay, method: &str) -> String {
-    let mut stream = connect(relay.relay.ports().health.unwrap()).await;
+    let mut stream = connect(relay.ports().health.unwrap()).await;
     let request = format!("{method} /metrics HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.unwrap();
     String::from_utf8(read_to_end(&mut stream).await).unwrap()
@@ -166,7 +167,7 @@ async fn exchange(relay: &TestRelay) {
     receiver.acknowledge(first).await;
     receiver.assert_nothing_waits().await;
     drop(receiver);
-    wait_until("both have left", || relay.relay.numbers().connections == 0).await;
+    until("both have left", || relay.stats().connections == 0).await;
 }
 
 #[tokio::test]
@@ -214,7 +215,7 @@ async fn a_known_history_is_counted_exactly() {
 async fn the_web_door_is_counted_exactly() {
     let relay = TestRelay::start().await;
     let port = relay
-        .relay
+        .running()
         .open_web(WebConfig::server("127.0.0.1:0".parse().unwrap()));
     let port = port.unwrap();
     let token = LinkToken::from_bytes([7; 32]);
@@ -237,11 +238,11 @@ async fn the_web_door_is_counted_exactly() {
         read_to_end(&mut stream).await;
     }
     let direction = sealpost_protocol::link::key::Direction::AToB;
-    let watch = relay.relay.mailboxes().watch(&mailbox, &token, direction);
-    wait_until("all have left", || {
-        relay.relay.numbers().web_connections == 0
-    })
-    .await;
+    let watch = relay
+        .running()
+        .mailboxes()
+        .watch(&mailbox, &token, direction);
+    until("all have left", || relay.stats().web_connections == 0).await;
     let page = page(&relay).await;
     for (sample, expected) in [
         ("web_connections_total", 4.0),
@@ -289,7 +290,7 @@ async fn buckets_are_cumulative_and_end_in_the_count() {
 async fn connections_over_the_cap_are_counted() {
     let relay = TestRelay::start_with(|config| config.sessions.connections_max = 1).await;
     let _first = Session::push(&relay).await;
-    let mut second = connect(relay.push_port()).await;
+    let mut second = connect(relay.ports().push).await;
     let _ = read_to_end(&mut second).await;
     let page = page(&relay).await;
     let refused = "connections_closed_total{port=\"push\",ending=\"too_many_connections\"}";

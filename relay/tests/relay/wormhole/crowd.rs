@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use super::life::Restarted;
 use super::person::Person;
 use crate::link::door::Door;
 
@@ -52,7 +51,7 @@ async fn a_crowd_stays_crowded_when_connections_and_the_relay_come_again() {
     }
     let mut third = Person::bound(door.port, "c").await;
     assert_eq!(third.refused(claim()).await, "crowded");
-    let door = Restarted::from(door, 0).await;
+    let door = door.restart_after(0).await;
     for side in ["a", "b", "c", "d"] {
         for command in [
             claim(),

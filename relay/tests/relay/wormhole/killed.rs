@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 
@@ -34,9 +35,10 @@ impl Running {
         }
         let child = command.stdout(Stdio::null()).spawn().unwrap();
         let running = Self { child, port };
-        while TcpStream::connect(("127.0.0.1", port)).await.is_err() {
-            tokio::time::sleep(std::time::Duration::from_millis(10)).await;
-        }
+        until_async("the web port is open", async || {
+            TcpStream::connect(("127.0.0.1", port)).await.is_ok()
+        })
+        .await;
         running
     }
 }

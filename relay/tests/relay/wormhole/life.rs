@@ -1,68 +1,14 @@
 //! How long mailboxes live, and what outlives the relay's process (sections 5, 7 and 8).
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Relay, WebConfig};
+use sealpost_testkit::wait::until;
 use serde_json::json;
-use tempfile::TempDir;
 
-use super::person::{Person, phases, until, wormhole};
-use crate::link::door::{Door, SteppedClock, config};
+use super::person::{Person, phases, wormhole};
+use crate::link::door::Door;
 
 const MINUTE_MS: u64 = 60_000;
-
-/// A relay that was stopped and started again on the same data.
-pub(crate) struct Restarted {
-    relay: Relay,
-    pub(crate) port: u16,
-    clock: Arc<SteppedClock>,
-    folder: TempDir,
-}
-
-impl Restarted {
-    /// `after_ms` later.
-    pub(crate) async fn from(door: Door, after_ms: u64) -> Self {
-        door.relay.stop().await;
-        door.clock.step(after_ms);
-        Self::start(door.clock, door.folder, |_| ()).await
-    }
-
-    async fn again(self, after_ms: u64) -> Self {
-        self.relay.stop().await;
-        self.clock.step(after_ms);
-        Self::start(self.clock, self.folder, |_| ()).await
-    }
-
-    async fn start(
-        clock: Arc<SteppedClock>,
-        folder: TempDir,
-        change: impl FnOnce(&mut WebConfig),
-    ) -> Self {
-        let free = "127.0.0.1:0".parse().unwrap();
-        let mut relay = Config {
-            store_path: folder.path().join("inbox.db"),
-            listen_receive: free,
-            listen_push: free,
-            listen_health: None,
-            ..Config::default()
-        };
-        relay.store.disk_free_bytes_min = 0;
-        let key = NoiseSecret::from_bytes([0x77; 32]);
-        let timed = Arc::<SteppedClock>::clone(&clock);
-        let relay = Relay::start(relay, key, timed).await.unwrap();
-        let mut web = config();
-        change(&mut web);
-        let port = relay.open_web(web).unwrap();
-        Self {
-            relay,
-            port,
-            clock,
-            folder,
-        }
-    }
-}
 
 /// Pruning runs when the door opens and every five minutes; the age that counts is eleven.
 #[tokio::test]
@@ -71,14 +17,14 @@ async fn a_mailbox_goes_at_eleven_minutes_and_its_nameplate_with_it() {
     let mut person = Person::bound(door.port, "a").await;
     person.ask(json!({"type": "claim", "nameplate": "4"})).await;
     drop(person);
-    let door = Restarted::from(door, 11 * MINUTE_MS - 1).await;
+    let door = door.restart_after(11 * MINUTE_MS - 1).await;
     let mut person = Person::bound(door.port, "x").await;
     let list = json!({"type": "list"});
     let listed = person.ask(list.clone()).await;
     assert_eq!(listed[0]["nameplates"], json!([{"id": "4"}]));
-    let door = door.again(1).await;
+    let door = door.restart_after(1).await;
     until("the first pass is over", || {
-        door.relay.numbers().wormhole_mailboxes == 0
+        door.relay.stats().wormhole_mailboxes == 0
     })
     .await;
     let mut person = Person::bound(door.port, "x").await;
@@ -95,16 +41,13 @@ async fn a_mailbox_that_is_open_counts_as_active_at_every_pass() {
     person.add("p", "", None).await;
     let (other, _) = Person::opened(door.port, "a", "left").await;
     drop(other);
-    until("one is left", || {
-        door.relay.numbers().wormhole_openings == 1
-    })
-    .await;
+    until("one is left", || door.relay.stats().wormhole_openings == 1).await;
     for _ in 0..3 {
         let (other, _) = Person::opened(door.port, "a", "left").await;
         drop(other);
-        door.clock.step(60 * MINUTE_MS);
+        door.clock.advance(60 * MINUTE_MS);
         until("a pass has removed the one that was left", || {
-            door.relay.numbers().wormhole_mailboxes == 1
+            door.relay.stats().wormhole_mailboxes == 1
         })
         .await;
     }
@@ -121,9 +64,9 @@ async fn a_pruned_mailbox_is_a_new_one_when_it_is_opened_again() {
     let (mut person, _) = Person::opened(door.port, "a", "box").await;
     person.add("p", "", Some(0)).await;
     drop(person);
-    let door = Restarted::from(door, 11 * MINUTE_MS).await;
+    let door = door.restart_after(11 * MINUTE_MS).await;
     until("it is pruned", || {
-        door.relay.numbers().wormhole_mailboxes == 0
+        door.relay.stats().wormhole_mailboxes == 0
     })
     .await;
     for side in ["c", "d"] {
@@ -151,7 +94,7 @@ async fn an_exchange_goes_on_after_a_restart_in_its_middle() {
     reader.ask(open.clone()).await;
     let ack = json!({"type": "message-ack", "side": "a", "seqnum": 1});
     reader.ask(ack).await;
-    let stop = tokio::spawn(Restarted::from(door, 1_000));
+    let stop = tokio::spawn(door.restart_after(1_000));
     for person in [&mut author, &mut reader] {
         assert_eq!(person.rest().await.1, Some(1001));
     }
@@ -174,7 +117,7 @@ async fn an_exchange_goes_on_after_a_restart_in_its_middle() {
         let closed = person.ask(json!({"type": "close", "mood": "happy"})).await;
         assert_eq!(closed[0]["type"], "closed");
     }
-    assert_eq!(door.relay.numbers().wormhole_mailboxes, 0);
+    assert_eq!(door.relay.stats().wormhole_mailboxes, 0);
 }
 
 /// Who is slow to read has, at the relay's end, everything that others were told is stored.
@@ -199,7 +142,7 @@ async fn what_was_stored_before_the_end_is_sent_before_the_goodbye() {
         author.add("last", "", None).await;
         readers.push(reader);
     }
-    let stop = tokio::spawn(Restarted::from(door, 1_000));
+    let stop = tokio::spawn(door.restart_after(1_000));
     for reader in &mut readers {
         let (frames, closed) = reader.rest().await;
         assert_eq!((frames.len(), closed), (BIG + 1, Some(1001)));
@@ -265,7 +208,7 @@ async fn use_is_recorded_where_an_operator_asks_for_it_and_nowhere_else() {
         let (mut person, _) = Person::opened(door.port, "a", "box").await;
         let (stays, _) = Person::opened(door.port, "a", "stays").await;
         person.ask(json!({"type": "close", "mood": "lonely"})).await;
-        let database = rusqlite::Connection::open(door.folder.path().join("inbox.db")).unwrap();
+        let database = rusqlite::Connection::open(door.relay.store_path()).unwrap();
         let numbers = |sql: &str| -> Option<[u64; 4]> {
             let read = |row: &rusqlite::Row<'_>| {
                 let column = |at| row.get::<_, i64>(at).map(|number| number as u64);

@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use sealpost_relay::Rate;
+use sealpost_testkit::wait::{until, within};
 use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use super::person::{PATIENCE, Person, until, wormhole};
+use super::person::{Person, wormhole};
 use crate::link::door::Door;
 
 const SHORT: Duration = Duration::from_millis(40);
@@ -30,7 +31,7 @@ async fn an_address_opens_so_many_connections_in_a_time() {
         assert!(Person::connect_as(door.port, &[]).await.is_ok());
     }
     assert_eq!(Person::connect_as(door.port, &[]).await.err(), Some(429));
-    door.clock.step(60_000);
+    door.clock.advance(60_000);
     assert!(Person::connect_as(door.port, &[]).await.is_ok());
 }
 
@@ -58,7 +59,7 @@ async fn an_address_asks_for_so_many_nameplates_and_mailboxes_in_a_time() {
         assert_eq!(person.refused(command).await, words);
     }
     first.add("p", "", None).await;
-    door.clock.step(60_000);
+    door.clock.advance(60_000);
     let mut person = Person::bound(door.port, "b").await;
     assert!(
         person
@@ -138,9 +139,8 @@ async fn a_connection_that_answers_pings_stays_and_a_silent_one_is_dropped() {
     silent.write_all(upgrade.as_bytes()).await.unwrap();
     let mut heard = Vec::new();
     let reading = silent.read_to_end(&mut heard);
-    tokio::time::timeout(PATIENCE, reading)
+    within("the silent connection is closed", reading)
         .await
-        .unwrap()
         .unwrap();
     // The quiet one has outlived that silence.
     let (mut other, _) = Person::opened(door.port, "b", "box").await;
@@ -169,12 +169,9 @@ async fn a_connection_that_does_not_read_is_let_go() {
         .await;
     deaf.say(json!({"type": "open", "mailbox": "box"})).await;
     until("it has the mailbox open", || {
-        door.relay.numbers().wormhole_openings == 2
+        door.relay.stats().wormhole_openings == 2
     })
     .await;
-    until("it is let go", || {
-        door.relay.numbers().wormhole_openings == 1
-    })
-    .await;
+    until("it is let go", || door.relay.stats().wormhole_openings == 1).await;
     author.add("more", "", None).await;
 }

@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
+use sealpost_testkit::wait::within;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 
-use super::person::{PATIENCE, Person, phases, wormhole};
+use super::person::{Person, phases, wormhole};
 use crate::link::door::Door;
 
 /// What a command has to be answered, in this order.
@@ -211,10 +212,7 @@ async fn nothing_slips_between_a_replay_and_what_comes_live() {
         .pour(adds.collect(), 2 * MESSAGES, Duration::ZERO)
         .await;
     for reader in readers {
-        let frames = tokio::time::timeout(PATIENCE, reader)
-            .await
-            .unwrap()
-            .unwrap();
+        let frames = within("the reader finishes", reader).await.unwrap();
         let expected: Vec<String> = (0..MESSAGES).map(|number| number.to_string()).collect();
         assert_eq!(phases(&frames), expected);
     }

@@ -4,15 +4,12 @@ use std::time::Duration;
 
 use futures_util::{SinkExt as _, StreamExt as _};
 use sealpost_relay::{WebConfig, WormholeConfig};
+use sealpost_testkit::wait::{until_some, within};
 use serde_json::{Value, json};
 use tokio::net::{TcpSocket, TcpStream};
-use tokio::time::timeout;
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Error, Message};
-
-/// How long a test waits for what comes soon.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The wormhole door of a configuration.
 pub(crate) fn wormhole(web: &mut WebConfig) -> &mut WormholeConfig {
@@ -33,15 +30,10 @@ impl Person {
 
     /// Tries until there is a place.
     pub(crate) async fn connect_in_the_end(port: u16, headers: &[(&'static str, &str)]) -> Self {
-        let trying = async {
-            loop {
-                if let Ok(person) = Self::connect_as(port, headers).await {
-                    return person;
-                }
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        timeout(PATIENCE, trying).await.expect("there is no place")
+        until_some("a connection is accepted", async || {
+            Self::connect_as(port, headers).await.ok()
+        })
+        .await
     }
 
     /// With headers; the status if that is refused, or nought if nothing was said.
@@ -221,8 +213,7 @@ impl Person {
     /// The next thing that is no ping.
     async fn next_message(&mut self) -> Option<Message> {
         loop {
-            let message = timeout(PATIENCE, self.socket.next()).await;
-            match message.expect("nothing has come for a long time")?.ok()? {
+            match within("the next frame", self.socket.next()).await?.ok()? {
                 Message::Ping(_) | Message::Pong(_) => {}
                 message => return Some(message),
             }
@@ -260,7 +251,7 @@ impl Person {
             tokio::time::sleep(head_start).await;
             let mut frames = Vec::new();
             while frames.len() < count {
-                let next = timeout(PATIENCE, stream.next()).await.unwrap();
+                let next = within("the next frame", stream.next()).await;
                 match next.unwrap().unwrap() {
                     Message::Text(text) => frames.push(serde_json::from_str(&text).unwrap()),
                     Message::Ping(_) => {}
@@ -282,15 +273,4 @@ pub(crate) fn phases(sent: &[Value]) -> Vec<&str> {
     sent.iter()
         .map(|message| message["phase"].as_str().unwrap())
         .collect()
-}
-
-/// Waits for something that comes soon.
-pub(crate) async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let waiting = async {
-        while !is_so() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    let waited = timeout(PATIENCE, waiting).await;
-    assert!(waited.is_ok(), "waited in vain until {what}");
 }

@@ -287,8 +287,7 @@ mod tests {
             }
         };
         let beaten = beating(third, Duration::from_millis(1), &sink);
-        let beaten = tokio::time::timeout(Duration::from_secs(30), beaten).await;
-        beaten.expect("it beats");
+        sealpost_testkit::wait::within("three beats", beaten).await;
         const { assert!(2 * HEARTBEAT_INTERVAL_MS < WATCH_SILENCE_MS) };
     }
 }

@@ -9,10 +9,7 @@ impl RecordedWindow {
     async fn until_notice(&self, what: &str, is_so: impl Fn(&[(Subject, Option<Words>)]) -> bool) {
         let mut noticed = self.noticed.subscribe();
         let seen = noticed.wait_for(|_| is_so(&self.notices.lock().unwrap()));
-        tokio::time::timeout(PATIENCE, seen)
-            .await
-            .unwrap_or_else(|_| panic!("never saw: {what}"))
-            .expect("the app runs");
+        within(what, seen).await.expect("the app runs");
     }
 
     fn notice_count(&self) -> usize {

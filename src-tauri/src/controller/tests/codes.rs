@@ -2,6 +2,8 @@
 
 use std::net::TcpStream;
 
+use sealpost_testkit::wait::until;
+
 use super::*;
 use crate::app_error::ErrorArgument;
 use crate::view::{
@@ -46,13 +48,7 @@ fn is_open(port: u16) -> bool {
 
 /// Waits until the door that was opened for codes is closed again.
 pub(super) async fn until_closed(port: u16) {
-    let closed = async {
-        while is_open(port) {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    let closed = tokio::time::timeout(PATIENCE, closed).await;
-    closed.expect("the door closes");
+    until("the web port is closed", || !is_open(port)).await;
 }
 
 fn word(error: &AppError, name: &str) -> Option<&'static str> {

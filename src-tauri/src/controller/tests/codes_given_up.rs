@@ -96,7 +96,7 @@ async fn until_taken_at(app: &App, relay: &str) {
 }
 
 async fn ends_as_given_up(taking: JoinHandle<Result<TakenInvitation, AppError>>) {
-    let given_up = tokio::time::timeout(PATIENCE, taking).await.unwrap();
+    let given_up = within("the code entry is cancelled", taking).await;
     let given_up = given_up.unwrap().map(drop).unwrap_err();
     assert_eq!(given_up.code, AppErrorCode::CodeCancelled);
 }

@@ -224,9 +224,8 @@ async fn a_notification_service_that_hangs_keeps_no_app_open() {
     let controller = app.controller.clone();
     let closing = tokio::spawn(async move { controller.handle_window_closed().await });
     let mut exited = window.exited.subscribe();
-    tokio::time::timeout(PATIENCE, exited.wait_for(|exited| *exited))
+    within("the app exits", exited.wait_for(|exited| *exited))
         .await
-        .expect("it ends")
         .expect("the app runs");
     TcpListener::bind(("127.0.0.1", port)).expect("everything is closed");
     drop(held);

@@ -1,31 +1,6 @@
-use std::io;
-
-use tracing_subscriber::fmt::MakeWriter;
+use sealpost_testkit::CapturedLog;
 
 use super::*;
-
-/// Everything that is logged while the tests run.
-#[derive(Clone, Default)]
-struct Log(Arc<Mutex<Vec<u8>>>);
-
-impl io::Write for Log {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.lock().unwrap().extend_from_slice(bytes);
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
-}
-
-impl MakeWriter<'_> for Log {
-    type Writer = Self;
-
-    fn make_writer(&self) -> Self {
-        self.clone()
-    }
-}
 
 /// Pairs a phone and lets it write. Returns what the link to it is called, and the key in a
 /// code that was taken back.
@@ -47,13 +22,10 @@ async fn write_from_phone(pair: &Pair, text: &str) -> (String, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_that_identifies_anybody_is_logged_at_the_most_verbose_level() {
-    let log = Log::default();
-    let subscriber = tracing_subscriber::fmt()
-        .with_env_filter(crate::log::filter(crate::options::LogLevel::Trace))
-        .with_writer(log.clone())
-        .with_ansi(false)
-        .finish();
-    tracing::subscriber::set_global_default(subscriber).expect("no other test sets one");
+    let filter = crate::log::filter(crate::options::LogLevel::Trace);
+    let Some(log) = CapturedLog::in_subprocess_with(filter) else {
+        return;
+    };
     let pair = Pair::new().await;
     let canary = "canary-7c1f";
     pair.laptop.send(&pair.laptop_group, canary).await;
@@ -88,7 +60,7 @@ async fn nothing_that_identifies_anybody_is_logged_at_the_most_verbose_level() {
     pair.laptop.controller.quit().await;
     pair.phone.controller.quit().await;
 
-    let logged = String::from_utf8(log.0.lock().unwrap().clone()).unwrap();
+    let logged = log.text();
     assert!(
         logged.contains("sealpost_"),
         "something is logged: {logged}"

@@ -107,7 +107,7 @@ async fn the_window_closes_after_ten_minutes_and_says_so() {
     let open = app.group(&group).await.pairing.expect("a window is open");
     let rest_ms = open.expires_at_ms - app.clock.now_ms();
     assert!((590_000..=600_000).contains(&rest_ms), "{rest_ms}");
-    app.clock.added_ms.store(rest_ms, Ordering::SeqCst);
+    app.clock.advance(rest_ms);
     let view = app
         .window
         .until("it closed", |view| {

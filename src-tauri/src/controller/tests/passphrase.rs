@@ -190,7 +190,7 @@ async fn messages_that_arrive_keep_no_app_open() {
     phone.controller.used().unwrap();
     let mut messages = 0;
     let mut arrive = async |added_ms: u64| {
-        phone.clock.added_ms.fetch_add(added_ms, Ordering::SeqCst);
+        phone.clock.advance(added_ms);
         messages += 1;
         pair.laptop.send(&pair.laptop_group, "one more").await;
         // What the window does by itself when a message arrives.
@@ -217,7 +217,7 @@ async fn messages_that_arrive_keep_no_app_open() {
     phone.controller.used().unwrap();
     arrive(100_000).await;
     assert!(is_open(), "it was used since");
-    phone.clock.added_ms.fetch_add(30_000, Ordering::SeqCst);
+    phone.clock.advance(30_000);
     phone.controller.lock_if_unused().await;
     assert!(!is_open(), "nobody has used it for longer than was chosen");
 }

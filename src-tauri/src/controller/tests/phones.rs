@@ -60,7 +60,7 @@ impl TestPhone {
 
     /// Waits until the link stands so.
     async fn until(&self, what: &str, is_so: impl Fn(&LinkState) -> bool) -> LinkState {
-        let seen = tokio::time::timeout(PATIENCE, async {
+        let seen = tokio::time::timeout(TIMEOUT, async {
             let mut events = self.links.subscribe();
             loop {
                 if let Some(state) = self.state().filter(&is_so) {
@@ -105,7 +105,7 @@ impl TestPhone {
         find: impl Fn(&BTreeMap<String, FromDesktop>) -> Option<T>,
     ) -> T {
         let mut events = self.links.subscribe();
-        let seen = tokio::time::timeout(PATIENCE, async {
+        let seen = within(what, async {
             loop {
                 self.collect().await;
                 if let Some(found) = find(&self.told.lock().unwrap()) {
@@ -115,7 +115,6 @@ impl TestPhone {
             }
         });
         seen.await
-            .unwrap_or_else(|_| panic!("the phone was never told: {what}"))
     }
 
     async fn collect(&self) {

@@ -97,7 +97,7 @@ async fn mute_ends_by_itself() {
     assert_eq!(settings.muted_until_ms, Some(until_ms));
     let is_muted = |view: &AppView| view.tray().muted;
     app.window.until("the tick", is_muted).await;
-    app.clock.added_ms.store(60_000, Ordering::SeqCst);
+    app.clock.advance(60_000);
     // Unasked, and though nothing else happens.
     app.window.until("no tick", |view| !is_muted(view)).await;
     app.controller.switch_mute().await.unwrap();

@@ -89,7 +89,7 @@ async fn a_clock_that_was_set_is_blamed_no_more() {
         .until("the clock", |view| group_is(view, &group, is_blamed))
         .await;
     // Nothing arrives: only the clock is set.
-    app.clock.added_ms.store(YEAR_MS, Ordering::SeqCst);
+    app.clock.advance(YEAR_MS);
     app.window
         .until("the clock is right", |view| {
             group_is(view, &group, |one| !is_blamed(one))
