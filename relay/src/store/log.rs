@@ -157,3 +157,7 @@ fn with_patience<T>(connection: &Connection, patience: Duration, work: impl FnOn
     let _ = connection.busy_timeout(BUSY_TIMEOUT);
     result
 }
+
+// Commits queue up behind a checkpoint, so it has to give up long before they would.
+#[cfg(test)]
+const _: () = assert!(PATIENCE.as_millis() < BUSY_TIMEOUT.as_millis() / 2);

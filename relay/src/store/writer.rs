@@ -457,6 +457,8 @@ mod tests {
     use sealpost_protocol::key::NoisePublic;
     use tokio::sync::Semaphore;
 
+    use sealpost_testkit::wait::TIMEOUT;
+
     use super::super::inboxes::Inboxes;
     use super::super::log::ReadGate;
     use super::super::schema::{self, BUSY_TIMEOUT};
@@ -612,9 +614,14 @@ mod tests {
         reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
         let (write, _ticket) = put(&writer, 300);
         writer.commit(batch_of(write));
+        // A checkpoint that kept the connection's busy timeout would block for longer than the guard.
+        writer
+            .connection
+            .busy_timeout(TIMEOUT + BUSY_TIMEOUT)
+            .unwrap();
         let begin = Instant::now();
         assert!(!writer.log.empty(&writer.connection));
-        assert!(begin.elapsed() < BUSY_TIMEOUT / 2);
+        assert!(begin.elapsed() < TIMEOUT);
         let patience: u32 = writer
             .connection
             .query_row("PRAGMA busy_timeout", [], |row| row.get(0))

@@ -9,7 +9,8 @@ use tokio::io::AsyncWriteExt;
 use crate::peer::client::{Said, Session, device, envelope};
 use crate::peer::raw_client::{PREFIX, connect, read_to_end, record};
 
-/// Later than this nobody would call it the deadline; the machine may be busy.
+/// A hang guard, far above the deadlines configured here. It must not exceed the shortest default
+/// deadline, or a relay that ignores its configuration would pass.
 const SOON: Duration = Duration::from_secs(10);
 
 /// A deadline within which an honest peer comes to speak, however busy the machine is.

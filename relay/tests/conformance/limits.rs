@@ -99,12 +99,14 @@ pub(crate) async fn a_relay_that_does_not_know_the_time_stores_nothing() {
 }
 
 pub(crate) async fn the_rate_is_counted_per_recipient_and_after_size_and_form() {
-    let relay = TestRelay::start_with(|config| {
+    let relay = TestRelay::builder().config(|config| {
         config.sessions.push_rate.burst = 2;
         config.sessions.push_rate.per_second = 1;
         config.store.inbox_blobs_max = 1;
-    })
-    .await;
+    });
+    // With a running clock, a slow commit would refill the bucket.
+    let clock = TestClock::frozen_at(1_800_000_000_000);
+    let relay = relay.clock(clock).start().await;
     let (alice, bob) = (device(1).public(), device(2).public());
     let mut sender = Session::push(&relay).await;
     // Size comes first and takes no token.

@@ -25,8 +25,12 @@ use super::record::{ReadFault, RecordReader};
 use super::timing::Timing;
 use super::*;
 
-/// What hasn't happened by then never will.
+/// A hang guard. It is shorter than the testkit's so that it expires before the default push
+/// session deadline, which would end a stuck session and let its test pass.
 const SOON: Duration = Duration::from_secs(20);
+
+/// A real-time deadline that a few loopback round trips meet even on a loaded machine.
+const DEADLINE: Duration = Duration::from_secs(1);
 
 /// Delays that a test can wait for.
 fn short() -> Timing {

@@ -116,7 +116,7 @@ async fn no_more_than_32_are_unanswered() {
 async fn a_session_lingers_for_the_next_push_and_then_ends() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
-        push_linger: Duration::from_millis(300),
+        push_linger: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(Some(relay.address()), timing);
@@ -145,7 +145,7 @@ async fn a_session_lingers_for_the_next_push_and_then_ends() {
 async fn an_old_session_starts_nothing_and_what_waits_goes_into_the_next() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
-        push_start: Duration::from_millis(300),
+        push_start: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(Some(relay.address()), timing);
@@ -184,7 +184,7 @@ async fn a_session_that_breaks_leaves_its_pushes_unanswered() {
 async fn a_relay_that_never_answers_ends_with_the_session() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
-        push_session: Duration::from_millis(100),
+        push_session: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(Some(relay.address()), timing);

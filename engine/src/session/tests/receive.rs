@@ -107,7 +107,7 @@ async fn heartbeats_are_sent_and_a_silent_relay_is_given_up_and_called_again() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
         heartbeat: Duration::from_millis(5),
-        silence_max: Duration::from_millis(200),
+        silence_max: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(relay.address(), timing);
@@ -130,7 +130,7 @@ async fn heartbeats_are_sent_and_a_silent_relay_is_given_up_and_called_again() {
 async fn a_full_queue_stops_the_reading_and_is_no_silence() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
-        silence_max: Duration::from_millis(300),
+        silence_max: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(relay.address(), timing);

@@ -3,6 +3,7 @@
 use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
 use sealpost_engine::wormhole::{Courier, Standing};
+use sealpost_testkit::TestClock;
 
 use super::*;
 
@@ -113,13 +114,16 @@ async fn a_relay_that_is_not_reached_is_said_and_tried_again() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_side_that_falls_silent_is_told_from_one_that_never_came() {
     let (_relay, url) = relay().await;
-    let short = Some(1_500);
-    let clock = || Arc::new(SystemClock);
-    let alone = Courier::give(text("nobody"), url.clone(), short, clock());
-    let gives = Courier::give(text("somebody"), url.clone(), short, clock());
+    let life_ms = 1_500;
+    // The codes expire only when the test says so, however long the exchange takes.
+    let clock = TestClock::frozen_at(1_800_000_000_000);
+    let offer = |parcel| Courier::give(parcel, url.clone(), Some(life_ms), Arc::clone(&clock) as _);
+    let (alone, gives) = (offer(text("nobody")), offer(text("somebody")));
+    code(&alone).await;
     let takes = take(Contents::Text, code(&gives).await, &url);
     // What has arrived is never kept, as by a program that was closed.
     until_standing(&takes, |standing| standing.stage == Stage::Arrived).await;
+    clock.advance(life_ms);
     assert_eq!(end(&gives).await, HandOverEnd::Silent);
     assert_eq!(end(&alone).await, HandOverEnd::TimedOut);
 }

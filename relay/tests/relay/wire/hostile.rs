@@ -5,8 +5,8 @@ use std::io;
 use std::time::Duration;
 
 use sealpost_protocol::frame::Frame;
-use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::until;
+use sealpost_testkit::{TestRelay, subprocess};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -140,6 +140,10 @@ async fn connections_that_are_reset_hold_nobody_up() {
 /// not the inbox.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn devices_that_never_read_hold_nobody_up_and_little_memory() {
+    // Other tests in the same process would add to the measured memory.
+    if !subprocess::is_child() {
+        return subprocess::rerun_current_test();
+    }
     let relay = TestRelay::start().await;
     let hoarder = new_device();
     let mut sender = Session::push(&relay).await;

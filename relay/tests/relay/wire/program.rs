@@ -8,6 +8,7 @@ use std::process::{Child, Command, Output, Stdio};
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_relay::{reachable_addresses, terminal_code};
+use sealpost_testkit::wait::until;
 use tempfile::TempDir;
 
 #[cfg(unix)]
@@ -334,7 +335,14 @@ async fn a_relay_out_of_file_descriptors_recovers() {
     for _ in 0..60 {
         crowd.push(crate::peer::raw_client::connect(running.push_port).await);
     }
-    tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    let descriptors = format!("/proc/{}/fd", running.child.id());
+    if cfg!(target_os = "linux") {
+        let open = || std::fs::read_dir(&descriptors).unwrap().count();
+        until("the relay has run out of descriptors", || open() >= 40).await;
+    } else {
+        // Without procfs there is no way to observe it.
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
     drop(crowd);
     let key = folder.path().join("data/keypair.hex");
     let key = sealpost_relay::key_file::load(&key).unwrap().public();
