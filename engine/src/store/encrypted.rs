@@ -2,8 +2,8 @@
 //!
 //! Owns how such a file is made, opened and brought to a version; what is in it is the
 //! business of the store that uses it ([`super::Store`], [`crate::link`]). One file in WAL
-//! mode, `synchronous=FULL`, `secure_delete=ON`, foreign keys on, 0600 in a directory of 0700,
-//! held under an exclusive lock by one connection.
+//! mode, `synchronous=FULL` with `fullfsync`, `secure_delete=ON`, foreign keys on, 0600 in a
+//! directory of 0700, held under an exclusive lock by one connection.
 //!
 //! The key is 32 random bytes. It reaches SQLCipher through its key function
 //! (`sqlite3_key_v2`, which `rusqlite` wraps as [`Connection::key`]) in the `x'…'` form that
@@ -62,6 +62,14 @@ pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFau
     connection
         .pragma_update(None, "locking_mode", "EXCLUSIVE")
         .map_err(fault)?;
+    // On macOS `fsync` leaves data in the drive's cache, and only `F_FULLFSYNC` flushes it.
+    // These pragmas don't touch the file, so they are set here, where they also cover the
+    // connections and writes that don't go through `configure`.
+    for pragma in ["fullfsync", "checkpoint_fullfsync"] {
+        connection
+            .pragma_update(None, pragma, true)
+            .map_err(fault)?;
+    }
     Ok(connection)
 }
 
@@ -172,4 +180,30 @@ pub(crate) fn run_scripts(
         )
         .map(drop)
         .map_err(fault)
+}
+
+/// Panics unless commits and checkpoints flush the drive's cache on macOS.
+#[cfg(test)]
+#[track_caller]
+pub(crate) fn assert_full_fsync(connection: &Connection) {
+    for pragma in ["fullfsync", "checkpoint_fullfsync"] {
+        let is_on = connection.pragma_query_value(None, pragma, |row| row.get(0));
+        assert_eq!(is_on, Ok(true), "{pragma}");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn full_fsync_is_on_before_and_after_configure() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("store.db");
+        make_file(&path).unwrap();
+        let connection = connect(&path, &[7; 32]).unwrap();
+        assert_full_fsync(&connection);
+        configure(&connection).unwrap();
+        assert_full_fsync(&connection);
+    }
 }

@@ -358,6 +358,8 @@ fn the_file_is_private_encrypted_and_durable() {
     assert!(pragma("journal_mode").contains("119, 97, 108"), "wal");
     for (name, value) in [
         ("synchronous", 2),
+        ("fullfsync", 1),
+        ("checkpoint_fullfsync", 1),
         ("secure_delete", 1),
         ("foreign_keys", 1),
     ] {

@@ -309,3 +309,9 @@ fn a_step_that_can_not_be_written_whole_is_not_written_at_all() {
     let snapshot = store.snapshot(&record).unwrap().unwrap();
     assert_eq!(snapshot.outbox, [row(1, RowKind::Msg)]);
 }
+
+#[test]
+fn the_store_uses_full_fsync() {
+    let folder = Folder::new();
+    crate::store::encrypted::assert_full_fsync(&folder.open().connection);
+}

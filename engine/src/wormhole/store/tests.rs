@@ -217,3 +217,10 @@ fn a_page_of_what_arrived_is_bounded_by_bytes_and_never_empty() {
         assert_eq!(page.len(), expected, "{bytes_max}");
     }
 }
+
+#[test]
+fn the_store_uses_full_fsync() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = WormholeStore::open(&path(folder.path()), &KEY).unwrap();
+    crate::store::encrypted::assert_full_fsync(&store.connection);
+}
