@@ -7,7 +7,8 @@
 //! met to the millisecond, clocks are wrong by days and are set, handlers fail, hang, send and
 //! run ahead of a shared commit, programs are upgraded before others, stores are restored from
 //! backups, devices are copied, and they stop before a commit, after it and between two
-//! effects. Then the faults end, and the [`model`] says what must have come of it.
+//! effects. Inboxes are flooded with distinct and with identical blobs. Then the faults end,
+//! and the [`model`] says what must have come of it.
 //!
 //! It stands here and not in the engine because it needs nothing that isn't public there.
 //! How groups form and lose members under the same faults is simulated beside the machines,

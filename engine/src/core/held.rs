@@ -1,20 +1,24 @@
 //! Blobs of a newer End-to-End Version, left on the relay until this device is upgraded.
 //!
-//! Owns their bookkeeping by digest, so that neither a new blob id nor a restart counts one
-//! twice, and decides when `heldForUpgrade` is raised again. Never acknowledges one but the
-//! oldest, when there are too many.
+//! Two things are tracked separately:
 //!
-//! The version isn't authenticated: anybody who knows a device's key can fill this table and
-//! push real entries out of it (spec 3.8).
+//! - The blobs left unacknowledged in the current Receive Session. [`HELD_BLOBS_MAX`] caps these,
+//!   and identical blobs each count, because each takes a place in the inbox on the relay. A new
+//!   session redelivers the whole inbox in arrival order, so the count starts again from zero
+//!   and needs no storage.
+//! - One stored row per envelope digest, so that neither a new blob id nor a restart records
+//!   `heldForUpgrade` twice. Rows never decide what is acknowledged.
 //!
-//! Spec: 3.8; amendment 13.
+//! The version isn't authenticated: anybody who knows a device's key can push such blobs and
+//! evict real ones (`docs/threat-model.md`).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::limit::{HELD_BLOBS_MAX, RELAY_LIFE_MS_MAX};
 
+use super::inbox::{self, BlobRef};
 use super::issue::{DeliveryIssue, Unreadable};
-use super::step::{Change, Effect, HeldBlob, SessionId, Step};
+use super::step::{Change, Effect, HeldBlob, Step};
 use super::timing;
 
 /// The held blobs of one device.
@@ -24,8 +28,10 @@ pub(super) struct HeldBlobs {
     /// Digest by order of first sight. Invariant: the same blobs as in `by_digest`.
     by_order: BTreeMap<u64, [u8; 32]>,
     last_order: u64,
-    /// What the relay calls a held blob in the session that is up.
-    on_session: BTreeMap<[u8; 32], (SessionId, u64)>,
+    /// The blobs held in the current session with their digests, oldest first. An entry leaves
+    /// only with its acknowledgement or with the session, never by age: the local clock can't
+    /// tell whether the relay still has the blob.
+    unacknowledged: VecDeque<(BlobRef, [u8; 32])>,
     /// Blobs for which this run raised the issue, or left it to the interval.
     raised: BTreeSet<[u8; 32]>,
     /// When each version was raised last.
@@ -42,16 +48,22 @@ impl HeldBlobs {
         held
     }
 
-    /// Leaves a blob on the relay, and makes room for it.
+    /// Leaves a blob on the relay, and drops the oldest one if that exceeds the cap.
     pub(super) fn hold(
         &mut self,
         digest: [u8; 32],
         version: u32,
-        on_session: (SessionId, u64),
+        at: BlobRef,
         now_ms: u64,
         step: &mut Step,
     ) {
-        self.on_session.insert(digest, on_session);
+        // A relay that repeats a delivery still stores only one blob.
+        if !self.unacknowledged.contains(&(at, digest)) {
+            self.unacknowledged.push_back((at, digest));
+        }
+        if self.unacknowledged.len() > HELD_BLOBS_MAX {
+            self.drop_oldest(now_ms, step);
+        }
         let is_new = !self.by_digest.contains_key(&digest);
         if is_new {
             self.forget_gone(now_ms, step);
@@ -64,9 +76,7 @@ impl HeldBlobs {
             };
             self.insert(row);
             step.changes.push(Change::HeldBlobAdded(row));
-            while self.by_digest.len() > HELD_BLOBS_MAX {
-                self.drop_oldest(now_ms, step);
-            }
+            self.trim_rows(step);
         }
         self.raise(digest, version, is_new, now_ms, step);
     }
@@ -81,7 +91,7 @@ impl HeldBlobs {
         true
     }
 
-    /// Forgets blobs that are older than a relay keeps anything (amendment 13).
+    /// Removes the rows that are older than the longest TTL of a relay.
     pub(super) fn forget_gone(&mut self, now_ms: u64, step: &mut Step) {
         let gone: Vec<[u8; 32]> = self
             .by_digest
@@ -96,7 +106,7 @@ impl HeldBlobs {
 
     /// Blob ids of an ended session mean nothing any more.
     pub(super) fn end_session(&mut self) {
-        self.on_session.clear();
+        self.unacknowledged.clear();
     }
 
     /// Whether nothing is held.
@@ -113,28 +123,39 @@ impl HeldBlobs {
     fn remove(&mut self, digest: &[u8; 32]) -> Option<HeldBlob> {
         let row = self.by_digest.remove(digest)?;
         self.by_order.remove(&row.order);
-        self.on_session.remove(digest);
         self.raised.remove(digest);
         Some(row)
     }
 
+    fn has_unacknowledged(&self, digest: &[u8; 32]) -> bool {
+        self.unacknowledged.iter().any(|(_, held)| held == digest)
+    }
+
+    /// Acknowledges and reports the oldest blob. Its row goes with its last copy.
     fn drop_oldest(&mut self, now_ms: u64, step: &mut Step) {
-        let Some((_, digest)) = self.by_order.first_key_value() else {
+        let Some((at, digest)) = self.unacknowledged.pop_front() else {
             return;
         };
-        let digest = *digest;
-        let on_session = self.on_session.get(&digest).copied();
-        self.release(&digest, step);
+        if !self.has_unacknowledged(&digest) {
+            self.release(&digest, step);
+        }
         let issue = DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld);
-        step.changes.push(Change::IssueAdded {
-            at_ms: now_ms,
-            issue: issue.clone(),
-        });
-        step.effects.push(Effect::Raise(issue));
-        // Not seen in this session: it is acknowledged when it comes round, as an unknown one
-        // that overflows the table again, or the relay's own time limit takes it.
-        if let Some((session, blob)) = on_session {
-            step.effects.push(Effect::Acknowledge { session, blob });
+        inbox::reject(at, issue, now_ms, step);
+    }
+
+    /// Bounds the table by removing the oldest rows from earlier sessions. That drops no blob:
+    /// it is either gone from the relay, or is counted when this session delivers it.
+    fn trim_rows(&mut self, step: &mut Step) {
+        let excess = self.by_digest.len().saturating_sub(HELD_BLOBS_MAX);
+        let stale: Vec<[u8; 32]> = self
+            .by_order
+            .values()
+            .filter(|digest| !self.has_unacknowledged(digest))
+            .take(excess)
+            .copied()
+            .collect();
+        for digest in stale {
+            self.release(&digest, step);
         }
     }
 

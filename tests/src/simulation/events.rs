@@ -21,6 +21,7 @@ impl World {
         }
         match self.plan.kind {
             Kind::Flood => self.flood()?,
+            Kind::Duplicates => self.flood_with_duplicates()?,
             Kind::Aged => self.age()?,
             Kind::Edge => self.live_to_the_edge()?,
             _ => {}
@@ -229,6 +230,7 @@ impl World {
         let told = self.describe(index, blob.as_u64());
         self.note(|| told);
         let node = &mut self.nodes[index];
+        node.unacknowledged.insert(blob.as_u64());
         node.device.handle_deliver(session, blob.as_u64(), envelope);
         Ok(true)
     }

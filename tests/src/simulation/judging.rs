@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
 use sealpost_engine::core::step::{Change, Effect, Step};
 use sealpost_protocol::key::MemberId;
-use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX};
+use sealpost_protocol::limit::{HELD_BLOBS_MAX, OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX};
 
 use super::model::Verdict;
 use super::mutation::Mutation;
@@ -78,9 +78,30 @@ impl World {
                 None => {}
             }
         }
-        // A held blob that isn't of this session is let go without an acknowledgement.
-        if !(0..=either).contains(&reported[0]) || reported[1] < 0 {
+        if !(0..=either).contains(&reported[0]) || reported[1] != 0 {
             return Err(format!("issues and acknowledgements differ: {reported:?}"));
+        }
+        Ok(())
+    }
+
+    /// A connected device leaves at most [`HELD_BLOBS_MAX`] blobs unacknowledged, besides those
+    /// it is still processing: its queue, and one run marker for a few seconds.
+    pub(super) fn judge_unacknowledged(&self, index: usize) -> Verdict {
+        let node = &self.nodes[index];
+        let count = node.unacknowledged.len();
+        let count = count.saturating_sub(node.device.inbox_waiting());
+        if !node.is_up || count <= HELD_BLOBS_MAX {
+            return Ok(());
+        }
+        let has_marker = node.unacknowledged.iter().any(|blob| {
+            let known = node.taken.get(&(node.session, *blob));
+            known.is_some_and(|known| known.is_marker)
+        });
+        let count = count - usize::from(has_marker);
+        if count > HELD_BLOBS_MAX {
+            return Err(format!(
+                "a connected device leaves {count} blobs unacknowledged"
+            ));
         }
         Ok(())
     }

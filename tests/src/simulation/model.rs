@@ -66,6 +66,8 @@ pub(super) struct Known {
     pub(super) recipient: usize,
     pub(super) timestamp_ms: u64,
     pub(super) version: u8,
+    /// Whether it is a run marker, which a device sends to itself.
+    pub(super) is_marker: bool,
 }
 
 impl Known {

@@ -52,6 +52,8 @@ pub enum Mutation {
     ControlExpires,
     /// Of too many held blobs the newest goes.
     HeldOverflowDropsNewest,
+    /// The blob that overflows the cap on held blobs is reported, but stays on the relay.
+    HeldOverflowNotAcknowledged,
     /// A device takes its inbox in the order of the senders' times.
     OrderByTimestamp,
     /// An issue is told, and recorded only then.
@@ -80,7 +82,7 @@ pub enum Mutation {
 
 impl Mutation {
     /// Every mutation.
-    pub const ALL: [Self; 35] = [
+    pub const ALL: [Self; 36] = [
         Self::RelayAcksBeforeCommit,
         Self::RelayLifeTooShort,
         Self::SendReturnsBeforeCommit,
@@ -104,6 +106,7 @@ impl Mutation {
         Self::SequenceReusedAfterRestore,
         Self::ControlExpires,
         Self::HeldOverflowDropsNewest,
+        Self::HeldOverflowNotAcknowledged,
         Self::OrderByTimestamp,
         Self::IssueRecordedAfterAck,
         Self::HandlerFailureIgnored,

@@ -54,6 +54,8 @@ pub(super) struct Node {
     pub(super) cursor: BlobId,
     /// Blobs that were delivered in this run.
     pub(super) taken: BTreeMap<(SessionId, u64), Known>,
+    /// Blobs delivered in the current session that the device hasn't acknowledged.
+    pub(super) unacknowledged: BTreeSet<u64>,
     /// The session in which the first attempt at a message began.
     pub(super) begun: BTreeMap<MessageId, SessionId>,
     /// What the handler took in the step that isn't committed yet.
@@ -96,6 +98,7 @@ impl Node {
             is_cut: false,
             cursor: BlobId::START,
             taken: BTreeMap::new(),
+            unacknowledged: BTreeSet::new(),
             begun: BTreeMap::new(),
             unrecorded: BTreeSet::new(),
             is_ahead: false,

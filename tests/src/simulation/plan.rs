@@ -16,6 +16,8 @@ pub(super) enum Kind {
     Upgrade,
     /// More newer blobs than a device holds.
     Flood,
+    /// Hundreds of byte-identical copies of a few blobs, across sessions and restarts.
+    Duplicates,
     /// Messages about as old as the Replay Window.
     Aged,
     /// Lives in the outbox and on the relay, and the Replay Window, to the millisecond.
@@ -63,7 +65,8 @@ impl Plan {
     pub(super) fn draw(rng: &mut ChaCha8Rng) -> Self {
         let mut below = |count: u32| rng.next_u32() % count;
         let kind = match below(40) {
-            0..=7 => Kind::Busy,
+            0..=6 => Kind::Busy,
+            7 => Kind::Duplicates,
             8..=16 => Kind::Days,
             17..=21 => Kind::Upgrade,
             22 => Kind::Flood,
@@ -74,7 +77,7 @@ impl Plan {
             _ => Kind::Destroyed,
         };
         let devices = match (kind, below(10)) {
-            (Kind::Flood | Kind::Aged | Kind::Edge, _) | (_, 0..=5) => 2,
+            (Kind::Flood | Kind::Duplicates | Kind::Aged | Kind::Edge, _) | (_, 0..=5) => 2,
             (_, 6 | 7) => 3,
             (_, 8) => 4,
             _ => 5,
@@ -90,7 +93,10 @@ impl Plan {
         };
         let mut relay = RelayPlan::default();
         // A flood fills an inbox by itself, and a marker must find room to be met.
-        let has_room = matches!(kind, Kind::Flood | Kind::Copied | Kind::Edge);
+        let has_room = matches!(
+            kind,
+            Kind::Flood | Kind::Duplicates | Kind::Copied | Kind::Edge
+        );
         if !has_room && below(3) == 0 {
             relay.inbox_blobs_max = 3 + u64::from(below(8));
         }

@@ -84,6 +84,77 @@ impl World {
         Ok(())
     }
 
+    /// Someone pushes the blobs in an inbox again and again: newer ones, a readable message and
+    /// the device's own run marker. Between the bursts the device reconnects, restarts, or has
+    /// its clock jump past the relay's TTL and back.
+    pub(super) fn flood_with_duplicates(&mut self) -> Verdict {
+        let faults = std::mem::replace(&mut self.faults, Faults::NONE);
+        let originals = self.fill_mixed_inbox()?;
+        for _ in 0..3 {
+            self.faults = if self.hits(500) { faults } else { Faults::NONE };
+            for _ in 0..60 + self.below(80) {
+                let envelope = &originals[self.below(originals.len())];
+                let recipient = self.nodes[1].noise;
+                if self.relay.push(recipient, envelope, self.now_ms).is_ok() {
+                    self.note_stored(envelope)?;
+                }
+            }
+            self.read_inbox(1)?;
+            match self.below(4) {
+                0 => self.connect(1)?,
+                1 => self.crash(1)?,
+                2 => self.jump_clock(1, RELAY_LIFE_MS_MAX + DAY_MS)?,
+                _ => {}
+            }
+        }
+        self.faults = faults;
+        Ok(())
+    }
+
+    /// Puts a run marker, a readable message and newer ones in the inbox of device 1, and
+    /// returns their envelopes.
+    fn fill_mixed_inbox(&mut self) -> Result<Vec<Vec<u8>>, String> {
+        self.answer(1)?;
+        self.send(0)?;
+        for _ in 0..2 {
+            self.answer(0)?;
+        }
+        self.upgrade(0)?;
+        self.connect(0)?;
+        for _ in 0..2 + self.below(6) {
+            self.send(0)?;
+            self.answer(0)?;
+            self.answer(0)?;
+        }
+        let inbox = self.relay.waiting(self.nodes[1].noise, self.now_ms);
+        Ok(inbox.into_values().collect())
+    }
+
+    /// Delivers the inbox to a device, and reconnects it once if it isn't connected.
+    fn read_inbox(&mut self, index: usize) -> Verdict {
+        if !self.nodes[index].is_up {
+            self.connect(index)?;
+        }
+        loop {
+            let node = &self.nodes[index];
+            let next = self.relay.next(node.noise, node.cursor, self.now_ms);
+            if !node.is_up || next.is_none() {
+                return self.commit_ahead(index);
+            }
+            self.deliver(index)?;
+            self.finish_handler(index)?;
+        }
+    }
+
+    /// Sets a device's clock ahead until its timers have fired, then back.
+    fn jump_clock(&mut self, index: usize, ms: u64) -> Verdict {
+        self.commit_ahead(index)?;
+        self.nodes[index].skew_ms += ms.cast_signed();
+        self.wait(1)?;
+        self.nodes[index].skew_ms -= ms.cast_signed();
+        Ok(())
+    }
+
     /// Messages that wait with their sender, then on the relay, and are read by a clock that
     /// makes them about as old as the Replay Window.
     pub(super) fn age(&mut self) -> Verdict {

@@ -202,16 +202,15 @@ impl World {
             if let Effect::Raise(issue) = &effect {
                 drops_held = *issue == DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld);
             }
-            if drops_held
-                && self.is(Mutation::HeldOverflowDropsNewest)
-                && let Effect::Acknowledge { .. } = effect
-            {
+            let evicts = drops_held && matches!(effect, Effect::Acknowledge { .. });
+            if evicts && self.is(Mutation::HeldOverflowDropsNewest) {
                 let newest = self.nodes[index].cursor.as_u64();
                 self.acknowledge(index, self.nodes[index].session, newest)?;
-                continue;
+            } else if !(evicts && self.is(Mutation::HeldOverflowNotAcknowledged)) {
+                self.act(index, effect)?;
             }
-            self.act(index, effect)?;
         }
+        self.judge_unacknowledged(index)?;
         Ok(true)
     }
 
@@ -458,6 +457,7 @@ impl World {
                 recipient: to,
                 timestamp_ms: opened.timestamp_ms,
                 version,
+                is_marker: push.id == PushId::UNTRACKED,
             };
             if let Some(id) = known.id
                 && !self.is_ending
@@ -492,7 +492,10 @@ impl World {
     /// An acknowledgement on its way to the relay.
     pub(super) fn acknowledge(&mut self, index: usize, session: SessionId, blob: u64) -> Verdict {
         let is_lost = self.hits(self.faults.lose);
-        let node = &self.nodes[index];
+        let node = &mut self.nodes[index];
+        if session == node.session {
+            node.unacknowledged.remove(&blob);
+        }
         if !node.is_up || node.is_cut || session != node.session || is_lost {
             return Ok(());
         }
@@ -601,6 +604,7 @@ impl World {
         node.is_up = true;
         node.cursor = BlobId::START;
         node.overtaken.clear();
+        node.unacknowledged.clear();
         node.session.0 += 1;
         node.device.handle_session_started(node.session);
         if looks_for_copies {

@@ -8,6 +8,7 @@ mod crash;
 mod delivery_issues;
 mod doctor;
 mod documents;
+mod held_flood;
 mod home_and_away;
 mod home_network;
 mod hostile_relay;

@@ -49,10 +49,9 @@ impl Device {
     fn decide(&mut self, blob: &Blob, now_ms: u64, lookup: &impl Lookup) {
         let opened = match inbox::read(&blob.envelope, &self.secrets, now_ms) {
             Reading::Newer { version } => {
-                let on_session = (blob.at.session, blob.at.blob);
                 let digest = digest_of(&blob.envelope);
                 self.held
-                    .hold(digest, version, on_session, now_ms, &mut self.step);
+                    .hold(digest, version, blob.at, now_ms, &mut self.step);
                 return;
             }
             Reading::Unusable(reason) => {

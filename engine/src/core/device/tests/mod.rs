@@ -5,6 +5,7 @@ mod copies;
 mod destroying;
 mod destroying_at_random;
 mod ending;
+mod held;
 mod keeping;
 mod last_place;
 mod mail;

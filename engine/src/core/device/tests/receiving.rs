@@ -49,7 +49,7 @@ fn sealed(
 }
 
 /// An envelope that names a version, with a filler that makes it unlike any other.
-fn of_version(version: u8, filler: u64) -> Vec<u8> {
+pub(super) fn of_version(version: u8, filler: u64) -> Vec<u8> {
     let mut envelope = vec![0x38, version, 0x4a, 8];
     envelope.extend_from_slice(&filler.to_be_bytes());
     envelope
