@@ -3,17 +3,24 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
 use sealpost_engine::link::RelayUrl;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Clock, Config, Numbers, Ports, Relay, StartError, SystemClock, WebConfig};
+use sealpost_relay::{
+    Clock, Config, Numbers, Ports, Relay, StartError, StoreOpenError, SystemClock, WebConfig,
+};
 use tempfile::TempDir;
+
+use crate::wait::TIMEOUT;
 
 const FREE_PORT: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
 const STORE_FILE: &str = "inbox.db";
+
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Returns a configuration with free loopback ports, no web port and a store in `directory`.
 ///
@@ -72,7 +79,8 @@ impl TestRelayBuilder {
 
     /// Starts the relay and returns once it listens.
     pub async fn start(self) -> TestRelay {
-        self.try_start().await.expect("the relay starts")
+        let relay = self.start_when_free().await;
+        TestRelay::new(relay, self)
     }
 
     /// Like [`Self::start`], for tests that expect a failure.
@@ -82,11 +90,23 @@ impl TestRelayBuilder {
     /// Returns the error of [`Relay::start`].
     pub async fn try_start(self) -> Result<TestRelay, StartError> {
         let relay = self.start_relay().await?;
-        Ok(TestRelay {
-            ports: relay.ports(),
-            running: Some(relay),
-            setup: self,
-        })
+        Ok(TestRelay::new(relay, self))
+    }
+
+    /// Retries while a port or the store is in use. When another test of this process spawns a
+    /// child, that child holds a stopped relay's sockets and file lock until it calls `exec`.
+    async fn start_when_free(&self) -> Relay {
+        let deadline = Instant::now() + TIMEOUT;
+        loop {
+            match self.start_relay().await {
+                Err(StartError::PortInUse { .. } | StartError::Store(StoreOpenError::InUse))
+                    if Instant::now() < deadline =>
+                {
+                    tokio::time::sleep(RETRY_INTERVAL).await;
+                }
+                started => return started.expect("the relay starts"),
+            }
+        }
     }
 
     async fn start_relay(&self) -> Result<Relay, StartError> {
@@ -106,6 +126,14 @@ pub struct TestRelay {
 }
 
 impl TestRelay {
+    fn new(relay: Relay, setup: TestRelayBuilder) -> Self {
+        Self {
+            ports: relay.ports(),
+            running: Some(relay),
+            setup,
+        }
+    }
+
     /// Returns a builder with the defaults.
     pub fn builder() -> TestRelayBuilder {
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
@@ -167,7 +195,7 @@ impl TestRelay {
         if let Some(web) = &mut config.web {
             web.listen.set_port(ports.web.unwrap_or(0));
         }
-        let relay = self.setup.start_relay().await.expect("the relay restarts");
+        let relay = self.setup.start_when_free().await;
         self.ports = relay.ports();
         self.running = Some(relay);
     }
