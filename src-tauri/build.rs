@@ -1,5 +1,9 @@
 //! Build script of the app.
-fn main() {
+
+mod build_ui;
+
+fn main() -> anyhow::Result<()> {
+    build_ui::update()?;
     println!("cargo:rerun-if-changed=src-tauri/permissions");
     // With a manifest of its own the app refuses every command that no capability names.
     let manifest =
@@ -7,7 +11,6 @@ fn main() {
     let attributes = tauri_build::Attributes::new()
         .app_manifest(manifest)
         .capabilities_path_pattern("./src-tauri/capabilities/**/*");
-    if let Err(error) = tauri_build::try_build(attributes) {
-        panic!("the app's configuration is not usable: {error:#}");
-    }
+    tauri_build::try_build(attributes)
+        .map_err(|error| error.context("the app's configuration is not usable"))
 }

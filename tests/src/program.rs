@@ -1,15 +1,13 @@
 //! The built programs of the workspace.
 //!
-//! Builds what is asked for with the same cargo, profile and target folder that built the
-//! caller. Where `SEALPOST_PROGRAMS_BUILT` is set, as in `make test`, everything has been
-//! built with the whole workspace's feature set, and a second set would cost minutes.
+//! Builds them with the same cargo, profile and target folder that built the caller, unless
+//! `SEALPOST_PROGRAMS_BUILT` says that this is done, as it does in `make test`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
-use std::time::SystemTime;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 
 /// Says that the programs are built already.
 const BUILT_VARIABLE: &str = "SEALPOST_PROGRAMS_BUILT";
@@ -42,10 +40,8 @@ impl Program {
     ///
     /// When the build fails.
     pub fn built(self) -> anyhow::Result<PathBuf> {
-        match self {
-            _ if std::env::var_os(BUILT_VARIABLE).is_some() => {}
-            Self::App => build_app()?,
-            Self::Client | Self::Relay => build_headless()?,
+        if std::env::var_os(BUILT_VARIABLE).is_none() {
+            build_once()?;
         }
         let path = target_folder()?.join(self.file_name());
         ensure!(
@@ -80,83 +76,14 @@ pub fn target_folder() -> anyhow::Result<PathBuf> {
     Ok(folder.to_owned())
 }
 
-/// Builds the relay and the command-line client, once per process.
-fn build_headless() -> anyhow::Result<()> {
+/// Builds all three programs, once per process.
+fn build_once() -> anyhow::Result<()> {
     static OUTCOME: OnceLock<Result<(), String>> = OnceLock::new();
-    let outcome = OUTCOME.get_or_init(|| {
-        cargo_build(&[
-            "-p",
-            "sealpost-cli",
-            "-p",
-            "sealpost-relay",
-            "-p",
-            "sealpost-tests",
-        ])
-        .map_err(|error| format!("{error:#}"))
-    });
+    let outcome = OUTCOME.get_or_init(|| cargo_build().map_err(|error| format!("{error:#}")));
     outcome.clone().map_err(anyhow::Error::msg)
 }
 
-/// Builds the interface and then the app that embeds it, once per process.
-fn build_app() -> anyhow::Result<()> {
-    static OUTCOME: OnceLock<Result<(), String>> = OnceLock::new();
-    let outcome = OUTCOME.get_or_init(|| {
-        build_interface()
-            .and_then(|()| cargo_build(&["-p", "sealpost", "--bin", "sealpost-app"]))
-            .map_err(|error| format!("{error:#}"))
-    });
-    outcome.clone().map_err(anyhow::Error::msg)
-}
-
-/// Runs `npm run build` when the built interface is missing or older than its sources.
-fn build_interface() -> anyhow::Result<()> {
-    let top = workspace_folder();
-    let built = modified(&top.join("ui/dist/index.html"));
-    let newest = ["ui", "locales", "package.json", "vite.config.ts"]
-        .iter()
-        .filter_map(|part| newest_source(&top.join(part)))
-        .max();
-    if built.is_some() && built >= newest {
-        return Ok(());
-    }
-    if !top.join("node_modules").is_dir() {
-        npm(&["ci"])?;
-    }
-    npm(&["run", "build"])
-}
-
-fn npm(arguments: &[&str]) -> anyhow::Result<()> {
-    let mut command = Command::new("npm");
-    let status = command
-        .args(arguments)
-        .current_dir(workspace_folder())
-        .status();
-    let status = status.context("npm could not be started")?;
-    ensure!(status.success(), "npm {} failed", arguments.join(" "));
-    Ok(())
-}
-
-fn modified(path: &Path) -> Option<SystemTime> {
-    path.metadata()
-        .and_then(|metadata| metadata.modified())
-        .ok()
-}
-
-/// The newest change below `path`, built files and packages left out.
-fn newest_source(path: &Path) -> Option<SystemTime> {
-    let own = modified(path);
-    let Ok(entries) = std::fs::read_dir(path) else {
-        return own;
-    };
-    // A folder's own time changes when a build writes into it, so only files count.
-    entries
-        .flatten()
-        .filter(|entry| entry.file_name() != "dist" && entry.file_name() != "node_modules")
-        .filter_map(|entry| newest_source(&entry.path()))
-        .max()
-}
-
-fn cargo_build(arguments: &[&str]) -> anyhow::Result<()> {
+fn cargo_build() -> anyhow::Result<()> {
     let folder = target_folder()?;
     let profile = folder
         .file_name()
@@ -164,9 +91,7 @@ fn cargo_build(arguments: &[&str]) -> anyhow::Result<()> {
         .unwrap_or("debug");
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command
-        .arg("build")
-        .arg("--quiet")
-        .args(arguments)
+        .args(["build", "--quiet", "--bins"])
         .current_dir(workspace_folder());
     if profile != "debug" {
         command.args(["--profile", profile]);
@@ -182,8 +107,6 @@ fn cargo_build(arguments: &[&str]) -> anyhow::Result<()> {
         }
     }
     let status = command.status().context("cargo could not be started")?;
-    if !status.success() {
-        bail!("cargo build {} failed", arguments.join(" "));
-    }
+    ensure!(status.success(), "cargo build failed");
     Ok(())
 }
