@@ -55,14 +55,20 @@ pub fn blocking_until(what: &str, mut condition: impl FnMut() -> bool) {
 
 /// Like [`until_some`], but blocks the thread.
 #[track_caller]
-pub fn blocking_until_some<T>(what: &str, mut probe: impl FnMut() -> Option<T>) -> T {
+pub fn blocking_until_some<T>(what: &str, probe: impl FnMut() -> Option<T>) -> T {
+    match blocking_poll(probe) {
+        Some(value) => value,
+        None => timed_out(what),
+    }
+}
+
+/// Like [`blocking_until_some`], but returns `None` on timeout, for callers that report errors.
+pub fn blocking_poll<T>(mut probe: impl FnMut() -> Option<T>) -> Option<T> {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        if let Some(value) = probe() {
+        let value = probe();
+        if value.is_some() || Instant::now() >= deadline {
             return value;
-        }
-        if Instant::now() >= deadline {
-            timed_out(what);
         }
         std::thread::sleep(POLL_INTERVAL);
     }

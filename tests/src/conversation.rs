@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use rand_chacha::ChaCha20Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
+use sealpost_testkit::wait::TIMEOUT;
 use serde_json::Value;
 
 use crate::delivery_account::{DeliveryAccount, Tally};
@@ -19,8 +20,6 @@ use crate::device_process::{Device, RunningCommand, pair};
 use crate::program::target_folder;
 use crate::relay_process::RelayProcess;
 
-/// How long the last texts may take once all are queued and everything runs.
-const PATIENCE: Duration = Duration::from_secs(120);
 /// How long nothing more may come before the account is closed.
 const QUIET: Duration = Duration::from_millis(500);
 /// Lines typed ahead of what the device says it has stored.
@@ -131,16 +130,16 @@ impl<'a> Conversation<'a> {
     }
 
     fn go_on(&mut self) -> anyhow::Result<()> {
-        let mut deadline = Instant::now() + PATIENCE;
+        let mut deadline = Instant::now() + TIMEOUT;
         while !self.is_over() {
             self.listen_and_speak()?;
             self.kill_when_due()?;
             self.bring_relay_back()?;
             if self.queued() < self.total() {
-                deadline = Instant::now() + PATIENCE;
+                deadline = Instant::now() + TIMEOUT;
             } else if Instant::now() >= deadline {
                 bail!(
-                    "after {PATIENCE:?} not everything was shown: {}",
+                    "after {TIMEOUT:?} not everything was shown: {}",
                     self.tally()
                 );
             }
@@ -301,7 +300,7 @@ impl Speaker {
 
     /// Takes in the rest of what a device said that has ended.
     fn listen_to_the_end(&mut self) -> anyhow::Result<()> {
-        while let Some(object) = self.tail.next(PATIENCE)? {
+        while let Some(object) = self.tail.next(TIMEOUT)? {
             self.take_in(&object)?;
         }
         Ok(())

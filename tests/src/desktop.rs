@@ -6,16 +6,13 @@
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 use anyhow::Context as _;
 use sealpost_engine::discovery;
+use sealpost_testkit::wait::TIMEOUT;
 use tempfile::TempDir;
 
 use crate::process::{OwnedProcess, wait_until};
-
-/// How long a part of the desktop may take to come up.
-const PATIENCE: Duration = Duration::from_secs(120);
 
 /// What the keychain of a desktop is like.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -245,7 +242,7 @@ fn start_keychain(environment: &[(&'static str, String)]) -> anyhow::Result<Owne
         .context("the keychain has no input")?;
     input.write_all(b"a desktop's own password")?;
     drop(input);
-    wait_until("the Secret Service", PATIENCE, || {
+    wait_until("the Secret Service", || {
         store_probe(environment).then_some(())
     })?;
     Ok(keychain)
@@ -261,7 +258,7 @@ fn start_locked_keychain(environment: &[(&'static str, String)]) -> anyhow::Resu
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     let keychain = OwnedProcess::start("gnome-keyring-daemon", &mut command)?;
-    wait_until("the Secret Service", PATIENCE, || {
+    wait_until("the Secret Service", || {
         has_service(environment).then_some(())
     })?;
     Ok(keychain)
@@ -283,7 +280,7 @@ fn has_service(environment: &[(&'static str, String)]) -> bool {
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     OwnedProcess::start("dbus-send", &mut command)
-        .and_then(|mut ping| ping.wait(PATIENCE))
+        .and_then(|mut ping| ping.wait(TIMEOUT))
         .is_ok_and(|status| status.success())
 }
 
@@ -297,7 +294,7 @@ fn store_probe(environment: &[(&'static str, String)]) -> bool {
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     OwnedProcess::start("secret-tool", &mut command)
-        .and_then(|mut probe| probe.wait(PATIENCE))
+        .and_then(|mut probe| probe.wait(TIMEOUT))
         .is_ok_and(|status| status.success())
 }
 

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use sealpost_engine::discovery;
+use sealpost_testkit::wait::TIMEOUT;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -19,9 +20,6 @@ use crate::desktop::Desktop;
 use crate::process::OwnedProcess;
 use crate::program::Program;
 use crate::stepped_clock;
-
-/// How long a command may take.
-const PATIENCE: Duration = Duration::from_secs(120);
 
 /// The folder of the data: of any script, with blanks, and long.
 const DATA: &str = "\u{c6c5}\u{b514} äöü \u{7a7a} x, as long as names of people and of folders can \
@@ -67,6 +65,11 @@ impl Device {
             environment: Vec::new(),
             host: None,
         })
+    }
+
+    /// Runs later commands with another build of the client, on the same data.
+    pub fn use_program(&mut self, program: &Path) {
+        program.clone_into(&mut self.program);
     }
 
     /// Runs the device's programs on a host of a network that the test made, where they look
@@ -198,9 +201,9 @@ impl Device {
     pub fn run(&self, arguments: &[&str]) -> anyhow::Result<Outcome> {
         let mut running = self.start(arguments)?;
         running.end_input();
-        let status = running.process.wait(PATIENCE)?;
+        let status = running.process.wait(TIMEOUT)?;
         let mut said = Vec::new();
-        while let Some(object) = running.next(PATIENCE)? {
+        while let Some(object) = running.next(TIMEOUT)? {
             said.push(object);
         }
         let error = running.error()?;
@@ -318,7 +321,7 @@ impl RunningCommand {
     ///
     /// When the command ends or takes too long without it.
     pub fn wait_for(&mut self, wanted: &str) -> anyhow::Result<Value> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             match self
@@ -377,7 +380,7 @@ impl RunningCommand {
     ///
     /// When it doesn't end in time.
     pub fn terminate(&mut self) -> anyhow::Result<ExitStatus> {
-        self.process.terminate(PATIENCE)
+        self.process.terminate(TIMEOUT)
     }
 
     /// Waits for the command to end by itself.
@@ -386,7 +389,7 @@ impl RunningCommand {
     ///
     /// When it doesn't end in time.
     pub fn wait(&mut self) -> anyhow::Result<ExitStatus> {
-        self.process.wait(PATIENCE)
+        self.process.wait(TIMEOUT)
     }
 
     /// What the command has logged so far.

@@ -17,10 +17,10 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::time::Instant;
 
 use anyhow::{Context as _, anyhow, bail, ensure};
+use sealpost_testkit::wait::TIMEOUT;
 use serde_json::{Map, Value, json};
 
 use crate::desktop::Desktop;
-pub use crate::page::PATIENCE;
 use crate::page::{POLL, Page};
 use crate::port::free_ports;
 use crate::process::OwnedProcess;
@@ -127,7 +127,7 @@ impl AppWindow {
     ///
     /// When it doesn't end in time, or not well.
     pub fn close(mut self) -> anyhow::Result<()> {
-        let status = self.app.terminate(PATIENCE)?;
+        let status = self.app.terminate(TIMEOUT)?;
         ensure!(status.success(), "the app ended badly: {status}");
         Ok(())
     }
@@ -137,9 +137,9 @@ impl AppWindow {
     ///
     /// # Errors
     ///
-    /// When not exactly one can be read within the patience.
+    /// When not exactly one can be read in time.
     pub async fn scan_code(&self, path: &Path) -> anyhow::Result<String> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let read = read_qr_code(&self.screenshot(path).await?);
             if read.is_ok() || Instant::now() >= deadline {
@@ -172,13 +172,13 @@ impl AppWindow {
     ///
     /// # Errors
     ///
-    /// When it isn't within the patience; the error names `what` was waited for.
+    /// When it isn't in time; the error names `what` was waited for.
     pub async fn until_view(
         &self,
         what: &str,
         is_so: impl Fn(&Value) -> bool,
     ) -> anyhow::Result<Value> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             // A page that is being loaded can't ask yet.
             let view = self.invoke("view", json!({})).await.unwrap_or_default();
@@ -187,7 +187,9 @@ impl AppWindow {
             }
             if Instant::now() >= deadline {
                 let seen = self.seen().await;
-                bail!("waited {PATIENCE:?} in vain for {what}; the app tells {view}; {seen}");
+                bail!(
+                    "timed out after {TIMEOUT:?} waiting for {what}; the app tells {view}; {seen}"
+                );
             }
             tokio::time::sleep(POLL).await;
         }

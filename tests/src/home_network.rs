@@ -8,9 +8,9 @@
 use std::fs::File;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::TIMEOUT;
 use tempfile::TempDir;
 
 use crate::local_network::{enter, ip};
@@ -28,9 +28,6 @@ pub const RELAY_ADDRESS: &str = "192.168.77.20";
 
 /// The address of the computer that the test itself is on.
 pub const OWN_ADDRESS: &str = "192.168.77.10";
-
-/// How long a relay may take to start or to stop.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Makes the switch and the three computers, and goes on as the program that the arguments
 /// name.
@@ -177,7 +174,7 @@ impl HomeRelay {
             .stdout(log.try_clone()?)
             .stderr(log);
         relay.process = Some(OwnedProcess::start("sealpost-relay", &mut command)?);
-        wait_until("the relay", PATIENCE, || {
+        wait_until("the relay", || {
             relay.log().contains("Stop it with").then_some(())
         })
         .with_context(|| relay.log())?;
@@ -200,7 +197,7 @@ impl HomeRelay {
     /// When it doesn't stop in time, or not well.
     pub fn stop(&mut self) -> anyhow::Result<()> {
         let mut process = self.process.take().context("the relay doesn't run")?;
-        let status = process.terminate(PATIENCE)?;
+        let status = process.terminate(TIMEOUT)?;
         ensure!(status.success(), "the relay stopped badly: {status}");
         Ok(())
     }

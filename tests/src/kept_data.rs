@@ -67,7 +67,11 @@ pub struct UnderWay {
 
 impl UnderWay {
     /// Writes all of it on a device, and stops the relay on the way.
-    fn write(laptop: &Device, relay: &mut RelayProcess) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    ///
+    /// When a command fails.
+    pub fn write(laptop: &Device, relay: &mut RelayProcess) -> anyhow::Result<Self> {
         let in_place = |place| format!("In the {place} when this was kept");
         let written = Self {
             on_relay: in_place("relay"),
@@ -120,8 +124,8 @@ impl KeptData {
         receive(&laptop, GROUP, 3)?;
         laptop.run_well(&["group", "new", NOTES, "--relay", &address])?;
         write_texts(&laptop, NOTES, &["Written while nobody else was there"])?;
-        link(&laptop, &phone)?;
-        keep_wormhole(&laptop, &phone)?;
+        link(&laptop, &phone, WEB_URL)?;
+        keep_wormhole(&laptop, &phone, WEB_URL)?;
         let phone_texts = texts(&phone, GROUP)?;
         let under_way = UnderWay::write(&laptop, &mut relay)?;
         let backup = back_up(&laptop)?;
@@ -232,8 +236,12 @@ fn write_texts(device: &Device, group: &str, texts: &[&str]) -> anyhow::Result<(
     Ok(())
 }
 
-/// Makes a backup of a device.
-fn back_up(device: &Device) -> anyhow::Result<PathBuf> {
+/// Makes a backup of a device under [`PASSPHRASE`] and returns its path.
+///
+/// # Errors
+///
+/// When the command fails.
+pub fn back_up(device: &Device) -> anyhow::Result<PathBuf> {
     let backup = device.folder().join("backup");
     let passphrase = device.folder().join("passphrase");
     std::fs::write(&passphrase, PASSPHRASE)?;
@@ -247,9 +255,13 @@ fn back_up(device: &Device) -> anyhow::Result<PathBuf> {
     Ok(backup)
 }
 
-/// Lets two devices have a link with each other.
-fn link(laptop: &Device, phone: &Device) -> anyhow::Result<()> {
-    let mut new = laptop.start(&["link", "new", "--relay", WEB_URL])?;
+/// Pairs two devices by a link through the relay at `web_url`.
+///
+/// # Errors
+///
+/// When either side fails.
+pub fn link(laptop: &Device, phone: &Device, web_url: &str) -> anyhow::Result<()> {
+    let mut new = laptop.start(&["link", "new", "--relay", web_url])?;
     let code = new.wait_for("link_code")?;
     let code = code["url"].as_str().context("the code has no text")?;
     let mut join = phone.start(&["link", "join", code])?;
@@ -267,12 +279,16 @@ fn link(laptop: &Device, phone: &Device) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Lets two devices have a wormhole with each other that stays.
-fn keep_wormhole(laptop: &Device, phone: &Device) -> anyhow::Result<()> {
-    let mut new = laptop.start(&["wormhole", "keep", "new", "--relay", WEB_URL])?;
+/// Connects two devices by a lasting wormhole through the relay at `web_url`.
+///
+/// # Errors
+///
+/// When either side fails.
+pub fn keep_wormhole(laptop: &Device, phone: &Device, web_url: &str) -> anyhow::Result<()> {
+    let mut new = laptop.start(&["wormhole", "keep", "new", "--relay", web_url])?;
     let code = new.wait_for("kept_code")?;
     let code = code["code"].as_str().context("the code has no text")?;
-    let join = ["wormhole", "keep", "join", code, "--relay", WEB_URL];
+    let join = ["wormhole", "keep", "join", code, "--relay", web_url];
     let join = phone.start(&join)?;
     for mut side in [new, join] {
         side.wait_for("kept_made")?;

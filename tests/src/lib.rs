@@ -30,6 +30,7 @@
 //! | [`simulation`] | whole groups in one thread, without a program |
 //! | [`stepped_clock`] | the wall clock that a real program sees, moved |
 //! | [`terminal`] | what the programs of this crate say |
+//! | [`time_goal`] | how long a person should have to wait |
 //! | [`log_canary`] | words that no log may contain |
 
 pub mod conversation;
@@ -60,4 +61,5 @@ pub mod soak;
 pub mod stepped_clock;
 pub mod stream_account;
 pub mod terminal;
+pub mod time_goal;
 pub mod wormhole_simulation;

@@ -9,11 +9,8 @@ use anyhow::{Context as _, bail};
 use fantoccini::elements::Element;
 use fantoccini::{Client, ClientBuilder, Locator};
 use hyper_util::client::legacy::connect::HttpConnector;
+use sealpost_testkit::wait::TIMEOUT;
 use serde_json::{Map, Value, json};
-
-/// How long a thing on the screen may take to appear. It comes by itself, and this only decides
-/// how long a run takes that fails: a busy machine draws in its own time.
-pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// How often a wait looks again.
 pub(crate) const POLL: Duration = Duration::from_millis(25);
@@ -32,7 +29,7 @@ impl Page {
     ///
     /// When the driver doesn't listen, or the program shows no page in time.
     pub async fn open(port: u16, capabilities: Map<String, Value>) -> anyhow::Result<Self> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while std::net::TcpStream::connect(("127.0.0.1", port)).is_err() {
             if Instant::now() >= deadline {
                 bail!("the driver does not listen");
@@ -43,7 +40,7 @@ impl Page {
         builder.capabilities(capabilities);
         let address = format!("http://127.0.0.1:{port}");
         let connecting = builder.connect(&address);
-        let client = tokio::time::timeout(PATIENCE, connecting)
+        let client = tokio::time::timeout(TIMEOUT, connecting)
             .await
             .context("the program showed no page in time")?
             .context("the program showed no page")?;
@@ -62,14 +59,14 @@ impl Page {
     ///
     /// When it isn't shown in time.
     pub async fn element(&self, test_id: &str) -> anyhow::Result<Element> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             if let Some(element) = self.shown(test_id).await {
                 return Ok(element);
             }
             if Instant::now() >= deadline {
                 let seen = self.seen().await;
-                bail!("waited {PATIENCE:?} in vain for {test_id} to be shown; {seen}");
+                bail!("timed out after {TIMEOUT:?} waiting for {test_id} to be shown; {seen}");
             }
             tokio::time::sleep(POLL).await;
         }
@@ -89,7 +86,7 @@ impl Page {
     ///
     /// When it isn't shown in time or can't be clicked.
     pub async fn click(&self, test_id: &str) -> anyhow::Result<()> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             // A page that redraws may replace the element between the look and the click.
             self.element(test_id).await?;
@@ -192,14 +189,14 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// When it didn't within the patience; the error names `what` was waited for.
+    /// When it didn't in time; the error names `what` was waited for.
     pub async fn run_until(
         &self,
         what: &str,
         script: &str,
         arguments: Vec<Value>,
     ) -> anyhow::Result<Value> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let value = self.run(script, arguments.clone()).await?;
             if !value.is_null() && value != json!(false) {
@@ -207,7 +204,7 @@ impl Page {
             }
             if Instant::now() >= deadline {
                 let seen = self.seen().await;
-                bail!("waited {PATIENCE:?} in vain for {what}; {seen}");
+                bail!("timed out after {TIMEOUT:?} waiting for {what}; {seen}");
             }
             tokio::time::sleep(POLL).await;
         }
@@ -226,7 +223,7 @@ impl Page {
     ///
     /// # Errors
     ///
-    /// When the driver gives none, or not within the patience.
+    /// When the driver gives none, or not in time.
     pub async fn screenshot(&self, path: &Path) -> anyhow::Result<image::DynamicImage> {
         // Two frames: the first may still show what was there before.
         let frames = "const done = arguments[0]; \
@@ -235,7 +232,7 @@ impl Page {
             .execute_async(frames, Vec::new())
             .await
             .context("the page doesn't paint")?;
-        let png = tokio::time::timeout(PATIENCE, self.client.screenshot())
+        let png = tokio::time::timeout(TIMEOUT, self.client.screenshot())
             .await
             .context("the driver hangs on a screenshot")??;
         if let Some(folder) = path.parent() {

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::Context as _;
 use fantoccini::wd::TimeoutConfiguration;
+use sealpost_testkit::wait::TIMEOUT;
 use serde_json::{Map, Value, json};
 
 use crate::local_network::LocalNetwork;
@@ -54,7 +55,7 @@ impl Phone {
         let driver = OwnedProcess::start("chromedriver", &mut command)?;
         let browser = network.on_phone(&browser()?, folder)?;
         let page = Page::open(port, capabilities(&browser, folder)).await?;
-        let patience = TimeoutConfiguration::new(Some(crate::page::PATIENCE), None, None);
+        let patience = TimeoutConfiguration::new(Some(TIMEOUT), None, None);
         page.client().update_timeouts(patience).await?;
         Ok(Self {
             page,

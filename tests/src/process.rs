@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
+use sealpost_testkit::wait::{TIMEOUT, blocking_poll};
 
 /// How often a wait looks again.
 const POLL: Duration = Duration::from_millis(5);
@@ -187,22 +188,9 @@ pub fn child_of(parent: u32, is_program: impl Fn(&Path) -> bool) -> Option<Pid> 
 ///
 /// # Errors
 ///
-/// When it gave none within `patience`; the error names `what` was waited for.
-pub fn wait_until<T>(
-    what: &str,
-    patience: Duration,
-    mut probe: impl FnMut() -> Option<T>,
-) -> anyhow::Result<T> {
-    let deadline = Instant::now() + patience;
-    loop {
-        if let Some(value) = probe() {
-            return Ok(value);
-        }
-        if Instant::now() >= deadline {
-            bail!("waited {patience:?} in vain for {what}");
-        }
-        std::thread::sleep(POLL);
-    }
+/// On timeout; the error names `what` was waited for.
+pub fn wait_until<T>(what: &str, probe: impl FnMut() -> Option<T>) -> anyhow::Result<T> {
+    blocking_poll(probe).with_context(|| format!("timed out after {TIMEOUT:?} waiting for: {what}"))
 }
 
 #[cfg(test)]
@@ -224,7 +212,7 @@ mod tests {
         let grandchild: u32 = line.trim().parse().unwrap();
         assert!(is_alive(grandchild));
         drop(process);
-        wait_until("the end of the grandchild", Duration::from_secs(60), || {
+        wait_until("the end of the grandchild", || {
             (!is_alive(grandchild)).then_some(())
         })
         .unwrap();
@@ -257,7 +245,7 @@ mod tests {
             assert!(is_alive(process.id()));
             // Not collected before the end: a dead process that nobody collected has ended.
             kill_process(process.pid(), Signal::KILL).unwrap();
-            wait_until("the end of the crowd", Duration::from_secs(60), || {
+            wait_until("the end of the crowd", || {
                 (!is_alive(process.id())).then_some(())
             })
             .unwrap();

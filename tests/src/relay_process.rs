@@ -3,18 +3,15 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::TIMEOUT;
 use tempfile::TempDir;
 
 use crate::port::free_ports;
 use crate::process::{OwnedProcess, wait_until};
 use crate::program::Program;
 use crate::stepped_clock;
-
-/// How long the relay may take to start or to stop.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Settings for [`RelayProcess::start_with`] of a relay that takes whatever it is given, where
 /// the limits would refuse the load that something is about.
@@ -80,7 +77,12 @@ impl RelayProcess {
         Ok(relay)
     }
 
-    fn stopped(settings: &[(&'static str, &'static str)]) -> anyhow::Result<Self> {
+    /// A relay with an empty store that [`Self::resume`] has yet to start.
+    ///
+    /// # Errors
+    ///
+    /// When it can't be built or there is no temporary folder.
+    pub fn stopped(settings: &[(&str, &str)]) -> anyhow::Result<Self> {
         let folder = tempfile::Builder::new()
             .prefix("sealpost-relay-")
             .tempdir()?;
@@ -112,7 +114,7 @@ impl RelayProcess {
             .stdout(log.try_clone()?)
             .stderr(log);
         let mut process = OwnedProcess::start("sealpost-relay", &mut command)?;
-        wait_until("the relay", PATIENCE, || {
+        wait_until("the relay", || {
             let answers = |port| std::net::TcpStream::connect(("127.0.0.1", port)).is_ok();
             // A relay that ended will not answer; the log says why.
             let is_over = !process.is_running();
@@ -135,6 +137,11 @@ impl RelayProcess {
         Ok(())
     }
 
+    /// Uses another build of the relay from its next start on, with the same store and ports.
+    pub fn use_program(&mut self, program: &Path) {
+        program.clone_into(&mut self.program);
+    }
+
     /// Kills the relay with SIGKILL.
     pub fn kill(&mut self) {
         self.process = None;
@@ -147,7 +154,7 @@ impl RelayProcess {
     /// When it doesn't stop in time, or not well.
     pub fn stop(&mut self) -> anyhow::Result<()> {
         let mut process = self.process.take().context("the relay doesn't run")?;
-        let status = process.terminate(PATIENCE)?;
+        let status = process.terminate(TIMEOUT)?;
         ensure!(status.success(), "the relay stopped badly: {status}");
         Ok(())
     }

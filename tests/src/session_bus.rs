@@ -6,7 +6,6 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use zbus::blocking::connection::Builder;
@@ -16,9 +15,6 @@ use zbus::zvariant::{Dict, OwnedObjectPath, OwnedValue, Structure, Value};
 
 use crate::desktop::Desktop;
 use crate::process::wait_until;
-
-/// How long an answer on the bus may take.
-const PATIENCE: Duration = Duration::from_secs(120);
 
 fn lock<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
     value.lock().unwrap_or_else(PoisonError::into_inner)
@@ -123,7 +119,7 @@ impl TrayHost {
     ///
     /// When there is none in time.
     pub fn until_icon(&self) -> anyhow::Result<()> {
-        wait_until("an icon in the tray", PATIENCE, || self.item()).map(drop)
+        wait_until("an icon in the tray", || self.item()).map(drop)
     }
 
     /// The lines of the menu, separators left out.
@@ -165,7 +161,7 @@ impl TrayHost {
         is_so: impl Fn(&MenuLine) -> bool,
     ) -> anyhow::Result<MenuLine> {
         let what = format!("the line {label:?} of the tray");
-        wait_until(&what, PATIENCE, || self.line(label).ok().filter(&is_so))
+        wait_until(&what, || self.line(label).ok().filter(&is_so))
             .with_context(|| format!("{:?}", self.menu()))
     }
 
@@ -333,7 +329,7 @@ impl NotificationServer {
     ///
     /// When there is none in time.
     pub fn until(&self, what: &str, is_so: impl Fn(&Notice) -> bool) -> anyhow::Result<Notice> {
-        wait_until(what, PATIENCE, || self.notices().into_iter().find(&is_so))
+        wait_until(what, || self.notices().into_iter().find(&is_so))
             .with_context(|| format!("{:?}", self.notices()))
     }
 
@@ -349,7 +345,7 @@ impl NotificationServer {
         is_so: impl Fn(&Notice) -> bool,
     ) -> anyhow::Result<Notice> {
         let find = || self.notices().into_iter().skip(count).find(&is_so);
-        wait_until(what, PATIENCE, find).with_context(|| format!("{:?}", self.notices()))
+        wait_until(what, find).with_context(|| format!("{:?}", self.notices()))
     }
 
     /// Does what a click on a notification does.

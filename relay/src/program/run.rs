@@ -220,7 +220,6 @@ fn stop_signal() -> std::io::Result<impl Future<Output = ()>> {
 mod tests {
     use std::future::{pending, ready};
     use std::sync::mpsc;
-    use std::time::Duration;
 
     use sealpost_protocol::key::NoiseSecret;
 

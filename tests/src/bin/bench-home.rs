@@ -11,6 +11,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::{Device, RunningCommand};
 use sealpost_tests::driver::AppWindow;
@@ -28,9 +29,6 @@ const IDLE_SECONDS: u64 = 60;
 
 /// What is left to do after a start is no idle work.
 const SETTLING: Duration = Duration::from_secs(20);
-
-/// How long anything else may take.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The share of one processor that a device may take, in per cent.
 const GOAL: &str = "0.1 %";
@@ -75,7 +73,7 @@ async fn measure() -> anyhow::Result<()> {
     }
     let client = client(&address)?;
     let tail = client.start(&["tail"])?;
-    wait_until("the phones", PATIENCE, || {
+    wait_until("the phones", || {
         let mut lists = phones.iter().map(|(_, phone)| phone.log());
         let is_there = |log: anyhow::Result<String>| log.is_ok_and(|log| !log.is_empty());
         lists.all(is_there).then_some(())
@@ -92,7 +90,7 @@ async fn measure() -> anyhow::Result<()> {
     ])
     .await?;
     drop((tail, followed));
-    app.terminate(PATIENCE)?;
+    app.terminate(TIMEOUT)?;
     Ok(())
 }
 

@@ -20,9 +20,10 @@ mod waiting;
 use anyhow::{Context as _, ensure};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::invitation::Invitation;
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::relay_session::RelaySession;
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
@@ -65,7 +66,7 @@ async fn tray_and_notifications_lead_to_the_right_place() {
 
     let app = window.app_id();
     tray.choose("Quit").unwrap();
-    wait_until("the end of the app", PATIENCE, || {
+    wait_until("the end of the app", || {
         (!sealpost_tests::process::is_alive(app)).then_some(())
     })
     .unwrap();
@@ -228,7 +229,7 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
     tray.until_line("No group yet", |_| true).unwrap();
     assert!(app.is_running());
     tray.choose("Quit").unwrap();
-    let status = app.wait(PATIENCE).unwrap();
+    let status = app.wait(TIMEOUT).unwrap();
     assert!(status.success(), "{status}");
 }
 
@@ -242,7 +243,7 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
     // The tray starts after the app.
     let tray = TrayHost::start(&stage.desktop).unwrap();
     tray.until_icon().unwrap();
-    hidden.terminate(PATIENCE).unwrap();
+    hidden.terminate(TIMEOUT).unwrap();
 
     let link = "trueseal://somewhere";
     let window = stage.open(&["--hidden", link]).await.unwrap();
@@ -272,5 +273,5 @@ async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
     stage.until_property("WM_STATE", "Iconic").unwrap();
     stage.start_again(&[]).unwrap();
     stage.until_on_screen(true).unwrap();
-    assert!(app.terminate(PATIENCE).unwrap().success());
+    assert!(app.terminate(TIMEOUT).unwrap().success());
 }

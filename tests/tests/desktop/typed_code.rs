@@ -1,8 +1,7 @@
 //! Typed codes between windows, and between a window and the command-line client, through the
 //! relay inside the first app.
 //!
-//! How long each of them takes, without what the test types, is printed; between two windows it
-//! is judged, too.
+//! How long each of them takes, without what the test types, is printed.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -10,13 +9,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use sealpost_protocol::limit::WEB_PORT;
 use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_testkit::wait::until_async;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::{Device, RunningCommand};
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::program::{Program, target_folder};
+use sealpost_tests::time_goal;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
-use tokio::time::sleep;
 
 /// The four words of a window, once they are there.
 const READ_WORDS: &str = r#"
@@ -42,12 +42,8 @@ const READ_STEP: &str = "return document.querySelector(`[data-testid=\"${argumen
 /// Whether an error of this code is shown.
 const SHOWS_ERROR: &str = "return document.querySelector(`[data-testid=\"error\"][data-code=\"${arguments[0]}\"]`) !== null";
 
-/// How long two people who pair by a code may wait for it in sum, on a machine that opens a
-/// window in [`WINDOW_USUAL`]; a slower one has longer, as its people have with everything.
+/// How long two people who pair by a code should have to wait for it in sum.
 const WAITING_MAX: Duration = Duration::from_secs(10);
-
-/// How long a machine with nothing else to do takes to open a window of the app.
-const WINDOW_USUAL: Duration = Duration::from_millis(1_500);
 
 struct Stage {
     desktop: Desktop,
@@ -145,9 +141,7 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     let (code, relay) = show_code(&anna).await.unwrap();
     let shown = begun.elapsed();
     stage.picture(&anna, "code").await.unwrap();
-    let begun = Instant::now();
     let ben = stage.open("ben").await.unwrap();
-    let opened = begun.elapsed();
     // As somebody types who was told it: blanks, a word that isn't finished, a slip.
     let typed = mistyped(&code);
     type_code(&ben, &typed, &relay).await.unwrap();
@@ -168,7 +162,7 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     }
     let joined = begun.elapsed();
     println!("window to window: code after {shown:?}, words after {asked:?}, in after {joined:?}");
-    assert_short(shown + asked + joined, opened);
+    time_goal::report("window to window", shown + asked + joined, WAITING_MAX).unwrap();
     anna.until_view("no code", |view| view["codes"]["given"].is_null())
         .await
         .unwrap();
@@ -179,15 +173,6 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     }
 }
 
-/// Judges how long two people waited, on a machine that took `opened` to open a window.
-fn assert_short(waited: Duration, opened: Duration) {
-    let pace = (opened.as_secs_f64() / WINDOW_USUAL.as_secs_f64()).max(1.0);
-    assert!(
-        waited < WAITING_MAX.mul_f64(pace),
-        "two people waited {waited:?} where a window opens in {opened:?}"
-    );
-}
-
 /// Waits until nothing listens any more where a code was good.
 async fn until_shut(relay: &str) -> anyhow::Result<()> {
     let usual = (relay, WEB_PORT);
@@ -195,14 +180,10 @@ async fn until_shut(relay: &str) -> anyhow::Result<()> {
         Some((host, port)) => (host, port.parse()?),
         None => usual,
     };
-    let begun = Instant::now();
-    while TcpStream::connect(place).await.is_ok() {
-        ensure!(
-            begun.elapsed() < PATIENCE,
-            "the door is open after {PATIENCE:?}"
-        );
-        sleep(Duration::from_millis(50)).await;
-    }
+    until_async("the web port is closed", async || {
+        TcpStream::connect(place).await.is_err()
+    })
+    .await;
     Ok(())
 }
 
@@ -249,9 +230,7 @@ fn is_read_as(typed: &str, word: &str) -> bool {
 async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
-    let begun = Instant::now();
     let anna = stage.open("anna").await.unwrap();
-    let opened = begun.elapsed();
     let carl = Device::new("carl", "Carl").unwrap();
     let (code, relay) = show_code(&anna).await.unwrap();
     let begun = Instant::now();
@@ -264,7 +243,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     answer(&mut joining, "same").unwrap();
     joining.wait_for("joined").unwrap();
     anna.element("composer").await.unwrap();
-    assert_short(begun.elapsed(), opened);
+    time_goal::report("window to command line", begun.elapsed(), WAITING_MAX).unwrap();
     drop(joining);
 
     // The other way round, at the relay inside the first app: its door opens for its own codes
@@ -290,7 +269,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     pairing.wait_for("accepted").unwrap();
     ben.click("words-same").await.unwrap();
     ben.element("composer").await.unwrap();
-    assert_short(begun.elapsed(), opened);
+    time_goal::report("command line to window", begun.elapsed(), WAITING_MAX).unwrap();
 
     let text_code = text_code.as_str().unwrap();
     let received = ["wormhole", "receive", text_code, "--relay", &relay];

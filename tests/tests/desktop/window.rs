@@ -15,8 +15,9 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::log_canary::LogCanary;
 use sealpost_tests::program::{Program, target_folder};
 use serde_json::{Value, json};
@@ -245,7 +246,7 @@ impl Stage {
     /// Waits until `reader` shows all that both wrote, then checks order and number.
     async fn check_rows(&self, reader: &Person, other: &Person) -> anyhow::Result<()> {
         let total = reader.written.len() + other.written.len();
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         let rows = loop {
             let rows = reader.rows().await?;
             let on_relay = |row: &Row| row.state.as_deref().is_none_or(|state| state == "onRelay");

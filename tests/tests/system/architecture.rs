@@ -20,7 +20,7 @@ struct CrateRule {
     sentence: &'static str,
 }
 
-const CRATE_RULES: [CrateRule; 8] = [
+const CRATE_RULES: [CrateRule; 9] = [
     CrateRule {
         name: "sealpost-protocol",
         may_use: &[],
@@ -30,30 +30,36 @@ const CRATE_RULES: [CrateRule; 8] = [
     CrateRule {
         name: "sealpost-engine",
         may_use: &["sealpost-protocol"],
-        tests_may_use: &["sealpost-relay"],
+        tests_may_use: &["sealpost-relay", "sealpost-testkit"],
         sentence: "the engine knows only the protocol, and only its tests know the relay",
     },
     CrateRule {
         name: "sealpost-relay",
         may_use: &["sealpost-protocol"],
-        tests_may_use: &[],
+        tests_may_use: &["sealpost-testkit"],
         sentence: "the relay knows only the protocol, and nothing of the engine",
     },
     CrateRule {
         name: "sealpost-cli",
         may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay"],
-        tests_may_use: &[],
+        tests_may_use: &["sealpost-testkit"],
         sentence: "the command-line client stands on the engine and the relay, not on the app",
     },
     CrateRule {
         name: "sealpost",
         may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay"],
-        tests_may_use: &[],
+        tests_may_use: &["sealpost-testkit"],
         sentence: "the app is a shell around the engine and the relay, and uses no other program",
     },
     CrateRule {
-        name: "sealpost-tests",
+        name: "sealpost-testkit",
         may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay"],
+        tests_may_use: &[],
+        sentence: "the testkit holds fixtures for the engine and the relay, and starts no program",
+    },
+    CrateRule {
+        name: "sealpost-tests",
+        may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay", "sealpost-testkit"],
         tests_may_use: &[],
         sentence: "the whole-system tests drive the app and the client from outside",
     },
@@ -66,7 +72,7 @@ const CRATE_RULES: [CrateRule; 8] = [
     CrateRule {
         name: "sealpost-fuzz",
         may_use: &["sealpost-protocol", "sealpost-relay"],
-        tests_may_use: &[],
+        tests_may_use: &["sealpost-testkit"],
         sentence: "fuzzing feeds what takes bytes from outside, and nothing stands on it",
     },
 ];
@@ -148,12 +154,13 @@ const IMPURE: [(&str, &str); 19] = [
 ];
 
 /// Folders that hold the project's own code.
-const CODE: [&str; 10] = [
+const CODE: [&str; 11] = [
     "protocol",
     "engine",
     "relay",
     "cli",
     "src-tauri",
+    "testkit",
     "tests",
     "bench",
     "fuzz",
@@ -216,6 +223,7 @@ fn no_source_imports_where_it_must_not() {
         ("relay", "sealpost-relay"),
         ("cli", "sealpost-cli"),
         ("src-tauri", "sealpost"),
+        ("testkit", "sealpost-testkit"),
         ("tests", "sealpost-tests"),
         ("bench", "sealpost-bench"),
         ("fuzz", "sealpost-fuzz"),
@@ -225,7 +233,7 @@ fn no_source_imports_where_it_must_not() {
         for file in files_below(folder, &["rs"]) {
             let code = code_of(&file);
             for other in [
-                "protocol", "engine", "relay", "cli", "app", "tests", "bench", "fuzz",
+                "protocol", "engine", "relay", "cli", "app", "testkit", "tests", "bench", "fuzz",
             ] {
                 let is_own = folder == other || (folder == "src-tauri" && other == "app");
                 let allowed = rule.allows(&format!("sealpost-{other}"), is_test(&file));

@@ -9,7 +9,6 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Duration;
 
 use sealpost_tests::device_process::{Device, RunningCommand};
 use sealpost_tests::port::free_ports;
@@ -19,12 +18,9 @@ use sealpost_tests::relay_process::RelayProcess;
 /// A user who owns nothing, for what root may do anywhere.
 const NOBODY: u32 = 65_534;
 
-/// How long a program may be busy.
-const PATIENCE: Duration = Duration::from_secs(60);
-
 /// What a person reads after a command, with its exit code in front.
 fn read(command: &mut Command) -> String {
-    let output = wait_until("a program that can be run", PATIENCE, || {
+    let output = wait_until("a program that can be run", || {
         match command.output() {
             // A copy of it is still open for writing in a process that another test just forked.
             Err(error) if error.kind() == ErrorKind::ExecutableFileBusy => None,

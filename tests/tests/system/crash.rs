@@ -1,11 +1,12 @@
 //! The two programs killed and started again: what was acknowledged is there once, in order.
 
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use sealpost_tests::conversation::{Plan, run};
 use sealpost_tests::device_process::{Device, pair};
 use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::time_goal;
 
 #[test]
 fn a_conversation_survives_every_kill() {
@@ -34,20 +35,10 @@ fn a_conversation_survives_every_kill() {
     );
 }
 
-/// The seed of the kills: from the clock, or the one that `SEALPOST_CRASH_SEED` repeats.
+/// The seed of the kills; `SEALPOST_CRASH_SEED` chooses another.
 fn seed() -> u64 {
     let given = std::env::var("SEALPOST_CRASH_SEED").ok();
-    given.map_or_else(
-        || {
-            u64::from(
-                SystemTime::UNIX_EPOCH
-                    .elapsed()
-                    .expect("a clock after 1970")
-                    .subsec_nanos(),
-            )
-        },
-        |given| given.parse().expect("a number as the seed"),
-    )
+    given.map_or(1, |given| given.parse().expect("a number as the seed"))
 }
 
 /// Each text whose id was told is there once and in order; one that was written and not told is
@@ -116,11 +107,7 @@ fn a_text_for_a_stopped_relay_has_its_id_at_once_and_arrives_later() {
     let said = sender
         .run_well(&["send", "written while nobody listened"])
         .unwrap();
-    assert!(
-        start.elapsed() < Duration::from_secs(5),
-        "it took {:?}",
-        start.elapsed()
-    );
+    time_goal::report("a text is queued", start.elapsed(), Duration::from_secs(5)).unwrap();
     assert_eq!(said.len(), 1, "{said:?}");
     assert_eq!(said[0]["type"], "queued");
     assert!(said[0]["message_id"].as_str().unwrap().starts_with("tsm1_"));

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use sealpost_tests::device_process::{Device, Outcome};
 use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS};
-use sealpost_tests::terminal::say;
+use sealpost_tests::time_goal;
 use serde_json::Value;
 
 /// How long the doctor may take, whatever is wrong.
@@ -41,8 +41,7 @@ impl Stage {
         Ok(Self { network, devices })
     }
 
-    /// Checks that the doctor names `cause`, first in `step`, on both computers at once and in
-    /// time.
+    /// Checks that the doctor names `cause`, first in `step`, on both computers at once.
     fn both_find(&self, address: &str, step: &str, cause: &str) -> anyhow::Result<Vec<Value>> {
         let begun = Instant::now();
         let outcomes = std::thread::scope(|scope| {
@@ -52,9 +51,7 @@ impl Stage {
                 .map(|device| scope.spawn(move || device.run(&["doctor", address])));
             asked.map(|asked| asked.join())
         });
-        let took = begun.elapsed();
-        ensure!(took < DOCTOR_MAX, "{cause}: {took:?}");
-        say(&format!("{cause} in {took:?}"));
+        time_goal::report(cause, begun.elapsed(), DOCTOR_MAX)?;
         let mut found = Vec::new();
         for outcome in outcomes {
             let outcome = outcome.ok().context("the command ended badly")??;

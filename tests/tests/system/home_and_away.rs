@@ -5,11 +5,10 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::ensure;
 use sealpost_tests::device_process::{Device, RunningCommand, pair};
 use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, RELAY_HOST};
 use sealpost_tests::local_network::ip;
-use sealpost_tests::terminal::say;
+use sealpost_tests::time_goal;
 
 /// The relay's address elsewhere, and that of what leads on from there, to nobody.
 const RELAY_AWAY: &str = "10.99.0.20";
@@ -65,10 +64,7 @@ fn message(tails: &mut [RunningCommand; 2], text: &str) -> anyhow::Result<()> {
     let [from, to] = tails;
     from.type_line(text)?;
     while to.wait_for("message")?["text"] != text {}
-    let took = begun.elapsed();
-    say(&format!("{text} after {took:?}"));
-    ensure!(took < BACK_MAX, "{text} after {took:?}");
-    Ok(())
+    time_goal::report(text, begun.elapsed(), BACK_MAX)
 }
 
 #[test]

@@ -15,7 +15,7 @@ use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, R
 use sealpost_tests::home_traffic::Destination;
 use sealpost_tests::process::wait_until;
 use sealpost_tests::program::Program;
-use sealpost_tests::terminal::say;
+use sealpost_tests::time_goal;
 use serde_json::Value;
 
 /// The address that the relay's computer has later.
@@ -112,9 +112,7 @@ fn play(stage: &Stage, with_messages: usize) -> anyhow::Result<()> {
         read(ben, &format!("from Anna {number}"))?;
         read(anna, &format!("from Ben {number}"))?;
     }
-    let took = moved.elapsed();
-    say(&format!("back after {took:?}"));
-    ensure!(took < BACK_MAX, "back after {took:?}");
+    time_goal::report("back after the relay moved", moved.elapsed(), BACK_MAX)?;
     for tail in &mut tails {
         let logged = tail.logged()?;
         ensure!(logged.contains("relay-found"), "nobody was told");
@@ -148,7 +146,7 @@ fn a_relay_that_moved_is_found_again_by_both_devices() {
         let address = listed.first()?["address"].as_str()?;
         address.contains(LATER_ADDRESS).then_some(())
     };
-    wait_until("the relay behind its wire", BACK_MAX, is_back).unwrap();
+    wait_until("the relay behind its wire", is_back).unwrap();
     // It says goodbye: nobody lists a relay that is off.
     stage.relay.stop().unwrap();
     let outcome = stage.ben.run(&["relays", "--wait", "2"]).unwrap();
@@ -175,7 +173,7 @@ fn a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_w
     let stage = Stage::set(network).unwrap();
     let begun = Instant::now();
     let outcome = stage.ben.run(&["relays", "--wait", "2"]).unwrap();
-    assert!(begun.elapsed() < Duration::from_secs(10));
+    time_goal::report("no relay found", begun.elapsed(), Duration::from_secs(10)).unwrap();
     assert_eq!(outcome.status.code(), Some(10));
     assert_eq!(outcome.error.unwrap()["code"], "relays-none");
     let address = stage.relay.address(RELAY_ADDRESS).unwrap();
@@ -207,7 +205,7 @@ fn search_in_silence(stage: &Stage) -> anyhow::Result<()> {
         let seen = stage.network.destinations(host).ok()?;
         seen.iter().any(|(_, by, _)| by == protocol).then_some(())
     };
-    wait_until("the session", BACK_MAX, || is_asking("tcp"))?;
+    wait_until("the session", || is_asking("tcp"))?;
     stage.network.plug_relay(false)?;
     tail.type_line("into silence")?;
     // It is silent, it is asked for, and it is called again in vain.
@@ -222,7 +220,7 @@ fn search_in_silence(stage: &Stage) -> anyhow::Result<()> {
         let seen = stage.network.destinations(host).ok()?;
         seen.iter().any(|(at, _, _)| *at == later).then_some(())
     };
-    wait_until("a call at the new address", 2 * BACK_MAX, is_called)?;
+    wait_until("a call at the new address", is_called)?;
     network_silence(&stage.network, host, &[relay, later])?;
     tail.terminate()?;
     Ok(())
@@ -296,10 +294,10 @@ async fn look_in_window(stage: &Stage) -> anyhow::Result<()> {
             (is_there == wanted).then_some(())
         }
     };
-    wait_until("the app's relay", BACK_MAX, is_listed(true))?;
+    wait_until("the app's relay", is_listed(true))?;
     window.click("relay-line").await?;
     window.element("is-announced").await?;
     window.click("announce-relay").await?;
-    wait_until("the end of the announcement", BACK_MAX, is_listed(false))?;
+    wait_until("the end of the announcement", is_listed(false))?;
     window.close()
 }

@@ -8,7 +8,6 @@
 )]
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::clock::SteppedClock;
@@ -19,11 +18,10 @@ use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{BoxFuture, Engine, OpenOptions};
 use sealpost_protocol::frame::Refusal;
+use sealpost_testkit::wait::until_async;
 use sealpost_tests::hostile_relay::{Answer, Disturbance, HostileRelay};
 
-/// A condition that hasn't come true by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
-/// Looks of [`until`] between two attempts to connect, about a second.
+/// Looks of [`until_async`] between two attempts to connect, about a second.
 const LOOKS_PER_RECONNECT: u32 = 200;
 const START_MS: u64 = 1_790_812_800_000;
 const HOUR_MS: u64 = 60 * 60 * 1_000;
@@ -31,20 +29,11 @@ const DAY_MS: u64 = 24 * HOUR_MS;
 /// Where an Envelope's version stands.
 const VERSION_AT: usize = 35;
 
-async fn until(what: &str, mut condition: impl AsyncFnMut() -> bool) {
-    let wait = async {
-        while !condition().await {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(PATIENCE, wait).await.expect(what);
-}
-
-/// As [`until`], while sessions are started afresh: the clocks stand, so only that ends a
+/// As [`until_async`], while sessions are started afresh: the clocks stand, so only that ends a
 /// delay. They get a while to come up on a busy machine.
 async fn until_reconnected(engine: &Engine, what: &str, mut condition: impl AsyncFnMut() -> bool) {
     let mut looks = 0;
-    until(what, async || {
+    until_async(what, async || {
         if looks % LOOKS_PER_RECONNECT == 0 {
             engine.reconnect();
         }
@@ -97,7 +86,7 @@ impl Device {
     /// that looks alive, and for whose silence no test waits.
     async fn until_woken(&self, what: &str, mut condition: impl AsyncFnMut() -> bool) {
         let mut looks = 0;
-        until(what, async || {
+        until_async(what, async || {
             if looks % LOOKS_PER_RECONNECT == 0 {
                 self.clock.advance(HOUR_MS);
                 self.engine.wake();
@@ -118,7 +107,7 @@ impl Device {
     }
 
     async fn until_shown(&self, texts: &[&str]) {
-        until("the texts are shown", async || {
+        until_async("the texts are shown", async || {
             self.shown().await.len() >= texts.len()
         })
         .await;
@@ -144,13 +133,13 @@ impl Scene {
             let window = a.engine.pairing().window?;
             window.requests.first().map(|request| request.id)
         };
-        until("a request arrives", async || request().is_some()).await;
+        until_async("a request arrives", async || request().is_some()).await;
         a.engine.accept(request().unwrap()).await.unwrap();
-        until("the joiner is a member", async || {
+        until_async("the joiner is a member", async || {
             b.engine.status() == Status::Member
         })
         .await;
-        until("the joiner knows its words", async || {
+        until_async("the joiner knows its words", async || {
             let join = b.engine.pairing().join;
             join.is_none_or(|join| join.words.is_some())
         })
@@ -167,7 +156,7 @@ impl Scene {
         self.relay.forward(false);
         let before = self.relay.pushed().len();
         self.a.engine.send_text(text).await.unwrap();
-        until("it is pushed", async || self.relay.pushed().len() > before).await;
+        until_async("it is pushed", async || self.relay.pushed().len() > before).await;
         self.relay.forward(true);
         self.relay.pushed().last().unwrap().1.clone()
     }
@@ -175,7 +164,7 @@ impl Scene {
     /// Delivers to the reader and waits for its acknowledgement.
     async fn deliver(&self, envelope: Vec<u8>) {
         let blob = self.relay.deliver(self.b.engine.me().keys.noise, envelope);
-        until("it is acknowledged", async || {
+        until_async("it is acknowledged", async || {
             self.relay.acknowledged().contains(&blob)
         })
         .await;
@@ -214,7 +203,7 @@ async fn what_is_readdressed_is_read_by_nobody() {
     renamed[2..34].copy_from_slice(author.as_bytes());
     for envelope in [kept, renamed] {
         let blob = scene.relay.deliver(author, envelope);
-        until("it is acknowledged", async || {
+        until_async("it is acknowledged", async || {
             scene.relay.acknowledged().contains(&blob)
         })
         .await;
@@ -247,8 +236,8 @@ async fn an_invented_ack_costs_that_message_and_no_other() {
     scene.relay.answer_with(Answer::AckAndDrop);
     let before = scene.relay.pushed().len();
     scene.a.engine.send_text("dropped").await.unwrap();
-    until("it is pushed", async || scene.relay.pushed().len() > before).await;
-    until("the outbox is empty", async || {
+    until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
+    until_async("the outbox is empty", async || {
         scene.a.engine.outbox_copies().await.unwrap() == 0
     })
     .await;
@@ -282,7 +271,7 @@ async fn invented_newer_versions_are_held_in_bounds_and_said() {
         blobs.push(scene.relay.deliver(reader, newer));
     }
     let (oldest, held) = blobs.split_at(30);
-    until("the oldest give way", async || {
+    until_async("the oldest give way", async || {
         let taken = scene.relay.acknowledged();
         oldest.iter().all(|blob| taken.contains(blob))
     })
@@ -353,7 +342,7 @@ async fn numbers_of_blobs_that_lie_change_nothing() {
     for (blob, envelope) in deliveries {
         let before = scene.relay.acknowledged().len();
         scene.relay.deliver_as(reader, blob, envelope.clone());
-        until("it is acknowledged", async || {
+        until_async("it is acknowledged", async || {
             let acknowledged = scene.relay.acknowledged();
             acknowledged.len() > before && acknowledged.contains(&blob)
         })
@@ -396,7 +385,7 @@ async fn answers_that_are_none_leave_a_message_in_the_outbox() {
         let before = scene.relay.pushed().len();
         let text = format!("under {answer:?}");
         scene.a.engine.send_text(&text).await.unwrap();
-        until("it is pushed", async || scene.relay.pushed().len() > before).await;
+        until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
         assert_eq!(scene.a.engine.outbox_copies().await.unwrap(), 1);
         scene.relay.answer_with(Answer::Ack);
         texts.push(text);
@@ -416,7 +405,7 @@ async fn an_ack_before_its_push_is_an_invented_one() {
     scene.a.engine.reconnect();
     let before = scene.relay.pushed().len();
     scene.a.engine.send_text("dropped or late").await.unwrap();
-    until("it is pushed", async || scene.relay.pushed().len() > before).await;
+    until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
     scene.relay.answer_with(Answer::Ack);
     scene.a.engine.send_text("later").await.unwrap();
     until_reconnected(&scene.a.engine, "the other arrives", async || {
@@ -443,7 +432,7 @@ async fn a_refusal_that_lies_is_said_to_the_sender() {
     ] {
         scene.relay.answer_with(Answer::Refuse(refusal));
         scene.a.engine.send_text("refused").await.unwrap();
-        until("the sender is told", async || {
+        until_async("the sender is told", async || {
             scene.a.issues(code).await == 1
         })
         .await;

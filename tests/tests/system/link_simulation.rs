@@ -1,24 +1,23 @@
-//! The fault model of links (specification 13.3): 400 histories per row of its table.
+//! The fault model of links (specification 13.3): the same histories for each row of its table.
 //!
 //! `SEALPOST_LINK_HISTORIES=n` sets how many, `SEALPOST_LINK_FIRST=n` from which seed on.
 //! `make sim-link` runs for long.
 
 use sealpost_tests::link_simulation::{Account, Row, Rules, run_many};
 
-/// Histories per row in a normal test run.
-const HISTORIES: u64 = 400;
+use crate::histories::{Histories, number_from};
+
+const HISTORIES: Histories = Histories {
+    gate: 30,
+    full: 400,
+};
 
 /// The first seed: the same histories in every run, so that a red test says something new.
 const FIRST_SEED: u64 = 1;
 
-fn from_environment(name: &str, default: u64) -> u64 {
-    let text = std::env::var(name).ok();
-    text.and_then(|text| text.parse().ok()).unwrap_or(default)
-}
-
 fn account(row: Row, rules: Rules) -> Account {
-    let histories = from_environment("SEALPOST_LINK_HISTORIES", HISTORIES).max(1);
-    let first = from_environment("SEALPOST_LINK_FIRST", FIRST_SEED);
+    let histories = HISTORIES.count("SEALPOST_LINK_HISTORIES");
+    let first = number_from("SEALPOST_LINK_FIRST").unwrap_or(FIRST_SEED);
     run_many(row, rules, first, histories)
 }
 

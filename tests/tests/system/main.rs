@@ -9,6 +9,7 @@ mod delivery_issues;
 mod doctor;
 mod documents;
 mod held_flood;
+mod histories;
 mod home_and_away;
 mod home_network;
 mod hostile_relay;

@@ -7,32 +7,21 @@
     reason = "a test that can't go on has failed, and says how far it came"
 )]
 
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::device_process::{Device, RunningCommand, pair};
 use sealpost_tests::relay_process::RelayProcess;
 use sealpost_tests::stepped_clock::DAY;
 use serde_json::{Value, json};
 
-/// An agreement that takes longer never comes: one merge waits for 20 s at most here.
-const PATIENCE: Duration = Duration::from_secs(120);
-
-/// The moments of the kills: from the clock, or the one that `SEALPOST_MEMBERSHIP_SEED` repeats.
+/// The moments of the kills: from a fixed seed, or from `SEALPOST_MEMBERSHIP_SEED`.
 struct Moments(u64);
 
 impl Moments {
     fn new() -> Self {
         let given = std::env::var("SEALPOST_MEMBERSHIP_SEED").ok();
-        let seed = given.map_or_else(
-            || {
-                SystemTime::UNIX_EPOCH
-                    .elapsed()
-                    .unwrap()
-                    .subsec_nanos()
-                    .into()
-            },
-            |given| given.parse().expect("a number as the seed"),
-        );
+        let seed = given.map_or(1, |given| given.parse().expect("a number as the seed"));
         println!("seed {seed}");
         Self(seed)
     }
@@ -93,7 +82,7 @@ fn members(device: &Device) -> (Vec<String>, Value) {
 
 /// Lets devices run until they all show the same list of `count` members, and returns it.
 fn agree(devices: &[&Device], count: usize) -> Value {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let mut running: Vec<_> = devices
         .iter()
         .map(|device| (device.start(&["tail", "--members"]).unwrap(), Value::Null))

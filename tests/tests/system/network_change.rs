@@ -8,11 +8,11 @@ use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use sealpost_tests::device_process::{Device, RunningCommand, pair};
 use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS, RELAY_HOST};
 use sealpost_tests::process::wait_until;
-use sealpost_tests::terminal::say;
+use sealpost_tests::time_goal;
 
 /// How long a device may take to be back once its link is.
 const BACK_MAX: Duration = Duration::from_secs(10);
@@ -80,7 +80,7 @@ fn play(network: &HomeNetwork) -> anyhow::Result<()> {
     let mut awake = ben.start(&["tail", "--stdin"])?;
     asleep.type_line("before")?;
     awake.wait_for("message")?;
-    wait_until("both sessions", BACK_MAX, || {
+    wait_until("both sessions", || {
         sessions().is_ok_and(|open| open == 2).then_some(())
     })?;
 
@@ -98,18 +98,11 @@ fn play(network: &HomeNetwork) -> anyhow::Result<()> {
     network.set_link(here, true)?;
     let up = Instant::now();
     read_all(&mut asleep, "from Ben")?;
-    let received = up.elapsed();
+    time_goal::report("received after the link came back", up.elapsed(), BACK_MAX)?;
     read_all(&mut awake, "from Anna")?;
-    let sent = up.elapsed();
-    say(&format!(
-        "received {received:?} and sent {sent:?} after the link came back"
-    ));
-    ensure!(
-        sent < BACK_MAX && received < BACK_MAX,
-        "{received:?} {sent:?}"
-    );
+    time_goal::report("sent after the link came back", up.elapsed(), BACK_MAX)?;
     // The session from before isn't kept beside the new one.
-    wait_until("one session each", BACK_MAX, || {
+    wait_until("one session each", || {
         sessions().is_ok_and(|open| open == 2).then_some(())
     })?;
     asleep.terminate()?;

@@ -1,15 +1,10 @@
 //! Pairing through two real programs: what each side says when it doesn't go as it should,
 //! and how it goes on from there.
 
-use std::time::Duration;
-
 use sealpost_tests::device_process::{Device, RunningCommand, pair};
 use sealpost_tests::process::wait_until;
 use sealpost_tests::relay_process::RelayProcess;
 use serde_json::Value;
-
-/// How long news may take from one device to the other.
-const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A device with a group of its own on the relay.
 fn host(relay: &RelayProcess) -> Device {
@@ -326,7 +321,7 @@ fn different_words_leave_the_group_that_had_let_this_device_in() {
     assert_eq!(ended(&mut joining), (Some(4), "words-different".into()));
     assert_eq!(groups(&guest), 0, "nothing of it stays");
     assert!(inviting.wait().unwrap().success());
-    wait_until("the other device sees it leave", PATIENCE, || {
+    wait_until("the other device sees it leave", || {
         let mut reading = host.start(&["tail"]).expect("it can be started");
         while reading.wait_for("connection").expect("it connects")["state"] != "connected" {}
         reading.terminate().expect("it ends");

@@ -4,8 +4,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use sealpost_tests::simulation::{Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated};
 
-/// Histories in a normal test run.
-const HISTORIES: u64 = 2_000;
+use crate::histories::{Histories, number_from};
+
+const HISTORIES: Histories = Histories {
+    gate: 100,
+    full: 2_000,
+};
 
 /// Histories in which a mutation must be found.
 const HISTORIES_PER_MUTATION: u64 = 500;
@@ -37,14 +41,9 @@ fn first_violation(seeds: std::ops::Range<u64>) -> Option<(u64, String)> {
 /// `SEALPOST_SEED=n` repeats one history, `SEALPOST_HISTORIES=n` runs more of them.
 #[test]
 fn no_history_breaks_a_promise() {
-    let number = |name: &str| {
-        std::env::var(name)
-            .ok()
-            .and_then(|text| text.parse::<u64>().ok())
-    };
-    let seeds = match number("SEALPOST_SEED") {
+    let seeds = match number_from("SEALPOST_SEED") {
         Some(seed) => seed..seed + 1,
-        None => 1..1 + number("SEALPOST_HISTORIES").unwrap_or(HISTORIES),
+        None => 1..1 + HISTORIES.count("SEALPOST_HISTORIES"),
     };
     if let Some((seed, violation)) = first_violation(seeds) {
         panic!("SEALPOST_SEED={seed}: {violation}");

@@ -1,4 +1,4 @@
-//! Lasting wormholes under faults: 40 histories per row of the table.
+//! Lasting wormholes under faults: the same histories for each row of the table.
 //!
 //! `SEALPOST_WORMHOLE_HISTORIES=n` sets how many, `SEALPOST_WORMHOLE_FIRST=n` from which seed
 //! on. A history that goes wrong is told with its seed.
@@ -6,20 +6,16 @@
 use sealpost_tests::terminal::say;
 use sealpost_tests::wormhole_simulation::{Account, Row, run_many};
 
-/// Histories per row in a normal test run.
-const HISTORIES: u64 = 40;
+use crate::histories::{Histories, number_from};
+
+const HISTORIES: Histories = Histories { gate: 8, full: 40 };
 
 /// The first seed: the same histories in every run, so that a red test says something new.
 const FIRST_SEED: u64 = 1;
 
-fn from_environment(name: &str, default: u64) -> u64 {
-    let text = std::env::var(name).ok();
-    text.and_then(|text| text.parse().ok()).unwrap_or(default)
-}
-
 fn account(row: Row) -> Account {
-    let histories = from_environment("SEALPOST_WORMHOLE_HISTORIES", HISTORIES).max(1);
-    let first = from_environment("SEALPOST_WORMHOLE_FIRST", FIRST_SEED);
+    let histories = HISTORIES.count("SEALPOST_WORMHOLE_HISTORIES");
+    let first = number_from("SEALPOST_WORMHOLE_FIRST").unwrap_or(FIRST_SEED);
     run_many(row, first, histories)
 }
 

@@ -155,7 +155,7 @@ async fn empty_web_view(stage: &Stage) -> anyhow::Result<()> {
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     let mut browser = OwnedProcess::start("MiniBrowser", &mut command)?;
-    wait_until("the processes of the browser", PATIENCE, || {
+    wait_until("the processes of the browser", || {
         (family(browser.id()).len() > 2).then_some(())
     })?;
     tokio::time::sleep(SETTLING).await;
@@ -282,7 +282,7 @@ async fn idle(stage: &Stage) -> anyhow::Result<()> {
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     let mut app = OwnedProcess::start("sealpost-app", &mut command)?;
-    wait_until("the processes of the app", PATIENCE, || {
+    wait_until("the processes of the app", || {
         (family(app.id()).len() > 2).then_some(())
     })?;
     tokio::time::sleep(SETTLING).await;

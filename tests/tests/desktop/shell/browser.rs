@@ -3,7 +3,6 @@
 use std::os::unix::fs::PermissionsExt as _;
 
 use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::wait_until;
 use serde_json::json;
 
@@ -33,7 +32,7 @@ async fn a_browser_gets_the_link_and_what_the_person_set_but_nothing_that_the_ap
     let link = json!({ "url": "https://example.org/a" });
     window.invoke("open_link", link).await.unwrap();
     let read = || std::fs::read_to_string(opener.with_extension("seen")).ok();
-    let seen = wait_until("the browser", PATIENCE, read).unwrap();
+    let seen = wait_until("the browser", read).unwrap();
     assert_eq!(seen.lines().next(), Some("https://example.org/a"));
     assert!(seen.contains("WEBKIT_SKIA_ENABLE_CPU_RENDERING=1"));
     let own = std::fs::read_to_string(format!("/proc/{}/environ", window.app_id())).unwrap();

@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::process::{Command, ExitStatus};
 
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::OwnedProcess;
 use sealpost_tests::program::Program;
 
@@ -37,7 +37,7 @@ fn client_and_relay_end_without_exit_handlers_whether_they_fail_or_not() -> anyh
         let mut command = Command::new(program);
         command.args(arguments.split(' '));
         command.arg("--data-dir").arg(folder.path());
-        traced(&mut command, |process| process.wait(PATIENCE))
+        traced(&mut command, |process| process.wait(TIMEOUT))
     };
     assert_eq!(run(Path::new("true"), "")?, (Some(0), true), "the control");
     let (client, relay) = (Program::Client.built()?, Program::Relay.built()?);
@@ -58,7 +58,7 @@ async fn the_app_ends_without_exit_handlers() -> anyhow::Result<()> {
     let stage = Stage::set(Keychain::Unlocked)?;
     let ended = traced(&mut stage.command(&[]), |app| {
         stage.until_on_screen(true)?;
-        app.terminate(PATIENCE)
+        app.terminate(TIMEOUT)
     })?;
     assert_eq!(ended, (Some(0), false));
     Ok(())

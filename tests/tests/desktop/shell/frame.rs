@@ -1,7 +1,8 @@
 //! How large the window is and draws, and what of that the next start has.
 
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::session_bus::TrayHost;
 use serde_json::json;
 
@@ -68,6 +69,6 @@ async fn a_maximised_window_stays_so_through_hidden_starts() {
             stage.until_property("_NET_WM_STATE", "MAXIMIZED").unwrap();
         }
         tray.choose("Quit").unwrap();
-        assert!(app.wait(PATIENCE).unwrap().success());
+        assert!(app.wait(TIMEOUT).unwrap().success());
     }
 }

@@ -49,7 +49,7 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
     let asked = prompter.times_asked();
     assert!(asked > 0, "nobody was asked");
     window.click("try-keychain-again").await.unwrap();
-    sealpost_tests::process::wait_until("the question again", super::PATIENCE, || {
+    sealpost_tests::process::wait_until("the question again", || {
         (prompter.times_asked() > asked).then_some(())
     })
     .unwrap();

@@ -5,7 +5,7 @@ use std::process::Command;
 use anyhow::ensure;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::session_bus::{NotificationServer, TrayHost};
 use serde_json::json;
@@ -68,7 +68,7 @@ async fn a_click_in_dunst_brings_the_window_back() -> anyhow::Result<()> {
     dunst.arg("-config").arg(settings);
     let _dunst = OwnedProcess::start("dunst", stage.desktop.place(&mut dunst))?;
     let until_shown = |count: &str| {
-        wait_until(&format!("{count} notifications"), PATIENCE, || {
+        wait_until(&format!("{count} notifications"), || {
             (dunstctl(&stage, &["count", "displayed"]).ok()? == count).then_some(())
         })
     };

@@ -11,8 +11,8 @@ use std::process::Command;
 use anyhow::Context as _;
 use image::RgbImage;
 use rustix::process::{Pid, Signal, kill_process};
+use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::PATIENCE;
 use sealpost_tests::process::{OwnedProcess, child_of, wait_until};
 
 use super::stage::Stage;
@@ -35,7 +35,7 @@ async fn a_page_whose_process_was_killed_is_drawn_again() {
     for _ in 0..2 {
         let page = page_of(app.id()).unwrap();
         kill_process(page, Signal::KILL).unwrap();
-        wait_until("another process that draws", PATIENCE, || {
+        wait_until("another process that draws", || {
             page_of(app.id()).filter(|&other| other != page)
         })
         .unwrap();
@@ -87,7 +87,7 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
         .args(app.get_args())
         .stderr(File::create(&log).unwrap());
     let mut app = OwnedProcess::start("the app", &mut command).unwrap();
-    wait_until("the other renderer", PATIENCE, || {
+    wait_until("the other renderer", || {
         let page = page_of(app.id());
         let environment = std::fs::read(format!("/proc/{}/environ", app.id())).ok()?;
         if String::from_utf8_lossy(&environment).contains("WEBKIT_DISABLE_DMABUF_RENDERER=1") {
@@ -107,7 +107,7 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
     until_still(&stage, "the page is drawn", has_letters).unwrap();
     // It is the one app of its profile again.
     stage.start_again(&[]).unwrap();
-    assert!(app.terminate(PATIENCE).unwrap().success());
+    assert!(app.terminate(TIMEOUT).unwrap().success());
 }
 
 /// The smooth edges of letters have more shades than an empty window with its frame.
@@ -134,7 +134,7 @@ fn until_still(
     is_so: impl Fn(&RgbImage) -> bool,
 ) -> anyhow::Result<RgbImage> {
     let mut last: Option<RgbImage> = None;
-    wait_until(what, PATIENCE, || {
+    wait_until(what, || {
         let now = picture(stage).ok().filter(&is_so);
         let before = std::mem::replace(&mut last, now);
         let now = last.as_ref()?;

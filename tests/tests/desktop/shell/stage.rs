@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::{TIMEOUT, blocking_poll};
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::{AppWindow, PATIENCE};
+use sealpost_tests::driver::AppWindow;
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::program::Program;
 use serde_json::json;
@@ -98,7 +99,7 @@ impl Stage {
 
     /// Starts the app once more and waits until it has handed its arguments over.
     pub(crate) fn start_again(&self, more: &[&str]) -> anyhow::Result<()> {
-        let status = self.start(more)?.wait(PATIENCE)?;
+        let status = self.start(more)?.wait(TIMEOUT)?;
         ensure!(status.success(), "the second start failed: {status}");
         Ok(())
     }
@@ -116,7 +117,7 @@ impl Stage {
 
     /// Waits until a property of the window holds a word (ICCCM and EWMH name both).
     pub(crate) fn until_property(&self, property: &str, word: &str) -> anyhow::Result<()> {
-        wait_until(&format!("{word} in {property}"), PATIENCE, || {
+        wait_until(&format!("{word} in {property}"), || {
             let mut command = Command::new("xprop");
             command.args(["-name", "Sealpost", property]);
             let seen = self.desktop.place(&mut command).output().ok()?.stdout;
@@ -135,19 +136,23 @@ impl Stage {
     /// Closes the window by the keyboard. Whatever manages windows may not have given it the
     /// keyboard yet; then it is tried again, as a person would.
     pub(crate) fn close_window(&self) -> anyhow::Result<()> {
-        wait_until("no window", PATIENCE, || {
+        wait_until("no window", || {
             if !self.is_on_screen().ok()? {
                 return Some(());
             }
             self.manage_window(&["key", "alt+F4"]).ok()?;
-            let gone = || (!self.is_on_screen().ok()?).then_some(());
-            wait_until("no window", TRY, gone).ok()
+            let retry_at = Instant::now() + TRY;
+            let gone_or_retry = || match self.is_on_screen() {
+                Ok(false) => Some(true),
+                _ => (Instant::now() >= retry_at).then_some(false),
+            };
+            blocking_poll(gone_or_retry)?.then_some(())
         })
     }
 
     pub(crate) fn until_on_screen(&self, is_shown: bool) -> anyhow::Result<()> {
         let what = if is_shown { "the window" } else { "no window" };
-        wait_until(what, PATIENCE, || {
+        wait_until(what, || {
             (self.is_on_screen().ok()? == is_shown).then_some(())
         })
     }
