@@ -12,20 +12,24 @@ use rig::{Pair, info, nothing_left, numbered, received, send, send_all, start_re
 use sealpost_engine::core::link::timing::OUTBOX_ROWS_MAX;
 use sealpost_engine::link::{LinkContent, LinksError};
 use sealpost_protocol::limit::LINK_BODY_BYTES_MAX;
+use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_go_both_ways_in_order_and_leave_the_outbox_once_confirmed() {
     let relay = start_relay().await;
-    let pair = Pair::make(&relay).await;
+    let clock = TestClock::running();
+    let pair = Pair::make_with_clock(&relay, &clock).await;
     send_all(&pair.a, &pair.on_a, "a", 30).await;
     send_all(&pair.b, &pair.on_b, "b", 30).await;
     assert_eq!(pair.received_by_b(30).await, numbered("a", 30));
     assert_eq!(pair.received_by_a(30).await, numbered("b", 30));
+    pair.skip_ack_delay(&clock).await;
     until("A's outbox is confirmed", || {
         info(&pair.a, &pair.on_a).waiting == 0
     })
     .await;
+    pair.skip_ack_delay(&clock).await;
     until("B's outbox is confirmed", || {
         info(&pair.b, &pair.on_b).waiting == 0
     })

@@ -4,6 +4,7 @@
 use sealpost_engine::core::link::LinkRequest;
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_SLOTS};
 use sealpost_protocol::link::key::Direction;
+use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::{until, until_async};
 
 use super::rig::{
@@ -160,7 +161,9 @@ async fn both_directions_full_of_strange_envelopes_are_emptied_and_used_again() 
 /// its store on top of that.
 async fn set_back(is_relay_lost: bool) {
     let mut relay = start_relay().await;
-    let mut pair = Pair::make(&relay).await;
+    let clock = TestClock::running();
+    let mut pair = Pair::make_with_clock(&relay, &clock).await;
+    pair.skip_ack_delay(&clock).await;
     until("nothing waits", || info(&pair.b, &pair.on_b).waiting == 0).await;
     pair.close().await;
     let database = pair.homes.0.directory.path().join("links.db");
@@ -170,10 +173,12 @@ async fn set_back(is_relay_lost: bool) {
     send_all(&pair.b, &pair.on_b, "answer", 6).await;
     assert_eq!(pair.received_by_b(6).await, numbered("since", 6));
     assert_eq!(pair.received_by_a(6).await, numbered("answer", 6));
+    pair.skip_ack_delay(&clock).await;
     until("A has been confirmed", || {
         info(&pair.a, &pair.on_a).waiting == 0
     })
     .await;
+    pair.skip_ack_delay(&clock).await;
     until("B has been confirmed", || {
         info(&pair.b, &pair.on_b).waiting == 0
     })

@@ -6,6 +6,7 @@ use std::time::Duration;
 use rand_core::OsRng;
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::core::link::pairing::PairingPhase;
+use sealpost_engine::core::link::timing::ACK_DELAY_MS;
 use sealpost_engine::core::link::{Answer, LinkRequest};
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::link::{
@@ -15,8 +16,8 @@ use sealpost_engine::link::{
 use sealpost_engine::profile::ProfileId;
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_relay::{Claims, Rate, WebLimits};
-use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::{until, until_async};
+use sealpost_testkit::{TestClock, TestRelay};
 
 /// Starts a relay with a web port on which anyone may create mailboxes.
 pub(crate) async fn start_relay() -> TestRelay {
@@ -138,6 +139,20 @@ impl Pair {
             on_a,
             on_b,
         }
+    }
+
+    /// Pairs two devices that share `clock`.
+    pub(crate) async fn make_with_clock(relay: &TestRelay, clock: &Arc<TestClock>) -> Self {
+        let home = || Home::with_clock(Arc::clone(clock) as _);
+        Self::make_of(relay, (home(), home())).await
+    }
+
+    /// Makes delayed acknowledgements due now. `clock` must be the one that both devices use.
+    pub(crate) async fn skip_ack_delay(&self, clock: &TestClock) {
+        clock.advance(ACK_DELAY_MS);
+        // Any request wakes the actor, which then reads the clock.
+        self.a.outbox(&self.on_a).await.unwrap();
+        self.b.outbox(&self.on_b).await.unwrap();
     }
 
     /// A's mailbox.
