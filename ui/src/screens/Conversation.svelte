@@ -57,17 +57,19 @@
   /** Begins at the message that was asked for, or at the first that is new to the person. */
   async function open(): Promise<void> {
     const { unread, readPosition } = group;
-    if (jumpTo !== undefined) await store.jumpTo(jumpTo);
+    // Read before the first await: the component may be destroyed while the messages load.
+    const target = jumpTo;
+    if (target !== undefined) await store.jumpTo(target);
     else if (unread > 0) await store.open().then(() => store.jumpTo(readPosition));
     else await store.jumpToEnd().then(() => store.open());
     speech.begin(store.rows, store.newer);
-    if (jumpTo === undefined) {
+    if (target === undefined) {
       const first = unread > 0 ? firstNewAfter(store.rows, readPosition) : null;
       if (first !== null) store.firstNew = first.position;
       start = first?.id ?? null;
       return;
     }
-    found = start = store.rows.findLast((message) => message.position <= jumpTo)?.id ?? null;
+    found = start = store.rows.findLast((message) => message.position <= target)?.id ?? null;
   }
 
   /** What is drawn before the place to begin at is known would count as seen. */
