@@ -33,13 +33,16 @@ export default defineConfig(({ command, mode }) => {
       modulePreload: { polyfill: false },
     },
     test: {
-      include: tests[mode] ?? ["src/**/*.test.ts", "phone/src/**/*.test.ts"],
-      // The windows of one file are drawn while another file waits for its own.
-      ...(mode === "test" ? {} : { maxWorkers: 2 }),
+      include: tests[mode] ?? ["src/**/*.test.ts", "phone/src/**/*.test.ts", "tools/**/*.test.ts"],
+      // The windows of one file are drawn while another file waits for its own. Vitest's default
+      // would run the unit tests of a two-core machine on one core.
+      maxWorkers: mode === "test" ? "100%" : 2,
+      // Saves loading Playwright for each file; every file still has its own browser.
+      isolate: mode !== "browser",
       environment: "node",
       env: { TZ: "Europe/Berlin" },
       // What is waited for comes by itself: a limit only says how long a run takes that fails.
-      testTimeout: mode === "test" ? 60_000 : 300_000,
+      testTimeout: mode === "bench" || mode === "screenshots" ? 300_000 : 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 60_000 } },
     },

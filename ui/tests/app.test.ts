@@ -4,6 +4,7 @@
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import { at, play, sample, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
@@ -22,7 +23,7 @@ describe("the relay", () => {
     await page.waitForFunction(() => document.querySelector('[data-testid="spoken"]')?.textContent?.includes("Check its key"));
   });
 
-  it("can be tested where pairing waits for it, and says what mends it", async () => {
+  itFull("can be tested where pairing waits for it, and says what mends it", async () => {
     const page = await open("?scene=connection:noAnswer");
     await at(page, "pair-device").first().click();
     await at(page, "pair-trouble").waitFor();
@@ -43,7 +44,7 @@ describe("the relay", () => {
     await page.getByText("relay.example.net").first().waitFor();
   });
 
-  it("speaks the verdict on a new address in its dialog, keeps it for no other, and can be tested afterwards", async () => {
+  itFull("speaks the verdict on a new address in its dialog, keeps it for no other, and can be tested afterwards", async () => {
     const page = await open();
     await at(page, "show-relay").click();
     await at(page, "test-relay").click();
@@ -60,7 +61,7 @@ describe("the relay", () => {
     expect(await at(page, "test-relay").isEnabled()).toBe(true);
   });
 
-  it("keeps the ports that it was given, and takes no others than ports", async () => {
+  itFull("keeps the ports that it was given, and takes no others than ports", async () => {
     const page = await open();
     await at(page, "show-relay").click();
     await at(page, "edit-ports").click();
@@ -73,7 +74,7 @@ describe("the relay", () => {
     await at(page, "relay-card").getByText("7800", { exact: true }).waitFor();
   });
 
-  it("can be tried again in settings and panel when its port is taken", async () => {
+  itFull("can be tried again in settings and panel when its port is taken", async () => {
     const page = await open("?scene=relay-failed");
     await at(page, "relay-line").click();
     await page.locator('[data-code="relay-port-in-use"]').waitFor();
@@ -97,7 +98,7 @@ describe("the settings", () => {
     await at(page, "unmute").waitFor();
   });
 
-  it("show what was refused, and stay as they were", async () => {
+  itFull("show what was refused, and stay as they were", async () => {
     const page = await open();
     await at(page, "settings").click();
     await play(page, "refuse", "set_settings", "start-at-login-unavailable");
@@ -141,7 +142,7 @@ describe("the settings", () => {
     expect(await at(page, "settings-page").isVisible()).toBe(true);
   });
 
-  it("offer to lock with the screen only where the system tells of that", async () => {
+  itFull("offer to lock with the screen only where the system tells of that", async () => {
     const page = await open();
     await at(page, "settings").click();
     const withSystem = at(page, "auto-lock").locator('option[value="withSystem"]');
@@ -151,7 +152,7 @@ describe("the settings", () => {
     expect(await at(page, "auto-lock").inputValue()).toBe("never");
   });
 
-  it("lock with the keychain too, and say that it is Sealpost that is locked", async () => {
+  itFull("lock with the keychain too, and say that it is Sealpost that is locked", async () => {
     const page = await open();
     await page.keyboard.press("Control+l");
     await at(page, "locked").waitFor();
@@ -162,6 +163,7 @@ describe("the settings", () => {
   it("leave no message for a screen reader behind the lock", async () => {
     const page = await open("?scene=passphrase-kept");
     await at(page, "composer").waitFor();
+    await at(page, "messages").waitFor();
     await play(page, "receive", "devices", "a rare canary");
     await at(page, "spoken").getByText("canary").waitFor({ state: "attached" });
     await page.keyboard.press("Control+l");
@@ -169,7 +171,7 @@ describe("the settings", () => {
     expect(await page.locator("body").textContent()).not.toContain("canary");
   });
 
-  it("lock nobody out who is there: keys and the pointer are told to the app", async () => {
+  itFull("lock nobody out who is there: keys and the pointer are told to the app", async () => {
     for (const use of ["key", "pointer", "wheel"]) {
       const page = await open();
       await page.evaluate(() => {
@@ -189,7 +191,7 @@ describe("the settings", () => {
     }
   });
 
-  it("say what is lost without a tray", async () => {
+  itFull("say what is lost without a tray", async () => {
     const page = await open("?scene=passphrase-kept");
     await at(page, "settings").click();
     expect(await at(page, "settings-start").innerText()).toContain("has no tray");
@@ -213,7 +215,7 @@ describe("the keyboard", () => {
     await page.locator('[data-group="family"][aria-current]').waitFor();
   });
 
-  it("reaches every control of the group view, and each shows its focus", async () => {
+  itFull("reaches every control of the group view, and each shows its focus", async () => {
     const page = await open();
     await at(page, "show-members").click();
     const reached = new Set<string>();

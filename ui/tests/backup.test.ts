@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { at, play, sample, useWindows } from "./fixture";
 import { allScenes } from "./scenes";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
@@ -32,7 +33,7 @@ describe("a backup", () => {
     expect(await at(page, "backup").evaluate((button) => button === document.activeElement)).toBe(true);
   });
 
-  it("is cancelled by its button and by closing its dialog", async () => {
+  itFull("is cancelled by its button and by closing its dialog", async () => {
     const page = await open();
     await sample(page, (app) => void (app.isWorkHeld = true));
     await at(page, "settings").click();
@@ -54,7 +55,7 @@ describe("a backup", () => {
     }
   });
 
-  it("says what kept it from being written, and keeps what was typed", async () => {
+  itFull("says what kept it from being written, and keeps what was typed", async () => {
     const page = await open();
     await play(page, "refuse", "back_up", "backup-no-room");
     await at(page, "settings").click();
@@ -85,7 +86,7 @@ describe("a restore", () => {
     expect(await at(page, "ended-group").innerText()).toContain("is from a backup");
   });
 
-  it("doesn't say of one file what was wrong with the last", async () => {
+  itFull("doesn't say of one file what was wrong with the last", async () => {
     const page = await open();
     await allScenes["restore-foreign"]?.go?.(page);
     await at(page, "error").waitFor();
@@ -93,7 +94,7 @@ describe("a restore", () => {
     await at(page, "error").waitFor({ state: "detached" });
   });
 
-  it("waits for a file, and keeps the one it has when none is chosen", async () => {
+  itFull("waits for a file, and keeps the one it has when none is chosen", async () => {
     const page = await open();
     await sample(page, (app) => void (app.backupName = null));
     await at(page, "settings").click();
@@ -122,7 +123,7 @@ describe("an export", () => {
     expect(await at(page, "export-damaged").innerText()).toContain("One group is damaged");
   });
 
-  it("is one step from a backup in which groups are missing", async () => {
+  itFull("is one step from a backup in which groups are missing", async () => {
     const page = await open();
     await sample(page, (app) => void (app.leftOut = 2));
     await at(page, "settings").click();
@@ -135,7 +136,7 @@ describe("an export", () => {
     expect(await at(page, "backup-dialog").count()).toBe(0);
   });
 
-  it("stands beside a restore where no group can be opened, and only where the data can", async () => {
+  itFull("stands beside a restore where no group can be opened, and only where the data can", async () => {
     const page = await open("?scene=failed:storage");
     await at(page, "export").click();
     await at(page, "export-choose-place").click();

@@ -116,6 +116,8 @@ export async function serve(): Promise<{ base: string; server: Server }> {
     response.writeHead(200, {
       "content-type": TYPES[extname(path)] ?? "application/octet-stream",
       "content-security-policy": POLICY,
+      // Lets a page that is loaded again reuse the compiled script.
+      "cache-control": "max-age=3600",
     });
     response.end(bytes);
   });

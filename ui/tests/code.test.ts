@@ -9,11 +9,11 @@ import { PNG } from "pngjs";
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import type { Look } from "./browser";
-import { at, useWindows } from "./fixture";
+import { at, settled, useWindows } from "./fixture";
+import { isFullTier } from "./tier";
 
 const open = useWindows();
 const QUIET_MODULES = 4;
-const PICTURES_MAX = 20;
 
 const looks: [string, Look][] = [
   ["light", {}],
@@ -38,8 +38,8 @@ async function openCode(look: Look): Promise<{ page: Page; link: string }> {
 async function pictureOf(page: Page): Promise<PNG> {
   const isBlank = (picture: PNG): boolean => inkWithin(picture, picture.width / 10).right === 0;
   let card = PNG.sync.read(await at(page, "qr-card").screenshot());
-  for (let tries = 0; isBlank(card) && tries < PICTURES_MAX; tries += 1) {
-    await page.waitForTimeout(100);
+  while (isBlank(card)) {
+    await settled(page);
     card = PNG.sync.read(await at(page, "qr-card").screenshot());
   }
   return card;
@@ -89,7 +89,7 @@ function inkWithin(card: PNG, marginPx: number): { left: number; top: number; ri
 /** What the app draws for the longest invitation; a test of the drawing keeps it so. */
 const sample = (name: string): string => readFileSync(new URL(`./samples/longest_code.${name}`, import.meta.url), "utf8");
 
-describe.each(looks.slice(0, 2))("the code of the longest invitation (%s)", (_, look) => {
+describe.each(looks.slice(0, isFullTier ? 2 : 1))("the code of the longest invitation (%s)", (_, look) => {
   it("is read off a picture of 240 dots by two decoders", async () => {
     const { page } = await openCode(look);
     await page.evaluate((qrSvg) => {
@@ -109,7 +109,7 @@ describe.each(looks.slice(0, 2))("the code of the longest invitation (%s)", (_, 
   });
 });
 
-describe.each(looks)("the code (%s)", (_, look) => {
+describe.each(isFullTier ? looks : looks.slice(1, 2))("the code (%s)", (_, look) => {
   it("is read off the whole page, and off a picture of 240 dots", async () => {
     const { page, link } = await openCode(look);
     const expected = await page.evaluate(() => (globalThis as unknown as { sampleApp: { codeText: string } }).sampleApp.codeText);

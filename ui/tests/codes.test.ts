@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { at, sample, useWindows } from "./fixture";
 import { come, crossAt, noted } from "./other_side";
 import { press } from "./scene";
+import { itFull } from "./tier";
 
 const open = useWindows();
 const focused = (page: Page): Promise<string | undefined> => page.evaluate(() => (document.activeElement as HTMLElement | null)?.dataset["testid"]);
@@ -33,7 +34,7 @@ describe("a code that is read out", () => {
     await at(page, "start-code").waitFor();
   });
 
-  it("asks for the web address of a relay elsewhere that isn't reached", async () => {
+  itFull("asks for the web address of a relay elsewhere that isn't reached", async () => {
     const page = await open();
     await press("pair-device")(page);
     await sample(page, (app) => app.change("devices", { relayIsHere: false }));
@@ -51,7 +52,7 @@ describe("a code that is read out", () => {
     expect(await at(page, "web-address").inputValue()).toBe("https://relay.example.org");
   });
 
-  it("asks without a web address again once it was cleared, and never at one that led to no code", async () => {
+  itFull("asks without a web address again once it was cleared, and never at one that led to no code", async () => {
     const page = await open();
     await press("pair-device")(page);
     await sample(page, (app) => app.change("devices", { relayIsHere: false }));
@@ -104,7 +105,7 @@ describe("a code that is typed", () => {
     await at(page, "words-same").waitFor();
   });
 
-  it("leads into the first group, too, whose arrival changes the whole screen", async () => {
+  itFull("leads into the first group, too, whose arrival changes the whole screen", async () => {
     const page = await open("?scene=first");
     await press("join-with-code")(page);
     await at(page, "invitation-input").pressSequentially("7 velvet cottage abbey");
@@ -115,7 +116,7 @@ describe("a code that is typed", () => {
     await at(page, "words-same").waitFor();
   });
 
-  it("goes back from its words to where one types", async () => {
+  itFull("goes back from its words to where one types", async () => {
     const page = await type("7 ve");
     await at(page, "code-words").waitFor();
     await page.keyboard.press("ArrowDown");
@@ -125,13 +126,13 @@ describe("a code that is typed", () => {
     expect(await focused(page)).toBe("invitation-input");
   });
 
-  it("says which word can't be one, and what it may be, before anything is tried", async () => {
+  itFull("says which word can't be one, and what it may be, before anything is tried", async () => {
     const page = await type("7 qqqq cottage");
     expect(await at(page, "error").innerText()).toMatch(/Word 1[^]*velvet[^]*not tried/);
     expect(await at(page, "connect").isDisabled()).toBe(true);
   });
 
-  it("can be given up, and keeps the relay for the next try", async () => {
+  itFull("can be given up, and keeps the relay for the next try", async () => {
     const page = await type("7 velvet cottage abbey");
     await at(page, "code-relay").fill("192.168.178.24");
     await at(page, "connect").click();
@@ -141,17 +142,18 @@ describe("a code that is typed", () => {
     expect(await at(page, "connect").isEnabled()).toBe(true);
   });
 
-  it.each(["give-up-code", "back"])("leads nowhere when the invitation comes in the moment of %s", async (testid) => {
+  itFull.each(["give-up-code", "back"])("leads nowhere when the invitation comes in the moment of %s", async (testid) => {
     const page = await type("7 velvet cottage abbey");
     await at(page, "code-relay").fill("192.168.178.24");
     await at(page, "connect").click();
     await at(page, "code-progress").waitFor();
     await crossAt(page, "cancel_taking");
+    await page.clock.install();
     await at(page, testid).click();
     await at(page, testid === "back" ? "messages" : "error").waitFor();
     await expect.poll(() => noted(page)).toContain("cancel_taking");
     // What would be done with the invitation is done right after it has come.
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await page.clock.runFor(200);
     expect(await noted(page)).not.toContain("join_group");
     expect(await page.locator('[data-testid="words-same"]').count()).toBe(0);
     if (testid === "back") return;
@@ -160,7 +162,7 @@ describe("a code that is typed", () => {
     await page.locator('[data-testid="connect"]:enabled').waitFor();
   });
 
-  it("to another relay than was named shows that one first", async () => {
+  itFull("to another relay than was named shows that one first", async () => {
     const page = await type("7 velvet cottage abbey");
     await at(page, "code-relay").fill("elsewhere");
     await at(page, "connect").click();
@@ -170,7 +172,7 @@ describe("a code that is typed", () => {
     expect(await page.locator('[data-testid="words-same"]').count()).toBe(0);
   });
 
-  it("leaves its invitation to try again where the join behind it fails", async () => {
+  itFull("leaves its invitation to try again where the join behind it fails", async () => {
     const page = await type("7 velvet cottage abbey");
     await at(page, "code-relay").fill("192.168.178.24");
     await sample(page, (app) => app.refuse("join_group", "keychain-unusable"));
@@ -185,7 +187,7 @@ describe("a code that is typed", () => {
     await at(page, "words-same").waitFor();
   });
 
-  it("says why the invitation that it led to is none, and doesn't follow it", async () => {
+  itFull("says why the invitation that it led to is none, and doesn't follow it", async () => {
     const page = await type("7 velvet cottage abbey");
     await at(page, "code-relay").fill("192.168.178.24");
     await at(page, "connect").click();
@@ -197,7 +199,7 @@ describe("a code that is typed", () => {
     expect(await at(page, "connect").isDisabled()).toBe(true);
   });
 
-  it("is good at a relay that this device knows without typing it", async () => {
+  itFull("is good at a relay that this device knows without typing it", async () => {
     const page = await open("?scene=codes:relays");
     await press("pair-device", "tab-enter")(page);
     await at(page, "invitation-input").pressSequentially("7 velvet cottage abbey");

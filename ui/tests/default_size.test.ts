@@ -5,16 +5,19 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import type { Place } from "../src/bindings/Place";
 import type { SampleApp } from "../src/samples/channel";
-import { at, DEFAULT_SIZE, openGroup, play, sample, settled, useWindows } from "./fixture";
+import { at, DEFAULT_SIZE, openGroup, play, sample, settled, stopClock, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
+let destinations = 0;
+
 /** Leads the window somewhere, as a click on a notification does. */
 async function lead(page: Page, place: Place, group: string | null): Promise<void> {
-  await page.evaluate(([place_, group_]) => {
+  await page.evaluate(([id, place_, group_]) => {
     const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
-    sampleApp.set({ destination: { id: Math.random(), place: place_, group: group_, invitation: null } });
-  }, [place, group] as const);
+    sampleApp.set({ destination: { id, place: place_, group: group_, invitation: null } });
+  }, [++destinations, place, group] as const);
   await settled(page);
 }
 
@@ -31,7 +34,7 @@ describe("a panel", () => {
     ["a history", async (page) => at(page, "show-history").click(), "membership-history"],
   ];
 
-  it.each(kinds)("takes %s to no other group, whatever leads there", async (_, begin, begun) => {
+  itFull.each(kinds)("takes %s to no other group, whatever leads there", async (_, begin, begun) => {
     for (const width of [DEFAULT_SIZE.width, 1180]) {
       const page = await open("", { ...DEFAULT_SIZE, width });
       await at(page, "show-members").click();
@@ -44,7 +47,7 @@ describe("a panel", () => {
     }
   });
 
-  it("takes no relay's address to another group", async () => {
+  itFull("takes no relay's address to another group", async () => {
     const page = await open("", { width: 1180 });
     await at(page, "show-relay").click();
     await at(page, "change-relay").click();
@@ -54,7 +57,7 @@ describe("a panel", () => {
     expect(await sample(page, (app) => app.group("family").relayHost)).not.toBe("relay.example.net");
   });
 
-  it("takes no question along when its group goes", async () => {
+  itFull("takes no question along when its group goes", async () => {
     const page = await open("", { width: 1180 });
     await openGroup(page, "left");
     await at(page, "show-members").click();
@@ -64,7 +67,7 @@ describe("a panel", () => {
     await at(page, "confirm").waitFor({ state: "detached" });
   });
 
-  it("covers nothing that somebody goes to", async () => {
+  itFull("covers nothing that somebody goes to", async () => {
     const page = await open("", DEFAULT_SIZE);
     const ways: [() => Promise<void>, string][] = [
       [() => openGroup(page, "family"), "messages"],
@@ -100,7 +103,7 @@ describe("a panel", () => {
     await page.waitForFunction(() => document.querySelector('[data-group="devices"] .unread') === null);
   });
 
-  it("lets notifications of delivery issues come while it covers their list", async () => {
+  itFull("lets notifications of delivery issues come while it covers their list", async () => {
     const page = await open("", DEFAULT_SIZE);
     const areShown = (wanted: boolean) => page.waitForFunction((now) => (globalThis as unknown as { sampleApp: SampleApp }).sampleApp.showsIssues === now, wanted);
     await at(page, "issues").click();
@@ -113,7 +116,7 @@ describe("a panel", () => {
     await areShown(false);
   });
 
-  it("lets them come too where the list of groups covers the messages", async () => {
+  itFull("lets them come too where the list of groups covers the messages", async () => {
     const page = await open("", { width: 640, height: 680 });
     await shows(page, "devices");
     await at(page, "show-groups").click();
@@ -122,7 +125,7 @@ describe("a panel", () => {
     await shows(page, "devices");
   });
 
-  it("loads nothing of a long group, and leaves the reader's place", async () => {
+  itFull("loads nothing of a long group, and leaves the reader's place", async () => {
     const page = await open("", DEFAULT_SIZE);
     await openGroup(page, "many");
     await page.locator('[data-position="10000"]').waitFor();
@@ -147,7 +150,8 @@ describe("a panel", () => {
     });
     await at(page, "show-members").click();
     await at(page, "members-panel").waitFor();
-    await page.waitForTimeout(300);
+    // Layout triggers the loading of messages, so count frames instead of time.
+    for (let frames = 0; frames < 20; frames += 2) await settled(page);
     expect(await page.evaluate(() => (globalThis as unknown as { counted: { messages: number } }).counted.messages)).toBe(asked);
     await at(page, "close-panel").click();
     await settled(page);
@@ -176,7 +180,7 @@ describe("a notification of the group that is open", () => {
     expect(await at(page, "confirm").count()).toBe(0);
   });
 
-  it("closes a question about a message, and keeps what was begun", async () => {
+  itFull("closes a question about a message, and keeps what was begun", async () => {
     const page = await open("", DEFAULT_SIZE);
     await openGroup(page, "states");
     await at(page, "composer").fill("Half a thought");
@@ -188,7 +192,7 @@ describe("a notification of the group that is open", () => {
     await page.waitForFunction(() => (document.activeElement as HTMLElement | null)?.dataset["testid"] === "composer");
   });
 
-  it("of the relay closes what stands before it", async () => {
+  itFull("of the relay closes what stands before it", async () => {
     const page = await open("", DEFAULT_SIZE);
     await at(page, "show-members").click();
     await at(page, "leave-group").click();
@@ -229,7 +233,7 @@ describe("a message that is refused", () => {
     ["nothing was done", async () => undefined, (page) => at(page, "error").waitFor()],
   ];
 
-  it.each(ways)("comes back to its group when %s before the answer", async (_, leave, back) => {
+  itFull.each(ways)("comes back to its group when %s before the answer", async (_, leave, back) => {
     const page = await open("", DEFAULT_SIZE);
     await sendSlowly(page);
     await leave(page);
@@ -252,7 +256,7 @@ describe("a message that is refused", () => {
     expect(await at(page, "composer").inputValue()).toBe("Not to be lost");
   });
 
-  it("stays the app's draft until the app has taken it", async () => {
+  itFull("stays the app's draft until the app has taken it", async () => {
     const page = await open("", DEFAULT_SIZE);
     const drafts = await page.evaluateHandle(() => {
       const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
@@ -264,9 +268,11 @@ describe("a message that is refused", () => {
       };
       return kept;
     });
+    // The timer that saves the draft must fire after Enter, however slow the machine is.
+    await stopClock(page);
     await at(page, "composer").fill("Not taken yet");
     await page.keyboard.press("Enter");
-    await page.waitForTimeout(700);
+    await page.clock.runFor(700);
     expect(await drafts.jsonValue()).toEqual(["Not taken yet"]);
   });
 });

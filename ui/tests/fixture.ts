@@ -2,7 +2,7 @@
 
 import type { Server } from "node:http";
 import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import { launch, type Look, serve, Window } from "./browser";
 
@@ -11,8 +11,9 @@ export const DEFAULT_SIZE = { width: 960, height: 680 };
 
 export type Open = (address?: string, look?: Look) => Promise<Page>;
 
-/** Opens windows for the tests of this file; what a window complained about fails them. */
-export function useWindows(): Open {
+/** Opens windows for the tests of this file; what a window complained about fails them.
+    A window is closed after its test, unless `keepOpen` is set: its timers would slow the later ones. */
+export function useWindows({ keepOpen = false } = {}): Open {
   let browser: Browser;
   let server: Server;
   let base: string;
@@ -21,6 +22,10 @@ export function useWindows(): Open {
   beforeAll(async () => {
     browser = await launch();
     ({ base, server } = await serve());
+  });
+
+  afterEach(async () => {
+    if (!keepOpen) await Promise.all(windows.filter(({ page }) => !page.isClosed()).map(({ page }) => page.close()));
   });
 
   afterAll(async () => {
@@ -64,4 +69,10 @@ export async function openGroup(page: Page, group: string): Promise<void> {
 /** Waits until the window has drawn twice, when heights have settled. */
 export function settled(page: Page): Promise<void> {
   return page.evaluate(() => new Promise<void>((resolve) => requestAnimationFrame(() => requestAnimationFrame(() => resolve()))));
+}
+
+/** Freezes the page's clock: timers set from now on fire only through `page.clock.runFor`. */
+export async function stopClock(page: Page): Promise<void> {
+  // `pauseAt` refuses a time in the past, so aim beyond the test's timeout.
+  await page.clock.pauseAt(Date.now() + 150_000);
 }

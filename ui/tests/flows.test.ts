@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { at, openGroup, play, sample, settled, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const KEY = "38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a1260027e4b46c1f4884c67";
 const LINK = `trueseal://${KEY}@192.168.178.24:7700?push=7701#tsp1_q83vASNFZ4mrze8BI0Vni`;
@@ -27,7 +28,7 @@ describe("the admitting side", () => {
     expect(await at(page, "paired").count()).toBe(0);
   });
 
-  it("copies the link and says so", async () => {
+  itFull("copies the link and says so", async () => {
     const page = await open();
     await at(page, "pair-device").click();
     await at(page, "copy-link").click();
@@ -36,7 +37,7 @@ describe("the admitting side", () => {
     expect(copied).toEqual([await at(page, "invitation-link").inputValue()]);
   });
 
-  it("dismisses a request, and closes the code when its page is left", async () => {
+  itFull("dismisses a request, and closes the code when its page is left", async () => {
     const page = await open();
     await at(page, "pair-device").click();
     await at(page, "qr-code").waitFor();
@@ -47,7 +48,7 @@ describe("the admitting side", () => {
     await at(page, "code-closed-left").waitFor();
   });
 
-  it("offers one way on from a code that has ended", async () => {
+  itFull("offers one way on from a code that has ended", async () => {
     const page = await open();
     await at(page, "pair-device").click();
     await at(page, "close-code").click();
@@ -55,7 +56,7 @@ describe("the admitting side", () => {
     await at(page, "qr-code").locator("svg").waitFor();
   });
 
-  it("opens no new code by itself when one closes that was there before its page", async () => {
+  itFull("opens no new code by itself when one closes that was there before its page", async () => {
     const page = await open();
     await at(page, "pair-device").click();
     await at(page, "qr-code").waitFor();
@@ -83,7 +84,7 @@ describe("the joining side", () => {
     await at(page, "composer").waitFor();
   });
 
-  it("can stop at the words and while it waits, and is back at the start", async () => {
+  itFull("can stop at the words and while it waits, and is back at the start", async () => {
     for (const button of ["words-different", "cancel-join"]) {
       const page = await open("?scene=first");
       await at(page, "join-with-code").click();
@@ -94,7 +95,7 @@ describe("the joining side", () => {
     }
   });
 
-  it("names what is wrong with a code, in three parts", async () => {
+  itFull("names what is wrong with a code, in three parts", async () => {
     const page = await open("?scene=first");
     await at(page, "join-with-code").click();
     for (const [text, code] of [["https://example.org", "invitation-invalid-scheme"], [LINK.slice(0, 90), "invitation-invalid-token"], ["   \n", null]] as const) {
@@ -105,7 +106,7 @@ describe("the joining side", () => {
     }
   });
 
-  it("asks for the relay of a bare code", async () => {
+  itFull("asks for the relay of a bare code", async () => {
     const page = await open("?scene=first");
     await at(page, "join-with-code").click();
     await at(page, "invitation-input").fill("tsp1_q83vASNFZ4mrze8BI0Vni");
@@ -163,7 +164,7 @@ describe("the composer", () => {
     expect(await at(page, "message-text").last().locator("p").allInnerTexts()).toEqual(["one", "two"]);
   });
 
-  it("keeps each group's draft, and cuts nothing that is too long", async () => {
+  itFull("keeps each group's draft, and cuts nothing that is too long", async () => {
     const page = await open();
     await at(page, "composer").fill("half a thought");
     await openGroup(page, "empty");
@@ -195,7 +196,7 @@ describe("the panels", () => {
     expect(await page.evaluate(() => document.activeElement?.id)).toBe("open-members");
   });
 
-  it("show where a message is for each device, and give the focus back", async () => {
+  itFull("show where a message is for each device, and give the focus back", async () => {
     const page = await open();
     await openGroup(page, "states");
     const state = at(page, "delivery-state").nth(3);
@@ -220,7 +221,7 @@ describe("a group that is damaged", () => {
 });
 
 describe("the keys", () => {
-  it("have words and a way on for each trouble of the keychain", async () => {
+  itFull("have words and a way on for each trouble of the keychain", async () => {
     const titles = new Set<string>();
     for (const kind of ["missing", "locked", "dismissed", "damaged", "otherProfile"]) {
       const page = await open(`?scene=keychain:${kind}`);

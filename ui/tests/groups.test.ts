@@ -4,6 +4,7 @@
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import { at, openGroup, play, sample, settled, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
@@ -26,7 +27,7 @@ describe("a failed message", () => {
     await expect.poll(() => sample(page, (app) => app.copied[0])).toContain("too large for the relay");
   });
 
-  it("whose recipient is gone says so in three parts, and can still be deleted", async () => {
+  itFull("whose recipient is gone says so in three parts, and can still be deleted", async () => {
     const page = await open();
     await openGroup(page, "states");
     await play(page, "refuse", "retry_message", "member-unknown");
@@ -37,8 +38,10 @@ describe("a failed message", () => {
     await expect.poll(() => at(page, "delete-message").first().isEnabled()).toBe(true);
   });
 
-  it("is spoken when it fails", async () => {
+  itFull("is spoken when it fails", async () => {
     const page = await open();
+    // What is there when the first page arrives is not spoken.
+    await at(page, "messages").waitFor();
     await play(page, "receive", "devices", "Anything");
     await sample(page, (app) => {
       const row = app.rows("devices").findLast((one) => one.own);
@@ -70,7 +73,7 @@ describe("a group that has no other device yet", () => {
     await expect.poll(() => detail.locator("li").count()).toBe(0);
   });
 
-  it("leads to a second device and to a phone, and can be deleted", async () => {
+  itFull("leads to a second device and to a phone, and can be deleted", async () => {
     const page = await open();
     await openGroup(page, "alone");
     await at(page, "phones-first").click();
@@ -89,7 +92,7 @@ describe("a group that has no other device yet", () => {
     await page.locator('[data-testid="group"][data-group="alone"]').waitFor({ state: "detached" });
   });
 
-  it("can be written to no more once this device was in a group and has left it", async () => {
+  itFull("can be written to no more once this device was in a group and has left it", async () => {
     const page = await open();
     await openGroup(page, "left");
     await at(page, "ended-group").waitFor();
@@ -117,7 +120,7 @@ describe("a link in a message", () => {
 });
 
 describe("the members", () => {
-  it("lead to a detail with who added it, a fingerprint and a code to compare", async () => {
+  itFull("lead to a detail with who added it, a fingerprint and a code to compare", async () => {
     const page = await open();
     await at(page, "show-members").click();
     await at(page, "member").nth(1).locator("button").press("Enter");
@@ -144,7 +147,7 @@ describe("the members", () => {
     await page.getByText("Members (2)").waitFor();
   });
 
-  it("have a history, with this device named as such", async () => {
+  itFull("have a history, with this device named as such", async () => {
     const page = await open();
     await at(page, "show-members").click();
     await at(page, "show-history").click();
@@ -166,7 +169,7 @@ describe("the members", () => {
 });
 
 describe("the ways out", () => {
-  it("ask once more when somebody came in minutes ago", async () => {
+  itFull("ask once more when somebody came in minutes ago", async () => {
     const page = await open("?scene=fresh-member");
     await at(page, "show-members").click();
     await at(page, "leave-group").click();
@@ -179,7 +182,7 @@ describe("the ways out", () => {
     expect(await at(page, "message").count()).toBeGreaterThan(3);
   });
 
-  it("say why a group is over: left, removed, destroyed, each in its own words", async () => {
+  itFull("say why a group is over: left, removed, destroyed, each in its own words", async () => {
     const page = await open();
     const words = new Set<string>();
     for (const group of ["left", "removed", "destroyed"]) {
@@ -193,7 +196,7 @@ describe("the ways out", () => {
     await page.locator('[data-group="destroyed"]').waitFor({ state: "detached" });
   });
 
-  it("keep within reach what was being written when the group ended", async () => {
+  itFull("keep within reach what was being written when the group ended", async () => {
     const page = await open();
     await at(page, "composer").fill("half a thought");
     await play(page, "change", "devices", { status: "notJoined", statusReason: "removed" });
@@ -247,7 +250,7 @@ describe("the search", () => {
     await expect.poll(() => page.evaluate(() => document.activeElement?.classList.contains("found"))).toBe(true);
   });
 
-  it("keeps nothing of a group that was erased", async () => {
+  itFull("keeps nothing of a group that was erased", async () => {
     const page = await open();
     await play(page, "receive", "destroyed", "a rare canary");
     await page.keyboard.press("Control+f");
@@ -260,7 +263,7 @@ describe("the search", () => {
     expect(await at(page, "search-page").innerText()).not.toContain("rare");
   });
 
-  it("shows text only, never markup, and says when there is nothing", async () => {
+  itFull("shows text only, never markup, and says when there is nothing", async () => {
     const page = await open();
     await play(page, "receive", "devices", "<b>needle</b><img src=x>");
     await at(page, "search").click();

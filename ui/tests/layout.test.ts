@@ -3,6 +3,7 @@
 import type { Locator, Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { at, play, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const open = useWindows();
 const LARGE = { width: 1180, height: 760, zoom: 2 };
@@ -38,7 +39,7 @@ describe("a refusal", () => {
     expect(await isInSight(at(page, "start-group"))).toBe(true);
   });
 
-  it("is in sight in a dialog with a passphrase, at 200 %", async () => {
+  itFull("is in sight in a dialog with a passphrase, at 200 %", async () => {
     const page = await open("", LARGE);
     await play(page, "refuse", "back_up", "backup-no-room");
     await at(page, "show-groups").click();

@@ -7,6 +7,7 @@ import { axeFaults, type AxeScope, bringAxe } from "./axe";
 import { visit } from "./browser";
 import { DEFAULT_SIZE, settled, useWindows } from "./fixture";
 import type { Scene } from "./scene";
+import { isFullTier } from "./tier";
 
 interface Look {
   name: string;
@@ -76,7 +77,7 @@ function faults(page: Page): Promise<string[]> {
 
 /** One test for each scene: it holds in every look. All in one page, which is loaded anew. */
 export function holdInEveryLook(scenes: Record<string, Scene>): void {
-  const open = useWindows();
+  const open = useWindows({ keepOpen: true });
   let page: Page | null = null;
 
   async function load(address: string): Promise<Page> {
@@ -91,13 +92,14 @@ export function holdInEveryLook(scenes: Record<string, Scene>): void {
     return page;
   }
 
-  describe.each(Object.entries(scenes))("%s", (_, scene) => {
-    it("holds in every look", async () => {
+  describe.each(Object.entries(scenes).filter(([, scene]) => isFullTier || scene.gate !== undefined))("%s", (_, scene) => {
+    const inEveryLook = isFullTier || scene.gate === "all";
+    it(inEveryLook ? "holds in every look" : "holds in the light look", async () => {
       const page = await load(scene.address);
       await scene.go?.(page);
       await bringAxe(page);
       const hasPanel = (await page.locator(".panel").count()) > 0;
-      for (const look of looks) {
+      for (const look of inEveryLook ? looks : looks.slice(0, 1)) {
         // At the default size, only a panel is arranged in another way; another language has the
         // same colours.
         if (look.name === "default" && !hasPanel) continue;

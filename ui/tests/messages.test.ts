@@ -4,6 +4,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import { at, openGroup, play, settled, useWindows } from "./fixture";
+import { itFull } from "./tier";
 
 const open = useWindows();
 const ROWS_MAX = 120;
@@ -42,13 +43,13 @@ async function openMany(): Promise<Page> {
 }
 
 describe("a list of 10,000 messages", () => {
-  it("opens at its end with few rows drawn", async () => {
+  itFull("opens at its end with few rows drawn", async () => {
     const page = await openMany();
     expect(await distanceToEnd(page)).toBeLessThan(2);
     expect(await at(page, "message").count()).toBeLessThan(ROWS_MAX);
   });
 
-  it("is read backwards without a jump, a gap or a double", async () => {
+  itFull("is read backwards without a jump, a gap or a double", async () => {
     const page = await openMany();
     const seen = new Set<number>();
     for (let step = 0; step < 60; step += 1) {
@@ -83,7 +84,7 @@ describe("a list of 10,000 messages", () => {
     await at(page, "jump-to-end").waitFor({ state: "detached" });
   });
 
-  it("stays at its end while messages arrive and the window changes its size", async () => {
+  itFull("stays at its end while messages arrive and the window changes its size", async () => {
     const page = await openMany();
     for (let index = 1; index <= 5; index += 1) await play(page, "receive", "many", `A longer one\n${"word ".repeat(80)}`, 3);
     await page.locator('[data-position="10015"]').waitFor();
@@ -96,7 +97,7 @@ describe("a list of 10,000 messages", () => {
   });
 
   // How long a key takes meanwhile is measured in the real app, by `make bench-app`.
-  it("takes every key while 2,000 messages arrive, and draws only those in sight", async () => {
+  itFull("takes every key while 2,000 messages arrive, and draws only those in sight", async () => {
     const page = await openMany();
     await at(page, "composer").focus();
     const drawn = await page.evaluateHandle(() => {
@@ -130,7 +131,7 @@ describe("a group of 50,000 messages", () => {
     expect(await distanceToEnd(page)).toBeLessThan(2);
   });
 
-  it("is searched, and what stands around a hit long ago can be read in both directions", async () => {
+  itFull("is searched, and what stands around a hit long ago can be read in both directions", async () => {
     const page = await open("?size=50000");
     await page.evaluate(() => {
       const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
@@ -169,7 +170,10 @@ describe("the days", () => {
       return { days: texts('[data-testid="day"]'), times: texts("article time"), order: [...document.querySelectorAll<HTMLElement>("[data-position]")].map((one) => one.dataset["position"] ?? "") };
     });
     await devtools.send("Emulation.setTimezoneOverride", { timezoneId: "Europe/Berlin" });
-    await page.waitForTimeout(1200);
+    // This event makes the window read the time zone now, instead of at its next tick.
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    await page.locator("article time").last().waitFor();
+    await settled(page);
     const before = await seen();
     await devtools.send("Emulation.setTimezoneOverride", { timezoneId: "Pacific/Kiritimati" });
     await page.waitForFunction((time) => [...document.querySelectorAll<HTMLElement>("article time")].at(-1)?.innerText !== time, before.times.at(-1));
@@ -192,7 +196,7 @@ describe("a draft", () => {
 });
 
 describe("what is new", () => {
-  it("is read only as far as it was seen, however much there is", async () => {
+  itFull("is read only as far as it was seen, however much there is", async () => {
     const page = await open();
     await openGroup(page, "full");
     await at(page, "new-messages").waitFor();
@@ -215,7 +219,7 @@ describe("what is new", () => {
     await expect.poll(() => at(page, "new-messages").count()).toBe(1);
   });
 
-  it("is read at once where it arrives under the eyes", async () => {
+  itFull("is read at once where it arrives under the eyes", async () => {
     const page = await open();
     await settled(page);
     await play(page, "receive", "devices", "Seen at once", 2);
@@ -223,9 +227,10 @@ describe("what is new", () => {
     await page.waitForFunction(() => document.querySelector('[data-group="devices"] .unread') === null);
   });
 
-  it("waits under a line while the window is not looked at", async () => {
+  itFull("waits under a line while the window is not looked at", async () => {
     const page = await open();
     await settled(page);
+    await at(page, "messages").waitFor();
     await page.evaluate(() => {
       document.hasFocus = () => false;
     });
@@ -241,9 +246,10 @@ describe("what is new", () => {
     await expect.poll(() => at(page, "new-messages").count()).toBe(1);
   });
 
-  it("is spoken once", async () => {
+  itFull("is spoken once", async () => {
     const page = await open();
     await settled(page);
+    await at(page, "messages").waitFor();
     await play(page, "receive", "devices", "Dinner is ready");
     await page.waitForFunction(() => /Pixel 9.*Dinner is ready/.test(document.querySelector('[data-testid="spoken"]')?.textContent ?? ""));
   });
@@ -257,7 +263,7 @@ describe("a message", () => {
     await expect.poll(() => at(page, "messages").locator("img, b").count()).toBe(0);
   });
 
-  it("finds the direction of each paragraph by itself", async () => {
+  itFull("finds the direction of each paragraph by itself", async () => {
     const page = await open();
     await play(page, "receive", "devices", "مرحبا room 4B\nHello");
     const paragraphs = at(page, "message-text").last().locator("p");
@@ -265,7 +271,7 @@ describe("a message", () => {
     await expect.poll(() => paragraphs.evaluateAll((all) => all.map((one) => getComputedStyle(one).direction))).toEqual(["rtl", "ltr"]);
   });
 
-  it("of great length is folded, and opens whole", async () => {
+  itFull("of great length is folded, and opens whole", async () => {
     const page = await open();
     const long = Array.from({ length: 400 }, (_, index) => `line ${index}`).join("\n");
     await play(page, "receive", "devices", long);

@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { at, play, useWindows } from "./fixture";
 import { press } from "./scene";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
@@ -19,7 +20,7 @@ describe("phones", () => {
     expect(await at(page, "phone-network").innerText()).toContain("Only pair on a network you trust.");
   });
 
-  it("show no code once one was used, and say the digits one by one", async () => {
+  itFull("show no code once one was used, and say the digits one by one", async () => {
     const page = await open("?scene=phones:contacted");
     await press("phones-open")(page);
     await at(page, "phone-code-used").waitFor();
@@ -30,7 +31,7 @@ describe("phones", () => {
     await compare.getByText(/4 0 2 9 1 7/).first().waitFor({ state: "attached" });
   });
 
-  it("are turned away where the digits differ, with words for what that means", async () => {
+  itFull("are turned away where the digits differ, with words for what that means", async () => {
     const page = await open("?scene=phones:compare");
     await press("phones-open", "phone-different")(page);
     expect(await at(page, "pairing-ended").innerText()).toMatch(/turned away[^]*somebody on this network/);
@@ -50,7 +51,7 @@ describe("phones", () => {
     expect(await fresh.locator('[data-testid="phone-later"]').isChecked()).toBe(false);
   });
 
-  it("say what came and couldn’t be read until that was seen, and lead there by a mark", async () => {
+  itFull("say what came and couldn’t be read until that was seen, and lead there by a mark", async () => {
     const page = await open("?scene=phones:passed-over");
     expect(await at(page, "phones-open").getAttribute("aria-label")).toMatch(/2 need a look/);
     await press("phones-open")(page);
@@ -64,7 +65,7 @@ describe("phones", () => {
     expect(await page.evaluate(() => document.activeElement?.closest("[data-phone]")?.getAttribute("data-phone"))).toBe("moto");
   });
 
-  it("are told of a group once this computer is in it, which is said where it is chosen", async () => {
+  itFull("are told of a group once this computer is in it, which is said where it is chosen", async () => {
     const page = await open("?scene=phones:joining");
     await press("phones-open")(page);
     await page.locator("summary").first().click();
@@ -74,7 +75,7 @@ describe("phones", () => {
     expect([await hints.count(), await described.count()]).toEqual([1, 1]);
   });
 
-  it("lose their code when its page is left, unless the person has confirmed", async () => {
+  itFull("lose their code when its page is left, unless the person has confirmed", async () => {
     const page = await open("?scene=phones:code");
     await press("phones-open", "settings", "phones-open")(page);
     await at(page, "no-phones").waitFor();
@@ -99,7 +100,7 @@ describe("phones", () => {
     await page.waitForFunction(() => document.activeElement?.closest('[data-testid="phone"]') !== null);
   });
 
-  it("come in again once the relay is switched on from here", async () => {
+  itFull("come in again once the relay is switched on from here", async () => {
     const page = await open("?scene=phones:relay-off");
     await press("phones-open")(page);
     expect(await at(page, "pair-phone").isDisabled()).toBe(true);
@@ -107,7 +108,7 @@ describe("phones", () => {
     await at(page, "phones-need-relay").waitFor({ state: "detached" });
   });
 
-  it("have a way out where their port is taken", async () => {
+  itFull("have a way out where their port is taken", async () => {
     const page = await open("?scene=phones:port");
     await press("phones-open", "phones-new-port")(page);
     expect(await page.locator("dialog").innerText()).toContain("paired again");
@@ -116,7 +117,7 @@ describe("phones", () => {
     await at(page, "phones-new-port").waitFor({ state: "detached" });
   });
 
-  it("have a way out where their data is lost", async () => {
+  itFull("have a way out where their data is lost", async () => {
     const page = await open("?scene=phones:lost");
     await press("phones-open", "phones-anew")(page);
     expect(await page.locator("dialog").innerText()).toContain("paired again");
@@ -125,7 +126,7 @@ describe("phones", () => {
     expect(await at(page, "error").count()).toBe(0);
   });
 
-  it("say what was refused where it was asked for", async () => {
+  itFull("say what was refused where it was asked for", async () => {
     const page = await open("?scene=phones:list");
     await play(page, "refuse", "start_phone_pairing", "phones-need-network");
     await press("phones-open", "pair-phone")(page);

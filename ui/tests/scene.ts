@@ -10,6 +10,8 @@ export interface Scene {
   tall?: number;
   /** Whether it differs from another scene in its words only. */
   isVariant?: boolean;
+  /** The looks that the gate checks; set it on one scene of each screen. The full tier checks all of every scene. */
+  gate?: "light" | "all";
 }
 
 export const LONG = "Grandmother’s kitchen tablet with the cracked corner and blue case";

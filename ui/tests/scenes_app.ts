@@ -4,7 +4,7 @@ import { at, play } from "./fixture";
 import { after, dialog, group, press, search, settings, tested, type Scene } from "./scene";
 
 export const appScenes: Record<string, Scene> = {
-  "issues": { address: "", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
+  "issues": { address: "", gate: "light", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-all": { address: "", tall: 4_400, isVariant: true, go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-german": { address: "?lang=de", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-none": { address: "?scene=quiet", go: after(press("issues"), async (page) => at(page, "no-issues").waitFor()) },
@@ -17,7 +17,7 @@ export const appScenes: Record<string, Scene> = {
     },
   },
   "search": { address: "", go: press("search") },
-  "search-hits": { address: "", go: search("the") },
+  "search-hits": { address: "", gate: "light", go: search("the") },
   "search-nothing": { address: "", go: search("zebra") },
   "search-unreadable": {
     address: "",
@@ -48,20 +48,20 @@ export const appScenes: Record<string, Scene> = {
   "relay-firewall": { address: "", isVariant: true, tall: 2_200, go: after(press("show-relay"), async (page) => page.locator("summary").click()) },
   "relay-not-reached": { address: "", go: after(group("many"), press("show-relay")) },
   "relay-test": { address: "", go: tested(null) },
-  "relay-test-failed": { address: "", go: after(group("many"), tested("connect")) },
+  "relay-test-failed": { address: "", gate: "light", go: after(group("many"), tested("connect")) },
   "relay-test-near-german": { address: "?lang=de", tall: 1_500, go: after(group("many"), tested("connect")) },
   "relay-test-firewall": { address: "", tall: 1_500, go: tested("pushPort") },
   "relay-test-clock-german": { address: "?lang=de", tall: 1_500, go: tested("clock") },
   "pair-without-relay": { address: "?scene=connection:noAnswer", go: press("pair-device") },
   "relay-change": { address: "", go: dialog(null, "show-relay", "change-relay") },
-  "relay-change-found": { address: "", go: dialog(null, "show-relay", "change-relay", "relay-elsewhere", "found-relay") },
+  "relay-change-found": { address: "", gate: "light", go: dialog(null, "show-relay", "change-relay", "relay-elsewhere", "found-relay") },
   "relay-change-quiet": { address: "?scene=network:quiet", isVariant: true, go: dialog(null, "show-relay", "change-relay", "relay-elsewhere") },
   "relay-change-blocked": { address: "?scene=network:blocked", isVariant: true, go: dialog(null, "show-relay", "change-relay", "relay-elsewhere") },
   "relay-found-again": { address: "?scene=found-again", go: after(group("many"), press("show-relay")) },
-  "relay-share": { address: "", go: after(dialog(null, "show-relay", "share-relay"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "relay-share": { address: "", gate: "light", go: after(dialog(null, "show-relay", "share-relay"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
   "relay-ports": { address: "", go: press("show-relay", "edit-ports") },
   "settings": { address: "", go: press("settings") },
-  "settings-german": { address: "?lang=de", go: press("settings") },
+  "settings-german": { address: "?lang=de", gate: "light", go: press("settings") },
   "settings-all": { address: "", isVariant: true, tall: 1_900, go: press("settings") },
   "settings-all-german": { address: "?lang=de", tall: 1_900, go: press("settings") },
   "settings-refused": {
@@ -75,7 +75,7 @@ export const appScenes: Record<string, Scene> = {
   },
   "settings-passphrase": { address: "?scene=passphrase-kept", tall: 1_900, go: press("settings") },
   "settings-change-passphrase": { address: "?scene=passphrase-kept", go: settings("change-passphrase") },
-  "locked": { address: "", go: after(press("settings", "lock-now"), async (page) => at(page, "locked").waitFor()) },
-  "settings-bundle": { address: "", go: after(settings("support-bundle"), async (page) => at(page, "bundle-text").waitFor()) },
-  "shortcuts": { address: "", go: async (page) => page.keyboard.press("Control+/") },
+  "locked": { address: "", gate: "light", go: after(press("settings", "lock-now"), async (page) => at(page, "locked").waitFor()) },
+  "settings-bundle": { address: "", gate: "light", go: after(settings("support-bundle"), async (page) => at(page, "bundle-text").waitFor()) },
+  "shortcuts": { address: "", gate: "light", go: async (page) => page.keyboard.press("Control+/") },
 };

@@ -26,7 +26,7 @@ const refused = (code: AppErrorCode, args: Record<string, string | number> = {})
   after(async (page) => play(page, "refuse", "restore_backup", code, args), chosen, oldPassphrase("correct horse"), shows("error"));
 
 export const backupScenes: Record<string, Scene> = {
-  "backup": { address: "", go: settings("backup") },
+  "backup": { address: "", gate: "light", go: settings("backup") },
   "backup-german": { address: "?lang=de", go: settings("backup") },
   "backup-working": { address: "", go: after(held, settings("backup"), newPassphrase, progressed) },
   "backup-done": { address: "", go: after(settings("backup"), newPassphrase, shows("backup-done")) },
@@ -36,14 +36,14 @@ export const backupScenes: Record<string, Scene> = {
   "restore": { address: "", go: settings("restore") },
   "restore-first": { address: "?scene=first", go: press("restore", "choose-backup") },
   "restore-german": { address: "?lang=de", go: chosen },
-  "restore-chosen": { address: "", go: chosen },
+  "restore-chosen": { address: "", gate: "light", go: chosen },
   "restore-working": { address: "", isVariant: true, go: after(held, chosen, oldPassphrase("correct horse"), progressed) },
   "restore-wrong-passphrase": { address: "", go: after(chosen, oldPassphrase("wrong horse"), shows("error")) },
   "restore-cut-off": { address: "", isVariant: true, go: refused("backup-damaged", { kind: "truncated" }) },
   "restore-foreign": { address: "", isVariant: true, go: refused("backup-foreign") },
   "restore-newer": { address: "", isVariant: true, go: refused("backup-too-new", { found: 9, known: 1 }) },
   "restore-done": { address: "", go: restored },
-  "export": { address: "", go: settings("export") },
+  "export": { address: "", gate: "light", go: settings("export") },
   "export-done": { address: "", go: after(settings("export"), press("export-choose-place"), shows("export-done")) },
   "export-damaged": { address: "", isVariant: true, go: after(async (page) => sample(page, (app) => void (app.damaged = 1)), settings("export"), press("export-choose-place"), shows("export-damaged")) },
   "export-working": { address: "", isVariant: true, go: after(held, settings("export"), press("export-choose-place"), progressed) },

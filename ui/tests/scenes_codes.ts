@@ -35,7 +35,7 @@ const failure = { code: "code-relay-unreached", args: { kind: "refused" } } as c
 
 export const codeScenes: Record<string, Scene> = {
   "code-none": { address: "", tall, go: after(press("pair-device"), async (page) => at(page, "start-code").scrollIntoViewIfNeeded()) },
-  "code-shown": { address: "", tall, go: shown },
+  "code-shown": { address: "", gate: "light", tall, go: shown },
   "code-shown-german": { address: "?lang=de", tall, go: shown },
   "code-met": { address: "", tall, isVariant: true, go: after(shown, change("given", { step: "met", code: "7-velvet-cottage-abbey" })) },
   "code-silent": { address: "", tall, isVariant: true, go: after(shown, change("given", { step: "passing", sinceMs: 1000 })) },
@@ -62,7 +62,7 @@ export const codeScenes: Record<string, Scene> = {
   },
   "code-lost": { address: "?scene=codes:lost" },
   "code-lost-first": { address: "?scene=codes:lost-first", isVariant: true },
-  "typed-begun": { address: "", go: typed("7 ve") },
+  "typed-begun": { address: "", gate: "light", go: typed("7 ve") },
   "typed-begun-german": { address: "?lang=de", go: typed("7 ve") },
   "typed-understood": { address: "", isVariant: true, go: typed("7 velvett cott abbey") },
   "typed-wrong-word": { address: "", isVariant: true, go: typed("7 qqqq cottage") },
@@ -73,11 +73,12 @@ export const codeScenes: Record<string, Scene> = {
   "typed-unreached": { address: "", isVariant: true, go: after(connecting, change("taken", { step: "reaching", failure })) },
   "texts-send": { address: "", go: texts },
   "texts-send-german": { address: "?lang=de", go: texts },
-  "texts-code": { address: "", go: send },
+  "texts-code": { address: "", gate: "light", go: send },
   "texts-done": { address: "", isVariant: true, go: after(send, change("textGiven", { step: "done", code: null })) },
   "texts-receive": { address: "", go: receive },
   "texts-received": {
     address: "",
+    gate: "light",
     go: after(receive, press("receive-text"), async (page) => {
       await at(page, "code-progress").waitFor();
       await page.evaluate(() => (globalThis as unknown as { sampleApp: { comeWithCode: () => void } }).sampleApp.comeWithCode());

@@ -6,14 +6,14 @@ import { after, dialog, group, press, type Scene } from "./scene";
 const phones = press("phones-open");
 
 export const phoneScenes: Record<string, Scene> = {
-  "phones": { address: "?scene=phones:list", tall: 1_700, go: phones },
+  "phones": { address: "?scene=phones:list", gate: "light", tall: 1_700, go: phones },
   "phones-german": { address: "?scene=phones:list&lang=de", tall: 1_800, go: phones },
   "phones-none": { address: "", go: phones },
   "phones-none-german": { address: "?lang=de", go: phones },
   "phones-code": { address: "?scene=phones:code", tall: 1_200, go: after(phones, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
   "phones-code-german": { address: "?scene=phones:code&lang=de", tall: 1_300, go: after(phones, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
   "phones-contacted": { address: "?scene=phones:contacted", tall: 1_200, go: phones },
-  "phones-compare": { address: "?scene=phones:compare", tall: 1_000, go: phones },
+  "phones-compare": { address: "?scene=phones:compare", gate: "light", tall: 1_000, go: phones },
   "phones-compare-german": { address: "?scene=phones:compare&lang=de", go: phones },
   "phones-finishing": { address: "?scene=phones:finishing", go: phones },
   "phones-declined": { address: "?scene=phones:compare", go: after(phones, press("phone-different"), async (page) => at(page, "pairing-ended").waitFor()) },

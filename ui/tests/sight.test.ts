@@ -4,6 +4,7 @@ import type { Locator } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { at, DEFAULT_SIZE, openGroup, play, sample, settled, useWindows } from "./fixture";
 import { allScenes } from "./scenes";
+import { isFullTier, itFull } from "./tier";
 
 const open = useWindows();
 
@@ -16,14 +17,15 @@ function isInSight(part: Locator): Promise<boolean> {
 }
 
 describe("at 200 %, nobody has to scroll for", () => {
-  it.each([
+  const cases: [string, string, string][] = [
     ["the error of a page", "pair-wrong-code", '[data-testid="error"]'],
     ["the error of a dialog", "restore-foreign", '[data-testid="error"]'],
     ["the verdict of a test", "relay-test", ".sum"],
     ["why a test failed", "relay-test-failed", '[data-testid="test-cause"]'],
     ["the way out of a panel with an error", "relay-failed", '[data-testid="close-panel"]'],
     ["a message that was found", "search-jump", '.found [data-testid="message-text"]'],
-  ])("%s", async (_, name, selector) => {
+  ];
+  it.each(isFullTier ? cases : cases.slice(0, 1))("%s", async (_, name, selector) => {
     const page = await open(allScenes[name]?.address, { zoom: 2 });
     await allScenes[name]?.go?.(page);
     await expect.poll(() => isInSight(page.locator(selector))).toBe(true);
@@ -35,7 +37,7 @@ it("shows every way to begin in the window as it first opens", async () => {
   for (const way of ["start-group", "join-with-code", "texts-way", "restore"]) expect([way, await isInSight(at(page, way))]).toEqual([way, true]);
 });
 
-it.each([420, 560, 760])("counts nothing as read that is below the edge of a window %i high", async (height) => {
+itFull.each([420, 560, 760])("counts nothing as read that is below the edge of a window %i high", async (height) => {
   const page = await open("", { height });
   for (const group of ["family", "full"]) {
     await openGroup(page, group);
@@ -49,7 +51,7 @@ it.each([420, 560, 760])("counts nothing as read that is below the edge of a win
   }
 });
 
-it("follows new messages in a group so short that it was never scrolled", async () => {
+itFull("follows new messages in a group so short that it was never scrolled", async () => {
   const page = await open();
   await sample(page, (app) => {
     app.messages.set("family", []);

@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { at, sample, useWindows } from "./fixture";
 import { come, crossAt, noted } from "./other_side";
 import { press } from "./scene";
+import { itFull } from "./tier";
 
 const open = useWindows();
 
@@ -45,14 +46,15 @@ describe("a text for anyone", () => {
     expect(await at(page, "text-to-send").inputValue()).toBe("");
   });
 
-  it.each(["give-up-code", "tab-send-text"])("isn't acknowledged when it comes in the moment of %s", async (testid) => {
+  itFull.each(["give-up-code", "tab-send-text"])("isn't acknowledged when it comes in the moment of %s", async (testid) => {
     const page = await open();
     await page.keyboard.press("Control+t");
     await receiving(page);
     await crossAt(page, "cancel_receiving");
+    await page.clock.install();
     await at(page, testid).click();
     await expect.poll(() => noted(page)).toContain("cancel_receiving");
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await page.clock.runFor(200);
     expect(await noted(page)).not.toContain("text_shown");
     expect(await page.locator('[data-testid="received-text"]').count()).toBe(0);
   });
@@ -71,7 +73,7 @@ describe("a text for anyone", () => {
     await expect.poll(() => sample(page, (app) => app.view.codes.textTaken)).toBe(null);
   });
 
-  it("that has arrived stays until it is put away, its page is left or the app is locked", async () => {
+  itFull("that has arrived stays until it is put away, its page is left or the app is locked", async () => {
     const page = await open();
     const arrive = async (): Promise<void> => {
       await page.keyboard.press("Control+t");

@@ -8,6 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { axeFaults, type AxeScope, bringAxe } from "../../tests/axe";
 import { launch } from "../../tests/browser";
+import { isFullTier } from "../../tests/tier";
 import { Desktop } from "./desktop";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, TestPhone } from "./page";
@@ -70,6 +71,8 @@ async function holds(page: Page, name: string, isWords = false): Promise<void> {
   await bringAxe(page);
   const found: string[] = [];
   for (const look of LOOKS) {
+    // The gate checks the conversation in every look, and the other screens in the light one.
+    if (!isFullTier && shots === undefined && name !== "conversation" && look.name !== "light") continue;
     if (isWords && look.name !== "light" && look.name !== "small") continue;
     await page.emulateMedia({ colorScheme: look.colorScheme, forcedColors: look.forcedColors });
     await page.setViewportSize({ width: look.width, height: look.height });
@@ -211,7 +214,7 @@ describe("every look holds", () => {
 });
 
 // Drawn on demand only: `scripts/screenshots --docs`.
-describe.runIf(pictures !== undefined)("the picture for the documents", () => {
+if (pictures !== undefined) describe("the picture for the documents", () => {
   it("is of a conversation as it is", async () => {
     const phone = await TestPhone.open(browser, relay, { locale: "en-GB", scale: 2 });
     const desktop = new Desktop(relay.base, "Laptop");

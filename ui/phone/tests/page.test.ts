@@ -1,9 +1,10 @@
 // The page on a phone, against a real relay and a desktop that is played by the test.
 
 import type { Browser, Locator, Page, Route } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { launch, PATIENCE_MS } from "../../tests/browser";
 import { settled } from "../../tests/fixture";
+import { itFull } from "../../tests/tier";
 import { HttpTransport } from "../src/shell/http";
 import { Desktop } from "./desktop";
 import { message } from "./messages";
@@ -18,10 +19,16 @@ beforeAll(async () => {
   [relay, browser] = await Promise.all([startRelay(), launch(BROWSER_OPTIONS)]);
 });
 
+// A phone that stayed open would keep its timers and its connection through all later tests.
+afterEach(async () => {
+  const closing = phones.splice(0);
+  await Promise.all(closing.map((one) => one.close()));
+  expect(closing.flatMap(({ complaints }) => complaints)).toEqual([]);
+});
+
 afterAll(async () => {
   await browser.close();
   await relay.close();
-  expect(phones.flatMap(({ complaints }) => complaints)).toEqual([]);
 });
 
 async function phone(locale = "en-GB"): Promise<TestPhone> {
@@ -104,7 +111,7 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("Pair this phone first");
   });
 
-  it("that is cancelled on the phone isn't told as the computer's doing, and leaves nothing", async () => {
+  itFull("that is cancelled on the phone isn't told as the computer's doing, and leaves nothing", async () => {
     const made = await phone();
     const desktop = new Desktop(relay.base);
     const page = await made.tab(await desktop.show(made.url));
@@ -115,7 +122,7 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("Pair this phone first");
   });
 
-  it("of one phone with one code, opened twice, is one pairing", async () => {
+  itFull("of one phone with one code, opened twice, is one pairing", async () => {
     const made = await phone();
     const desktop = new Desktop(relay.base);
     const code = await desktop.show(made.url);
@@ -129,7 +136,7 @@ describe("pairing", () => {
     await page.getByTestId("groups").waitFor();
   });
 
-  it("of a second phone with one code ends, after the desktop has heard of it", async () => {
+  itFull("of a second phone with one code ends, after the desktop has heard of it", async () => {
     const [first, second] = [await phone(), await phone()];
     const desktop = new Desktop(relay.base);
     await first.tab(await desktop.show(first.url));
@@ -142,7 +149,7 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("another device used the same code");
   });
 
-  it("takes the late answer about an old code for nothing of the new one", async () => {
+  itFull("takes the late answer about an old code for nothing of the new one", async () => {
     const made = await phone();
     const claims: Route[] = [];
     await made.context.route(/\/v1\/mailboxes\/\w+$/, (route) => (route.request().method() === "PUT" && claims.length < 2 ? claims.push(route) : route.fallback()));
@@ -189,7 +196,7 @@ describe("pairing", () => {
     expect(made.requests.filter((url) => url.includes("k="))).toEqual([]);
   });
 
-  it("takes a code that is opened where the page is already, and leaves no key in the address", async () => {
+  itFull("takes a code that is opened where the page is already, and leaves no key in the address", async () => {
     const made = await phone();
     const page = await made.tab();
     await page.getByTestId("dead-end").waitFor();
@@ -203,7 +210,7 @@ describe("pairing", () => {
     await page.getByTestId("digits").waitFor();
   });
 
-  it("where nothing can be stored says so", async () => {
+  itFull("where nothing can be stored says so", async () => {
     const made = await phone();
     await made.context.addInitScript(() => {
       const { put } = IDBObjectStore.prototype;
@@ -217,7 +224,7 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("Something could not be stored");
   });
 
-  it("with an old code says so, and leaves no mailbox behind", async () => {
+  itFull("with an old code says so, and leaves no mailbox behind", async () => {
     const made = await phone();
     const desktop = new Desktop(relay.base);
     const page = await made.tab(desktop.code(made.url));
@@ -226,7 +233,7 @@ describe("pairing", () => {
     await expect.poll(() => made.requests.filter((url) => url.includes("/v1/mailboxes/")).length).toBeGreaterThan(1);
   });
 
-  it.each([
+  itFull.each([
     ["", "Pair this phone first"],
     ["#v=2&i=x&k=y", "The code needs another version"],
     ["#v=1&i=oKGio6SlpqeoqaqrrK2urw&k=short", "The code isn’t complete"],
@@ -331,7 +338,7 @@ describe("messages", () => {
     await expect.poll(() => page.getByTestId("message").count()).toBe(3);
   });
 
-  it("are told to who can't see them, and a long one opens whole", async () => {
+  itFull("are told to who can't see them, and a long one opens whole", async () => {
     const { desktop, page } = await paired();
     await page.getByTestId("group").click();
     await expect.poll(() => page.getByTestId("message").count()).toBe(2);
@@ -368,7 +375,7 @@ describe("messages", () => {
     }
   });
 
-  it("that are older are fetched on the way up, each once and in order", async () => {
+  itFull("that are older are fetched on the way up, each once and in order", async () => {
     const { desktop, page } = await paired();
     desktop.messages.splice(0, 2, ...Array.from({ length: 300 }, (_, index) => message(index + 1, `Message ${index + 1} ${"word ".repeat(index % 23)}`)));
     await desktop.tell({ type: "groups", desktop: "Study", phone: "Pocket", language: "en", groups: [{ id: "long", name: "Long", members: 3, unread: 0, last: 300, trouble: null }] });
@@ -451,7 +458,7 @@ describe("the link", () => {
     await expect.poll(() => plain(page.getByTestId("message").last())).toContain("Waiting on this phone");
   });
 
-  it("keeps its texts when a damaged code is opened and left again", async () => {
+  itFull("keeps its texts when a damaged code is opened and left again", async () => {
     const { phone: made, page } = await paired();
     await page.getByTestId("group").click();
     await made.context.route(/\/v1\/.*\/\d+$/, (route) => route.abort());
@@ -468,7 +475,7 @@ describe("the link", () => {
     await expect.poll(() => text(page, "messages")).toContain("still here");
   });
 
-  it("that was replaced while a tab was frozen is not put back when the tab wakes", async () => {
+  itFull("that was replaced while a tab was frozen is not put back when the tab wakes", async () => {
     const { phone: made, page } = await paired();
     // It hears nothing and renews nothing, but believes that it leads.
     await page.addInitScript(() => {
@@ -511,7 +518,7 @@ describe("the link", () => {
     await second.getByTestId("no-groups").waitFor();
   });
 
-  it("is shared by two tabs: one asks the relay, both show and write", async () => {
+  itFull("is shared by two tabs: one asks the relay, both show and write", async () => {
     const { phone: made, desktop, page } = await paired();
     const second = await made.tab();
     await second.getByTestId("group").click();
@@ -566,7 +573,7 @@ describe("the link", () => {
     await expect.poll(async () => (await new HttpTransport(relay.base).perform(desktop.address, { is: "head", direction: "b2a" })).is).toBe("refused");
   });
 
-  it.each([
+  itFull.each([
     [403, "wrong_token", "Something else has taken this phone’s place"],
     [404, "claims_closed", "The relay doesn’t know this phone any more"],
     [421, "bad_host", "doesn’t answer at this address"],
@@ -598,14 +605,17 @@ describe("the link", () => {
     await page.getByTestId("composer").fill("one too many");
     await page.getByTestId("send").click();
     await expect.poll(() => text(page, "link-line")).toContain("hasn’t fetched anything for a while");
-    await page.waitForTimeout(300);
+    // A client without backoff would retry about once for each of these round trips.
+    await page.evaluate(async () => {
+      for (let trip = 0; trip < 20; trip += 1) await fetch("/p/icon.svg", { cache: "no-store" });
+    });
     expect(refused).toBeLessThanOrEqual(2);
     await made.context.unroute(/\/v1\/.*\/\d+$/);
     await share(desktop);
     expect((await desktop.hearBody("text")).text).toBe("one too many");
   });
 
-  it("says what came and can't be read, after a reload too, until it was seen; and loses nothing", async () => {
+  itFull("says what came and can't be read, after a reload too, until it was seen; and loses nothing", async () => {
     const { desktop, page } = await paired();
     await desktop.litter(16);
     await expect.poll(() => text(page, "link-line")).toContain("16 items that came for this phone");
@@ -624,7 +634,7 @@ describe("the link", () => {
     await expect.poll(() => page.getByTestId("link-line").count()).toBe(0);
   });
 
-  it("says by how much the phone's clock is off, and works all the same", async () => {
+  itFull("says by how much the phone's clock is off, and works all the same", async () => {
     const { phone: made, desktop } = await paired();
     await made.context.addInitScript(() => {
       const { now } = Date;
@@ -653,7 +663,7 @@ describe("the page", () => {
     await expect.poll(() => page.evaluate(() => document.documentElement.lang)).toBe("en");
   });
 
-  it("goes back with the phone's own button", async () => {
+  itFull("goes back with the phone's own button", async () => {
     const { page } = await paired();
     await page.getByTestId("group").click();
     await page.getByTestId("conversation").waitFor();

@@ -108,5 +108,5 @@ describe.each<[string, Faults]>([
       expect({ seed, lost, twice, left }).toEqual({ seed, lost: [[], []], twice: [[], []], left: [] });
     }
     expect(messages).toBeGreaterThan(HISTORIES * 10);
-  }, 60_000);
+  });
 });
