@@ -145,11 +145,15 @@ impl Wormhole {
 
     /// The mailbox says what it knows: the highest own number, and how far the peer is.
     pub(super) fn settle_kept(&mut self, own: Option<u64>, taken: Option<u64>, now_ms: u64) {
-        let before = self.outbox.len();
+        let (before, unstored_before) = (self.outbox.len(), self.outbox.unstored);
         if let Some(through) = taken {
             self.retire_kept(through);
         }
         self.outbox.set_stored(own);
+        if self.outbox.unstored < unstored_before {
+            // The server stored a message whose echo was lost with the previous connection.
+            (self.refusals, self.trouble) = (0, None);
+        }
         self.outbox.stored_since_look = 0;
         let doubled = self.outbox.look_delay_ms.saturating_mul(2);
         self.outbox.look_delay_ms = if self.outbox.len() < before {

@@ -38,6 +38,29 @@ fn nothing_overtakes_a_message_that_there_was_no_room_for() {
     }
 }
 
+#[test]
+fn trouble_clears_when_the_echo_of_the_retried_message_is_lost() {
+    let (mut door, mut a, mut b) = lasting();
+    b.lose(&mut door, 0);
+    door.rows_max = Some(0);
+    say(&mut door, &mut a, 1);
+    while a.take(&mut door, 0, 0) {}
+    assert_eq!(a.machine.trouble(), Some(WormholeTrouble::MailboxFull));
+
+    door.rows_max = None;
+    let now_ms = a.machine.next_timer().unwrap();
+    let stored = door.stored.len();
+    a.tick(&mut door, now_ms);
+    while door.stored.len() == stored {
+        assert!(a.take(&mut door, 0, now_ms));
+    }
+    a.lose(&mut door, now_ms);
+    assert_eq!(a.machine.trouble(), Some(WormholeTrouble::MailboxFull));
+
+    pass(&mut door, &mut [&mut a, &mut b], now_ms);
+    assert_eq!((texts(&b), a.machine.trouble()), (vec![0], None));
+}
+
 /// What is too long is named, is tried again, and nothing is lost or given up for it.
 #[test]
 fn a_message_that_the_server_never_takes_is_named_and_kept() {
