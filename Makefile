@@ -1,11 +1,11 @@
 # Two commands do everything on a fresh Debian machine with Rust and Node:
-#   make run    opens the app        make test   runs every check and test
+#   make run    opens the app        make test   runs the checks and tests that every change must pass
 # Each target is idempotent and calls `setup` itself.
 
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run test demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 18
@@ -13,35 +13,40 @@ help: ## list the targets
 setup: ## install what this machine lacks: Debian packages, node modules, cargo-deny, nextest
 	@scripts/setup
 
-run: setup ## build and open the app (in a virtual display where there is none)
+run: ## build and open the app (in a virtual display where there is none)
+	@scripts/setup app
 	@scripts/run
 
-test: setup ## run every check and every test, and print a summary
-	@scripts/test
+check: setup ## formatting, lints and unit tests, for use while working
+	@scripts/test check
+
+test: setup ## the gate: every check, and end-to-end tests of every feature
+	@scripts/test gate
+
+test-full: setup ## the gate, the slow tests, compatibility and packages; needs root
+	@scripts/test full
+
+compat: setup ## check this version against the programs, data and API of earlier releases
+	@scripts/compat
+
+# A program of tests/src/bin. Those that start the relay or the client build them first.
+TOOL = cargo run --quiet --features sealpost-tests/tools --bin
+SIMULATION = cargo run --quiet --config .cargo/optimised.toml --features sealpost-tests/tools --bin
 
 demo: setup ## two devices, one relay, 400 messages, everything killed on the way
-	@cargo build --quiet --package sealpost-relay --package sealpost-cli --package sealpost-tests --bins
-	@cargo run --quiet --package sealpost-tests --bin demo
+	@$(TOOL) demo
 
 soak: setup ## load and SIGKILL for SECONDS=60, nothing may be lost; SEED= repeats a plan
-	@cargo build --quiet --package sealpost-relay --package sealpost-tests --bins
-	@SEALPOST_PROGRAMS_BUILT=1 SECONDS=$(SECONDS) SEED=$(SEED) cargo run --quiet --package sealpost-tests --bin soak
+	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak
 
 sim: setup ## simulated histories for SECONDS seconds (SECONDS=600)
-	@cargo run --quiet --package sealpost-tests --bin sim -- --seconds $(SECONDS)
-
-# The machine as optimised as its libraries are, and the dice; nothing else is built anew.
-MEMBERSHIP_RUN = cargo run --quiet --package sealpost-tests \
-	--config profile.dev.package.ppv-lite86.opt-level=3 \
-	--config profile.dev.package.rand_chacha.opt-level=3 \
-	--config profile.dev.package.sealpost-engine.opt-level=3 \
-	--config profile.dev.package.sealpost-tests.opt-level=3
+	@$(SIMULATION) sim -- --seconds $(SECONDS)
 
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history
-	@$(MEMBERSHIP_RUN) --bin sim-membership -- --seconds $(SECONDS) --only "$(ONLY)" --seed "$(SEED)"
+	@$(SIMULATION) sim-membership -- --seconds $(SECONDS) --only "$(ONLY)" --seed "$(SEED)"
 
 sim-link: setup ## faults of links, HISTORIES=4000 for each row of the table; FIRST= begins at another seed
-	@$(MEMBERSHIP_RUN) --bin sim-link -- --histories $(HISTORIES) --first $(or $(FIRST),1)
+	@$(SIMULATION) sim-link -- --histories $(HISTORIES) --first $(or $(FIRST),1)
 
 bench: setup ## measure the relay against this disk
 	@cargo bench --package sealpost-relay --bench push
@@ -69,28 +74,30 @@ bench-wormhole: setup ## measure the wormhole door beside the Python mailbox ser
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bin sealpost-relay --bin bench-wormhole
 	@ulimit -n 16384 2>/dev/null || true; PATH="$(CURDIR)/target/wormhole-peers/python/bin:$$PATH" target/release/bench-wormhole
 
+bench-waits: setup ## how long pairing, reconnecting and the doctor keep a person waiting; fails on a missed goal
+	@cargo build --quiet --bins --tests
+	@SEALPOST_ENFORCE_TIME_GOALS=1 SEALPOST_PROGRAMS_BUILT=1 SEALPOST_DISCOVERY=off PATH="$(CURDIR)/.tools/bin:$$PATH" \
+		cargo nextest run --profile waits --no-capture
+
 bench-membership: setup ## count what one admission sends, beside the published rule
-	@$(MEMBERSHIP_RUN) --bin bench-membership
+	@$(SIMULATION) bench-membership
 
 bench-app: setup ## measure start, memory, idle work and 50,000 messages of the app; about half an hour the first time
-	@npm run --silent build
 	@cargo build --quiet --release --package sealpost --bin sealpost-app
-	@cargo build --quiet --release --package sealpost-relay --package sealpost-tests --bin sealpost-relay --bin bench-app
+	@cargo build --quiet --release --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost-relay --bin bench-app
 	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-app
 
 bench-home: setup ## what app, command line and relay cost while nothing happens, on a network of their own; about three minutes
-	@npm run --silent build
 	@cargo build --quiet --release --package sealpost --bin sealpost-app
-	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --bin sealpost --bin sealpost-relay --bin bench-home
+	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost --bin sealpost-relay --bin bench-home
 	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-home
 
 fuzz: setup ## search for bytes that break the relay, SECONDS=60 for each TARGET=
 	@SECONDS_EACH=$(or $(SECONDS),60) scripts/fuzz $(TARGET)
 
 wormhole: setup ## the tests of Magic Wormhole's client and server, Python and Rust clients, against the relay
-	@cargo build --quiet --package sealpost-relay --package sealpost-cli --bins
 	@scripts/wormhole-peers --rust
-	@scripts/wormhole-tests
+	@scripts/test full build wormhole
 
 screenshots: setup ## a picture of every screen in target/screenshots; ONLY=name, or ONLY=--docs for docs/pictures
 	@scripts/screenshots $(ONLY)
@@ -102,11 +109,10 @@ package-test: setup ## install the packages on a clean Debian system made for it
 	@scripts/package-test
 
 keep-data: setup ## keep data of this version in tests/kept_data; every later one must open it
-	@cargo build --quiet --package sealpost-relay --package sealpost-cli --bins
-	@cargo run --quiet --package sealpost-tests --bin keep-data
+	@$(TOOL) keep-data
 
 bindings: ## write the TypeScript types of the app's view anew
-	@SEALPOST_WRITE_BINDINGS=1 cargo test --quiet --package sealpost --lib -- bindings qr_code
+	@SEALPOST_WRITE_BINDINGS=1 cargo test --quiet --lib -- bindings qr_code
 
 clean: ## remove everything that was built
 	@cargo clean
