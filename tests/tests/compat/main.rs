@@ -1,0 +1,15 @@
+//! Runs the programs of an earlier release together with the current ones.
+//!
+//! `scripts/compat` builds each release and runs these tests once for it. See
+//! `docs/compatibility.md`.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+mod interface;
+mod json;
+mod mixed;
+mod scenario;
+mod source;
+mod stored_data;
+mod transcript;
+mod version;

@@ -1,0 +1,148 @@
+//! Old and new devices together, on an old and on a new relay.
+
+use sealpost_tests::device_process::{Device, pair};
+use sealpost_tests::kept_data::{keep_wormhole, link};
+use serde_json::Value;
+
+use crate::version::Version::{self, New, Old};
+
+#[test]
+fn old_device_founds_mixed_group_on_old_relay() {
+    mixed_group(Old, Old);
+}
+
+#[test]
+fn old_device_founds_mixed_group_on_new_relay() {
+    mixed_group(Old, New);
+}
+
+#[test]
+fn new_device_founds_mixed_group_on_old_relay() {
+    mixed_group(New, Old);
+}
+
+#[test]
+fn new_device_founds_mixed_group_on_new_relay() {
+    mixed_group(New, New);
+}
+
+#[test]
+fn links_and_wormholes_connect_both_versions_on_old_relay() {
+    links_and_wormholes(Old);
+}
+
+#[test]
+fn links_and_wormholes_connect_both_versions_on_new_relay() {
+    links_and_wormholes(New);
+}
+
+/// The founder admits a device of the other version, which admits one of the founder's version.
+fn mixed_group(founder: Version, relay: Version) {
+    let relay = relay.relay();
+    let anna = founder.device("Anna");
+    let ben = founder.other().device("Ben");
+    let cleo = founder.device("Cleo");
+    pair(&anna, &ben, "Home", &relay.address).unwrap();
+    admit_by_code(&ben, &cleo, &relay.web_url);
+    let all = [&anna, &ben, &cleo];
+    for device in all {
+        wait_for_members(device, 3);
+    }
+
+    ben.run_well(&["group", "rename", "Family"]).unwrap();
+    exchange(&all, "three members");
+    let members = all.map(|device| device.run_well(&["members"]).unwrap());
+    let hashes = members.map(|lines| lines.last().unwrap()["hash"].as_str().unwrap().to_owned());
+    assert!(hashes.iter().all(|hash| *hash == hashes[0]), "{hashes:?}");
+    for device in all {
+        let groups = device.run_well(&["group", "list"]).unwrap();
+        assert_eq!(groups[0]["name"], "Family");
+        assert_eq!(device.run_well(&["issues"]).unwrap(), [] as [Value; 0]);
+    }
+
+    ben.run_well(&["remove", "Cleo", "--yes"]).unwrap();
+    wait_for_members(&anna, 2);
+    assert_eq!(wait_for_exclusion(&cleo), "removed");
+    exchange(&[&anna, &ben], "two members");
+
+    anna.run_well(&["group", "destroy", "--yes"]).unwrap();
+    assert_eq!(wait_for_exclusion(&ben), "destroyed");
+}
+
+fn links_and_wormholes(relay: Version) {
+    let relay = relay.relay();
+    for initiator in [Old, New] {
+        let (anna, ben) = (initiator.device("Anna"), initiator.other().device("Ben"));
+        link(&anna, &ben, &relay.web_url).unwrap();
+        keep_wormhole(&anna, &ben, &relay.web_url).unwrap();
+        exchange_by_link_and_wormhole(&anna, &ben);
+    }
+}
+
+fn admit_by_code(host: &Device, guest: &Device, web_url: &str) {
+    let pair = ["pair", "--accept", "--code", "--web", web_url];
+    let mut inviting = host.start(&pair).unwrap();
+    let code = inviting.wait_for("wormhole_code").unwrap();
+    let code = code["code"].as_str().unwrap();
+    let join = ["join", code, "--web", web_url, "--yes"];
+    guest.run_well(&join).unwrap();
+    assert!(inviting.wait().unwrap().success());
+}
+
+fn wait_for_members(device: &Device, count: usize) {
+    let mut tail = device.start(&["tail", "--members"]).unwrap();
+    loop {
+        let list = tail.wait_for("membership").unwrap();
+        if list["members"].as_array().unwrap().len() == count {
+            tail.terminate().unwrap();
+            return;
+        }
+    }
+}
+
+/// Waits until the device is no longer in its group, and returns the reason.
+fn wait_for_exclusion(device: &Device) -> Value {
+    let mut tail = device.start(&["tail"]).unwrap();
+    loop {
+        let status = tail.wait_for("status").unwrap();
+        if status["status"] == "notJoined" {
+            return status["reason"].clone();
+        }
+    }
+}
+
+/// Every device sends a text to its first group and receives those of all the others.
+pub(crate) fn exchange(devices: &[&Device], topic: &str) {
+    let texts: Vec<_> = (0..devices.len())
+        .map(|sender| format!("{topic}, from {sender}: äöü 漢字 🥖"))
+        .collect();
+    for (device, text) in devices.iter().zip(&texts) {
+        let send = ["send", text, "--group", "1", "--wait", "60"];
+        device.run_well(&send).unwrap();
+    }
+    for device in devices {
+        let mut missing = texts.clone();
+        let mut tail = device.start(&["tail", "--group", "1"]).unwrap();
+        while !missing.is_empty() {
+            let message = tail.wait_for("message").unwrap();
+            missing.retain(|text| message["text"] != text.as_str());
+        }
+        tail.terminate().unwrap();
+    }
+}
+
+/// Sends a text in each direction over the devices' link and over their wormhole.
+pub(crate) fn exchange_by_link_and_wormhole(first: &Device, second: &Device) {
+    for (from, to, text) in [(first, second, "There"), (second, first, "And back")] {
+        for (command, kind) in [
+            (&["link"][..], "link_message"),
+            (&["wormhole", "keep"], "kept_message"),
+        ] {
+            let mut tail = to.start(&[command, &["tail"]].concat()).unwrap();
+            let send = [command, &["send", text, "--wait", "60"]].concat();
+            from.run_well(&send).unwrap();
+            assert_eq!(tail.wait_for(kind).unwrap()["text"], text);
+            tail.terminate().unwrap();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The two builds under test, and devices and relays that run them.
+
+use std::path::PathBuf;
+
+use sealpost_tests::device_process::Device;
+use sealpost_tests::port::free_ports;
+use sealpost_tests::program::Program;
+use sealpost_tests::relay_process::RelayProcess;
+
+/// Names the directory in which `scripts/compat` has built the release.
+const RELEASE_VARIABLE: &str = "SEALPOST_COMPAT_RELEASE";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Version {
+    /// The earlier release.
+    Old,
+    /// This checkout.
+    New,
+}
+
+impl Version {
+    pub(crate) const fn other(self) -> Self {
+        match self {
+            Self::Old => Self::New,
+            Self::New => Self::Old,
+        }
+    }
+
+    pub(crate) fn program(self, program: Program) -> PathBuf {
+        match self {
+            Self::Old => {
+                let release = std::env::var_os(RELEASE_VARIABLE)
+                    .expect("no release to compare with; run `scripts/compat programs`");
+                let programs = PathBuf::from(release).join("target/debug");
+                programs.join(program.file_name())
+            }
+            Self::New => program.built().unwrap(),
+        }
+    }
+
+    /// A device without a profile.
+    pub(crate) fn bare_device(self) -> Device {
+        let mut device = Device::bare(PROFILE).unwrap();
+        device.use_program(&self.program(Program::Client));
+        device
+    }
+
+    /// A device with its keys in a file.
+    pub(crate) fn device(self, name: &str) -> Device {
+        let device = self.bare_device();
+        let init = ["init", "--name", name, "--key-store", "file"];
+        device.run_well(&init).unwrap();
+        device
+    }
+
+    /// Starts a relay with a web port.
+    pub(crate) fn relay(self) -> Relay {
+        // The web port is released before the other ports are picked, so it could be among them.
+        let (mut process, web) = std::iter::repeat_with(|| {
+            let [port] = free_ports().unwrap();
+            let web = format!("127.0.0.1:{port}");
+            let process = RelayProcess::stopped(&[("TRUESEAL_RELAY_LISTEN_WEB", &web)]).unwrap();
+            (!process.ports().contains(&port)).then_some((process, web))
+        })
+        .flatten()
+        .next()
+        .unwrap();
+        process.use_program(&self.program(Program::Relay));
+        process.resume().unwrap();
+        Relay {
+            address: process.address().unwrap(),
+            web_url: format!("http://{web}"),
+            process,
+        }
+    }
+}
+
+/// The profile of every device; each has its own data directory.
+pub(crate) const PROFILE: &str = "compat";
+
+pub(crate) struct Relay {
+    pub(crate) process: RelayProcess,
+    pub(crate) address: String,
+    pub(crate) web_url: String,
+}
