@@ -59,7 +59,12 @@ const CRATE_RULES: [CrateRule; 9] = [
     },
     CrateRule {
         name: "sealpost-tests",
-        may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay", "sealpost-testkit"],
+        may_use: &[
+            "sealpost-protocol",
+            "sealpost-engine",
+            "sealpost-relay",
+            "sealpost-testkit",
+        ],
         tests_may_use: &[],
         sentence: "the whole-system tests drive the app and the client from outside",
     },

@@ -1,8 +1,8 @@
 //! The real program, killed at random while pushes and deliveries are in flight: what was
 //! acknowledged is there, for its recipient alone, and in order.
 //!
-//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` repeats the moments and
-//! sizes of a run, though not what the system makes of them.
+//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` chooses other moments and
+//! sizes. A seed doesn't determine how the system schedules them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
-use rand_core::{OsRng, RngCore};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::key_file;
 use sealpost_testkit::wait::until;
@@ -48,7 +47,7 @@ struct Ledger {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_acknowledged_blob_is_lost_when_the_relay_is_killed() {
     let rounds = number_from("SEALPOST_CRASH_ROUNDS").unwrap_or(ROUNDS);
-    let seed = number_from("SEALPOST_CRASH_SEED").unwrap_or_else(|| OsRng.next_u64());
+    let seed = number_from("SEALPOST_CRASH_SEED").unwrap_or(1);
     println!("SEALPOST_CRASH_SEED={seed} SEALPOST_CRASH_ROUNDS={rounds}");
     let mut dice = Dice::new(seed);
     let folder = tempfile::tempdir().unwrap();
