@@ -1,0 +1,349 @@
+//! Tests of the store's writer thread.
+
+use std::path::Path;
+use std::sync::mpsc::{self, Sender};
+
+use bytes::Bytes;
+use sealpost_protocol::key::NoisePublic;
+use tokio::sync::Semaphore;
+
+use sealpost_testkit::wait::TIMEOUT;
+
+use super::super::inboxes::Inboxes;
+use super::super::log::ReadGate;
+use super::super::schema::{self, BUSY_TIMEOUT};
+use super::super::{PutRoom, PutTicket, Seconds};
+use super::*;
+use crate::limits::StoreLimits;
+
+const RECIPIENT: NoisePublic = NoisePublic::from_bytes([1; 32]);
+
+pub(super) fn writer(path: &Path) -> (Writer, Sender<Order>) {
+    let (mut connection, lock) = schema::open(path, false).unwrap();
+    let log = Log::new(&mut connection, ReadGate::default()).unwrap();
+    let mut inboxes = Inboxes::new(StoreLimits::default());
+    let inbox = InboxTable::load(&connection, &mut inboxes).unwrap();
+    let mailbox = MailboxTable::load(&connection).unwrap();
+    let wormhole = WormholeTable::load(&connection).unwrap();
+    let (sender, orders) = mpsc::channel();
+    let writer = Writer {
+        connection,
+        inbox,
+        shared: SharedInboxes::new(inboxes),
+        shared_mailboxes: mailbox.shared(),
+        mailbox,
+        shared_wormholes: SharedWormholes::new(wormhole.sums()),
+        wormhole,
+        disk: DiskFloor::new(path, 0),
+        log,
+        metrics: Arc::default(),
+        orders,
+        pace: WriterPace {
+            deletes_linger: Duration::from_millis(1),
+            tidy_after: Duration::from_millis(1),
+        },
+        is_failing: false,
+        _lock: lock,
+    };
+    (writer, sender)
+}
+
+pub(super) fn put(writer: &Writer, bytes: usize) -> (Write, PutTicket) {
+    put_with(writer, bytes, PutRoom::uncounted())
+}
+
+fn put_with(writer: &Writer, bytes: usize, room: PutRoom) -> (Write, PutTicket) {
+    let count = u32::try_from(bytes).unwrap();
+    writer.shared.lock().reserve(RECIPIENT, count).unwrap();
+    let (answer, ticket) = PutTicket::new(room);
+    let put = Put {
+        recipient: RECIPIENT,
+        envelope: Bytes::from(vec![7; bytes]),
+        bytes: count,
+        expires_at: Seconds(u32::MAX),
+        answer,
+    };
+    (Write::Put(put), ticket)
+}
+
+pub(super) fn batch_of(write: Write) -> Batch {
+    let mut batch = Batch::default();
+    batch.add(write);
+    batch
+}
+
+#[test]
+fn everything_queued_goes_into_one_batch() {
+    let folder = tempfile::tempdir().unwrap();
+    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    let mut tickets = Vec::new();
+    for _ in 0..100 {
+        let (write, ticket) = put(&writer, 300);
+        orders.send(Order::Write(write)).unwrap();
+        tickets.push(ticket);
+    }
+    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let Collected::Batch(batch) = collected else {
+        panic!("a batch was expected")
+    };
+    assert_eq!(batch.inbox.puts.len(), 100);
+    assert!(
+        tickets[0].try_outcome().is_none(),
+        "nothing is answered before the commit"
+    );
+}
+
+/// Neither a session that has ended nor one that doesn't read its answers has a say in it.
+#[test]
+fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, orders) = writer(&folder.path().join("inbox.db"));
+    let memory = Arc::new(Semaphore::new(1_000));
+    for floor in [0, 1 << 60] {
+        let room = || Arc::clone(&memory).try_acquire_many_owned(400).unwrap();
+        let (unheard, ticket) = put_with(&writer, 400, room().into());
+        drop(ticket);
+        let (unread, _ticket) = put_with(&writer, 400, room().into());
+        orders.send(Order::Write(unheard)).unwrap();
+        orders.send(Order::Write(unread)).unwrap();
+        assert_eq!(memory.available_permits(), 200);
+        let Collected::Batch(batch) = writer.collect(Batch::default(), 0, Tidiness::Tidy) else {
+            panic!("a batch was expected")
+        };
+        assert_eq!(memory.available_permits(), 200);
+        writer.disk = DiskFloor::new(&folder.path().join("inbox.db"), floor);
+        writer.commit(batch);
+        assert_eq!(memory.available_permits(), 1_000, "stored or refused");
+    }
+}
+
+#[test]
+fn a_batch_ends_at_its_bytes() {
+    let folder = tempfile::tempdir().unwrap();
+    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    for _ in 0..300 {
+        let (write, _) = put(&writer, 65_000);
+        orders.send(Order::Write(write)).unwrap();
+    }
+    let collected = writer.collect(Batch::default(), 300, Tidiness::Tidy);
+    let Collected::Batch(batch) = collected else {
+        panic!("a batch was expected")
+    };
+    assert!(batch.bytes >= BATCH_BYTES_MAX && batch.bytes < BATCH_BYTES_MAX + 65_000);
+}
+
+#[test]
+fn deletes_ride_along_with_puts() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, orders) = writer(&folder.path().join("inbox.db"));
+    writer.pace.deletes_linger = Duration::from_secs(3_600);
+    let removed = Removed {
+        recipient: RECIPIENT,
+        id: 1,
+        bytes: 1,
+    };
+    orders
+        .send(Order::Write(Write::Remove(vec![removed])))
+        .unwrap();
+    let (write, _ticket) = put(&writer, 300);
+    orders.send(Order::Write(write)).unwrap();
+    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let Collected::Batch(batch) = collected else {
+        panic!("a batch was expected")
+    };
+    assert_eq!((batch.inbox.puts.len(), batch.inbox.removed.len()), (1, 1));
+}
+
+#[test]
+fn a_reader_that_stays_does_not_hold_the_writer_up() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("inbox.db");
+    let (mut writer, _orders) = writer(&path);
+    let reader = schema::open_reader(&path).unwrap();
+    reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
+    let (write, _ticket) = put(&writer, 300);
+    writer.commit(batch_of(write));
+    // A checkpoint that kept the connection's busy timeout would block for longer than the guard.
+    writer
+        .connection
+        .busy_timeout(TIMEOUT + BUSY_TIMEOUT)
+        .unwrap();
+    let begin = Instant::now();
+    assert!(!writer.log.empty(&writer.connection));
+    assert!(begin.elapsed() < TIMEOUT);
+    let patience: u32 = writer
+        .connection
+        .query_row("PRAGMA busy_timeout", [], |row| row.get(0))
+        .unwrap();
+    assert_eq!(u128::from(patience), BUSY_TIMEOUT.as_millis());
+}
+
+fn rows(writer: &Writer) -> u32 {
+    let rows = "SELECT count(*) FROM blobs";
+    writer
+        .connection
+        .query_row(rows, [], |row| row.get(0))
+        .unwrap()
+}
+
+#[test]
+fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("inbox.db");
+    let (mut writer, _orders) = writer(&path);
+    let (write, _ticket) = put(&writer, 300);
+    writer.commit(batch_of(write));
+    let (puts, deletes) = (1 << 20, (1 << 20) + 65_536);
+    writer.log.bound(puts, deletes);
+    let reader = schema::open_reader(&path).unwrap();
+    reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
+    let refused = (0..100).find_map(|_| {
+        let (write, mut ticket) = put(&writer, 60_000);
+        writer.commit(batch_of(write));
+        writer.log.keep_short(&writer.connection);
+        ticket.try_outcome().unwrap().err()
+    });
+    assert_eq!(refused, Some(StoreError::LogFull));
+    let stored = rows(&writer);
+    let log = std::fs::metadata(schema::log_path(&path)).unwrap().len();
+    assert!(log < deletes + 65_536, "{log}");
+    let waiting = writer
+        .shared
+        .lock()
+        .after(RECIPIENT, super::super::BlobId::START, Seconds(0));
+    let mut batch = Batch::default();
+    for found in &waiting {
+        let removed = writer.shared.lock().remove(RECIPIENT, found.id.as_u64());
+        batch.add(Write::Remove(removed.into_iter().collect()));
+    }
+    assert!(
+        writer.commit(batch).is_empty(),
+        "deletes have room of their own"
+    );
+    assert!(rows(&writer) < stored);
+    drop(reader);
+    let (write, mut ticket) = put(&writer, 60_000);
+    writer.commit(batch_of(write));
+    assert_eq!(ticket.try_outcome(), Some(Ok(())));
+    assert!(!writer.is_failing);
+}
+
+#[test]
+fn deletes_that_failed_leave_a_batch_room_for_puts() {
+    let folder = tempfile::tempdir().unwrap();
+    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    let removed = |id| Removed {
+        recipient: RECIPIENT,
+        id,
+        bytes: 1,
+    };
+    let retry = Batch::retry((0..5_000).map(removed).collect());
+    assert!(!retry.is_urgent());
+    for _ in 0..100 {
+        let (write, _) = put(&writer, 300);
+        orders.send(Order::Write(write)).unwrap();
+    }
+    let Collected::Batch(batch) = writer.collect(retry, 0, Tidiness::Dirty) else {
+        panic!("a batch was expected")
+    };
+    let sizes = (batch.inbox.puts.len(), batch.inbox.removed.len());
+    assert_eq!(sizes, (100, 5_000));
+}
+
+#[test]
+fn silence_empties_the_log_and_then_the_writer_sleeps() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("inbox.db");
+    let (mut writer, _orders) = writer(&path);
+    let (write, _ticket) = put(&writer, 300);
+    writer.commit(batch_of(write));
+    let log = || std::fs::metadata(schema::log_path(&path)).unwrap().len();
+    assert_ne!(log(), 0);
+    let reader = schema::open_reader(&path).unwrap();
+    reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
+    assert_eq!(writer.tidy(Tidiness::Dirty), Tidiness::Hindered(1));
+    assert_eq!(writer.tidy(Tidiness::Hindered(1)), Tidiness::Hindered(2));
+    drop(reader);
+    assert_eq!(writer.tidy(Tidiness::Hindered(2)), Tidiness::Tidy);
+    assert_eq!(log(), 0);
+}
+
+#[test]
+fn a_full_disk_is_answered_and_recovered_from() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _orders) = writer(&folder.path().join("inbox.db"));
+    let (write, mut stored) = put(&writer, 300);
+    assert!(writer.commit(batch_of(write)).is_empty());
+    assert_eq!(stored.try_outcome(), Some(Ok(())));
+    let limit = |writer: &Writer, pages: u32| {
+        let pragma = format!("PRAGMA max_page_count = {pages}");
+        writer
+            .connection
+            .query_row(&pragma, [], |_| Ok(()))
+            .unwrap();
+    };
+    limit(&writer, 10);
+    let (write, mut refused) = put(&writer, 60_000);
+    let mut batch = batch_of(write);
+    let id = writer
+        .shared
+        .lock()
+        .after(RECIPIENT, super::super::BlobId::START, Seconds(0));
+    let removed = writer
+        .shared
+        .lock()
+        .remove(RECIPIENT, id[0].id.as_u64())
+        .unwrap();
+    batch.add(Write::Remove(vec![removed]));
+    let retry = writer.commit(batch);
+    assert_eq!(refused.try_outcome(), Some(Err(StoreError::DiskFull)));
+    assert_eq!(retry.inbox.removed, [removed], "the delete is tried again");
+    assert!(!retry.is_urgent() && writer.is_failing);
+    assert_eq!(
+        writer.shared.lock().sums().blobs,
+        0,
+        "nothing is left reserved or stored"
+    );
+    limit(&writer, 1 << 30);
+    let (write, mut stored) = put(&writer, 60_000);
+    let mut batch = retry;
+    batch.add(write);
+    assert!(writer.commit(batch).is_empty());
+    assert_eq!(stored.try_outcome(), Some(Ok(())));
+    assert!(!writer.is_failing);
+    let rows = "SELECT count(*) FROM blobs";
+    let count: u32 = writer
+        .connection
+        .query_row(rows, [], |row| row.get(0))
+        .unwrap();
+    assert_eq!(count, 1);
+}
+
+#[test]
+fn below_the_floor_of_free_space_puts_are_refused_and_deletes_are_not() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _orders) = writer(&folder.path().join("inbox.db"));
+    let (write, _) = put(&writer, 300);
+    writer.commit(batch_of(write));
+    writer.disk = DiskFloor::new(&folder.path().join("inbox.db"), 1 << 60);
+    let (write, mut refused) = put(&writer, 300);
+    let mut batch = batch_of(write);
+    let id = writer
+        .shared
+        .lock()
+        .after(RECIPIENT, super::super::BlobId::START, Seconds(0));
+    let removed = writer
+        .shared
+        .lock()
+        .remove(RECIPIENT, id[0].id.as_u64())
+        .unwrap();
+    batch.add(Write::Remove(vec![removed]));
+    assert!(writer.commit(batch).is_empty());
+    assert_eq!(refused.try_outcome(), Some(Err(StoreError::DiskFull)));
+    let rows = "SELECT count(*) FROM blobs";
+    let count: u32 = writer
+        .connection
+        .query_row(rows, [], |row| row.get(0))
+        .unwrap();
+    assert_eq!(count, 0);
+}
