@@ -15,15 +15,15 @@ const HISTORIES: Histories = Histories {
 /// The first seed: the same histories in every run, so that a red test says something new.
 const FIRST_SEED: u64 = 1;
 
-fn account(row: Row, rules: Rules) -> Account {
+fn account(row: Row) -> Account {
     let histories = HISTORIES.count("SEALPOST_LINK_HISTORIES");
     let first = number_from("SEALPOST_LINK_FIRST").unwrap_or(FIRST_SEED);
-    run_many(row, rules, first, histories)
+    run_many(row, Rules::Product, first, histories)
 }
 
 /// Nothing lost, nothing stuck, nothing twice, and enough happened to say so.
 fn assert_nothing_lost(row: Row) {
-    let account = account(row, Rules::Product);
+    let account = account(row);
     let line = account.line();
     assert!(account.broken.is_empty(), "{}: {line}", row.name());
     assert_eq!(account.sum.lost, 0, "{}: {line}", row.name());
@@ -57,7 +57,7 @@ fn nothing_is_lost_when_the_mailbox_vanishes_and_the_relay_is_restored() {
 /// set back as well: the other device can't tell it from what it has long had.
 #[test]
 fn hardly_more_than_a_device_forgot_is_lost_when_devices_are_restored() {
-    let account = account(Row::ClientsRestored, Rules::Product);
+    let account = account(Row::ClientsRestored);
     let (line, sum) = (account.line(), &account.sum);
     assert_eq!((sum.stuck, sum.waiting, sum.failed), (0, 0, 0), "{line}");
     assert!(sum.set_back > 0, "{line}");
@@ -67,7 +67,9 @@ fn hardly_more_than_a_device_forgot_is_lost_when_devices_are_restored() {
 /// The rules of the first description, through the same faults: what the model is worth.
 #[test]
 fn the_first_descriptions_rules_lose_messages_and_leave_slots_taken() {
-    let plain = account(Row::Plain, Rules::Seed);
+    // The gate's histories are too few to leave a slot taken.
+    let account = |row| run_many(row, Rules::Seed, FIRST_SEED, HISTORIES.full);
+    let plain = account(Row::Plain);
     assert_eq!(plain.sum.lost, 0, "{}", plain.line());
     for row in [
         Row::Vanishing,
@@ -75,7 +77,7 @@ fn the_first_descriptions_rules_lose_messages_and_leave_slots_taken() {
         Row::Both,
         Row::ClientsRestored,
     ] {
-        let account = account(row, Rules::Seed);
+        let account = account(row);
         assert!(account.sum.lost > account.histories, "{}", account.line());
         assert!(account.sum.stuck > 0, "{}", account.line());
     }
