@@ -24,6 +24,7 @@ test: setup ## the gate: every check, and end-to-end tests of every feature
 	@scripts/test gate
 
 test-full: setup ## the gate, the slow tests, compatibility and packages; needs root
+	@scripts/wormhole-peers --rust
 	@scripts/test full
 
 compat: setup ## check this version against the programs, data and API of earlier releases

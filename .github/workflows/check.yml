@@ -1,4 +1,4 @@
-# What every change must pass. Linux runs everything, as `make test` does on any machine;
+# What every change must pass. Linux runs the gate, `make test`;
 # Windows and macOS compile everything and run what needs no Linux desktop.
 name: check
 
@@ -31,6 +31,8 @@ jobs:
           node-version: 22
           cache: npm
       - uses: Swatinem/rust-cache@v2
+      # The container's root doesn't own the checkout, and scripts/lint asks git for its files.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make test
       - if: failure()
         uses: actions/upload-artifact@v4
