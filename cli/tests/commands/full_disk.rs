@@ -65,7 +65,9 @@ fn a_device_on_a_full_disk_opens_shows_what_it_has_and_loses_nothing() {
         let (_, rest) = output.split_once(&format!("== {name}\n")).expect(&output);
         rest.lines()
             .take_while(|line| !line.starts_with("== "))
-            .map(|line| serde_json::from_str(line).expect(line))
+            .map(|line| serde_json::from_str::<Value>(line).expect(line))
+            // Whether progress is reported depends on how long the command takes.
+            .filter(|object| object["type"] != "progress")
             .collect()
     };
     let texts = |name: &str| -> Vec<String> {
