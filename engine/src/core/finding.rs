@@ -273,14 +273,19 @@ impl Finding {
         }
         let current = self.places.current();
         let is_doubtful = is_of_one_network(current) && !now.is_empty() && !now.contains(current);
+        // IPv4 and IPv6 addresses come in separate packets. Hearing one kind first is no sign of
+        // a move, and checking it would delay the check of a real one by a minute.
+        let is_ipv4 = |address: &RelayAddress| address.ip().is_some_and(|ip| ip.is_ipv4());
+        let is_replaced =
+            known.contains(current) || now.iter().any(|other| is_ipv4(other) == is_ipv4(current));
         let is_outgrown = self.is_outgrown();
         match &self.doubt {
             // Whoever announces anew without end doesn't keep those from their turns.
             Doubt::Held(_) if is_outgrown => {}
             _ if is_outgrown => self.doubt = Doubt::Due,
             _ if !is_doubtful => self.doubt = Doubt::No,
-            Doubt::No => self.doubt = Doubt::Due,
-            Doubt::Due | Doubt::Asked { .. } | Doubt::Held(_) => {}
+            Doubt::No if is_replaced => self.doubt = Doubt::Due,
+            Doubt::No | Doubt::Due | Doubt::Asked { .. } | Doubt::Held(_) => {}
         }
     }
 

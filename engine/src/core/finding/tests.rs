@@ -250,6 +250,32 @@ fn a_relay_that_announces_itself_elsewhere_is_asked_where_it_was_first() {
 }
 
 #[test]
+fn hearing_the_other_address_family_first_does_not_delay_finding_a_moved_relay() {
+    for (current, other_family, moved) in [
+        ("192.168.1.7", "fd00::7", "192.168.1.9"),
+        ("fd00::7", "192.168.1.7", "fd00::9"),
+    ] {
+        let mut finding = finding(current);
+        finding.handle_connection(Connection::Connected, 0);
+        announce(&mut finding, &[other_family]);
+        assert_eq!(finding.next_trial(LATER), None);
+        announce(&mut finding, &[current, other_family]);
+        assert_eq!(finding.next_trial(LATER), None);
+        announce(&mut finding, &[moved, other_family]);
+        assert_eq!(finding.next_trial(LATER), Some(at(current)));
+    }
+}
+
+#[test]
+fn a_relay_that_withdraws_its_only_address_of_a_family_is_checked() {
+    let mut finding = finding("192.168.1.7");
+    finding.handle_connection(Connection::Connected, 0);
+    announce(&mut finding, &["192.168.1.7", "fd00::7"]);
+    announce(&mut finding, &["fd00::7"]);
+    assert_eq!(finding.next_trial(LATER), Some(at("192.168.1.7")));
+}
+
+#[test]
 fn a_relay_with_a_session_is_left_only_after_it_kept_silent_several_times() {
     use ConnectFailure as Failure;
     let silent = |failure| Connection::Disconnected(Some(failure));
