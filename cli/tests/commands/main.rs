@@ -5,6 +5,7 @@ mod full_disk;
 mod giving_up;
 mod link;
 mod link_bad_input;
+mod lossy_proxy;
 mod program;
 mod relay_faults;
 mod standing;

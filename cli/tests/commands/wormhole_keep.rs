@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use crate::lossy_proxy::LossyProxy;
 use crate::program::{Ended, Running};
 
 /// A relay with a web door, on a port of its own choice or on the given one.
@@ -29,6 +30,11 @@ fn relay(folder: &Path, web_port: &str) -> (Running, String) {
 
 /// Two profiles with a wormhole between them.
 fn meet(folder: &Path, url: &str) {
+    meet_through(folder, url, url);
+}
+
+/// The same, with an address of its own for the side that joins.
+fn meet_through(folder: &Path, url: &str, join_url: &str) {
     for (profile, name) in [("anna", "Anna"), ("bert", "Bert")] {
         let init = ["init", "--name", name, "--key-store", "file"];
         assert_eq!(Ended::run(folder, profile, &init).exit, 0);
@@ -42,7 +48,7 @@ fn meet(folder: &Path, url: &str) {
         "join",
         code.as_str().unwrap(),
         "--relay",
-        url,
+        join_url,
     ];
     let mut join = Running::start(folder, "bert", &join);
     assert_eq!(join.wait_for_type("kept_made")["name"], "Anna");
@@ -308,6 +314,15 @@ fn files(folder: &Path, name: &str) -> Vec<PathBuf> {
         }
     }
     found
+}
+
+#[test]
+fn joining_ends_only_when_the_relay_has_the_greeting_that_the_other_side_waits_for() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, url) = relay(folder.path(), "0");
+    let proxy = LossyProxy::start(&url);
+    meet_through(folder.path(), &url, &proxy.url);
+    assert!(proxy.has_dropped());
 }
 
 #[test]

@@ -154,6 +154,8 @@ impl Open {
                     return Err(failure);
                 }
                 WormholeState::Stopped(end) => return Err(kept_stopped(*end)),
+                // The other side waits for this side's greeting, which exiting now could lose.
+                WormholeState::Active if info.waiting > 0 => {}
                 WormholeState::Active | WormholeState::Ending => {
                     let (wormhole, name) = (wormhole(), called(&info));
                     return self.say(KeptReport::KeptMade { wormhole, name });
