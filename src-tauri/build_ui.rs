@@ -35,7 +35,9 @@ pub(crate) fn update() -> anyhow::Result<()> {
         return Ok(());
     }
     // npm writes this file last, so an interrupted installation is repeated.
-    if !Path::new("node_modules/.package-lock.json").exists() {
+    let installed = last_modified(Path::new("node_modules/.package-lock.json"));
+    let locked = last_modified(Path::new("package-lock.json"))?;
+    if !installed.is_ok_and(|installed| installed >= locked) {
         npm(&["ci", "--include=dev", "--no-audit", "--no-fund"])?;
     }
     npm(&["run", "build"])?;
