@@ -7,8 +7,10 @@ use sealpost_tests::membership_simulation::{
     Account, Admission, Failure, Fault, Rule, Scenario, Standing, Traffic, run, run_many, run_told,
 };
 
-/// Histories of a scenario in a normal test run.
-const HISTORIES: u64 = 40;
+use crate::histories::Histories;
+
+/// Histories of a common scenario.
+const HISTORIES: Histories = Histories { gate: 20, full: 40 };
 
 /// Histories in which a planted fault must show.
 const HISTORIES_PER_FAULT: u64 = 20;
@@ -17,8 +19,7 @@ const HISTORIES_PER_FAULT: u64 = 20;
 const FIRST_SEED: u64 = 1;
 
 fn histories() -> u64 {
-    let text = std::env::var("SEALPOST_HISTORIES").ok();
-    text.and_then(|text| text.parse().ok()).unwrap_or(HISTORIES)
+    HISTORIES.count("SEALPOST_HISTORIES")
 }
 
 fn scenario(id: &str) -> &'static Scenario {

@@ -3,7 +3,7 @@
 //!
 //! WebDriver goes with the page, so this looks at the screen: what a person sees.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::fs::File;
 use std::path::Path;
 use std::process::Command;
@@ -113,7 +113,7 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
 /// The smooth edges of letters have more shades than an empty window with its frame.
 fn has_letters(picture: &RgbImage) -> bool {
     const SHADES_MIN: usize = 700;
-    picture.pixels().collect::<HashSet<_>>().len() >= SHADES_MIN
+    histogram(picture).len() >= SHADES_MIN
 }
 
 /// The page's process, once it talks to the app: WebKit aborts an app whose page dies earlier.
@@ -156,21 +156,30 @@ fn picture(stage: &Stage) -> anyhow::Result<RgbImage> {
 }
 
 fn is_alike(one: &RgbImage, other: &RgbImage) -> bool {
-    let differing = one
-        .pixels()
-        .zip(other.pixels())
+    let differing = pixels(one)
+        .iter()
+        .zip(pixels(other))
         .filter(|(one, other)| one != other);
     one.dimensions() == other.dimensions()
         && in_a_thousand(differing.count(), one) <= DIFFERENCE_MAX
 }
 
 fn is_drawn(picture: &RgbImage) -> bool {
-    let mut times = HashMap::new();
-    for point in picture.pixels() {
-        *times.entry(point.0).or_insert(0_usize) += 1;
-    }
-    let most = times.values().max().copied().unwrap_or(0);
+    let most = histogram(picture).into_values().max().unwrap_or(0);
     in_a_thousand(picture.pixels().len() - most, picture) >= DRAWN_MIN
+}
+
+/// The number of pixels of each colour. Counts runs: hashing each pixel takes seconds unoptimised.
+fn histogram(picture: &RgbImage) -> HashMap<[u8; 3], usize> {
+    let mut counts = HashMap::new();
+    for run in pixels(picture).chunk_by(|one, next| one == next) {
+        *counts.entry(run[0]).or_default() += run.len();
+    }
+    counts
+}
+
+fn pixels(picture: &RgbImage) -> &[[u8; 3]] {
+    picture.as_raw().as_chunks().0
 }
 
 fn in_a_thousand(points: usize, picture: &RgbImage) -> usize {
