@@ -154,9 +154,11 @@ impl Open {
                     return Err(failure);
                 }
                 WormholeState::Stopped(end) => return Err(kept_stopped(*end)),
-                // The other side waits for this side's greeting, which exiting now could lose.
-                WormholeState::Active if info.waiting > 0 => {}
+                // The other side waits for this side's greeting. Unless the relay is in trouble,
+                // that is sent now and not by the next command.
+                WormholeState::Active if info.waiting > 0 && info.trouble.is_none() => {}
                 WormholeState::Active | WormholeState::Ending => {
+                    self.note(&info, &mut told);
                     let (wormhole, name) = (wormhole(), called(&info));
                     return self.say(KeptReport::KeptMade { wormhole, name });
                 }
