@@ -28,7 +28,6 @@ test: setup ## the gate: every check, and end-to-end tests of every feature
 	@scripts/test gate
 
 test-full: setup ## the gate, the slow tests, compatibility and packages; needs root
-	@scripts/wormhole-peers --rust
 	@scripts/test full
 
 compat: setup ## check this version against the programs, data and API of earlier releases
@@ -101,7 +100,6 @@ fuzz: setup ## search for bytes that break the relay, SECONDS=60 for each TARGET
 	@SECONDS_EACH=$(or $(SECONDS),60) scripts/fuzz $(TARGET)
 
 wormhole: setup ## the tests of Magic Wormhole's client and server, Python and Rust clients, against the relay
-	@scripts/wormhole-peers --rust
 	@scripts/test full build wormhole
 
 screenshots: setup ## a picture of every screen in target/screenshots; ONLY=name, or ONLY=--docs for docs/pictures
