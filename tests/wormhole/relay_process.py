@@ -1,5 +1,6 @@
 """A relay of ours as a process: fresh, on a free port, with an empty folder."""
 
+import itertools
 import os
 import re
 import shutil
@@ -31,7 +32,7 @@ class Relay:
         self.process = subprocess.Popen(
             [program, "run", "--config", config], stdout=self.log, stderr=self.log
         )
-        for _ in range(500):
+        for _ in range(6000):
             try:
                 # The port is open before the store is.
                 urllib.request.urlopen(f"http://127.0.0.1:{self.port}/", timeout=10).close()
@@ -86,7 +87,15 @@ class Relay:
         shutil.rmtree(self.folder, ignore_errors=True)
 
 
-def free_port():
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        return listener.getsockname()[1]
+# Below the ports that the system assigns by itself, so that none is taken before the relay binds it.
+PORTS = itertools.count(20_000 + os.getpid() % 100 * 100)
+
+
+def free_port() -> int:
+    while True:
+        with socket.socket() as listener:
+            try:
+                listener.bind(("127.0.0.1", next(PORTS)))
+            except OSError:
+                continue
+            return int(listener.getsockname()[1])

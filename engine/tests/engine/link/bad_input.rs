@@ -73,13 +73,15 @@ async fn an_envelope_that_was_moved_or_copied_arrives_once() {
     let pair = Pair::make(&relay).await;
     let mailbox = pair.mailbox();
     pair.b.close().await;
+    // The envelope of the pairing may still be there.
+    let before = last(&relay, &mailbox, Direction::AToB).await;
     send(&pair.a, &pair.on_a, "once").await;
-    let mut found = Vec::new();
-    while found.is_empty() {
-        found = page(&relay, &mailbox, Direction::AToB).await;
-    }
+    until_async("the message is on the relay", async || {
+        last(&relay, &mailbox, Direction::AToB).await > before
+    })
+    .await;
     pair.a.close().await;
-    let newest = found.pop().unwrap();
+    let newest = page(&relay, &mailbox, Direction::AToB).await.pop().unwrap();
     // To the slot behind it, and into the other direction.
     let behind = (newest.sequence + 1, newest.envelope.clone());
     put(&relay, &mailbox, Direction::AToB, behind).await;

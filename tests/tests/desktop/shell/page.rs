@@ -3,7 +3,7 @@
 //!
 //! WebDriver goes with the page, so this looks at the screen: what a person sees.
 
-use std::collections::HashMap;
+use std::collections::HashSet;
 use std::fs::File;
 use std::path::Path;
 use std::process::Command;
@@ -21,17 +21,13 @@ use super::stage::Stage;
 /// cursor blinks.
 const DIFFERENCE_MAX: usize = 5;
 
-/// Points of the screen, in a thousand, that a drawn page has at least in other colours than
-/// the most frequent one.
-const DRAWN_MIN: usize = 20;
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_page_whose_process_was_killed_is_drawn_again() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
     let app = stage.start(&[]).unwrap();
     stage.until_on_screen(true).unwrap();
-    let before = until_still(&stage, "the page is drawn", is_drawn).unwrap();
+    let before = until_still(&stage, "the first screen", shows_first_screen).unwrap();
     for _ in 0..2 {
         let page = page_of(app.id()).unwrap();
         kill_process(page, Signal::KILL).unwrap();
@@ -113,7 +109,8 @@ async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
 /// The smooth edges of letters have more shades than an empty window with its frame.
 fn has_letters(picture: &RgbImage) -> bool {
     const SHADES_MIN: usize = 700;
-    histogram(picture).len() >= SHADES_MIN
+    let shades: HashSet<_> = runs(pixels(picture)).map(|run| run[0]).collect();
+    shades.len() >= SHADES_MIN
 }
 
 /// The page's process, once it talks to the app: WebKit aborts an app whose page dies earlier.
@@ -164,18 +161,18 @@ fn is_alike(one: &RgbImage, other: &RgbImage) -> bool {
         && in_a_thousand(differing.count(), one) <= DIFFERENCE_MAX
 }
 
-fn is_drawn(picture: &RgbImage) -> bool {
-    let most = histogram(picture).into_values().max().unwrap_or(0);
-    in_a_thousand(picture.pixels().len() - most, picture) >= DRAWN_MIN
+/// The first screen has many lines of text; an empty window and the spinner before it have few.
+fn shows_first_screen(picture: &RgbImage) -> bool {
+    const TEXT_ROWS_MIN: usize = 100;
+    const RUNS_IN_TEXT_MIN: usize = 40;
+    let rows = pixels(picture).chunks(picture.width() as usize);
+    let text = rows.filter(|row| runs(row).count() > RUNS_IN_TEXT_MIN);
+    text.count() >= TEXT_ROWS_MIN
 }
 
-/// The number of pixels of each colour. Counts runs: hashing each pixel takes seconds unoptimised.
-fn histogram(picture: &RgbImage) -> HashMap<[u8; 3], usize> {
-    let mut counts = HashMap::new();
-    for run in pixels(picture).chunk_by(|one, next| one == next) {
-        *counts.entry(run[0]).or_default() += run.len();
-    }
-    counts
+/// Neighbouring pixels of one colour. Hashing each pixel takes seconds in an unoptimised build.
+fn runs(pixels: &[[u8; 3]]) -> impl Iterator<Item = &[[u8; 3]]> {
+    pixels.chunk_by(|one, next| one == next)
 }
 
 fn pixels(picture: &RgbImage) -> &[[u8; 3]] {
