@@ -7,6 +7,7 @@
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
 //! | a test in a process of its own | [`subprocess`] |
+//! | fewer rounds in the gate than in the full tier | [`tier`] |
 //!
 //! Fixtures panic instead of returning errors, because a test can't continue without them.
 //!
@@ -21,6 +22,7 @@ mod clock;
 mod log;
 mod relay;
 pub mod subprocess;
+pub mod tier;
 pub mod wait;
 
 pub use clock::TestClock;

@@ -10,7 +10,7 @@ export interface Scene {
   tall?: number;
   /** Whether it differs from another scene in its words only. */
   isVariant?: boolean;
-  /** The looks that the gate checks; set it on one scene of each screen. The full tier checks all of every scene. */
+  /** The looks that the gate checks; set it on one scene of each area. The full tier checks all of every scene. */
   gate?: "light" | "all";
 }
 

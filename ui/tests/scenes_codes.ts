@@ -62,7 +62,7 @@ export const codeScenes: Record<string, Scene> = {
   },
   "code-lost": { address: "?scene=codes:lost" },
   "code-lost-first": { address: "?scene=codes:lost-first", isVariant: true },
-  "typed-begun": { address: "", gate: "light", go: typed("7 ve") },
+  "typed-begun": { address: "", go: typed("7 ve") },
   "typed-begun-german": { address: "?lang=de", go: typed("7 ve") },
   "typed-understood": { address: "", isVariant: true, go: typed("7 velvett cott abbey") },
   "typed-wrong-word": { address: "", isVariant: true, go: typed("7 qqqq cottage") },
@@ -73,12 +73,11 @@ export const codeScenes: Record<string, Scene> = {
   "typed-unreached": { address: "", isVariant: true, go: after(connecting, change("taken", { step: "reaching", failure })) },
   "texts-send": { address: "", go: texts },
   "texts-send-german": { address: "?lang=de", go: texts },
-  "texts-code": { address: "", gate: "light", go: send },
+  "texts-code": { address: "", go: send },
   "texts-done": { address: "", isVariant: true, go: after(send, change("textGiven", { step: "done", code: null })) },
   "texts-receive": { address: "", go: receive },
   "texts-received": {
     address: "",
-    gate: "light",
     go: after(receive, press("receive-text"), async (page) => {
       await at(page, "code-progress").waitFor();
       await page.evaluate(() => (globalThis as unknown as { sampleApp: { comeWithCode: () => void } }).sampleApp.comeWithCode());

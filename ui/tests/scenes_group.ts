@@ -12,7 +12,7 @@ export const groupScenes: Record<string, Scene> = {
   "group-every-state-german": { address: "?lang=de", go: group("states") },
   "group-10000": { address: "", go: group("many") },
   "group-without-messages": { address: "", go: group("empty") },
-  "group-alone": { address: "", gate: "light", go: group("alone") },
+  "group-alone": { address: "", go: group("alone") },
   "group-alone-german": { address: "?lang=de", go: group("alone") },
   "group-of-one": { address: "?scene=notes", go: group("alone") },
   "group-of-one-german": { address: "?scene=notes&lang=de", go: group("alone") },
@@ -38,7 +38,7 @@ export const groupScenes: Record<string, Scene> = {
   "group-not-admitted": { address: "?scene=status:admissionVoid", isVariant: true },
   "group-store-reset": { address: "?scene=status:storeReset", isVariant: true },
   "group-list": { address: "", isVariant: true, go: async (page) => void (await reach(page, at(page, "search"))) },
-  "group-left": { address: "", gate: "light", go: group("left") },
+  "group-left": { address: "", go: group("left") },
   "group-ended-draft": { address: "", isVariant: true, go: (page) => play(page, "change", "devices", { status: "notJoined", statusReason: "removed", draft: "Half a thought about the keys to the shed" }) },
   "group-removed": { address: "", go: group("removed") },
   "group-destroyed": { address: "", go: group("destroyed") },
@@ -54,7 +54,7 @@ export const groupScenes: Record<string, Scene> = {
       await at(page, "error").waitFor();
     },
   },
-  "message-detail": { address: "", gate: "light", go: after(group("states"), async (page) => at(page, "delivery-state").nth(3).click()) },
+  "message-detail": { address: "", go: after(group("states"), async (page) => at(page, "delivery-state").nth(3).click()) },
   "message-delete": { address: "", go: dialog("states", "delete-message") },
   "message-retry-refused": {
     address: "",
@@ -73,7 +73,7 @@ export const groupScenes: Record<string, Scene> = {
   "member": { address: "", gate: "light", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("compare"), async (page) => at(page, "compare-code").waitFor()) },
   "member-this-device": { address: "", go: after(press("show-members"), async (page) => at(page, "member").first().locator("button").click()) },
   "member-remove": { address: "", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("remove-member")) },
-  "membership-history": { address: "", gate: "light", go: after(group("family"), press("show-members", "show-history"), async (page) => at(page, "membership-history").locator("li").first().waitFor()) },
+  "membership-history": { address: "", go: after(group("family"), press("show-members", "show-history"), async (page) => at(page, "membership-history").locator("li").first().waitFor()) },
   "membership-history-unreadable": {
     address: "",
     isVariant: true,

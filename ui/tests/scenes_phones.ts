@@ -6,7 +6,7 @@ import { after, dialog, group, press, type Scene } from "./scene";
 const phones = press("phones-open");
 
 export const phoneScenes: Record<string, Scene> = {
-  "phones": { address: "?scene=phones:list", gate: "light", tall: 1_700, go: phones },
+  "phones": { address: "?scene=phones:list", tall: 1_700, go: phones },
   "phones-german": { address: "?scene=phones:list&lang=de", tall: 1_800, go: phones },
   "phones-none": { address: "", go: phones },
   "phones-none-german": { address: "?lang=de", go: phones },

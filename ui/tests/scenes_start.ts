@@ -4,7 +4,7 @@ import { at, play, sample } from "./fixture";
 import { after, enter, group, LINK, LONG, press, type Scene } from "./scene";
 
 export const startScenes: Record<string, Scene> = {
-  starting: { address: "?scene=starting", gate: "light" },
+  starting: { address: "?scene=starting" },
   "first-start": { address: "?scene=first" },
   "first-start-address": { address: "?scene=first", gate: "light", go: press("relay-elsewhere") },
   "first-start-without-name": { address: "?scene=first", isVariant: true, go: async (page) => at(page, "device-name").fill("") },
@@ -20,13 +20,13 @@ export const startScenes: Record<string, Scene> = {
     },
   },
   "first-start-german": { address: "?scene=first&lang=de" },
-  "keychain-missing": { address: "?scene=keychain:missing", gate: "light" },
+  "keychain-missing": { address: "?scene=keychain:missing" },
   "keychain-locked": { address: "?scene=keychain:locked" },
   "keychain-dismissed": { address: "?scene=keychain:dismissed" },
   "keychain-damaged": { address: "?scene=keychain:damaged", go: press("try-keychain-again") },
   "keychain-other-profile": { address: "?scene=keychain:otherProfile" },
-  "passphrase-choose": { address: "?scene=keychain:missing", gate: "light", go: press("use-passphrase") },
-  "passphrase": { address: "?scene=passphrase", gate: "light" },
+  "passphrase-choose": { address: "?scene=keychain:missing", go: press("use-passphrase") },
+  "passphrase": { address: "?scene=passphrase" },
   "passphrase-lost": { address: "?scene=passphrase", isVariant: true, go: press("passphrase-lost") },
   "passphrase-wrong": {
     address: "?scene=passphrase",
@@ -40,7 +40,7 @@ export const startScenes: Record<string, Scene> = {
   },
   "keychain-missing-german": { address: "?scene=keychain:missing&lang=de" },
   "failed": { address: "?scene=failed:profile-in-use" },
-  "failed-storage": { address: "?scene=failed:storage", gate: "light" },
+  "failed-storage": { address: "?scene=failed:storage" },
   "failed-retire": { address: "?scene=failed:storage", isVariant: true, go: press("retire-group") },
   "failed-newer-data": { address: "?scene=failed:profile-too-new" },
   "pair-code": { address: "", go: press("pair-device") },
@@ -48,7 +48,6 @@ export const startScenes: Record<string, Scene> = {
   "pair-group-of-one-german": { address: "?lang=de", go: after(group("alone"), press("pair-first")) },
   "pair-requests": {
     address: "",
-    gate: "light",
     go: async (page) => {
       await press("pair-device")(page);
       await at(page, "qr-code").locator("svg").waitFor();
@@ -94,7 +93,7 @@ export const startScenes: Record<string, Scene> = {
   "pair-german": { address: "?lang=de", go: press("pair-device") },
   "pair-enter-german": { address: "?lang=de", go: press("pair-device", "tab-enter") },
   "pair-enter": { address: "", go: press("pair-device", "tab-enter") },
-  "pair-preview": { address: "", gate: "light", go: enter(LINK) },
+  "pair-preview": { address: "", go: enter(LINK) },
   "pair-bare-code": { address: "", go: enter("tsp1_e06Qm75") },
   "pair-wrong-code": { address: "", go: enter("https://example.org") },
   "join-preparing": { address: "?scene=join:preparing", isVariant: true },
@@ -105,7 +104,7 @@ export const startScenes: Record<string, Scene> = {
   "join-admitted": { address: "?scene=join-wait:admitted", isVariant: true },
   "join-refused": { address: "?scene=join-wait:refused", isVariant: true },
   "add-group": { address: "", go: press("add-group") },
-  "about": { address: "", gate: "light", go: press("settings", "about") },
+  "about": { address: "", go: press("settings", "about") },
   "about-german": { address: "?lang=de", go: press("settings", "about") },
   "pseudo": { address: "?lang=pseudo", go: press("show-members") },
   "pseudo-settings": { address: "?lang=pseudo", go: press("settings") },

@@ -15,6 +15,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::tier::by_tier;
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::driver::AppWindow;
@@ -23,7 +24,9 @@ use sealpost_tests::program::{Program, target_folder};
 use serde_json::{Value, json};
 
 /// Messages that each person writes in each of the three parts.
-const PART: usize = 6;
+fn messages_per_part() -> usize {
+    by_tier(2, 6)
+}
 
 /// Shows the rows near a place of the list and returns them, and where the list ends.
 const READ_ROWS: &str = r#"
@@ -222,22 +225,22 @@ impl Stage {
     }
 
     async fn write_while_killing(&self, anna: &mut Person, ben: &mut Person) -> anyhow::Result<()> {
-        for _ in 0..PART {
+        for _ in 0..messages_per_part() {
             anna.write().await?;
             ben.write().await?;
         }
         // Ben's last texts are on their way, and Anna goes on writing, when he is gone.
-        for _ in 0..PART {
+        for _ in 0..messages_per_part() {
             ben.write().await?;
             anna.write().await?;
         }
         ben.window.take().context("no window")?.kill();
-        for _ in 0..PART {
+        for _ in 0..messages_per_part() {
             anna.write().await?;
         }
         self.open(ben).await?;
         ben.open_conversation().await?;
-        for _ in 0..PART {
+        for _ in 0..messages_per_part() {
             ben.write().await?;
         }
         Ok(())

@@ -3,9 +3,10 @@
 //! `SEALPOST_LINK_HISTORIES=n` sets how many, `SEALPOST_LINK_FIRST=n` from which seed on.
 //! `make sim-link` runs for long.
 
+use sealpost_testkit::tier::number_from;
 use sealpost_tests::link_simulation::{Account, Row, Rules, run_many};
 
-use crate::histories::{Histories, number_from};
+use crate::histories::Histories;
 
 const HISTORIES: Histories = Histories {
     gate: 30,

@@ -2,9 +2,10 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use sealpost_testkit::tier::number_from;
 use sealpost_tests::simulation::{Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated};
 
-use crate::histories::{Histories, number_from};
+use crate::histories::Histories;
 
 const HISTORIES: Histories = Histories {
     gate: 100,

@@ -3,10 +3,11 @@
 //! `SEALPOST_WORMHOLE_HISTORIES=n` sets how many, `SEALPOST_WORMHOLE_FIRST=n` from which seed
 //! on. A history that goes wrong is told with its seed.
 
+use sealpost_testkit::tier::number_from;
 use sealpost_tests::terminal::say;
 use sealpost_tests::wormhole_simulation::{Account, Row, run_many};
 
-use crate::histories::{Histories, number_from};
+use crate::histories::Histories;
 
 const HISTORIES: Histories = Histories { gate: 8, full: 40 };
 

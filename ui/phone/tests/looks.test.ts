@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { axeFaults, type AxeScope, bringAxe } from "../../tests/axe";
 import { launch } from "../../tests/browser";
-import { isFullTier } from "../../tests/tier";
+import { isFullTier, itFull } from "../../tests/tier";
 import { Desktop } from "./desktop";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, TestPhone } from "./page";
@@ -130,7 +130,7 @@ async function shared(locale = "en-GB"): Promise<{ page: Page; desktop: Desktop;
 }
 
 describe("every look holds", () => {
-  it("of the dead ends", async () => {
+  itFull("of the dead ends", async () => {
     const phone = await TestPhone.open(browser, relay);
     await holds(await phone.tab(), "start");
     const page = await phone.tab(`${phone.url}#v=9`);
@@ -138,7 +138,7 @@ describe("every look holds", () => {
     await phone.close();
   });
 
-  it("of a pairing, step by step", async () => {
+  itFull("of a pairing, step by step", async () => {
     const phone = await TestPhone.open(browser, relay);
     const desktop = new Desktop(relay.base, "Anna’s laptop in the study");
     const page = await phone.tab(await desktop.show(phone.url));
@@ -173,7 +173,7 @@ describe("every look holds", () => {
     await phone.close();
   });
 
-  it("of this phone, of what can't be read, and of a link that was lost", async () => {
+  itFull("of this phone, of what can't be read, and of a link that was lost", async () => {
     const { page, phone, desktop } = await shared();
     await page.getByTestId("this-phone").click();
     await holds(page, "phone");
@@ -193,7 +193,7 @@ describe("every look holds", () => {
     await phone.close();
   });
 
-  it("in German, and where there is nothing yet", async () => {
+  itFull("in German, and where there is nothing yet", async () => {
     const { page, phone, desktop } = await shared("de-DE");
     await holds(page, "groups-de", true);
     await page.getByTestId("group").nth(3).click();

@@ -165,7 +165,7 @@ describe("pairing", () => {
     await page.getByTestId("digits").waitFor();
   });
 
-  it("takes a pasted address where there is no address bar, also after each thing that went wrong", async () => {
+  itFull("takes a pasted address where there is no address bar, also after each thing that went wrong", async () => {
     const made = await phone();
     const page = await made.tab();
     const paste = async (address: string): Promise<void> => {
@@ -257,7 +257,7 @@ describe("pairing", () => {
     await expect.poll(() => text(page, "dead-end")).toContain("This browser can’t store anything here");
   });
 
-  it("of a phone that is paired asks first, and keeps or replaces", async () => {
+  itFull("of a phone that is paired asks first, and keeps or replaces", async () => {
     const { phone: made, desktop } = await paired();
     const other = new Desktop(relay.base, "Kitchen");
     const page = await made.tab(await other.show(made.url));
@@ -324,7 +324,7 @@ describe("messages", () => {
     await expect.poll(() => page.getByTestId("message").count()).toBe(3);
   });
 
-  it("that the desktop refuses stay, with the reason and a way on", async () => {
+  itFull("that the desktop refuses stay, with the reason and a way on", async () => {
     const { desktop, page } = await paired();
     await page.getByTestId("group").click();
     await page.getByTestId("composer").fill("too late");
@@ -356,7 +356,7 @@ describe("messages", () => {
     expect(await page.getByTestId("messages").evaluate((list) => list.scrollHeight - list.scrollTop - list.clientHeight)).toBeLessThan(2);
   });
 
-  it("that are older and were refused are asked for again when the group is opened again", async () => {
+  itFull("that are older and were refused are asked for again when the group is opened again", async () => {
     const { desktop, page } = await paired();
     desktop.messages.splice(0, 2, ...Array.from({ length: 30 }, (_, index) => message(index + 1, `Message ${index + 1}`)));
     await desktop.tell({ type: "groups", desktop: "Study", phone: "Pocket", language: "en", groups: [{ id: "long", name: "Long", members: 3, unread: 0, last: 30, trouble: null }] });
@@ -504,7 +504,7 @@ describe("the link", () => {
     for (const tab of [page, second]) await expect.poll(() => text(tab, "no-groups")).toContain("Waiting for Kitchen");
   });
 
-  it("that one tab can't store is led by another one", async () => {
+  itFull("that one tab can't store is led by another one", async () => {
     const { phone: made, desktop, page } = await paired();
     const second = await made.tab();
     await page.evaluate(() => {
@@ -594,7 +594,7 @@ describe("the link", () => {
     expect((await desktop.hearBody("text")).text).toBe("kept through it");
   });
 
-  it("says that a full direction is full, without hammering, and goes on by itself", async () => {
+  itFull("says that a full direction is full, without hammering, and goes on by itself", async () => {
     const { phone: made, desktop, page } = await paired();
     let refused = 0;
     await made.context.route(/\/v1\/.*\/\d+$/, (route) => {

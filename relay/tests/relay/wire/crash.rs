@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::key_file;
+use sealpost_testkit::tier::number_from;
 use sealpost_testkit::wait::until;
 
 use super::program::{Running, run_command};
@@ -250,11 +251,6 @@ fn merge(all: &mut Numbers, more: Numbers) {
 
 fn count(numbers: &Numbers) -> usize {
     numbers.values().map(BTreeSet::len).sum()
-}
-
-fn number_from(variable: &str) -> Option<u64> {
-    let text = std::env::var(variable).ok()?;
-    Some(text.parse().expect("a whole number"))
 }
 
 /// Xorshift: the same numbers for the same seed everywhere.

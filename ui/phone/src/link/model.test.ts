@@ -7,7 +7,7 @@ import { Door } from "../../tests/door";
 import { seeded, settle, Side } from "../../tests/side";
 import type { Random } from "./key";
 
-const HISTORIES = 120;
+const HISTORIES = process.env["SEALPOST_TEST_TIER"] === "full" ? 120 : 30;
 const STEPS = 90;
 
 interface Faults {
