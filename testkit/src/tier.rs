@@ -1,9 +1,14 @@
 //! How much a test does in each tier of `scripts/test`.
 
+/// Whether `make test-full` is running.
+#[must_use]
+pub fn is_full_tier() -> bool {
+    std::env::var("SEALPOST_TEST_TIER").is_ok_and(|tier| tier == "full")
+}
+
 /// `full` in the full tier, and `gate` in every other run.
 pub fn by_tier<T>(gate: T, full: T) -> T {
-    let is_full = std::env::var("SEALPOST_TEST_TIER").is_ok_and(|tier| tier == "full");
-    if is_full { full } else { gate }
+    if is_full_tier() { full } else { gate }
 }
 
 /// The number in the environment variable `variable`, if that is set.

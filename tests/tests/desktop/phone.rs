@@ -9,6 +9,7 @@
 use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
+use sealpost_testkit::tier::is_full_tier;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
@@ -117,7 +118,10 @@ impl Stage {
         sees_no_more_than(&guest, "From the computer")?;
         self.reload(phone).await?;
         self.open_second_tab(phone).await?;
-        self.lose_the_network(phone).await?;
+        // The page takes more than half a minute to notice an outage.
+        if is_full_tier() {
+            self.lose_the_network(phone).await?;
+        }
         self.unpair(phone).await
     }
 
