@@ -7,7 +7,7 @@ SECONDS ?= 60
 HISTORIES ?= 4000
 .PHONY: help setup run check test test-full compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
-# Huge pages for rustc's allocator make it about a twentieth faster on Linux. Not for benchmarks,
+# Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
 run check test test-full compat: export MALLOC_CONF ?= thp:always,metadata_thp:always
 
