@@ -174,9 +174,11 @@ impl GroupView {
 
 /// A store that can't be read now counts as having nothing new; its error shows elsewhere.
 async fn count(engine: &Engine) -> Counted {
+    // In this order, so that reading up to `last_position` clears every message that was counted.
+    let unread = engine.unread().await.unwrap_or_default();
     let newest = engine.messages_before(None, 1).await.unwrap_or_default();
     Counted {
-        unread: engine.unread().await.unwrap_or_default(),
+        unread,
         read_position: engine.read_position().await.unwrap_or_default(),
         last_position: newest.last().map_or(0, |message| message.position),
         cohesion: cohesion_view(engine.cohesion().await.ok().flatten()),
