@@ -155,6 +155,11 @@ it("pair, talk both ways, and part", async () => {
   const erasure = forgotten?.is === "forgotten" ? forgotten.erasure : null;
   if (erasure === null || erasure.bye === null) throw new Error("there is nothing to erase");
   expect((await transport.perform(erasure, { is: "put", ...erasure.bye })).is).toBe("ok");
-  expect((await transport.perform(erasure, { is: "erase" })).is).toBe("ok");
+  // The engine erases the mailbox too when it reads the goodbye, and may be the first.
+  const erase = async (): Promise<string> => {
+    const answer = await transport.perform(erasure, { is: "erase" });
+    return answer.is === "refused" ? answer.error : answer.is;
+  };
+  expect(["ok", "no_mailbox"]).toContain(await erase());
   expect((await tail.next("link_ended"))["reason"]).toBe("byPeer");
 });
