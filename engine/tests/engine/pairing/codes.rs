@@ -116,6 +116,10 @@ async fn a_joiner_knows_whether_the_relay_has_its_request() {
         progress(&b) == Some(JoinProgress::Admitted) && b.engine.status() == Status::Member
     })
     .await;
+    until("it shows the words", || {
+        join(&b).is_some_and(|join| join.words.is_some())
+    })
+    .await;
     b.engine.confirm_words().await.unwrap();
     assert_eq!(join(&b), None);
 }
