@@ -217,7 +217,10 @@ impl Wormhole {
     /// When it is asked how far the peer is.
     pub(super) fn next_look(&self) -> Option<u64> {
         let may_learn = self.is_compared() && !self.outbox.is_empty();
-        self.outbox.look_at_ms.filter(|_| may_learn)
+        // A new connection sends again what is under way. On a slow line that would crowd out
+        // everything else, so it may be no more than this connection has delivered.
+        let is_cheap = self.outbox.unstored <= self.outbox.stored_since_look;
+        self.outbox.look_at_ms.filter(|_| may_learn && is_cheap)
     }
 
     fn is_compared(&self) -> bool {

@@ -51,11 +51,16 @@ async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
     let sent = numbered("message", COUNT);
     let sender = async {
         for batch in sent.chunks(500) {
-            until("there is room", || {
+            // As in `take`, only a standstill fails.
+            let counts = || {
                 let info = a.info();
-                info.waiting + info.on_relay + 500 < 4_096
-            })
-            .await;
+                (info.waiting, info.on_relay)
+            };
+            while let before @ (waiting, on_relay) = counts()
+                && waiting + on_relay + 500 >= 4_096
+            {
+                until("a message moves on", || counts() != before).await;
+            }
             join_all(batch.iter().map(|text| a.send(text))).await;
         }
     };

@@ -54,6 +54,24 @@ fn what_a_forgetful_server_lost_is_sent_again() {
 }
 
 #[test]
+fn a_slow_upload_is_not_interrupted_to_ask_how_far_the_peer_is() {
+    let (mut door, mut a, mut b) = lasting();
+    pass(&mut door, &mut [&mut a, &mut b], 0);
+    say(&mut door, &mut a, 100);
+    let line = a.line;
+    let mut now_ms = LATER_MS;
+    for _ in 0..10 {
+        now_ms += timing::LOOK_FIRST_MS;
+        assert!(a.take(&mut door, 0, now_ms));
+        a.tick(&mut door, now_ms);
+        assert_eq!(a.line, line);
+    }
+    pass(&mut door, &mut [&mut a, &mut b], now_ms);
+    assert_eq!(b.store.arrived.len(), 100);
+    assert_eq!(a.store.outbox, []);
+}
+
+#[test]
 fn nothing_is_kept_for_a_server_without_numbers() {
     let (mut door, mut a, mut b) = lasting();
     for peer in [&mut a, &mut b] {
