@@ -66,21 +66,44 @@ fn hardly_more_than_a_device_forgot_is_lost_when_devices_are_restored() {
 }
 
 /// The rules of the first description, through the same faults: what the model is worth.
-#[test]
-fn the_first_descriptions_rules_lose_messages_and_leave_slots_taken() {
-    // The gate's histories are too few to leave a slot taken.
-    let account = |row| run_many(row, Rules::Seed, FIRST_SEED, HISTORIES.full);
-    let plain = account(Row::Plain);
-    assert_eq!(plain.sum.lost, 0, "{}", plain.line());
-    for row in [
-        Row::Vanishing,
-        Row::RelayRestored,
-        Row::Both,
-        Row::ClientsRestored,
-    ] {
+mod first_rules {
+    use super::{Account, FIRST_SEED, HISTORIES, Row, Rules, run_many};
+
+    /// The gate's histories are too few to leave a slot taken.
+    fn account(row: Row) -> Account {
+        run_many(row, Rules::Seed, FIRST_SEED, HISTORIES.full)
+    }
+
+    fn assert_lost_and_stuck(row: Row) {
         let account = account(row);
         assert!(account.sum.lost > account.histories, "{}", account.line());
         assert!(account.sum.stuck > 0, "{}", account.line());
+    }
+
+    #[test]
+    fn lose_nothing_when_requests_are_lost_and_devices_crash() {
+        let account = account(Row::Plain);
+        assert_eq!(account.sum.lost, 0, "{}", account.line());
+    }
+
+    #[test]
+    fn lose_messages_when_the_mailbox_vanishes() {
+        assert_lost_and_stuck(Row::Vanishing);
+    }
+
+    #[test]
+    fn lose_messages_when_the_relay_is_restored() {
+        assert_lost_and_stuck(Row::RelayRestored);
+    }
+
+    #[test]
+    fn lose_messages_when_the_mailbox_vanishes_and_the_relay_is_restored() {
+        assert_lost_and_stuck(Row::Both);
+    }
+
+    #[test]
+    fn lose_messages_when_devices_are_restored() {
+        assert_lost_and_stuck(Row::ClientsRestored);
     }
 }
 
