@@ -156,10 +156,7 @@ it("pair, talk both ways, and part", async () => {
   if (erasure === null || erasure.bye === null) throw new Error("there is nothing to erase");
   expect((await transport.perform(erasure, { is: "put", ...erasure.bye })).is).toBe("ok");
   // The engine erases the mailbox too when it reads the goodbye, and may be the first.
-  const erase = async (): Promise<string> => {
-    const answer = await transport.perform(erasure, { is: "erase" });
-    return answer.is === "refused" ? answer.error : answer.is;
-  };
-  expect(["ok", "no_mailbox"]).toContain(await erase());
+  const erased = await transport.perform(erasure, { is: "erase" });
+  expect(["ok", "no_mailbox"]).toContain(erased.is === "refused" ? erased.error : erased.is);
   expect((await tail.next("link_ended"))["reason"]).toBe("byPeer");
 });
