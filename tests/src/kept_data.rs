@@ -6,13 +6,14 @@
 //! is there is never written again.
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::device_process::{Device, pair};
+use crate::device_process::{Device, RunningCommand, pair};
 use crate::relay_process::RelayProcess;
 
 /// The group that both devices are in.
@@ -290,11 +291,22 @@ pub fn keep_wormhole(laptop: &Device, phone: &Device, web_url: &str) -> anyhow::
     let code = code["code"].as_str().context("the code has no text")?;
     let join = ["wormhole", "keep", "join", code, "--relay", web_url];
     let join = phone.start(&join)?;
-    for mut side in [new, join] {
-        side.wait_for("kept_made")?;
-        ensure!(side.wait()?.success(), "the wormhole failed at its end");
-    }
-    Ok(())
+    let unfinished = AtomicUsize::new(2);
+    let finish = |device: &Device, mut side: RunningCommand| {
+        let status = side.wait_for("kept_made").and_then(|_| side.wait());
+        unfinished.fetch_sub(1, Ordering::Relaxed);
+        ensure!(status?.success(), "the wormhole failed at its end");
+        // Release 0.1 can exit before the relay has its greeting, which the other side waits for.
+        // Its next command sends it.
+        while unfinished.load(Ordering::Relaxed) > 0 {
+            device.run_well(&["wormhole", "keep", "retry"])?;
+        }
+        Ok(())
+    };
+    std::thread::scope(|scope| {
+        let joined = scope.spawn(|| finish(phone, join));
+        finish(laptop, new).and(joined.join().expect("the joining thread doesn't panic"))
+    })
 }
 
 fn now_s() -> anyhow::Result<u64> {
