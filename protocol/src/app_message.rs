@@ -15,6 +15,7 @@
 //! | 7 | reaction | reserved |
 //! | 8 | version of the group name | in use, beside 3 |
 //! | 9 | via: the phone that it was written on | in use, beside 2 |
+//! | 10, 11 | [control messages](crate::control_message) | in use, beside an empty 3 |
 
 use core::fmt;
 

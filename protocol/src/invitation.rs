@@ -9,12 +9,15 @@
 //! white space beside them, an upper case scheme, and one slash after host and port. Everything
 //! else is refused with the part named.
 
+mod extraction;
+
 use core::fmt;
 
 use thiserror::Error;
 use unicode_properties::{GeneralCategory, UnicodeGeneralCategory as _};
 use zeroize::Zeroizing;
 
+pub use self::extraction::extract_link;
 use crate::address::{AddressError, RelayAddress};
 use crate::token::{PairingToken, TEXT_PREFIX, TokenError};
 

@@ -31,6 +31,9 @@ pub const PAIRING_WORDS: &[u8] = b"trueseal-sync pairing words v1\0";
 /// In front of the secret in the Argon2id salt of the pairing words.
 pub const PAIRING_SALT: &[u8] = b"trueseal-sync pairing salt v1\0";
 
+/// In front of the pairing secret in the hash that names a refused invitation.
+pub const JOIN_REFUSAL: &[u8] = b"sealpost join refusal v1\0";
+
 /// In front of both members' keys in a compare code.
 pub const COMPARE_CODE: &[u8] = b"trueseal-sync compare code v1\0";
 
@@ -104,6 +107,7 @@ mod tests {
             PAIR_PROOF,
             PAIRING_WORDS,
             PAIRING_SALT,
+            JOIN_REFUSAL,
             COMPARE_CODE,
             MANIFEST_SIGNATURE,
             MANIFEST_HASH,

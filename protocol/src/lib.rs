@@ -66,6 +66,7 @@ pub mod address;
 pub mod announcement;
 pub mod app_message;
 pub mod channel;
+pub mod control_message;
 pub mod envelope;
 pub mod frame;
 pub mod interface;

@@ -89,6 +89,9 @@ pub const MALFORMED_FRAMES_MAX: u32 = 16;
 /// Random bytes that identify one application message.
 pub const APP_MESSAGE_ID_BYTES: usize = 16;
 
+/// The most phones that a member lists in its device info.
+pub const DEVICE_INFO_PHONES_MAX: usize = 32;
+
 /// The longest text of one application message: the body without its id and its headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 

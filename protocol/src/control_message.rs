@@ -1,0 +1,285 @@
+//! App messages that are for the receiving program and never shown in a conversation.
+//!
+//! Each is an [app message](crate::app_message) with an empty group name, which release 0.1
+//! ignores, and one more field. `docs/wire/app-message.md` has the bytes.
+
+use core::fmt;
+
+use prost::Message as _;
+use rand_core::{CryptoRng, RngCore};
+use sha2::{Digest as _, Sha256};
+
+use crate::key::NoisePublic;
+use crate::label;
+use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, HASH_BYTES};
+use crate::name::DeviceName;
+use crate::token::PairingSecret;
+
+/// A message for the receiving program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ControlMessage {
+    /// From an inviting device to one that asked to join.
+    JoinRefusal(JoinRefusal),
+    /// From a member to the other members.
+    DeviceInfo(DeviceInfo),
+}
+
+impl ControlMessage {
+    /// Encodes the message as a `Sync` body with a new id.
+    #[must_use]
+    pub fn encode(&self, rng: &mut (impl RngCore + CryptoRng)) -> Vec<u8> {
+        let mut id = [0; APP_MESSAGE_ID_BYTES];
+        rng.fill_bytes(&mut id);
+        self.encode_with_id(id)
+    }
+
+    /// Decodes a `Sync` body. Returns `None` for any other kind of message.
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        let wire = WireMessage::decode(bytes).ok()?;
+        if wire.id.len() != APP_MESSAGE_ID_BYTES || wire.group_name.as_deref() != Some("") {
+            return None;
+        }
+        match wire.kind? {
+            WireKind::JoinRefusal(refusal) => Some(Self::JoinRefusal(JoinRefusal {
+                reason: RefusalReason::from_number(refusal.reason),
+                invitation: refusal.invitation.try_into().ok()?,
+            })),
+            WireKind::DeviceInfo(info) => {
+                let relay = info.hosted_relay.try_into().ok();
+                let phones = info.phones.iter().map(String::as_str);
+                let info = DeviceInfo::new(relay.map(NoisePublic::from_bytes), phones);
+                Some(Self::DeviceInfo(info))
+            }
+        }
+    }
+
+    fn encode_with_id(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
+        let kind = match self {
+            Self::JoinRefusal(refusal) => WireKind::JoinRefusal(WireJoinRefusal {
+                reason: refusal.reason.number(),
+                invitation: refusal.invitation.to_vec(),
+            }),
+            Self::DeviceInfo(info) => WireKind::DeviceInfo(WireDeviceInfo {
+                hosted_relay: info
+                    .hosted_relay
+                    .map(|key| key.as_bytes().to_vec())
+                    .unwrap_or_default(),
+                phones: info
+                    .phones
+                    .iter()
+                    .map(|name| name.as_str().to_owned())
+                    .collect(),
+            }),
+        };
+        let wire = WireMessage {
+            id: id.to_vec(),
+            group_name: Some(String::new()),
+            kind: Some(kind),
+        };
+        wire.encode_to_vec()
+    }
+}
+
+/// Tells a joining device that its request will never be accepted.
+#[derive(Clone, PartialEq, Eq)]
+pub struct JoinRefusal {
+    /// Why not.
+    pub reason: RefusalReason,
+    /// Identifies the invitation, so that a late refusal can't end a join with a newer one.
+    invitation: [u8; HASH_BYTES],
+}
+
+impl JoinRefusal {
+    /// Refuses a request that was made with `secret`.
+    #[must_use]
+    pub fn new(secret: &PairingSecret, reason: RefusalReason) -> Self {
+        let invitation = invitation_id(secret);
+        Self { reason, invitation }
+    }
+
+    /// Whether this refuses a request that was made with `secret`.
+    #[must_use]
+    pub fn is_for(&self, secret: &PairingSecret) -> bool {
+        self.invitation == invitation_id(secret)
+    }
+}
+
+impl fmt::Debug for JoinRefusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "JoinRefusal({:?})", self.reason)
+    }
+}
+
+fn invitation_id(secret: &PairingSecret) -> [u8; HASH_BYTES] {
+    let hash = Sha256::new().chain_update(label::JOIN_REFUSAL);
+    hash.chain_update(secret.as_bytes()).finalize().into()
+}
+
+/// Why a request to join is refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RefusalReason {
+    /// The invitation expired or was closed.
+    Closed,
+    /// Another device joined with the invitation.
+    Used,
+    /// The inviting person declined the request.
+    Declined,
+}
+
+impl RefusalReason {
+    /// The number on the wire and in the store.
+    #[must_use]
+    pub const fn number(self) -> u32 {
+        match self {
+            Self::Closed => 1,
+            Self::Used => 2,
+            Self::Declined => 3,
+        }
+    }
+
+    /// Reads a number. One from a later version counts as [`Self::Closed`].
+    #[must_use]
+    pub const fn from_number(number: u32) -> Self {
+        match number {
+            2 => Self::Used,
+            3 => Self::Declined,
+            _ => Self::Closed,
+        }
+    }
+}
+
+/// What a member says about itself, for display only. It proves nothing.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DeviceInfo {
+    /// The key of the group's relay, if that runs inside the member's app.
+    pub hosted_relay: Option<NoisePublic>,
+    /// The phones that read and write the group through the member.
+    pub phones: Vec<DeviceName>,
+}
+
+impl DeviceInfo {
+    /// Cleans the phones' names and keeps the first [`DEVICE_INFO_PHONES_MAX`] visible ones.
+    #[must_use]
+    pub fn new<'a>(
+        hosted_relay: Option<NoisePublic>,
+        phones: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        let phones = phones.into_iter().filter_map(DeviceName::of_phone);
+        Self {
+            hosted_relay,
+            phones: phones.take(DEVICE_INFO_PHONES_MAX).collect(),
+        }
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireMessage {
+    #[prost(bytes = "vec", tag = "1")]
+    id: Vec<u8>,
+    #[prost(string, optional, tag = "3")]
+    group_name: Option<String>,
+    #[prost(oneof = "WireKind", tags = "10, 11")]
+    kind: Option<WireKind>,
+}
+
+#[derive(Clone, PartialEq, prost::Oneof)]
+enum WireKind {
+    #[prost(message, tag = "10")]
+    JoinRefusal(WireJoinRefusal),
+    #[prost(message, tag = "11")]
+    DeviceInfo(WireDeviceInfo),
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireJoinRefusal {
+    #[prost(uint32, tag = "1")]
+    reason: u32,
+    #[prost(bytes = "vec", tag = "2")]
+    invitation: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireDeviceInfo {
+    #[prost(bytes = "vec", tag = "1")]
+    hosted_relay: Vec<u8>,
+    #[prost(string, repeated, tag = "2")]
+    phones: Vec<String>,
+}
+
+#[cfg(test)]
+mod tests {
+    use rand_core::OsRng;
+
+    use super::*;
+    use crate::app_message::{AppMessage, AppMessageKind};
+
+    fn refusal() -> ControlMessage {
+        let secret = PairingSecret::from_bytes([0xbb; 32]);
+        ControlMessage::JoinRefusal(JoinRefusal::new(&secret, RefusalReason::Used))
+    }
+
+    fn info() -> ControlMessage {
+        let relay = NoisePublic::from_bytes([7; 32]);
+        ControlMessage::DeviceInfo(DeviceInfo::new(Some(relay), ["Moto"]))
+    }
+
+    #[test]
+    fn encoding_matches_the_documented_bytes() {
+        let header = [&[0x0a, 0x10][..], &[0xab; 16], &[0x1a, 0x00]].concat();
+        let hashed = [&b"sealpost join refusal v1\0"[..], &[0xbb; 32]].concat();
+        let fields = [0x52, 0x24, 0x08, 0x02, 0x12, 0x20];
+        let expected = [&header[..], &fields, &Sha256::digest(hashed)].concat();
+        assert_eq!(refusal().encode_with_id([0xab; 16]), expected);
+
+        let fields = [0x5a, 0x28, 0x0a, 0x20];
+        let expected = [&header[..], &fields, &[7; 32], b"\x12\x04Moto"].concat();
+        assert_eq!(info().encode_with_id([0xab; 16]), expected);
+    }
+
+    #[test]
+    fn control_messages_round_trip_and_read_as_an_empty_group_name() {
+        for message in [refusal(), info()] {
+            let bytes = message.encode(&mut OsRng);
+            assert_eq!(ControlMessage::decode(&bytes), Some(message));
+            let empty = AppMessageKind::GroupName {
+                name: String::new(),
+                version: 0,
+            };
+            assert_eq!(AppMessage::decode(&bytes).unwrap().kind, empty);
+        }
+    }
+
+    #[test]
+    fn text_is_not_a_control_message() {
+        let text = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut OsRng);
+        assert_eq!(ControlMessage::decode(&text.encode()), None);
+    }
+
+    #[test]
+    fn refusal_applies_to_its_own_invitation_only() {
+        let [one, other] = [1, 2].map(|byte| PairingSecret::from_bytes([byte; 32]));
+        let refusal = JoinRefusal::new(&one, RefusalReason::Closed);
+        assert!(refusal.is_for(&one) && !refusal.is_for(&other));
+    }
+
+    #[test]
+    fn received_phone_names_are_cleaned_and_limited() {
+        let mut phones = vec!["\u{200b}".to_owned()];
+        phones.resize(1_000, "Mo\u{202e}to".to_owned());
+        let wire = WireMessage {
+            id: vec![0; APP_MESSAGE_ID_BYTES],
+            group_name: Some(String::new()),
+            kind: Some(WireKind::DeviceInfo(WireDeviceInfo {
+                hosted_relay: vec![1, 2, 3],
+                phones,
+            })),
+        };
+        let expected = DeviceInfo::new(None, ["Moto"; DEVICE_INFO_PHONES_MAX]);
+        let decoded = ControlMessage::decode(&wire.encode_to_vec());
+        assert_eq!(decoded, Some(ControlMessage::DeviceInfo(expected)));
+    }
+}
