@@ -6,7 +6,7 @@
 
 use std::fmt;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use sealpost_protocol::address::{AddressError, RelayAddress};
@@ -42,6 +42,7 @@ pub struct Relay {
     mailboxes: Mailboxes,
     wormholes: Wormholes,
     web: Mutex<Option<OpenWeb>>,
+    wormhole_port: OnceLock<OpenWeb>,
     announcer: Mutex<Option<Announcer>>,
     listen_receive: SocketAddr,
     web_metrics: Arc<WebMetrics>,
@@ -180,16 +181,16 @@ impl Relay {
         door.serve(SessionKind::Receive, listeners.receive);
         door.serve(SessionKind::Push, listeners.push);
         tracing::info!("relay started");
-        let drain = config.shutdown_drain;
         let relay = Self {
             public_key,
             ports,
-            drain,
+            drain: config.shutdown_drain,
             door,
             store,
             mailboxes,
             wormholes,
             web: Mutex::new(web),
+            wormhole_port: OnceLock::new(),
             announcer: Mutex::new(None),
             listen_receive: config.listen_receive,
             web_metrics,
@@ -234,19 +235,49 @@ impl Relay {
         if web.is_some() {
             return Err(StartError::WebOpen);
         }
-        let clock = Arc::clone(&self.clock);
-        let doors = (self.mailboxes.clone(), self.wormholes.clone());
-        let metrics = Arc::clone(&self.web_metrics);
-        let is_tls = config.tls.is_some();
-        let opened = WebPort::open(config);
-        let opened = opened.inspect_err(|error| tracing::warn!(%error, "web port not opened"))?;
-        let door = OpenDoor::serve(opened, doors, clock, metrics);
-        let port = door.port();
-        *web = Some(OpenWeb { door, is_tls });
+        let opened = self.serve_web(config, WebPort::open)?;
+        let port = opened.door.port();
+        *web = Some(opened);
         drop(web);
         self.announce_ports();
         tracing::info!("web port opened");
         Ok(port)
+    }
+
+    /// Opens a second web port that serves only wormholes, until the relay stops, and returns its
+    /// number. It is announced while the web port is closed.
+    ///
+    /// # Errors
+    ///
+    /// Why it can't be opened, or [`StartError::WebOpen`] if it is open already.
+    pub fn open_wormhole_port(&self, config: WebConfig) -> Result<u16, StartError> {
+        let opened = self.serve_web(config, WebPort::open_for_wormholes)?;
+        let port = opened.door.port();
+        if let Err(second) = self.wormhole_port.set(opened) {
+            second.door.cancel();
+            return Err(StartError::WebOpen);
+        }
+        self.announce_ports();
+        Ok(port)
+    }
+
+    /// The port that [`Self::open_wormhole_port`] opened.
+    pub fn wormhole_port(&self) -> Option<u16> {
+        self.wormhole_port.get().map(|web| web.door.port())
+    }
+
+    fn serve_web(
+        &self,
+        config: WebConfig,
+        open: fn(WebConfig) -> Result<WebPort, StartError>,
+    ) -> Result<OpenWeb, StartError> {
+        let is_tls = config.tls.is_some();
+        let port =
+            open(config).inspect_err(|error| tracing::warn!(%error, "web port not opened"))?;
+        let doors = (self.mailboxes.clone(), self.wormholes.clone());
+        let (clock, metrics) = (Arc::clone(&self.clock), Arc::clone(&self.web_metrics));
+        let door = OpenDoor::serve(port, doors, clock, metrics);
+        Ok(OpenWeb { door, is_tls })
     }
 
     /// Closes the web port; nothing happens if it isn't open. Requests in progress are
@@ -315,7 +346,10 @@ impl Relay {
     /// The web port is only announced where it speaks plain HTTP: a certificate is for a name.
     fn announced_ports(&self) -> AnnouncedPorts {
         let web = self.web();
-        let plain = web.as_ref().filter(|web| !web.is_tls);
+        let plain = web
+            .iter()
+            .chain(self.wormhole_port.get())
+            .find(|web| !web.is_tls);
         AnnouncedPorts {
             receive: self.ports.receive,
             push: self.ports.push,
@@ -381,6 +415,9 @@ impl Relay {
         self.stop_announcing().await;
         self.mailboxes.end_watches();
         self.close_web().await;
+        if let Some(open) = self.wormhole_port.take() {
+            open.door.close().await;
+        }
         self.door.stop(self.drain).await;
         for task in self.tasks.drain(..) {
             task.abort();
@@ -397,7 +434,7 @@ impl Drop for Relay {
     fn drop(&mut self) {
         self.stop.cancel();
         self.door.cancel();
-        if let Some(web) = self.web().as_ref() {
+        for web in self.web().iter().chain(self.wormhole_port.get()) {
             web.door.cancel();
         }
     }

@@ -77,6 +77,7 @@ pub(crate) struct WebDoor {
     wormholes: Wormholes,
     clock: Arc<dyn Clock>,
     config: WebConfig,
+    serves_links: bool,
     names: Names,
     addresses: Addresses,
     tls: Option<Tls>,
@@ -103,6 +104,7 @@ pub(crate) struct WebPort {
     number: u16,
     tls: Option<Tls>,
     config: WebConfig,
+    serves_links: bool,
 }
 
 impl WebPort {
@@ -117,6 +119,19 @@ impl WebPort {
             number,
             tls,
             config,
+            serves_links: true,
+        })
+    }
+
+    /// Opens a port that serves wormholes, but neither links nor the phone page.
+    pub(crate) fn open_for_wormholes(config: WebConfig) -> Result<Self, StartError> {
+        let port = Self::open(WebConfig {
+            page: false,
+            ..config
+        })?;
+        Ok(Self {
+            serves_links: false,
+            ..port
         })
     }
 }
@@ -143,6 +158,7 @@ impl OpenDoor {
             names: Names::new(&port.config),
             addresses: Addresses::new(port.config.limits, rates.unwrap_or_default()),
             config: port.config,
+            serves_links: port.serves_links,
             tls: port.tls,
             metrics,
             stopping: CancellationToken::new(),
@@ -393,7 +409,7 @@ impl WebDoor {
         let taken = self.addresses.take_request(asked.address, asked.at_ms);
         taken.map_err(Problem::RateLimited)?;
         let path = parts.uri.path();
-        if path.starts_with(link::BASE) {
+        if self.serves_links && path.starts_with(link::BASE) {
             let is_elsewhere = matches!(from, From::Elsewhere(_));
             if is_elsewhere && parts.method == Method::OPTIONS {
                 return Ok(preflight());
