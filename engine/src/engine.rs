@@ -17,6 +17,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::{END_TO_END_VERSION, TRANSPORT_VERSION};
 use sealpost_protocol::manifest::ManifestHash;
@@ -33,15 +34,17 @@ use crate::core::membership::Cohesion;
 use crate::core::message::Message;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing;
-use crate::history::{PAGE_ROWS_MAX, SearchHit, StoredIssue, StoredMessage, StoredNote};
+use crate::history::{PAGE_ROWS_MAX, StoredIssue, StoredMessage, StoredNote};
 use crate::keys::{KeyStore, KeyStoreError};
 use crate::namespace::Namespace;
 use crate::profile::ProfileId;
-use crate::store::{Query, Store};
+use crate::store::Store;
 use crate::subscription::Subscription;
 
+mod device_info;
 mod own_delivery;
 mod relay_places;
+mod search;
 mod text;
 
 /// A future that a handler returns.
@@ -220,6 +223,12 @@ impl Engine {
         self.actor.view().pairing.clone()
     }
 
+    /// Why the inviting device refused the pending join, if it did.
+    #[must_use]
+    pub fn join_refusal(&self) -> Option<RefusalReason> {
+        self.actor.view().join_refusal
+    }
+
     /// The largest body that [`Self::send`] takes.
     #[must_use]
     pub fn max_payload_bytes(&self) -> usize {
@@ -324,7 +333,7 @@ impl Engine {
             .await
     }
 
-    /// Dismisses a request; nobody is told.
+    /// Dismisses a request, and sends its device a refusal.
     ///
     /// # Errors
     ///
@@ -516,37 +525,6 @@ impl Engine {
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn message_count(&self) -> Result<u64, EngineError> {
         self.actor.query(|store, _| store.message_count()).await
-    }
-
-    /// Up to `limit` messages before `before` (`None`: the newest) that hold every word of
-    /// `text`, anywhere and in any spelling of it, newest first. Fewer than `limit` are all.
-    ///
-    /// # Errors
-    ///
-    /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub async fn search(
-        &self,
-        text: &str,
-        before: Option<u64>,
-        limit: usize,
-    ) -> Result<Vec<SearchHit>, EngineError> {
-        let Some(query) = Query::parse(text).map(Arc::new) else {
-            return Ok(Vec::new());
-        };
-        let limit = limit.min(PAGE_ROWS_MAX);
-        let (mut hits, mut rest) = (Vec::new(), before);
-        // In steps, between which others are answered.
-        while hits.len() < limit {
-            let (asked, room) = (Arc::clone(&query), limit.saturating_sub(hits.len()));
-            let step = move |store: &Store, _: &Device| store.search(&asked, rest, room);
-            let found = self.actor.query(step).await?;
-            hits.extend(found.hits);
-            rest = found.rest;
-            if rest.is_none() {
-                break;
-            }
-        }
-        Ok(hits)
     }
 
     /// Deletes a message on this device. One of which no copy has left isn't sent any more;

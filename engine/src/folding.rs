@@ -1,8 +1,8 @@
 //! One spelling for texts that a person holds for the same.
 //!
 //! Owns how texts are compared in a search: composed and decomposed forms, wide and narrow
-//! ones, large and small letters of every script are alike; letters with and without an accent
-//! are not. Remembers which part of the text each folded part came from. Never looks at the
+//! ones, large and small letters of every script, and letters with and without an accent are
+//! alike. Remembers which part of the text each folded part came from. Never looks at the
 //! language: a Turkish dotless i is an i without its dot here.
 //!
 //! A text is folded cluster by cluster, a letter with the marks on it, so that a part of a
@@ -71,8 +71,34 @@ impl Folded {
         self.clusters.push((self.text.len(), original));
         match cluster.as_bytes() {
             [byte] if byte.is_ascii() => self.text.push(char::from(byte.to_ascii_lowercase())),
-            _ => self.text.extend(cluster.nfkc().flat_map(fold_case).nfkc()),
+            _ => {
+                let letters = cluster.nfkc().flat_map(fold_case).nfkd().enumerate();
+                // An accent that stands alone is all that there is to find.
+                let plain = letters.filter(|(place, letter)| *place == 0 || !is_accent(*letter));
+                let plain = plain.map(|(_, letter)| without_stroke(letter));
+                self.text.extend(plain.nfkc());
+            }
         }
+    }
+}
+
+/// Whether it is a mark that people leave out when typing: a Latin, Greek or Cyrillic accent, or
+/// a Hebrew or Arabic vowel point. U+0338 negates a mathematical sign, so it stays.
+const fn is_accent(letter: char) -> bool {
+    matches!(
+        letter,
+        '\u{300}'..='\u{337}' | '\u{339}'..='\u{36f}' | '\u{5b0}'..='\u{5bd}' | '\u{64b}'..='\u{652}'
+    )
+}
+
+/// Unicode doesn't decompose these letters.
+const fn without_stroke(letter: char) -> char {
+    match letter {
+        'ø' => 'o',
+        'ł' => 'l',
+        'đ' => 'd',
+        'ħ' => 'h',
+        other => other,
     }
 }
 
@@ -114,11 +140,16 @@ mod tests {
             ("ＡＢＣ　１", "abc 1"),
             ("q\u{323}\u{307}", "q\u{307}\u{323}"),
             ("ﬁn", "FIN"),
+            ("café", "cafe"),
+            ("schön", "schon"),
+            ("Łódź", "lodz"),
+            ("Việt", "viet"),
+            ("مَرْحَبًا", "مرحبا"),
         ];
         for (one, other) in alike {
             assert_eq!(fold(one), fold(other), "{one} and {other}");
         }
-        for (one, other) in [("schon", "schön"), ("か", "が"), ("e", "é")] {
+        for (one, other) in [("か", "が"), ("क", "कु"), ("=", "≠")] {
             assert_ne!(fold(one), fold(other));
         }
     }
@@ -149,7 +180,7 @@ mod tests {
         assert_eq!(found("CAFÉ"), ["Cafe\u{301}"]);
         assert_eq!(found("京"), ["京"]);
         assert_eq!(found("s"), ["S", "S", "S"]);
-        assert!(found("cafe").is_empty());
+        assert_eq!(found("cafe"), ["Cafe\u{301}"]);
         // Half of a letter that folds to two is shown as the whole letter.
         assert_eq!(Folded::of("groß").find("s", 10), [3..5, 3..5]);
     }

@@ -12,7 +12,8 @@ use sealpost_engine::core::event::{Event, JoinProgress, Member, PairingJoin};
 use sealpost_engine::core::status::{ConnectFailure, Status, StatusReason};
 use sealpost_engine::namespace::Namespace;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::invitation::Invitation;
+use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::invitation::{Invitation, extract_link};
 use sealpost_protocol::token::PairingToken;
 use tokio::time::{sleep, timeout};
 
@@ -205,7 +206,8 @@ async fn reopen(
 
 /// The relay and the token that an invitation and `--relay` name together.
 fn read(text: &str, given: Option<&str>) -> Result<(RelayAddress, PairingToken), Failure> {
-    let Invitation { relay, token } = Invitation::parse(text).map_err(invitation_error)?;
+    let Invitation { relay, token } =
+        Invitation::parse(extract_link(text)).map_err(invitation_error)?;
     let given = given
         .map(RelayAddress::parse)
         .transpose()
@@ -444,7 +446,8 @@ impl Waiting<'_> {
         }
         self.told = Some(state);
         if progress == JoinProgress::Refused {
-            return Err(refused_by_relay());
+            let refusal = self.group.engine.join_refusal();
+            return Err(refusal.map_or_else(refused_by_relay, refused_by_inviter));
         }
         // On its way is no news for a person; it comes and goes with each attempt.
         if progress == JoinProgress::Sending && !self.output.is_json() {
@@ -591,6 +594,21 @@ fn refused_by_relay() -> Failure {
         "It says that the request is malformed or too large, which it is not.",
         "Ask whoever runs the relay. Run `sealpost join` with a new invitation to try again, or \
          `sealpost join --cancel` to give it up.",
+    )
+}
+
+fn refused_by_inviter(reason: RefusalReason) -> Failure {
+    let why = match reason {
+        RefusalReason::Used => "Another device has already joined with this invitation.",
+        RefusalReason::Declined => "The request was declined there.",
+        _ => "The invitation has expired or was closed.",
+    };
+    Failure::new(
+        "join-refused",
+        Exit::InVain,
+        "The inviting device refused the request.",
+        why,
+        "Run `sealpost join` with a new invitation, or `sealpost join --cancel` to give up.",
     )
 }
 

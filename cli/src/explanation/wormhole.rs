@@ -61,7 +61,7 @@ pub(crate) fn hand_over_end(end: HandOverEnd) -> Failure {
             "code-expired",
             Exit::InVain,
             "The code is no longer good.",
-            "Nobody came with it in time.",
+            "It has expired or was already used, or its number is wrong.",
             ANEW,
         ),
         HandOverEnd::Silent => Failure::new(

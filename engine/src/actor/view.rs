@@ -1,5 +1,6 @@
 //! What can be asked of a group at any time, without waiting for its actor.
 
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
 
 use crate::core::device::Device;
@@ -21,6 +22,7 @@ pub(crate) struct View {
     pub(crate) manifest: Option<(u64, ManifestHash)>,
     pub(crate) connection: Connection,
     pub(crate) pairing: PairingState,
+    pub(crate) join_refusal: Option<RefusalReason>,
     pub(crate) group_name: Option<String>,
     pub(crate) relay: Option<RelayPlaces>,
     pub(crate) max_payload_bytes: usize,
@@ -39,6 +41,7 @@ impl View {
             manifest: device.manifest(),
             connection: device.connection(),
             pairing: device.pairing(),
+            join_refusal: device.join_refusal(),
             group_name: device.group_name().map(str::to_owned),
             relay,
             max_payload_bytes: device.max_payload_bytes(),

@@ -386,6 +386,7 @@ impl Device {
         self.tell_status(None);
         self.push_ready(now_ms, rng, lookup);
         self.push_marker(now_ms, rng);
+        self.push_refusals(now_ms, rng);
         self.tell_join_progress();
         for id in self.outbox.take_changed() {
             self.tell(Event::MessageChanged { id });

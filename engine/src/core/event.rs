@@ -28,8 +28,8 @@ pub enum Event {
     MembersChanged(Vec<Member>),
     /// A device asks to join through the open pairing window.
     JoinRequested(JoinRequest),
-    /// A device asked under the code of a window that is closed. Told once for each code; the
-    /// device waits in vain until it is given a new one.
+    /// A device asked under the code of a window that is closed. Told once for each code. The
+    /// device is sent a refusal, and needs a new invitation.
     StaleRequest {
         /// The name that the device gives itself.
         name: DeviceName,
@@ -206,11 +206,12 @@ pub enum JoinProgress {
     Queued,
     /// The request is on its way to the relay.
     Sending,
-    /// The relay has the request; somebody must accept it. Nothing tells whether the code is
-    /// still good: a closed window doesn't answer.
+    /// The relay has the request; somebody must accept it. An inviting device that is offline,
+    /// has restarted or runs release 0.1 doesn't report that its window has closed.
     OnRelay,
-    /// The relay refused the request for good. Known until the end of the run; the delivery
-    /// issue stays.
+    /// The request was refused for good: by the inviting device if
+    /// [`Engine::join_refusal`](crate::engine::Engine::join_refusal) gives a reason, else by the
+    /// relay.
     Refused,
     /// This device is in the group; only the words are still to be compared.
     Admitted,

@@ -321,6 +321,15 @@ impl Finding {
         Some(places)
     }
 
+    /// The present address, if it should be tried again before the relay counts as moved to the
+    /// one that has just answered. A relay that restarts answers at all of its addresses at once,
+    /// and the search may be quicker than the reconnect.
+    pub(crate) fn address_to_recheck(&self) -> Option<RelayAddress> {
+        let current = self.places.current();
+        let is_elsewhere = self.trying.as_ref().is_some_and(|tried| tried != current);
+        (is_elsewhere && self.reach != Reach::Reached).then(|| current.clone())
+    }
+
     /// What the relay said at its present address, where a session with it is up.
     fn handle_asked(&mut self, answer: Connection, now_ms: u64) {
         let Doubt::Asked { times, again_ms } = self.doubt else {

@@ -18,6 +18,7 @@ use sealpost_protocol::wormhole::Application;
 use sealpost_protocol::wormhole::body::{Invite, Transfer};
 use zeroize::Zeroizing;
 
+use super::wormhole::timing::GIVER_TIMEOUT_MS;
 use super::wormhole::{SendError, WormholeEnd, WormholeEvent};
 
 /// What the other side is told when it offers something else than a text.
@@ -215,6 +216,8 @@ pub struct HandOver {
     role: Role,
     stage: Stage,
     deadline_ms: Option<u64>,
+    /// When a typed invitation code counts as unknown, unless its giver has shown up.
+    giver_due_ms: Option<u64>,
     arrived: Option<Parcel>,
 }
 
@@ -226,6 +229,7 @@ impl HandOver {
             role,
             stage: Stage::Reaching,
             deadline_ms,
+            giver_due_ms: None,
             arrived: None,
         }
     }
@@ -245,7 +249,22 @@ impl HandOver {
     /// When [`Self::handle_timer`] is to be called.
     #[must_use]
     pub fn next_timer(&self) -> Option<u64> {
-        self.deadline_ms.filter(|_| self.is_waiting())
+        let giver_due_ms = self.giver_due_ms.filter(|_| self.stage == Stage::Waiting);
+        let timers = [self.deadline_ms, giver_due_ms].into_iter().flatten();
+        timers.min().filter(|_| self.is_waiting())
+    }
+
+    /// The connection to the relay came up or failed.
+    ///
+    /// Whoever gives an invitation speaks before showing the code, and the relay replays that at
+    /// once. So a connection on which nobody answers means a used, expired or mistyped code. A
+    /// text's receiver may come first, and keeps waiting.
+    pub fn handle_connection(&mut self, is_up: bool, now_ms: u64) {
+        let expects_giver = is_up && self.role == Role::Takes(Contents::Invitation);
+        self.giver_due_ms = expects_giver.then(|| now_ms.saturating_add(GIVER_TIMEOUT_MS));
+        if is_up {
+            self.handle_reached();
+        }
     }
 
     /// There is a connection to the relay.
@@ -274,8 +293,7 @@ impl HandOver {
 
     /// Time has passed.
     pub fn handle_timer(&mut self, now_ms: u64) -> Vec<Action> {
-        let is_late = self.deadline_ms.is_some_and(|at_ms| at_ms <= now_ms);
-        if !is_late || !self.is_waiting() {
+        if self.next_timer().is_none_or(|at_ms| at_ms > now_ms) {
             return Vec::new();
         }
         self.end(self.end_of(WormholeEnd::TimedOut), WormholeEnd::TimedOut)

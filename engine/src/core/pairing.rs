@@ -13,14 +13,17 @@
 //! - an acceptance that is never written leaves its window open;
 //! - a dismissed device doesn't ask again in its window. Whoever gives it the code of a new
 //!   window lets it ask again;
+//! - a request that will never be accepted is answered with a refusal, if it proves that it
+//!   knows the secret of an open or remembered window;
 //! - what strangers cause is bounded: the requests of a window, the windows that are
-//!   remembered, and one computation of words for each request that can still be shown.
+//!   remembered, the refusals for each, and one computation of words for each request that can still be shown.
 //!
 //! Spec: 4; amendments 3 and 13.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::control_message::{JoinRefusal, RefusalReason};
 use sealpost_protocol::key::DeviceKeys;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
@@ -41,6 +44,8 @@ pub(super) struct Pairing {
     accepted: Option<AcceptedWindow>,
     /// The newest windows that are closed, the last one at the end.
     spent: VecDeque<SpentWindow>,
+    /// Refusals that are yet to be sent, with their recipients.
+    refusals: Vec<(DeviceKeys, JoinRefusal)>,
     last_request: u64,
     last_join: u64,
 }
@@ -49,7 +54,8 @@ pub(super) struct Pairing {
 struct SpentWindow {
     token: PairingToken,
     spent: Spent,
-    is_told: bool,
+    /// How many late requests were answered.
+    late_requests: usize,
 }
 
 /// A window that an acceptance closed.
@@ -173,6 +179,7 @@ impl Pairing {
         let Some(window) = self.window.take() else {
             return false;
         };
+        self.refuse_waiting(&window, spent, None);
         self.spend(window.token, spent);
         true
     }
@@ -182,6 +189,7 @@ impl Pairing {
         let Some(window) = self.window.take() else {
             return;
         };
+        self.refuse_waiting(&window, Spent::Accepted, Some(keys));
         self.spend(window.token.clone(), Spent::Accepted);
         self.accepted = Some(AcceptedWindow {
             window,
@@ -199,6 +207,20 @@ impl Pairing {
         }
     }
 
+    /// Refuses the requests that still wait in a closing window.
+    fn refuse_waiting(&mut self, window: &Window, spent: Spent, accepted: Option<DeviceKeys>) {
+        let refusal = JoinRefusal::new(window.token.secret(), refusal_reason(spent));
+        let requests = window.requests.values();
+        let waiting = requests.filter(|one| !one.is_dismissed && Some(one.keys) != accepted);
+        self.refusals
+            .extend(waiting.map(|one| (one.keys, refusal.clone())));
+    }
+
+    /// Takes the refusals that are to be sent.
+    pub(super) fn take_refusals(&mut self) -> Vec<(DeviceKeys, JoinRefusal)> {
+        std::mem::take(&mut self.refusals)
+    }
+
     fn spend(&mut self, token: PairingToken, spent: Spent) {
         if self.spent.len() >= timing::SPENT_WINDOWS_MAX {
             self.spent.pop_front();
@@ -206,7 +228,7 @@ impl Pairing {
         self.spent.push_back(SpentWindow {
             token,
             spent,
-            is_told: false,
+            late_requests: 0,
         });
     }
 
@@ -223,24 +245,13 @@ impl Pairing {
             if is_member {
                 return Asked::Known;
             }
-            let known = self.spent.iter_mut().find(|past| is_proven(&past.token));
-            return match known {
-                Some(past) if !past.is_told => {
-                    past.is_told = true;
-                    let spent = past.spent;
-                    Asked::Stale {
-                        name: body.name,
-                        spent,
-                    }
-                }
-                _ => Asked::Refused,
-            };
+            return self.handle_late_pair(body);
         };
-        if window
-            .requests
-            .values()
-            .any(|request| request.keys == body.keys)
-        {
+        if let Some(known) = window.requests.values().find(|one| one.keys == body.keys) {
+            if known.is_dismissed {
+                let refusal = JoinRefusal::new(window.token.secret(), RefusalReason::Declined);
+                self.refusals.push((body.keys, refusal));
+            }
             return Asked::Known;
         }
         let dismissed = window
@@ -265,6 +276,26 @@ impl Pairing {
         };
         window.requests.insert(id, request);
         Asked::New(words)
+    }
+
+    /// Handles a Pair that isn't for the open window. Only the first one for each closed window
+    /// is reported, so that whoever holds an old invitation can't keep disturbing the person.
+    fn handle_late_pair(&mut self, body: PairBody) -> Asked {
+        let is_proven = |token: &PairingToken| body.is_proven(&token.keys(), token.secret());
+        let past = self.spent.iter_mut().find(|past| is_proven(&past.token));
+        let Some(past) = past.filter(|past| past.late_requests < timing::LATE_REQUESTS_MAX) else {
+            return Asked::Refused;
+        };
+        past.late_requests = past.late_requests.saturating_add(1);
+        let refusal = JoinRefusal::new(past.token.secret(), refusal_reason(past.spent));
+        self.refusals.push((body.keys, refusal));
+        if past.late_requests > 1 {
+            return Asked::Refused;
+        }
+        Asked::Stale {
+            name: body.name,
+            spent: past.spent,
+        }
     }
 
     /// Takes computed words of a request, and looks for a member with a name like its own.
@@ -293,14 +324,17 @@ impl Pairing {
 
     /// Dismisses a request; its blob doesn't ask again. Returns whether it was shown.
     pub(super) fn dismiss(&mut self, id: JoinRequestId) -> bool {
-        let Some(request) = self
-            .window
-            .as_mut()
-            .and_then(|window| window.requests.get_mut(&id))
-        else {
+        let Some(window) = &mut self.window else {
+            return false;
+        };
+        let Some(request) = window.requests.get_mut(&id) else {
             return false;
         };
         let was_shown = request.shown(id).is_some();
+        if !request.is_dismissed {
+            let refusal = JoinRefusal::new(window.token.secret(), RefusalReason::Declined);
+            self.refusals.push((request.keys, refusal));
+        }
         request.is_dismissed = true;
         was_shown
     }
@@ -359,9 +393,18 @@ impl Pairing {
         Some(&join.record)
     }
 
-    /// Whether the relay refused the join's request for good.
+    /// Takes a refusal from the inviting device. Returns the record if it is for this join.
+    pub(super) fn handle_refusal(&mut self, refusal: &JoinRefusal) -> Option<&JoinRecord> {
+        let join = self.join.as_mut();
+        let join = join.filter(|join| refusal.is_for(&join.record.secret))?;
+        join.record.refusal = Some(refusal.reason);
+        Some(&join.record)
+    }
+
+    /// Whether the relay or the inviting device refused the join's request for good.
     pub(super) fn is_join_refused(&self) -> bool {
-        self.join_record().is_some_and(|record| record.is_refused)
+        self.join_record()
+            .is_some_and(|record| record.is_refused || record.refusal.is_some())
     }
 
     /// The join is over, one way or the other. Returns whether there was one.
@@ -393,6 +436,13 @@ impl Pairing {
                 admitter: join.record.admitter,
             }),
         }
+    }
+}
+
+const fn refusal_reason(spent: Spent) -> RefusalReason {
+    match spent {
+        Spent::Accepted => RefusalReason::Used,
+        Spent::Closed => RefusalReason::Closed,
     }
 }
 

@@ -15,6 +15,7 @@
 
 use std::fmt;
 
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
 use sealpost_protocol::message_id::MessageId;
@@ -452,6 +453,8 @@ pub struct JoinRecord {
     pub confirmed: bool,
     /// Whether the relay refused the request for good.
     pub is_refused: bool,
+    /// Why the inviting device refused the request, if it did.
+    pub refusal: Option<RefusalReason>,
 }
 
 /// A manifest that arrived while the admission was still awaited (membership rule, 3.1).

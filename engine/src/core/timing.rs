@@ -58,6 +58,12 @@ pub const PAIRING_WINDOW_MS: u64 = 600_000;
 /// How many spent pairing secrets are remembered, to tell who comes too late from who guesses.
 pub const SPENT_WINDOWS_MAX: usize = 8;
 
+/// How many requests with the secret of one closed window are answered with a refusal.
+pub(crate) const LATE_REQUESTS_MAX: usize = 16;
+
+/// How long a relay that answered at another address is given to answer at its present one.
+pub(crate) const FINDING_RECHECK_MS: u64 = 1_000;
+
 /// How many join requests may be open at once.
 pub const JOIN_REQUESTS_MAX: usize = 32;
 

@@ -9,13 +9,15 @@ use std::time::Duration;
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::{Discovery, Wish};
 use crate::actor::Way;
 use crate::clock::Clock;
 use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near};
 use crate::core::neighbourhood::AnnouncedService;
+use crate::core::status::Connection;
+use crate::core::timing::FINDING_RECHECK_MS;
 use crate::engine::Engine;
 use crate::relay_probe::probe_doors;
 use crate::surroundings::{self, Watching, fact};
@@ -152,7 +154,7 @@ impl Search {
     /// Asks for the proof at an address, unless the network changes meanwhile.
     async fn try_at(&mut self, address: &RelayAddress, finding: &mut Finding) {
         let answer = tokio::select! {
-            answer = probe_doors(address) => Some(answer),
+            answer = probe(&self.engine, address, finding.address_to_recheck()) => Some(answer),
             Ok(()) = self.changes.changed() => None,
         };
         let now_ms = self.clock.now_ms();
@@ -196,6 +198,27 @@ impl Search {
             (self.told)(FoundAgain { places });
         }
     }
+}
+
+/// Probes `address`. If the relay answers there and at `current` too, it hasn't moved: the group
+/// reconnects, and the trial counts as failed.
+async fn probe(
+    engine: &Engine,
+    address: &RelayAddress,
+    current: Option<RelayAddress>,
+) -> Connection {
+    let answer = probe_doors(address).await;
+    if let (Connection::Connected, Some(current)) = (answer, current) {
+        let recheck = timeout(
+            Duration::from_millis(FINDING_RECHECK_MS),
+            probe_doors(&current),
+        );
+        if recheck.await == Ok(Connection::Connected) {
+            engine.reconnect();
+            return Connection::Disconnected(None);
+        }
+    }
+    answer
 }
 
 /// The networks that this computer is in.

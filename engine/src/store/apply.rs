@@ -1,6 +1,7 @@
 //! Writes the changes of one step.
 
 use rusqlite::{Connection, Transaction, TransactionBehavior, params};
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -180,14 +181,15 @@ fn save_join(transaction: &Transaction<'_>, join: &JoinRecord) -> rusqlite::Resu
     transaction
         .execute(
             "INSERT OR REPLACE INTO pending_join
-                 (one, admitter_noise, admitter_signing, secret, confirmed, refused)
-             VALUES (1, ?1, ?2, ?3, ?4, ?5)",
+                 (one, admitter_noise, admitter_signing, secret, confirmed, refused, refusal)
+             VALUES (1, ?1, ?2, ?3, ?4, ?5, ?6)",
             params![
                 join.admitter.noise.as_bytes(),
                 join.admitter.signing.as_bytes(),
                 join.secret.as_bytes(),
                 join.confirmed,
                 join.is_refused,
+                join.refusal.map(RefusalReason::number),
             ],
         )
         .map(drop)

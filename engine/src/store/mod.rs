@@ -14,6 +14,7 @@
 
 mod apply;
 mod backup;
+mod device_info;
 pub(crate) mod encrypted;
 mod fault;
 mod history;

@@ -1,6 +1,7 @@
 //! Reads back everything that the machine needs to go on.
 
 use rusqlite::{Connection, OptionalExtension};
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::SignedManifest;
 use sealpost_protocol::name::DeviceName;
@@ -80,7 +81,7 @@ fn group_name(connection: &Connection) -> Result<(Option<GroupName>, bool), Stor
 fn join(connection: &Connection) -> Result<Option<JoinRecord>, StorageFault> {
     connection
         .query_row(
-            "SELECT admitter_noise, admitter_signing, secret, confirmed, refused
+            "SELECT admitter_noise, admitter_signing, secret, confirmed, refused, refusal
              FROM pending_join",
             [],
             |row| {
@@ -89,6 +90,9 @@ fn join(connection: &Connection) -> Result<Option<JoinRecord>, StorageFault> {
                     secret: PairingSecret::from_bytes(row.get(2)?),
                     confirmed: row.get(3)?,
                     is_refused: row.get(4)?,
+                    refusal: row
+                        .get::<_, Option<u32>>(5)?
+                        .map(RefusalReason::from_number),
                 })
             },
         )

@@ -1,7 +1,7 @@
 //! Search in the message history.
 //!
-//! Owns the table `search`: the three-letter pieces of every folded text (`folding.rs`). It
-//! only says which messages are worth a look; each is folded again and compared, so what is
+//! Owns the table `search`: the three-letter pieces of every folded text and of its sender's
+//! name (`folding.rs`). It only says which messages are worth a look; each is folded again and compared, so what is
 //! answered never rests on it. Terms of one or two letters have no such piece: for them the
 //! messages themselves are looked at.
 //!
@@ -18,7 +18,7 @@ use super::history::{COLUMNS, read_message};
 use super::{Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::folding::Folded;
-use crate::history::{Content, PAGE_ROWS_MAX, SearchHit};
+use crate::history::{PAGE_ROWS_MAX, SearchHit, StoredMessage};
 
 /// How many texts one step adds, and how many bytes of them: what a step takes is what a
 /// question of the window may have to wait.
@@ -44,6 +44,8 @@ pub(crate) struct Query {
     terms: Vec<String>,
     /// For the index; `None` where no term is long enough.
     pieces: Option<String>,
+    /// Whether a term may be in the sender's name instead of the text.
+    matches_senders: bool,
 }
 
 /// What one step of a search found.
@@ -67,16 +69,29 @@ impl Query {
         is_any.then(|| Self {
             terms,
             pieces: (!pieces.is_empty()).then(|| pieces.join(" AND ")),
+            matches_senders: false,
         })
     }
 
-    /// Where the terms stand in a text that holds all of them, in order.
-    fn places(&self, text: &str) -> Option<Vec<std::ops::Range<usize>>> {
-        let folded = Folded::of(text);
+    /// Also matches terms in the sender's name.
+    pub(crate) fn with_senders(self) -> Self {
+        Self {
+            matches_senders: true,
+            ..self
+        }
+    }
+
+    /// Where the terms stand in the text of a message that matches all of them, in order.
+    fn places(&self, message: &StoredMessage) -> Option<Vec<std::ops::Range<usize>>> {
+        let folded = Folded::of(message.content.text()?);
+        let sender = self.matches_senders.then(|| Folded::of(&sender(message)));
         let mut places = Vec::new();
         for term in &self.terms {
             let found = folded.find(term, PLACES_MAX);
-            if found.is_empty() {
+            let is_sender = sender
+                .as_ref()
+                .is_some_and(|name| name.text().contains(term));
+            if found.is_empty() && !is_sender {
                 return None;
             }
             places.extend(found);
@@ -92,6 +107,12 @@ impl Query {
         });
         Some(places)
     }
+}
+
+/// The name of the sending device, and of the phone that a message was written on.
+fn sender(message: &StoredMessage) -> String {
+    let phone = message.via.as_deref().unwrap_or_default();
+    format!("{} {phone}", message.author_name)
 }
 
 /// The pieces of a term as the index is asked for them.
@@ -119,11 +140,11 @@ impl Store {
         let mut insert = transaction
             .prepare_cached("INSERT INTO search (rowid, text) VALUES (?1, ?2)")
             .map_err(fault)?;
-        for (position, body) in next {
-            let content = Content::of(&body);
-            let folded = Folded::of(content.text().unwrap_or_default());
+        for message in next {
+            let text = message.content.text().unwrap_or_default();
+            let folded = Folded::of(&format!("{text}\n{}", sender(&message)));
             insert
-                .execute(params![position, folded.text()])
+                .execute(params![integer(message.position), folded.text()])
                 .map_err(fault)?;
         }
         drop(insert);
@@ -132,23 +153,23 @@ impl Store {
     }
 
     /// The next messages that the index doesn't hold: those behind the last one it does.
-    fn unindexed(&self) -> Result<Vec<(i64, Vec<u8>)>, StorageFault> {
+    fn unindexed(&self) -> Result<Vec<StoredMessage>, StorageFault> {
         let mut statement = self
             .connection
-            .prepare_cached(
-                "SELECT position, body FROM message
+            .prepare_cached(&format!(
+                "SELECT {COLUMNS} FROM message
                  WHERE position > (SELECT coalesce(max(id), 0) FROM search_docsize)
-                 ORDER BY position LIMIT ?1",
-            )
+                 ORDER BY position LIMIT ?1"
+            ))
             .map_err(fault)?;
         let mut rows = statement.query([STEP_ROWS_MAX]).map_err(fault)?;
         let (mut found, mut bytes) = (Vec::new(), 0_usize);
         while bytes < STEP_BYTES_MAX
             && let Some(row) = rows.next().map_err(fault)?
         {
-            let body: Vec<u8> = row.get(1).map_err(fault)?;
-            bytes = bytes.saturating_add(body.len());
-            found.push((row.get(0).map_err(fault)?, body));
+            let message = read_message(row)?;
+            bytes = bytes.saturating_add(message.content.text().map_or(0, str::len));
+            found.push(message);
         }
         Ok(found)
     }
@@ -244,7 +265,7 @@ impl Store {
 
     fn hit(&self, row: &Row<'_>, query: &Query) -> Result<Option<SearchHit>, StorageFault> {
         let mut message = read_message(row)?;
-        let Some(places) = message.content.text().and_then(|text| query.places(text)) else {
+        let Some(places) = query.places(&message) else {
             return Ok(None);
         };
         if message.own {

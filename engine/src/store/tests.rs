@@ -122,6 +122,7 @@ pub(super) fn some_changes() -> Vec<Change> {
         secret: PairingSecret::from_bytes([4; 32]),
         confirmed: true,
         is_refused: true,
+        refusal: None,
     };
     let held = HeldBlob {
         digest: [5; 32],

@@ -25,6 +25,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
     set_outbox_aside(transaction)?;
     transaction.execute_batch(
         "DELETE FROM draft;
+         DELETE FROM device_info;
          DELETE FROM sent;
          DELETE FROM deleted;
          DELETE FROM pending_join;

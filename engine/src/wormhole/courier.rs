@@ -195,11 +195,12 @@ impl Course {
             // Nobody is interested any more.
             Woken::Called(Some(Call::Cancel) | None) => self.hand_over.cancel(),
             Woken::Happened(Some(MeetingEvent::Reached)) => {
-                self.hand_over.handle_reached();
+                self.hand_over.handle_connection(true, self.clock.now_ms());
                 self.note_trouble(None);
                 Vec::new()
             }
             Woken::Happened(Some(MeetingEvent::Unreached(failure))) => {
+                self.hand_over.handle_connection(false, self.clock.now_ms());
                 self.note_trouble(Some(failure));
                 Vec::new()
             }

@@ -3,6 +3,8 @@
 //! Spec: 4.4 to 4.7; amendments 3 and 13.
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::control_message::{ControlMessage, RefusalReason};
+use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest::{self, GroupId, SignedManifest};
 use sealpost_protocol::name::DeviceName;
@@ -107,6 +109,15 @@ impl Device {
         }
     }
 
+    /// Tells refused devices so. A refusal that is lost only leaves its recipient waiting, so
+    /// refusals bypass the outbox, which holds `Sync` messages for members only.
+    pub(super) fn push_refusals(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+        for (recipient, refusal) in self.pairing.take_refusals() {
+            let body = ControlMessage::JoinRefusal(refusal).encode(rng);
+            self.push_untracked(recipient.noise, &body, now_ms, rng);
+        }
+    }
+
     fn create_group(
         &mut self,
         keys: DeviceKeys,
@@ -185,6 +196,7 @@ impl Device {
             secret: token.secret().clone(),
             confirmed: false,
             is_refused: false,
+            refusal: None,
         };
         self.step.changes.push(Change::JoinSaved(record.clone()));
         self.pairing.join(record);
@@ -267,6 +279,31 @@ impl Device {
                 .push(Change::ManifestBuffered(kept.clone()));
             self.buffered.push(kept);
         }
+    }
+
+    /// Why the inviting device refused the pending join, if it did.
+    #[must_use]
+    pub fn join_refusal(&self) -> Option<RefusalReason> {
+        let join = self.pairing.join_record();
+        join.filter(|_| self.phase == Phase::PendingJoin)?.refusal
+    }
+
+    /// Handles a `Sync` if it is a refusal from the device whose answer is awaited, and returns
+    /// whether it was one. A refusal of an earlier invitation changes nothing.
+    pub(super) fn receive_refusal(&mut self, opened: &OpenedEnvelope) -> bool {
+        let admitter = self.pairing.join_record().map(|join| join.admitter.signing);
+        if self.phase != Phase::PendingJoin || admitter != Some(opened.author) {
+            return false;
+        }
+        let Some(ControlMessage::JoinRefusal(refusal)) = ControlMessage::decode(&opened.body)
+        else {
+            return false;
+        };
+        if let Some(record) = self.pairing.handle_refusal(&refusal) {
+            self.step.changes.push(Change::JoinSaved(record.clone()));
+            self.outbox.withdraw_pair(&mut self.step);
+        }
+        true
     }
 
     /// How far the own join has come.

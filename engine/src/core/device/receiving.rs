@@ -117,6 +117,10 @@ impl Device {
             self.receive_own(at, &opened, now_ms);
             return;
         }
+        if self.receive_refusal(&opened) {
+            acknowledge(at, &mut self.step);
+            return;
+        }
         let Some(from) = self.member(&opened.author) else {
             reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
             return;

@@ -248,26 +248,37 @@ impl Device {
         let Some(marker) = self.runs.take_due() else {
             return;
         };
-        let Ok(sequence) = self.next_sequence(now_ms) else {
-            return;
-        };
+        let body = marker.to_body();
+        if let Some(sequence) = self.push_untracked(self.keys.noise, &body, now_ms, rng) {
+            self.runs.sent(sequence);
+        }
+    }
+
+    /// Pushes a `Sync` once, without the outbox. Returns its sequence number if it was sealed.
+    pub(super) fn push_untracked(
+        &mut self,
+        recipient: NoisePublic,
+        body: &[u8],
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<u64> {
+        let sequence = self.next_sequence(now_ms).ok()?;
         self.take_sequence(sequence);
         let sealing = Sealing {
             author: &self.secrets.signing,
-            recipient: &self.keys.noise,
+            recipient: &recipient,
             sequence,
             timestamp_ms: now_ms,
             tag: MessageTag::Sync,
-            body: &marker.to_body(),
+            body,
         };
-        if let Ok(envelope) = seal(&sealing, rng) {
-            self.runs.sent(sequence);
-            self.step.effects.push(Effect::Push(Push {
-                id: PushId::UNTRACKED,
-                recipient: self.keys.noise,
-                envelope,
-            }));
-        }
+        let envelope = seal(&sealing, rng).ok()?;
+        self.step.effects.push(Effect::Push(Push {
+            id: PushId::UNTRACKED,
+            recipient,
+            envelope,
+        }));
+        Some(sequence)
     }
 
     /// Seals one copy; afterwards it is in flight, put off, or gone. Returns `false` where it is

@@ -49,3 +49,6 @@ pub const FRAME_OVERHEAD_BYTES: usize = 1_024;
 
 /// How long a typed code is good for, as long as the window behind it.
 pub const CODE_LIFE_MS: u64 = 10 * 60 * SECOND_MS;
+
+/// How long a relay that was reached may take to replay the first message of an invitation's giver.
+pub(crate) const GIVER_TIMEOUT_MS: u64 = 8 * SECOND_MS;

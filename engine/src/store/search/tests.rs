@@ -88,17 +88,12 @@ fn texts_are_found_in_every_script_and_spelling() {
         ("четверг", russian),
         ("FERM\u{c9}", french),
         ("café", french),
+        ("cafe est", french),
+        ("haustur", german),
     ] {
         assert_eq!(shelf.find(asked), [found], "{asked}");
     }
-    for nothing in [
-        "cafe est",
-        "東見",
-        "haustür café",
-        "haustur",
-        "\"AND\"",
-        "x OR e*",
-    ] {
+    for nothing in ["東見", "haustür café", "\"AND\"", "x OR e*"] {
         assert!(shelf.find(nothing).is_empty(), "{nothing}");
     }
     assert!(Query::parse(" \u{3000}\n").is_none());

@@ -1,0 +1,63 @@
+//! What members tell each other about themselves: their phones, and whether they host the relay.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rand_core::OsRng;
+use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
+use sealpost_protocol::key::MemberId;
+
+use super::Engine;
+use crate::core::error::EngineError;
+use crate::core::message::Message;
+
+impl Engine {
+    /// Sends this device's info to the other members, unless all of them have it already. Call it
+    /// whenever the info or the members change.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send`].
+    pub async fn publish_device_info(&self, info: DeviceInfo) -> Result<(), EngineError> {
+        let me = self.me().id;
+        let members: BTreeSet<MemberId> = self.members().into_iter().map(|one| one.id).collect();
+        let mut stored = self.actor().query(|store, _| store.device_infos()).await?;
+        let last = stored.remove(&me).unwrap_or_default();
+        // A member that has received nothing assumes the default.
+        let is_known = members.is_subset(&last.sent_to) || info == DeviceInfo::default();
+        if members.is_empty() || (last.info == info && is_known) {
+            return Ok(());
+        }
+        let body = ControlMessage::DeviceInfo(info).encode(&mut OsRng);
+        self.send(body.clone()).await?;
+        self.actor()
+            .change_store(move |store| store.set_device_info(&me, &body, &members))
+            .await
+    }
+
+    /// Stores the device info in a received message, and returns whether there was one. Call it
+    /// from the message handler.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn record_device_info(&self, message: Message) -> Result<bool, EngineError> {
+        let Message { from, body, .. } = message;
+        let Some(ControlMessage::DeviceInfo(_)) = ControlMessage::decode(&body) else {
+            return Ok(false);
+        };
+        self.actor()
+            .change_store(move |store| store.set_device_info(&from.id, &body, &BTreeSet::new()))
+            .await?;
+        Ok(true)
+    }
+
+    /// The latest recorded info of each device that has sent one.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn device_infos(&self) -> Result<BTreeMap<MemberId, DeviceInfo>, EngineError> {
+        let stored = self.actor().query(|store, _| store.device_infos()).await?;
+        Ok(stored.into_iter().map(|(id, row)| (id, row.info)).collect())
+    }
+}
