@@ -55,6 +55,14 @@ show-more = Mehr zeigen
 as-system = Wie im System
 confirm-does = Was dabei geschieht
 confirm-does-not = Zu bedenken
+match-yes = Stimmen überein
+match-no = Stimmen nicht überein
+just-now = gerade eben
+menu-delete = Löschen …
+menu-leave = Verlassen …
+menu-mark-read = Als gelesen markieren
+menu-members = Mitglieder
+menu-rename = Umbenennen …
 
 ## Starting, and when nothing can be opened
 
@@ -76,16 +84,17 @@ first-title = Private Nachrichten mit eigener Post
 first-lead = Zwischen deinen Geräten und kleinen Gruppen, über ein Relay, das du selbst betreiben kannst.
 name-label = Name dieses Geräts
 name-hint = Die anderen Geräte einer Gruppe sehen diesen Namen.
-name-empty = Gib diesem Gerät einen Namen.
-name-too-long = Dieser Name ist zu lang: { $bytes } Bytes von höchstens { $max }.
+name-empty = Gib einen Namen ein.
+name-invisible = Der Name braucht mindestens ein sichtbares Zeichen.
+name-too-long = { $over ->
+    [one] Der Name ist 1 Zeichen zu lang.
+   *[other] Der Name ist { $over } Zeichen zu lang.
+}
 start-title = Gruppe hinzufügen
 way-start = Gruppe beginnen
-way-start-about = Du bekommst einen Kopplungscode, der andere Geräte hereinholt.
+way-start-about = Danach fügst du dein Handy oder einen weiteren Computer hinzu.
 way-join = Gruppe beitreten
-way-join-about = Mit einem Code, den ein anderes Gerät zeigt. Eine Kamera braucht es nicht.
-way-join-link = Als Link einfügen
-way-join-picture = Als Bild öffnen
-way-join-typed = Einen vorgelesenen Code tippen
+way-join-about = Tippe den Code ein, den ein anderer Computer zeigt, oder füge seinen Link ein.
 start-group = Gruppe beginnen
 start-group-busy = Die Gruppe wird angelegt …
 join-with-code = Mit einem Code beitreten
@@ -97,26 +106,14 @@ relay-address-hint = Sie beginnt mit trueseal:// und kommt von der Person, die d
 
 ## Pairing: show a code
 
-pair-title = Gerät koppeln
-pair-title-group = Gerät mit { $group } koppeln
-pair-device = Gerät koppeln
-pair-show = Meinen Code zeigen
-pair-enter = Code eingeben
-pair-show-needs-group = Für welche Gruppe?
-    .about = Ein Code holt ein Gerät in eine Gruppe. Wähle die Gruppe oder beginne eine.
-pair-show-no-group = Es gibt noch keine Gruppe
-    .about = Ein Code holt ein Gerät in eine Gruppe: Beginne zuerst eine.
-qr-label = Kopplungscode als Bild
-pair-how = So geht das Koppeln
+pair-device = Gerät hinzufügen
+add-phone = Handy
+add-computer = Computer
+add-later = Später
+add-by-link = Stattdessen Link oder QR-Code verwenden
+add-by-code = Stattdessen den kurzen Code verwenden
+qr-label = QR-Code
 pair-needs-relay = Kein Gerät kann beitreten, solange das Relay nicht erreichbar ist.
-pair-alone = Kein Sealpost auf dem anderen Gerät? Ein Handy braucht nur seinen Browser.
-pair-alone-write = Ohne Koppeln schreiben
-pair-how-open = Wähle auf dem anderen Gerät „Mit einem Code beitreten“.
-pair-how-give = Zeig ihm dieses Bild, schick ihm diesen Link oder lies ihm einen Code vor.
-pair-how-compare = Vergleiche vier Wörter auf beiden Bildschirmen und wähle „Aufnehmen“.
-enter-how-ask = Wähle auf einem Gerät der Gruppe „Gerät koppeln“.
-enter-how-give = Bring seinen Link oder sein Bild hierher, oder tippe den Code, der dir vorgelesen wird.
-enter-how-compare = Vergleiche vier Wörter auf beiden Bildschirmen.
 code-valid-until = Gültig bis { $time }
 code-minutes-left = { $minutes ->
     [one] noch eine Minute
@@ -126,22 +123,18 @@ code-seconds-left = { $seconds ->
     [one] noch eine Sekunde
    *[other] noch { $seconds } Sekunden
 }
-code-link = Dasselbe als Link
+code-link = Schick dem anderen Computer diesen Link
 code-copy = Link kopieren
-code-close = Code schließen
-code-anyone = Wer das sieht, kann um Aufnahme bitten; du bestätigst. Der Code schließt sich, wenn du diese Seite verlässt.
+code-anyone = Wer ihn hat, kann um Aufnahme bitten; du bestätigst. Er gilt nur, solange diese Seite offen ist.
 code-preparing = Der Code wird gemacht …
 code-new = Neuen Code holen
 code-closed-accepted = Das Gerät ist dabei. Dieser Code ist geschlossen.
-code-closed-cancelled = Du hast diesen Code geschlossen.
+code-closed-cancelled = Dieser Code gilt nicht mehr.
 code-closed-expired = Die zehn Minuten dieses Codes sind um.
 code-closed-why = Ein geschlossener Code lässt niemanden herein. Für ein weiteres Gerät hole einen neuen.
 code-closed-left = Der Kopplungscode wurde geschlossen, weil du seine Seite verlassen hast.
 requests-title = Geräte, die um Aufnahme bitten
-requests-none = Noch keine. Ein Gerät, das deinen Code benutzt, erscheint hier.
-request-compare = bittet um Aufnahme. Nimm es nur auf, wenn sein Bildschirm diese vier Wörter zeigt:
-request-accept = Aufnehmen
-request-dismiss = Abweisen
+request-compare = Zeigt { $name } dieselben vier Wörter?
 request-looks-like = Vorsicht: Dieser Name sieht aus wie der von { $member } aus der Gruppe. Nur die vier Wörter zeigen, welches Gerät es ist.
 request-stale-accepted = { $name } kam mit einem Code, der schon ein anderes Gerät aufgenommen hat, und wartet vergebens: Zeig ihm einen neuen Code.
 request-stale-closed = { $name } kam mit einem Code, der geschlossen ist, und wartet vergebens: Zeig ihm einen neuen Code.
@@ -157,12 +150,10 @@ code-saved = Das Bild wurde gespeichert.
 
 ## Pairing: a code to read out
 
-spoken-title = Oder lies ihn vor
-spoken-about = Für ein Gerät, das nicht scannen und den Link nicht bekommen kann: eine Zahl und drei Wörter, am Telefon oder durch den Raum.
-spoken-start = Code zum Vorlesen holen
-spoken-other = Anderen Code holen
 spoken-reaching = Das Relay wird nach einem Code gefragt …
-spoken-type = Tippe das auf dem anderen Gerät:
+spoken-type = Tippe das auf dem anderen Gerät ein:
+spoken-join = Öffne Sealpost auf dem anderen Computer, wähle „Mit einem Code beitreten“ und tippe:
+spoken-computer = Wähle dort { $computer } oder gib die Adresse { $relay } ein.
 spoken-label = Code zum Vorlesen
 spoken-relay = Falls es nach dem Relay fragt: { $relay }
 spoken-relay-label = Web-Adresse des Relays
@@ -185,8 +176,12 @@ lost-text = Der Text wurde nicht übergeben
 
 ## Pairing: enter a code
 
-enter-label = Kopplungscode oder Link
-enter-hint = Füge ihn ein, wie er ist, oder tippe, was dir vorgelesen wird, zum Beispiel „7 velvet cottage abbey“.
+enter-label = Code oder Link
+enter-how = Wähle auf einem Computer der Gruppe „Gerät hinzufügen“ und dann „Computer“.
+enter-example = 7-velvet-cottage-abbey
+enter-computer = Welcher Computer zeigt den Code?
+enter-computer-label = Adresse des anderen Computers
+enter-computer-looking = Suche nach Computern in der Nähe … Die Adresse steht auch unter dem Code.
 enter-open-image = Bild des Codes öffnen
 enter-drop = oder eines hier einfügen oder ablegen
 enter-connect = Verbinden
@@ -205,7 +200,7 @@ enter-more = Ein Code zum Vorlesen hat eine Zahl und drei Wörter. { $count ->
 }
 enter-relay = Über welches Relay?
 enter-relay-group = benutzt von { $name }
-enter-relay-found = in diesem Netz gefunden
+enter-relay-found = in der Nähe
 enter-relay-other = Ein anderes
 enter-relay-label = Name oder Adresse des Relays
 enter-relay-hint = Das andere Gerät zeigt sie unter dem Code, etwa 192.0.2.7 oder relay.example.org.
@@ -220,22 +215,30 @@ enter-give-up = Nicht mehr warten
 
 ## Pairing: the joining side
 
-join-title = Zeigt das andere Gerät diese Wörter?
+join-title = Zeigt der andere Computer dieselben vier Wörter?
 join-about = Das andere Gerät zeigt vier Wörter neben dem Namen dieses Geräts. Vergleiche alle vier in ihrer Reihenfolge.
 join-preparing = Die vier Wörter werden berechnet …
-words-same = Gleich
-words-different = Verschieden
-words-different-about = Sind sie verschieden, ist vielleicht jemand dazwischen. Mit „Verschieden“ endet es hier, und dieses Gerät tritt nicht bei.
+words-different-about = Weichen sie ab, hat sich vielleicht jemand dazwischengeschaltet. Dieses Gerät tritt dann nicht bei.
 join-wait-title = Gleich geschafft
-join-refused-title = Diese Anfrage wurde abgelehnt
 join-wait-about = Du hast gesagt, dass diese Wörter gleich sind:
-join-wait-accept = Es fehlt noch, dass jemand auf dem anderen Gerät „Aufnehmen“ drückt. Ist der Code geschlossen, wird niemand mehr gefragt: Bitte dann um einen neuen.
+join-wait-accept = Wähle jetzt auf dem anderen Computer „Stimmen überein“.
+join-no-words = Dort sind keine Wörter zu sehen? Dann ist Sealpost dort geschlossen oder die Einladung abgelaufen. Bitte um einen neuen Code.
+join-refused-closed = Diese Einladung ist abgelaufen
+    .about = Eine Einladung gilt zehn Minuten und nur, solange „Gerät hinzufügen“ auf dem anderen Computer offen ist. Bitte um einen neuen Code.
+join-refused-used = Diese Einladung wurde schon benutzt
+    .about = Jede Einladung gilt für ein Gerät. Bitte um einen neuen Code.
+join-refused-declined = Der andere Computer hat abgelehnt
+    .about = Dort wurde „Stimmen nicht überein“ gewählt. Bitte um einen neuen Code, um es noch einmal zu versuchen.
+join-refused-relay = Das Relay hat die Anfrage abgelehnt
+    .about = Versuche es mit einem neuen Code. Hilft das nicht, frage, wer das Relay betreibt.
+join-new-code = Neuen Code eingeben
+join-again = Wieder beitreten
+join-again-title = „{ $group }“ wieder beitreten
+join-again-about = Deine bisherigen Nachrichten bleiben in dieser Gruppe.
 join-wait-finish = Die Gruppe wird auf diesem Gerät eingerichtet.
 join-wait-sending = Deine Anfrage ist auf dem Weg zum Relay.
-join-wait-refused = Das Relay hat die Anfrage endgültig abgelehnt. Brich den Beitritt ab und versuche es mit einem neuen Code. Hilft das nicht, frag die Person, die das Relay betreibt.
 join-wait-relay = Das Relay fehlt noch. Die Anfrage geht von selbst hinaus, sobald es antwortet.
 join-cancel = Beitritt abbrechen
-join-cancel-about = Du kannst diese Seite verlassen; die Anfrage bleibt, bis du sie abbrichst.
 paired = Gekoppelt. Sag Hallo!
 
 ## Handing a text to anyone
@@ -310,6 +313,8 @@ connection-refused = Keine Verbindung über { $relay }: Dort läuft kein Relay
     .action = Starte das Relay oder prüfe den Port in seiner Adresse. Was du schreibst, wartet hier.
 connection-refused-here = Das Relay auf diesem Computer läuft nicht
     .action = Schalte es unten ein, oder lies dort, warum es nicht läuft. Was du schreibst, wartet hier und geht von selbst hinaus.
+connection-owner-absent = { $relay } ist nicht erreichbar
+    .action = Öffne Sealpost auf { $relay } und prüfe, ob das Relay dort an ist. Was du schreibst, wartet bis dahin hier.
 connection-no-answer = Keine Verbindung über { $relay }: Dort antwortet niemand
     .action = Es ist aus, in einem anderen Netz, oder eine Firewall steht dazwischen. Was du schreibst, wartet hier und geht von selbst hinaus.
 connection-something-else = Keine Verbindung über { $relay }: Was dort antwortet, ist kein Relay
@@ -326,13 +331,14 @@ connection-unsupported = Keine Verbindung über { $relay }: Das Relay braucht ei
     .action = Aktualisiere das ältere von beiden: Sealpost hier oder das Relay.
 group-name = Name der Gruppe
 group-name-hint = Alle in der Gruppe sehen ihn, auch jedes Gerät, das später dazukommt.
+group-name-new-hint = Freiwillig, etwa „Familie“.
 group-rename = Gruppe umbenennen
 group-renamed = Die Gruppe heißt jetzt { $group }.
 members-full = Die Gruppe ist voll: Sie fasst höchstens { $max } Geräte. Entferne eines, das nicht mehr benutzt wird.
 clock-ahead = Die Uhr dieses Computers geht um { $span } vor. Stell sie richtig: Mit einer falschen Uhr verfallen Nachrichten zu früh oder werden abgelehnt.
 clock-behind = Die Uhr dieses Computers geht um { $span } nach. Stell sie richtig: Mit einer falschen Uhr verfallen Nachrichten zu früh oder werden abgelehnt.
 ended-about = Hier kann nichts mehr geschrieben werden; die Nachrichten, die dieses Gerät hat, behält es.
-ended-about-restored = Ihre Nachrichten bleiben hier zum Lesen. Hier kommt nichts an, und schreiben lässt sich nichts: Ein wiederhergestelltes Gerät hat neue Schlüssel, damit es keine zweite Kopie des alten sein kann. Um zurückzukommen, bitte um einen Kopplungscode; damit entsteht eine Gruppe neben dieser.
+ended-about-restored = Du kannst ihre Nachrichten lesen. Eine Sicherung enthält keine Schlüssel: Tritt wieder bei, um zu schreiben und zu empfangen.
 ended-about-left = Was bisher ankam, bleibt hier zum Lesen. Um zurückzukommen, bitte um einen Kopplungscode.
 ended-about-leaving = Die anderen erfahren es, sobald das Relay antwortet. Hier kann nichts mehr geschrieben werden; die Nachrichten, die dieses Gerät hat, behält es.
 ended-about-destroying = Die anderen erfahren es, sobald das Relay antwortet. Hier kann nichts mehr geschrieben werden; die Nachrichten, die ein Gerät hat, behält es.
@@ -374,16 +380,10 @@ empty-ended-about = Von dieser Gruppe sind keine Nachrichten auf diesem Gerät.
 composer-label = Nachricht schreiben
 composer-unsent = Dein Entwurf wird nicht aufbewahrt.
 composer-unsent-copy = Entwurf kopieren
-composer-left = { $left ->
-    [one] noch ein Byte
-   *[other] noch { $left } Bytes
-}
-composer-too-long = { $over ->
-    [one] Ein Byte zu lang (höchstens { $max }).
-   *[other] { $over } Bytes zu lang (höchstens { $max }).
-} Kürze die Nachricht oder mache zwei daraus; abgeschnitten wird nichts.
+composer-left = Noch etwa { $left } Zeichen
+composer-too-long = { $over } Zeichen zu lang. Kürze die Nachricht oder teile sie auf.
 send = Senden
-composer-draft-too-long = Ein so langer Entwurf bleibt nur, solange dieses Fenster offen ist (mehr als { $max } Bytes).
+composer-draft-too-long = Nach einem Neustart bleibt von einem so langen Entwurf nur der Anfang.
 message-failed-spoken = Nicht zugestellt: { $text }
 message-retry = Nochmals versuchen
 message-retry-of = Nochmals versuchen: { $text }
@@ -393,8 +393,8 @@ message-copy-of = Text kopieren: { $text }
 message-delete = Löschen
 message-delete-of = Löschen: { $text }
 message-delete-title = Diese Nachricht hier löschen?
-message-delete-does = Die Nachricht verschwindet von diesem Gerät, ebenso ihr Eintrag unter den Zustellproblemen.
-message-delete-not = Geräte, für die sie auf dem Relay liegt, bekommen sie trotzdem.
+message-delete-does = Die Nachricht wird auf diesem Gerät gelöscht.
+message-delete-not = Andere Geräte behalten ihre Kopie oder bekommen sie noch.
 message-deleted = Auf diesem Gerät gelöscht.
 
 ## How far an own message has come
@@ -445,6 +445,8 @@ member-added-by-unknown = Diesem Gerät nicht bekannt
 member-last = Letzte Nachricht { $when }
 member-last-message = Letzte Nachricht
 member-no-message = Noch keine Nachricht
+member-phone = Handy, über { $computer }
+member-phone-manage = Verwalten
 member-no-presence = Ob ein Gerät gerade eingeschaltet ist, sieht niemand, außer wer das Relay betreibt.
 member-remove = Aus der Gruppe entfernen
 member-removed = { $name } wurde entfernt.
@@ -482,6 +484,7 @@ history-left = { $whom ->
     [me] Dieses Gerät hat die Gruppe verlassen
    *[other] { $who } hat die Gruppe verlassen
 }
+history-present = { $who } war schon in der Gruppe
 history-created = { $actor ->
     [me] Dieses Gerät hat die Gruppe begonnen
     [none] Die Gruppe wurde begonnen
@@ -563,6 +566,7 @@ relay-line-on = { $count ->
 }
 relay-line-failed = Relay hier: läuft nicht
 relay-off-about = Ein Relay bewahrt Nachrichten auf, bis die anderen Geräte sie holen. Lesen kann es sie nicht. Solange es aus ist, warten die Gruppen, die es benutzen.
+relay-off-banner = Das Relay auf diesem Computer ist aus. Nachrichten warten, bis es wieder an ist.
 relay-on-about = Geräte erreichen es, solange dieser Computer an und im selben Netz ist. Eine Firewall muss die Ports { $receive } und { $push } hereinlassen.
 relay-waiting = Darin warten
 relay-waiting-count = { $count ->
@@ -646,6 +650,7 @@ clock-apart-minutes = { $count ->
    *[other] { $count } Minuten
 }
 cause-copy = Befehl kopieren
+cause-commands = Befehle fürs Terminal
 cause-here = Auf diesem Computer
 cause-at-relay = Auf dem Computer des Relays, { $system ->
     [linux] Linux
@@ -766,7 +771,7 @@ phones-open-count = Handys, { $count ->
 phones-list = Die gekoppelten Handys
 phones-none = Noch kein Handy
 phones-none-about = Ein Handy braucht keine App: Es scannt mit seiner Kamera einen Code und öffnet eine Seite, die dieser Computer ausliefert. Dort liest und schreibst du in den Gruppen, die du auswählst, solange Handy und Computer im selben Netz sind.
-phone-pair = Handy koppeln
+phone-pair = Handy hinzufügen
 phone-pair-again = Neu koppeln
 phones-relay-off = Handys kommen über das Relay auf diesem Computer herein, und das ist aus.
 phones-relay-failed = Handys kommen über das Relay auf diesem Computer herein, und das kann nicht laufen.
@@ -789,20 +794,13 @@ phones-new-port-not-groups = Deine Gruppen und die eigenen Ports des Relays blei
 phone-unnamed = Ein Handy
 phone-pairing-title = Scanne das mit der Kamera des Handys
 phone-network = Kopple nur in einem Netz, dem du vertraust.
-phone-network-about = Das Handy lädt seine Seite unverschlüsselt (http): Wer gerade dann verändern kann, was durch dieses Netz geht, könnte ihm eine andere unterschieben und mitlesen. Wer nur mithört, liest nichts.
-phone-how-network = Bring das Handy in dasselbe Netz wie diesen Computer.
-phone-how-scan = Richte seine Kamera auf den Code und öffne die Adresse, die sie zeigt.
-phone-how-compare = Vergleiche dann sechs Ziffern auf beiden Bildschirmen.
-phone-code-secret = Wer diesen Code hat, kann sich als dein Handy melden. Er gilt für ein Handy und fünf Minuten.
-phone-copy = Adresse kopieren
+phone-network-about = Das Handy lädt seine Seite unverschlüsselt (http). Wer dieses Netz manipulieren kann, könnte sie austauschen und mitlesen.
+phone-how = Das Handy braucht keine App, muss aber im selben Netz sein wie dieser Computer. Öffne den Link, den seine Kamera zeigt.
 phone-code-used = Dieser Code ist benutzt
 phone-contacted = Ein Handy hat den Code benutzt. Gleich kommen die Ziffern …
-phone-compare-title = Sind die Ziffern gleich?
-phone-compare = { $name } muss dieselben sechs Ziffern zeigen wie dieser Bildschirm.
+phone-compare = Zeigt { $name } dieselben sechs Ziffern?
 phone-compare-why = Weichen sie ab oder zeigt keines deiner Handys welche, hat jemand anderes den Code benutzt.
 phone-digits-spoken = Vergleiche die Ziffern mit denen auf { $name }: { $digits }
-phone-same = Sie sind gleich
-phone-different = Sie weichen ab
 phone-finishing-title = { $name } wird gekoppelt
 phone-finishing = Warten auf das Handy …
 phone-finishing-about = Lass die Seite dort offen. Vielleicht muss auch auf dem Handy noch bestätigt werden, dass die Ziffern gleich sind.
@@ -880,6 +878,11 @@ phone-sees = { $count ->
    *[other] Es sieht { $count } Gruppen
 }
 phone-sees-title = Was { $name } sieht
+phone-will-see = { $count ->
+    [0] Das Handy wird keine Gruppe sehen
+    [one] Das Handy wird 1 Gruppe sehen
+   *[other] Das Handy wird { $count } Gruppen sehen
+}
 phone-sees-newcomer = Was das Handy sehen wird
 phone-sees-later = Auch Gruppen, die später kommen
 phone-sees-about = Wählst du eine Gruppe ab, vergisst das Handy sie bei der nächsten Verbindung.
@@ -1039,14 +1042,14 @@ backup-working = Die Sicherung wird geschrieben …
 backup-done = Die Sicherung ist geschrieben.
 backup-done-where = Geschrieben nach
 backup-groups = { $count ->
-    [one] eine Gruppe
+    [one] 1 Gruppe
    *[other] { $count } Gruppen
 }
 backup-messages = { $count ->
-    [one] eine Nachricht
+    [one] 1 Nachricht
    *[other] { $count } Nachrichten
 }
-backup-counts = { $groups }, { $messages }
+backup-counts = Inhalt: { $groups } mit { $messages }.
 backup-left-out = { $count ->
     [one] Eine Gruppe lässt sich nicht öffnen und fehlt darin.
    *[other] { $count } Gruppen lassen sich nicht öffnen und fehlen darin.
@@ -1074,7 +1077,7 @@ restore-choose-other = Andere Datei wählen …
 restore-chosen = Die Sicherung
 restore-go = Einspielen
 restore-working = Die Nachrichten werden zurückgeholt …
-restore-done = Eingespielt: { $groups }, { $messages }.
+restore-done = { $groups } mit { $messages } wiederhergestellt.
 restore-cancelled = Es wurde nichts eingespielt.
 settings-help = Hilfe
 bundle-title = Bericht für Helfende
@@ -1126,7 +1129,7 @@ version-end-to-end = End-to-End
 
 tray-show = Sealpost zeigen
 tray-relay = Relay auf diesem Computer
-tray-pair = Gerät koppeln…
+tray-pair = Gerät hinzufügen …
 tray-issues =
     { $count ->
         [0] Zustellprobleme
@@ -1204,6 +1207,15 @@ error-backup-would-replace = Eine Datei dieses Namens gibt es schon
 error-clipboard-unavailable = Der Text konnte nicht kopiert werden
     .why = Die Zwischenablage des Systems hat ihn nicht angenommen.
     .action = Markiere den Text und kopiere ihn selbst.
+error-clipboard-empty = Es gibt nichts einzufügen
+    .why = In der Zwischenablage ist weder Text noch ein Bild.
+    .action = Kopiere den Link oder seinen QR-Code noch einmal.
+error-input-refused = Das ist zu viel Text
+    .why = { $count } Zeichen passen hier nicht mehr hinein.
+    .action = Füge einen kürzeren Teil ein. Was schon dastand, ist unverändert.
+error-input-refused-file = Sealpost kann noch keine Dateien senden
+    .why = Diese Version sendet nur Text.
+    .action = Ist es der QR-Code einer Einladung, lege ihn auf der Seite „Gruppe beitreten“ ab.
 
 ## Errors: the code that was entered
 
@@ -1303,6 +1315,9 @@ error-code-crowded = Mehr als zwei haben diesen Code benutzt
 error-code-expired = Dieser Code gilt nicht mehr
     .why = Niemand kam rechtzeitig mit ihm.
     .action = Beginne noch einmal mit einem neuen Code.
+error-code-expired-typed = Dieser Code funktioniert nicht
+    .why = Er wurde schon benutzt oder ist abgelaufen, oder die Zahl oder der gewählte Computer stimmt nicht.
+    .action = Prüfe beides, oder hole auf dem anderen Computer einen neuen Code.
 error-code-silent = Das andere Gerät ist verstummt
     .why = Es kam mit dem Code und sagte dann nichts mehr. Vielleicht wurde sein Programm geschlossen. Der Code ist verbraucht.
     .action = Beginne noch einmal mit einem neuen Code.
@@ -1510,8 +1525,8 @@ error-file-unreadable = Die Datei kann nicht gelesen werden
 error-file-unwritable = Die Datei kann nicht geschrieben werden
     .why = Der Ort ist vielleicht voll, schreibgeschützt oder gehört jemand anderem.
     .action = Wähle einen anderen Ort. Nichts wurde gespeichert.
-error-group-name-invalid = So kann keine Gruppe heißen
-    .why = Ein Name hat 1 bis { $max } Bytes und etwas Sichtbares darin.
+error-group-name-invalid = Das ist kein gültiger Gruppenname
+    .why = Ein Name braucht mindestens ein sichtbares Zeichen.
     .action = Wähle einen anderen Namen.
 error-group-not-over = Dieses Gerät ist noch in der Gruppe
     .why = Der Verlauf lässt sich löschen, wenn die Gruppe für dieses Gerät zu Ende ist.
@@ -1598,7 +1613,7 @@ issues-unknown = Es geschah etwas, wofür diese Version keine Worte hat
 page-opening = Wird geöffnet…
 page-reload = Die Seite neu laden
 page-start-title = Kopple zuerst dieses Handy
-    .about = Öffne am Computer in Sealpost „Handys“ und wähle „Handy koppeln“. Richte dann die Kamera dieses Handys auf den Code: Er öffnet diese Seite von selbst.
+    .about = Öffne Sealpost am Computer und wähle „Gerät hinzufügen“. Scanne dann den QR-Code mit der Kamera dieses Handys.
     .lost = War dieses Handy schon gekoppelt, dann hat sein Browser gelöscht, was die Seite aufbewahrte, oder das Relay hat jetzt eine andere Adresse. Kopple es neu und entferne am Computer den alten Eintrag.
 page-code-version = Der Code braucht eine andere Version
     .about = Er stammt von einer anderen Version von Sealpost als diese Seite. Aktualisiere Sealpost am Computer und zeige einen neuen Code.
@@ -1626,9 +1641,7 @@ page-pairing-connecting = Das Relay wird gesucht…
 page-pairing-waiting = Es fehlt die Antwort von { $desktop }. Lass den Code dort offen.
 page-digits-title = Stehen diese Ziffern auch bei { $desktop }?
 page-digits-label = Sechs Ziffern: { $digits }
-page-digits-same = Die Codes stimmen überein
-page-digits-different = Sie sind verschieden
-page-digits-about = Sind sie verschieden, steht vielleicht jemand dazwischen. „Sie sind verschieden“ hört hier auf; nichts wird gekoppelt.
+page-digits-about = Weichen sie ab, hat sich vielleicht jemand dazwischengeschaltet. Dann wird nichts gekoppelt.
 page-confirm-title = Jetzt bei { $desktop } bestätigen
     .about = Du hast gesagt, dass diese Ziffern übereinstimmen. Sobald das auch am Computer bestätigt ist, ist dieses Handy gekoppelt.
 page-paired = Gekoppelt mit { $desktop }.

@@ -16,7 +16,7 @@ use sealpost_engine::keys::KeychainStore;
 use sealpost_protocol::{limit, name};
 use sealpost_relay::process::exit;
 use sha2::{Digest as _, Sha256};
-use tauri::{AppHandle, Manager as _, RunEvent, WindowEvent};
+use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
 
 use crate::catalogue::{CurrentCatalogue, Language};
 use crate::commands;
@@ -320,6 +320,13 @@ fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
             tauri::async_runtime::spawn(async move { controller.handle_window_closed().await });
         }
         WindowEvent::Focused(is_focused) => controller.handle_focus(*is_focused),
+        WindowEvent::DragDrop(DragDropEvent::Enter { paths, .. }) if !paths.is_empty() => {
+            controller.handle_drag(true);
+        }
+        WindowEvent::DragDrop(DragDropEvent::Leave) => controller.handle_drag(false),
+        WindowEvent::DragDrop(DragDropEvent::Drop { paths, .. }) if !paths.is_empty() => {
+            controller.handle_drop(paths.clone());
+        }
         WindowEvent::Moved(_) | WindowEvent::Resized(_) => desktop.note_frame(),
         _ => {}
     }

@@ -55,10 +55,14 @@ pub enum AppErrorCode {
     BackupTooManyGroups,
     /// A file is in the place of a backup in which groups would be missing.
     BackupWouldReplace,
+    /// The clipboard holds neither text nor an image.
+    ClipboardEmpty,
     /// The text could not be put on the clipboard.
     ClipboardUnavailable,
     /// The app is closing.
     Closed,
+    /// The window refused a paste or a drop; `kind` says of what.
+    InputRefused,
     /// The code was given up here.
     CodeCancelled,
     /// More than two used the code.

@@ -38,6 +38,7 @@ fn export_types(directory: &Path) {
         view::CompareCode,
         view::CopyText,
         view::Exported,
+        view::FileDrag,
         view::HistoryPage,
         view::InGroup,
         view::InvitationPreview,
@@ -62,6 +63,7 @@ fn export_types(directory: &Path) {
         view::ReadHistory,
         view::ReadInvitation,
         view::ReadInvitationImage,
+        view::RejoinGroup,
         view::ReadIssues,
         view::ReadMessages,
         view::RelayCode,
@@ -115,11 +117,12 @@ fn export_names(directory: &Path) {
          /**\n * The commands of the app.\n */\n\
          export type CommandName = {};\n\n\
          /**\n * The events of the app.\n */\n\
-         export type EventName = \"{}\" | \"{}\" | \"{}\";\n",
+         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
         commands.join(" | "),
         view::VIEW_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
+        view::FILE_DRAG_EVENT,
     );
     fs::write(directory.join("names.ts"), text).expect("a file can be written");
 }
@@ -201,6 +204,7 @@ fn the_window_calls_every_command_and_no_other() {
     );
     assert_eq!(quoted_after(&api, "call(\""), registered);
     let events = BTreeSet::from([
+        view::FILE_DRAG_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
         view::VIEW_EVENT,

@@ -18,11 +18,13 @@ mod auto_lock;
 mod backup;
 mod codes;
 mod data_work;
+mod device_info;
 mod emission;
 mod failure;
 mod group;
 mod group_end;
 mod group_relay;
+mod images;
 mod issues;
 mod keys;
 mod links;
@@ -33,6 +35,7 @@ mod pairing;
 mod passphrase;
 mod phones;
 mod preferences;
+mod rejoin;
 mod relay;
 mod relay_test;
 mod reopening;
@@ -167,6 +170,8 @@ struct State {
     /// When the person last used the window.
     used_at_ms: u64,
     data: DataDesk,
+    /// The files that were last dropped on the window, until the page asks for them.
+    dropped: Vec<PathBuf>,
 }
 
 /// How far the app has come.

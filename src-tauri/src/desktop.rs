@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use image::RgbaImage;
 use tauri::webview::NewWindowResponse;
 use tauri::{
     AppHandle, Emitter as _, LogicalPosition, LogicalSize, Manager as _, Url, WebviewUrl,
@@ -25,7 +26,8 @@ use crate::options::PRODUCT_NAME;
 use crate::start_at_login::LoginEntry;
 use crate::tray::{self, Tray, TrayChoice};
 use crate::view::{
-    AppView, MESSAGES_EVENT, MessagesChanged, RELAY_TEST_EVENT, RelayTestView, Theme, VIEW_EVENT,
+    AppView, FILE_DRAG_EVENT, FileDrag, MESSAGES_EVENT, MessagesChanged, RELAY_TEST_EVENT,
+    RelayTestView, Theme, VIEW_EVENT,
 };
 use crate::web_process;
 use crate::window::{Closing, FileProposal, LoginStart, TrayView, Window};
@@ -83,6 +85,8 @@ impl Desktop {
             .min_inner_size(least.0.into(), least.1.into())
             .maximized(opening.maximised && !hidden)
             .visible(!hidden)
+            // A debug build would add "Inspect Element" to the context menu of fields.
+            .devtools(false)
             .on_navigation(is_own_page)
             .on_new_window(|_, _| NewWindowResponse::Deny);
         if let Some((x, y)) = opening.position {
@@ -250,6 +254,10 @@ impl Window for Desktop {
         let _ = self.app.emit_to(WINDOW_LABEL, RELAY_TEST_EVENT, test);
     }
 
+    fn emit_file_drag(&self, drag: FileDrag) {
+        let _ = self.app.emit_to(WINDOW_LABEL, FILE_DRAG_EVENT, drag);
+    }
+
     fn update_tray(&self, view: TrayView) {
         let app = self.app.clone();
         let _ = self.app.run_on_main_thread(move || {
@@ -356,6 +364,11 @@ impl Window for Desktop {
             .clipboard()
             .write_text(text)
             .map_err(|_| AppErrorCode::ClipboardUnavailable.into())
+    }
+
+    fn clipboard_image(&self) -> Option<RgbaImage> {
+        let image = self.app.clipboard().read_image().ok()?;
+        RgbaImage::from_raw(image.width(), image.height(), image.rgba().to_vec())
     }
 
     fn has_tray(&self) -> bool {

@@ -3,10 +3,9 @@
 // Without this a console window opens behind the app.
 #![cfg_attr(not(debug_assertions), windows_subsystem = "windows")]
 
-use clap::Parser as _;
 use sealpost_app::options::Options;
 
 fn main() -> anyhow::Result<()> {
-    let arguments = Options::arguments(std::env::args_os());
-    sealpost_app::app::run(Options::parse_from(arguments))
+    let options = Options::read(std::env::args_os()).unwrap_or_else(|error| error.exit());
+    sealpost_app::app::run(options)
 }

@@ -6,6 +6,7 @@ use std::ffi::OsStr;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
+use clap::error::{ContextKind, ErrorKind};
 use clap::{Parser, ValueEnum};
 use sealpost_protocol::limit;
 use tracing::Level;
@@ -66,12 +67,30 @@ impl Options {
     /// line, where a quote in it would end it and the rest would be flags.
     pub fn arguments<T: AsRef<OsStr>>(all: impl IntoIterator<Item = T>) -> Vec<T> {
         let mut all: Vec<T> = all.into_iter().collect();
-        let first = all.get(1).map(|first| first.as_ref().as_encoded_bytes());
-        let start = first.and_then(|first| first.get(..LINK_START.len()));
-        if start.is_some_and(|start| start.eq_ignore_ascii_case(LINK_START.as_bytes())) {
+        if all.get(1).is_some_and(is_link) {
             all.truncate(2);
         }
         all
+    }
+
+    /// Parses a command line. Before a link, arguments that this version doesn't know are skipped:
+    /// a launcher may add its own, and whoever clicked on the link sees no error output.
+    ///
+    /// # Errors
+    ///
+    /// Any other mistake, and `--help` and `--version`.
+    pub fn read<T: AsRef<OsStr>>(all: impl IntoIterator<Item = T>) -> Result<Self, clap::Error> {
+        let mut all = Self::arguments(all);
+        loop {
+            let error = match Self::try_parse_from(all.iter().map(AsRef::as_ref)) {
+                Err(error) if error.kind() == ErrorKind::UnknownArgument => error,
+                parsed => return parsed,
+            };
+            let Some(unknown) = unknown_before_link(&all, &error) else {
+                return Err(error);
+            };
+            all.remove(unknown);
+        }
     }
 
     /// The folder of the profiles; nothing when the system names no home.
@@ -82,6 +101,31 @@ impl Options {
             Some(directories.data_local_dir().join(IDENTIFIER))
         })
     }
+}
+
+fn is_link(argument: &impl AsRef<OsStr>) -> bool {
+    let start = argument.as_ref().as_encoded_bytes().get(..LINK_START.len());
+    start.is_some_and(|start| start.eq_ignore_ascii_case(LINK_START.as_bytes()))
+}
+
+/// The position of the argument that `error` is about, if it stands before a link.
+fn unknown_before_link<T: AsRef<OsStr>>(all: &[T], error: &clap::Error) -> Option<usize> {
+    let link = all.iter().position(is_link)?;
+    let unknown = error.get(ContextKind::InvalidArg)?.to_string();
+    let before = all.get(..link)?;
+    if is_link(&unknown) {
+        // The value of an unknown flag was taken for the invitation.
+        let value = Options::try_parse_from(before.iter().map(AsRef::as_ref))
+            .ok()?
+            .invitation?;
+        return before.iter().rposition(|one| *one.as_ref() == *value);
+    }
+    let is_unknown = |one: &T| {
+        let text = one.as_ref().to_string_lossy();
+        let is_short = !unknown.starts_with("--") && text.starts_with(&unknown);
+        is_short || text.split('=').next() == Some(&unknown)
+    };
+    before.iter().rposition(is_unknown)
 }
 
 /// How much is logged.
@@ -146,6 +190,28 @@ mod tests {
         let options = Options::parse_from(["sealpost-app", "trueseal://x#y"]);
         assert_eq!(options.invitation.as_deref(), Some("trueseal://x#y"));
         assert!(Options::try_parse_from(["sealpost-app", "trueseal:a", "trueseal:b"]).is_err());
+    }
+
+    #[test]
+    fn unknown_arguments_before_a_link_are_skipped() {
+        for unknown in [
+            &["--new-window"][..],
+            &["--class=x"],
+            &["-xy"],
+            &["--class", "x"],
+        ] {
+            let all = [
+                &["sealpost-app"],
+                unknown,
+                &["--profile", "work", "trueseal:a"],
+            ]
+            .concat();
+            let options = Options::read(all).unwrap();
+            assert_eq!(options.invitation.as_deref(), Some("trueseal:a"));
+            assert_eq!(options.profile, "work");
+        }
+        assert!(Options::read(["sealpost-app", "--new-window"]).is_err());
+        assert!(Options::read(["sealpost-app", "--log-level", "loud", "trueseal:a"]).is_err());
     }
 
     #[test]

@@ -6,6 +6,7 @@
 
 use std::fmt::Write as _;
 use std::io::Cursor;
+use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -116,7 +117,33 @@ pub fn read(bytes: &[u8]) -> Result<String, AppError> {
         return Err(AppErrorCode::ImageUnreadable.into());
     }
     let picture = decode(bytes).ok_or(AppErrorCode::ImageUnreadable)?;
-    let picture = on_white(&picture);
+    read_image(&picture)
+}
+
+/// Reads the first QR code of an image file.
+///
+/// # Errors
+///
+/// [`AppErrorCode::FileUnreadable`], or as [`read`].
+pub fn read_file(path: &Path) -> Result<String, AppError> {
+    let metadata = std::fs::metadata(path).map_err(|_| AppErrorCode::FileUnreadable)?;
+    // Reading a pipe or a device might never end.
+    if !metadata.is_file() || metadata.len() > IMAGE_BYTES_MAX as u64 {
+        return Err(AppErrorCode::ImageUnreadable.into());
+    }
+    read(&std::fs::read(path).map_err(|_| AppErrorCode::FileUnreadable)?)
+}
+
+/// Reads the first QR code of a decoded image.
+///
+/// # Errors
+///
+/// As [`read`].
+pub fn read_image(picture: &DynamicImage) -> Result<String, AppError> {
+    if picture.width().max(picture.height()) > IMAGE_SIDE_MAX {
+        return Err(AppErrorCode::ImageUnreadable.into());
+    }
+    let picture = on_white(picture);
     find_code(&picture)
         .or_else(|| find_code(&inverted(&picture)))
         .ok_or_else(|| AppErrorCode::ImageHoldsNoCode.into())
@@ -209,7 +236,7 @@ mod tests {
     fn the_longest_invitation_has_the_code_that_the_window_is_tested_with() {
         let link = longest_invitation();
         let code = draw(&link).expect("every invitation has a code");
-        let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/tests/samples");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/tests/samples");
         for (name, content) in [("longest_code.svg", code), ("longest_code.txt", link)] {
             let path = folder.join(name);
             if std::env::var_os("SEALPOST_WRITE_BINDINGS").is_some() {

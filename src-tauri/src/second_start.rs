@@ -8,8 +8,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use clap::Parser as _;
-
 use crate::options::Options;
 
 /// How long the first start may take to answer the second.
@@ -32,7 +30,7 @@ pub enum Request {
 impl Request {
     /// Reads the arguments of a second start. Whoever mistypes them wants to see something.
     pub fn of(arguments: impl IntoIterator<Item = String>) -> Self {
-        match Options::try_parse_from(Options::arguments(arguments)) {
+        match Options::read(arguments) {
             Ok(Options {
                 invitation: Some(link),
                 ..

@@ -46,6 +46,21 @@ pub const MESSAGES_EVENT: &str = "messages";
 /// The name of the event that carries a [`RelayTestView`].
 pub const RELAY_TEST_EVENT: &str = "relay-test";
 
+/// The name of the event that carries a [`FileDrag`].
+pub const FILE_DRAG_EVENT: &str = "file-drag";
+
+/// What happens to files that are dragged over the window.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum FileDrag {
+    /// They entered it.
+    Entered,
+    /// They left it, or the drag was cancelled.
+    Left,
+    /// They were dropped. Their paths stay in the controller.
+    Dropped,
+}
+
 /// The whole state of the window, but for the messages.
 #[derive(Clone, PartialEq, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
@@ -186,6 +201,8 @@ pub struct GroupView {
     pub found_again: Option<String>,
     /// Whether the group's relay is the one on this computer.
     pub relay_is_here: bool,
+    /// The name of the other member whose app runs the group's relay, if one does.
+    pub relay_owner: Option<String>,
     /// This device.
     pub me: MemberView,
     /// The other members.
@@ -325,6 +342,8 @@ pub struct MemberView {
     pub fingerprint: String,
     /// Whether it is this device.
     pub is_me: bool,
+    /// The names of the phones that read and write the group through it.
+    pub phones: Vec<String>,
     /// The name of who admitted it, where this device knows.
     pub added_by: Option<String>,
     /// When this device learned of it.
@@ -386,6 +405,20 @@ pub struct JoinView {
     pub confirmed: bool,
     /// How far the request has come.
     pub progress: JoinProgress,
+    /// Why the inviting device refused the request, if it did.
+    pub refusal: Option<JoinRefusal>,
+}
+
+/// Why an inviting device refused a request to join.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum JoinRefusal {
+    /// The invitation expired or was closed.
+    Closed,
+    /// Another device joined with it.
+    Used,
+    /// The person there declined.
+    Declined,
 }
 
 /// How far a request to join has come, as far as this device can know.
@@ -398,7 +431,7 @@ pub enum JoinProgress {
     Sending,
     /// The relay has it; somebody must accept it.
     OnRelay,
-    /// The relay refused it for good.
+    /// The relay or the inviting device refused it for good.
     Refused,
     /// This device is in the group; only the words are still to be compared.
     Admitted,

@@ -5,11 +5,13 @@
 
 use std::path::PathBuf;
 
+use image::RgbaImage;
+
 use crate::app_error::AppError;
 use crate::catalogue::Language;
 use crate::notification::Subject;
 use crate::notification::words::Words;
-use crate::view::{AppView, MessagesChanged, RelayTestView, Theme};
+use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme};
 
 /// The effects of the controller. All of them return at once.
 pub trait Window: Send + Sync + 'static {
@@ -21,6 +23,9 @@ pub trait Window: Send + Sync + 'static {
 
     /// Tells the window how far the test of a relay is.
     fn emit_relay_test(&self, test: &RelayTestView);
+
+    /// Tells the window about files that are dragged over it.
+    fn emit_file_drag(&self, drag: FileDrag);
 
     /// Brings the tray's menu up to date.
     fn update_tray(&self, tray: TrayView);
@@ -81,6 +86,9 @@ pub trait Window: Send + Sync + 'static {
     ///
     /// `clipboard-unavailable` when the system has none or refuses.
     fn copy_text(&self, text: &str) -> Result<(), AppError>;
+
+    /// The image on the clipboard, if there is one. May take a while.
+    fn clipboard_image(&self) -> Option<RgbaImage>;
 
     /// Whether a tray shows the app's icon, so that a hidden window can be found again.
     fn has_tray(&self) -> bool;

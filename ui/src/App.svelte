@@ -1,17 +1,22 @@
 <!-- Chooses the screen that the app names; holds what every screen shares. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { onMount, untrack } from "svelte";
   import { clock } from "./clock.svelte";
+  import { contextMenu } from "./context_menu.svelte";
   import { provideDesk } from "./desk";
+  import { textMenu } from "./menus";
   import type { Desk } from "./state.svelte";
   import { findShortcut } from "./shortcuts";
   import { currentLanguage, documentLanguage, setLanguage, textDirection } from "./text";
+  import { isTextField, refuseLongText } from "./text_input";
+  import ContextMenu from "./parts/ContextMenu.svelte";
+  import ErrorText from "./parts/ErrorText.svelte";
   import ShortcutSheet from "./parts/ShortcutSheet.svelte";
   import About from "./screens/About.svelte";
   import Failed from "./screens/Failed.svelte";
   import Home from "./screens/Home.svelte";
+  import JoinForm from "./screens/JoinForm.svelte";
   import Keychain from "./screens/Keychain.svelte";
-  import Pair from "./screens/Pair.svelte";
   import Passphrase from "./screens/Passphrase.svelte";
   import Start from "./screens/Start.svelte";
   import Starting from "./screens/Starting.svelte";
@@ -49,15 +54,43 @@
   });
 
   function handleKey(event: KeyboardEvent): void {
+    if (event.key === "Escape" && !event.defaultPrevented && !event.isComposing && !hasDialog()) return goBack();
     const shortcut = findShortcut(event);
     if (shortcut === null || event.defaultPrevented) return;
-    const isBlocked = screen !== "ready" || document.querySelector("dialog[open]") !== null;
+    const isBlocked = screen !== "ready" || hasDialog();
     if (isBlocked && !shortcut.everywhere) return;
     event.preventDefault();
     shortcut.run(desk);
   }
 
-  const noteUse = (): void => desk.noteUse(Date.now());
+  const hasDialog = (): boolean => document.querySelector("dialog[open]") !== null;
+  const noteUse = (): void => desk.presence.noteUse(Date.now());
+
+  /** One step towards the conversation, or the first screen. */
+  function goBack(): void {
+    if (screen !== "ready" && screen !== "firstStart") return;
+    if (desk.isListShown) desk.isListShown = false;
+    else if (desk.panel === null && desk.place.at !== "group") desk.back();
+    else desk.closePanel();
+  }
+
+  /** The web view's own menu would offer to navigate and reload. */
+  function handleContextMenu(event: MouseEvent): void {
+    const { target } = event;
+    if (event.defaultPrevented || (isTextField(target) && !target.readOnly && !target.disabled)) return;
+    // A menu behind a modal dialog couldn't be used.
+    contextMenu.open(event, hasDialog() ? [] : textMenu(desk, target));
+  }
+
+  function limitText(event: ClipboardEvent | DragEvent): void {
+    desk.trouble = refuseLongText(event) ?? desk.trouble;
+  }
+
+  // A menu must not outlive what it is about, least of all over the lock screen.
+  $effect(() => {
+    void [screen, desk.place];
+    untrack(() => contextMenu.close());
+  });
 
   /** Nothing in this window leads anywhere else but through the app. */
   function keepHere(event: MouseEvent): void {
@@ -65,7 +98,8 @@
   }
 </script>
 
-<svelte:window onkeydowncapture={noteUse} onpointerdowncapture={noteUse} onwheelcapture={noteUse} onkeydown={handleKey} onclick={keepHere} onauxclick={keepHere} onpagehide={() => desk.drafts.flush()} onblur={() => desk.drafts.flush()} />
+<svelte:window onkeydowncapture={noteUse} onpointerdowncapture={noteUse} onwheelcapture={noteUse} onkeydown={handleKey} oncontextmenu={handleContextMenu} onpaste={limitText} ondrop={limitText}
+  onclick={keepHere} onauxclick={keepHere} onpagehide={() => desk.drafts.flush()} onblur={() => desk.drafts.flush()} />
 
 {#key language}
   {#if screen === "ready"}
@@ -78,22 +112,33 @@
     <Failed />
   {:else if screen === "starting"}
     <Starting />
-  {:else if desk.place.at === "pair"}
-    <div class="alone"><Pair group={desk.place.group} tab={desk.place.tab} invitation={desk.place.invitation ?? ""} /></div>
-  {:else if desk.place.at === "texts"}
-    <div class="alone"><Texts /></div>
-  {:else if desk.place.at === "about"}
-    <div class="alone"><About /></div>
   {:else}
-    <div class="alone"><Start /></div>
+    <div class="alone">
+      {#if desk.trouble}<div class="trouble"><ErrorText error={desk.trouble} onclose={() => (desk.trouble = null)} closeId="close-trouble" /></div>{/if}
+      {#if desk.place.at === "join"}
+        <JoinForm group={desk.place.group} invitation={desk.place.invitation ?? ""} />
+      {:else if desk.place.at === "texts"}
+        <Texts />
+      {:else if desk.place.at === "about"}
+        <About />
+      {:else}
+        <Start />
+      {/if}
+    </div>
   {/if}
 {#if desk.isSheetShown}<ShortcutSheet onclose={() => (desk.isSheetShown = false)} />{/if}
 {/key}
+{#if contextMenu.shown}<ContextMenu {...contextMenu.shown} />{/if}
 <div class="visually-hidden" aria-live="polite" data-testid="spoken">{desk.spoken}</div>
 
 <style>
   .alone {
+    position: relative;
     height: 100%;
     overflow: auto;
+  }
+
+  .trouble {
+    padding: 1.25rem 0.75rem 0;
   }
 </style>

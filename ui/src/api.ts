@@ -8,6 +8,7 @@ import type { ChangePassphrase } from "./bindings/ChangePassphrase";
 import type { ChosenFile } from "./bindings/ChosenFile";
 import type { CodeReading } from "./bindings/CodeReading";
 import type { CompareCode } from "./bindings/CompareCode";
+import type { FileDrag } from "./bindings/FileDrag";
 import type { HistoryPage } from "./bindings/HistoryPage";
 import type { InvitationPreview } from "./bindings/InvitationPreview";
 import type { InvitationText } from "./bindings/InvitationText";
@@ -23,6 +24,7 @@ import type { ReadIssues } from "./bindings/ReadIssues";
 import type { ReadMessages } from "./bindings/ReadMessages";
 import type { PhoneSharingView } from "./bindings/PhoneSharingView";
 import type { ReceivedText } from "./bindings/ReceivedText";
+import type { RejoinGroup } from "./bindings/RejoinGroup";
 import type { RelayChoice } from "./bindings/RelayChoice";
 import type { RelayCode } from "./bindings/RelayCode";
 import type { RelayTestStarted } from "./bindings/RelayTestStarted";
@@ -53,10 +55,14 @@ export interface Api {
   onView(handler: (view: AppView) => void): Promise<void>;
   onMessages(handler: (change: MessagesChanged) => void): Promise<void>;
   onRelayTest(handler: (test: RelayTestView) => void): Promise<void>;
+  onFileDrag(handler: (drag: FileDrag) => void): Promise<void>;
   startGroup(args: StartGroup): Promise<OpenedGroup>;
   readInvitation(text: string): Promise<InvitationPreview>;
   readInvitationImage(bytesBase64: string): Promise<InvitationText>;
+  readDroppedInvitation(): Promise<InvitationText>;
+  readPastedInvitation(): Promise<InvitationText>;
   joinGroup(args: JoinGroup): Promise<OpenedGroup>;
+  rejoinGroup(args: RejoinGroup): Promise<OpenedGroup>;
   wordsSame(group: string): Promise<void>;
   wordsDifferent(group: string): Promise<void>;
   cancelJoin(group: string): Promise<void>;
@@ -155,10 +161,14 @@ export function makeApi(channel: Channel): Api {
     onView: (handler) => listen("view", handler),
     onMessages: (handler) => listen("messages", handler),
     onRelayTest: (handler) => listen("relay-test", handler),
+    onFileDrag: (handler) => listen("file-drag", handler),
     startGroup: (args) => call("start_group", args),
     readInvitation: (text) => call("read_invitation", { text }),
     readInvitationImage: (bytesBase64) => call("read_invitation_image", { bytesBase64 }),
+    readDroppedInvitation: () => call("read_dropped_invitation"),
+    readPastedInvitation: () => call("read_pasted_invitation"),
     joinGroup: (args) => call("join_group", args),
+    rejoinGroup: (args) => call("rejoin_group", args),
     wordsSame: (group) => call("words_same", { group }),
     wordsDifferent: (group) => call("words_different", { group }),
     cancelJoin: (group) => call("cancel_join", { group }),

@@ -1,5 +1,6 @@
 // A code that is read out and typed, in words: how far it is, and how it is shown and spoken.
 
+import type { AppError } from "./bindings/AppError";
 import type { CodeStep } from "./bindings/CodeStep";
 import type { CodeView } from "./bindings/CodeView";
 import type { LostCode } from "./bindings/LostCode";
@@ -49,4 +50,9 @@ export function withWord(text: string, place: number, word: string): string {
   parts[place + 1] = word;
   const isLast = place + 2 >= parts.length;
   return parts.join(" ") + (isLast && place < 2 ? " " : "");
+}
+
+/** Whoever stops waiting for a code needs no error about that. */
+export function unlessCancelled(failure: AppError | null): AppError | null {
+  return failure?.code === "code-cancelled" ? null : failure;
 }

@@ -5,7 +5,7 @@
 import { SvelteMap } from "svelte/reactivity";
 import type { Api } from "./api";
 
-/** As the engine keeps it; a longer draft stays in the window only, and whole. */
+/** How much of a draft the engine keeps. The rest of a longer one stays in the window only. */
 export const DRAFT_BYTES_MAX = 2 * 61_440;
 const SAVE_AFTER_MS = 500;
 
@@ -15,7 +15,6 @@ export class Drafts {
   /** What the app was asked to send and has not answered for, the oldest first. */
   readonly #leaving = new Map<string, string[]>();
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
-  readonly #encoder = new TextEncoder();
 
   constructor(api: Api) {
     this.#api = api;
@@ -65,7 +64,6 @@ export class Drafts {
     clearTimeout(this.#timers.get(group));
     this.#timers.delete(group);
     const text = joined([...(this.#leaving.get(group) ?? []), this.#texts.get(group) ?? ""]);
-    if (this.#encoder.encode(text).length > DRAFT_BYTES_MAX) return;
     // What can't be kept is still in the window; the next key tries again.
     void this.#api.saveDraft(group, text).catch(() => undefined);
   }

@@ -70,6 +70,17 @@ export function canPair(group: GroupView): boolean {
   return group.status === "member" || group.status === "new";
 }
 
+/** Whether the group has ended on this device, but may go on elsewhere. */
+export function canRejoin(group: GroupView): boolean {
+  return group.status === "notJoined" && group.statusReason !== "destroyed";
+}
+
+/** The other member whose app runs the relay, if the relay seems to be off. */
+export function absentRelayOwner({ relayOwner, connection }: GroupView): string | null {
+  const isOff = connection.reason !== null && ["refused", "noAnswer", "lost"].includes(connection.reason);
+  return isOff && relayOwner !== null ? cleanName(relayOwner) : null;
+}
+
 /** Whether something can be written: also where it is only kept, because nobody else is there yet. */
 export function canWrite(group: GroupView): boolean {
   return canPair(group);
@@ -90,7 +101,7 @@ export function connectionSentence(group: GroupView): string {
   if (group.status === "notJoined") return t(endedKey(group.statusReason));
   if (group.status === "leaving") return t("status-leaving");
   if (group.status === "destroying") return t("status-destroying");
-  const relay = group.relayIsHere ? t("relay-here") : group.relayHost;
+  const relay = group.relayIsHere ? t("relay-here") : cleanName(group.relayOwner ?? "") || group.relayHost;
   const { state } = group.connection;
   if (state === "connected") return t("connection-connected", { relay });
   if (state === "connecting") return t("connection-connecting", { relay });
@@ -99,12 +110,14 @@ export function connectionSentence(group: GroupView): string {
 
 /** What can be done about a relay that isn't reached; null where nothing is wrong. */
 export function connectionAction(group: GroupView): string | null {
-  return connectionMood(group) === "trouble" ? t(`${troubleKey(group)}.action`) : null;
+  return connectionMood(group) === "trouble" ? t(`${troubleKey(group)}.action`, { relay: absentRelayOwner(group) ?? "" }) : null;
 }
 
-function troubleKey({ connection: { state, reason }, relayIsHere }: GroupView): string {
+function troubleKey(group: GroupView): string {
+  const { connection: { state, reason }, relayIsHere } = group;
+  if (absentRelayOwner(group) !== null) return "connection-owner-absent";
   if (state === "unsupported") return "connection-unsupported";
-  if (relayIsHere && reason === "refused") return "connection-refused-here";
+  if (relayIsHere && (reason === "refused" || reason === "lost")) return "connection-refused-here";
   return reason === null ? "connection-disconnected" : reasonKeys[reason];
 }
 
@@ -120,7 +133,7 @@ export function groupLine(group: GroupView): string {
   if (group.status === "destroying") return t("status-short-destroying");
   if (group.status === "notJoined") return t(endedShortKeys[group.statusReason ?? "joined"]);
   const { state } = group.connection;
-  if (state === "connected") return t("group-devices", { count: memberCount(group) });
+  if (state === "connected") return t("group-devices", { count: deviceCount(group) });
   if (state === "connecting") return t("connection-short-connecting");
   return t(state === "unsupported" ? "connection-short-unsupported" : "connection-short-none");
 }
@@ -128,6 +141,12 @@ export function groupLine(group: GroupView): string {
 /** How many members there are, this device included. */
 export function memberCount(group: GroupView): number {
   return group.members.filter((member) => !member.isMe).length + 1;
+}
+
+/** How many members and phones there are. */
+export function deviceCount(group: GroupView): number {
+  const members = [group.me, ...group.members.filter((member) => !member.isMe)];
+  return members.reduce((count, member) => count + 1 + member.phones.length, 0);
 }
 
 /** How many devices a group can hold. */

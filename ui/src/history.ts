@@ -11,6 +11,7 @@ const kindKeys: Record<HistoryKind, string> = {
   destroyed: "history-destroyed",
   joined: "history-joined",
   left: "history-left",
+  present: "history-present",
   removed: "history-removed",
   renamed: "history-renamed",
 };

@@ -1,8 +1,6 @@
 // Names that others chose, made harmless for the screen. The engine cleans them too;
 // this is the last line, so that no name can turn, hide or stretch what stands around it.
 
-/** As the engine allows it; the window says so before it asks. */
-export const GROUP_NAME_BYTES_MAX = 256;
 const NAME_SIGNS_MAX = 64;
 const MARKS_IN_A_ROW_MAX = 4;
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Co}\u2028\u2029\u3164\u115f\u1160\uffa0\u2800]/gu;

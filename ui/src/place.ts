@@ -5,13 +5,15 @@ export const TIGHT = "max-width: 66rem";
 /** Where the list of groups has no room beside the place either. */
 export const NARROW = "max-width: 44rem";
 
-export type PairTab = "show" | "enter";
+export type PairTab = "phone" | "computer";
 export type Panel = "members" | "relay";
 
 export type Place =
   | { at: "start" }
-  /** `invitation` is what a link brought along. */
-  | { at: "pair"; group: string | null; tab: PairTab; invitation?: string }
+  /** Adding a device; without a group, a phone. `insteadOf` is the phone that it replaces. */
+  | { at: "pair"; group: string | null; tab: PairTab; insteadOf?: string }
+  /** `group` is the one to join again, and `invitation` what a link brought along. */
+  | { at: "join"; group: string | null; invitation?: string }
   /** `jumpTo` is the position of a message to show. */
   | { at: "group"; group: string; jumpTo?: number }
   | { at: "search" }

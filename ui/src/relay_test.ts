@@ -5,6 +5,7 @@ import type { RelayTestState } from "./bindings/RelayTestState";
 import type { RelayTestStep } from "./bindings/RelayTestStep";
 import type { RelayTestStepName } from "./bindings/RelayTestStepName";
 import type { RelayTestView } from "./bindings/RelayTestView";
+import { cleanName } from "./names";
 import { formatNumber, hasText, t } from "./text";
 
 const stepKeys: Record<RelayTestStepName, string> = {
@@ -52,6 +53,11 @@ function span(minutes: number): string {
   return t("clock-apart-minutes", { count: apart });
 }
 
+/** Causes that mean, for a relay in another member's app, that the app isn't running. */
+const OWNER_ABSENT = ["relayOff", "noAnswer", "noAnswerNear"];
+/** Causes whose commands manage a relay server, which an app's relay isn't. */
+const OF_SERVER = ["relayOff", "relayFull", "relayFault"];
+
 /** What is likely to be behind a failed step; null where there are no words for it. */
 function causeTrouble(cause: RelayTestCause): { why: string; action: string } | null {
   const key = `cause-${inWords(cause.code)}`;
@@ -62,13 +68,18 @@ function causeTrouble(cause: RelayTestCause): { why: string; action: string } | 
 }
 
 /** The commands that go with a cause, each with the computer that it is for. */
-export function causeCommands(cause: RelayTestCause | null): { where: string; command: string }[] {
+export function causeCommands(cause: RelayTestCause | null, owner: string | null = null): { where: string; command: string }[] {
+  if (owner !== null && OF_SERVER.includes(cause?.code ?? "")) return [];
   return (cause?.commands ?? []).map(({ system, command }) => ({ where: t(cause?.atRelay ? "cause-at-relay" : "cause-here", { system }), command }));
 }
 
-/** What is wrong with a step and what to do; null where nothing is. */
-export function stepTrouble(step: RelayTestStep): { why: string; action: string } | null {
+/** What is wrong with a step and what to do; null where nothing is. `owner` is the member whose app runs the relay. */
+export function stepTrouble(step: RelayTestStep, owner: string | null = null): { why: string; action: string } | null {
   if (step.state !== "failed") return null;
+  if (owner !== null && OWNER_ABSENT.includes(step.cause?.code ?? "")) {
+    const args = { relay: cleanName(owner) };
+    return { why: t("connection-owner-absent", args), action: t("connection-owner-absent.action", args) };
+  }
   const likely = step.cause === null ? null : causeTrouble(step.cause);
   if (likely !== null) return likely;
   const exact = `relay-test-${inWords(step.code ?? "")}`;

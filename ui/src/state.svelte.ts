@@ -8,18 +8,17 @@ import { asAppError } from "./api";
 import type { AppError } from "./bindings/AppError";
 import type { AppView } from "./bindings/AppView";
 import type { DestinationView } from "./bindings/DestinationView";
+import type { FileDrag } from "./bindings/FileDrag";
 import type { GroupView } from "./bindings/GroupView";
 import type { RelayTestView } from "./bindings/RelayTestView";
 import { Drafts } from "./drafts";
 import { Issues } from "./issues.svelte";
 import { hasJustPaired } from "./joining";
 import { GroupMessages } from "./messages.svelte";
-import { type Panel, type Place, TIGHT } from "./place";
+import { type PairTab, type Panel, type Place, TIGHT } from "./place";
+import { Presence } from "./presence";
 import { Reception } from "./reception.svelte";
 import { MessageSearch } from "./search.svelte";
-
-/** How often the app is told at most that somebody uses the window. */
-const USE_TOLD_MS = 10_000;
 
 export class Desk {
   readonly api: Api;
@@ -46,6 +45,12 @@ export class Desk {
   isLocked = $state(false);
   /** What was refused last and has no place of its own to be shown. */
   trouble = $state.raw<AppError | null>(null);
+  /** A confirmation that is shown above the composer until it is closed or its page is left. */
+  notice = $state<string | null>(null);
+  /** Files over the window; "dropped" lasts until the join form has read them. */
+  fileDrag = $state<FileDrag>("left");
+  /** What a group's context menu asked its members panel to begin. */
+  groupAction = $state<"rename" | "end" | null>(null);
   /** The newest state of the last test of a relay. */
   relayTest = $state.raw<RelayTestView | null>(null);
 
@@ -58,13 +63,10 @@ export class Desk {
   readonly search: MessageSearch;
   readonly drafts: Drafts;
   readonly reception: Reception;
+  readonly presence: Presence;
   readonly #isTight: () => boolean;
   readonly #messages = new Map<string, GroupMessages>();
   #lastGroup: string | null = null;
-  #shown: string | null | undefined;
-  #showsIssues = false;
-  /** When the app was last told that the window is used. */
-  #usedMs = Number.NEGATIVE_INFINITY;
 
   /** `isTight`: whether a panel stands in the stead of the place now. */
   constructor(api: Api, isTight: () => boolean = () => matchMedia(`(${TIGHT})`).matches) {
@@ -74,6 +76,7 @@ export class Desk {
     this.search = new MessageSearch(api);
     this.drafts = new Drafts(api);
     this.reception = new Reception(api);
+    this.presence = new Presence(api);
   }
 
   async open(): Promise<void> {
@@ -82,6 +85,7 @@ export class Desk {
       void this.#messages.get(group)?.handleChanged(from);
     });
     await this.api.onRelayTest((test) => (this.relayTest = test));
+    await this.api.onFileDrag((drag) => this.#handleFileDrag(drag));
     try {
       const first = await this.api.view();
       // What the app has told meanwhile is newer.
@@ -113,12 +117,9 @@ export class Desk {
   go(place: Place): void {
     const left = this.place;
     this.codeClosed = false;
-    if (left.at === "pair" && left.group !== null && !showsCodeOf(place, left.group)) {
-      if (this.group(left.group)?.pairing) this.#closeCode(this.api.cancelPairing(left.group));
-    }
-    // What the person has confirmed goes on wherever they are.
-    const step = this.view?.phones.pairing?.step ?? "finishing";
-    if (left.at === "phones" && place.at !== "phones" && step !== "finishing") this.#closeCode(this.api.cancelPhonePairing());
+    this.notice = null;
+    this.trouble = null;
+    if (left.at === "pair" && !showsCodeOf(place, left.group)) this.#closeCodes(left.group, left.tab);
     if (left.at === "texts" && place.at !== "texts") this.reception.forget();
     if ("group" in place && place.group !== null) this.#lastGroup = place.group;
     if (left.at === "group" && (place.at !== "group" || place.group !== left.group)) this.#messages.get(left.group)?.trim();
@@ -127,9 +128,28 @@ export class Desk {
     this.#uncover();
   }
 
-  #closeCode(closing: Promise<void>): void {
-    this.codeClosed = true;
-    void closing.catch(() => undefined);
+  #closeCodes(group: string | null, tab: PairTab): void {
+    this.codeClosed = tab === "computer" && Boolean(this.group(group)?.pairing);
+    if (group !== null) void this.api.cancelPairing(group).catch(() => undefined);
+    // What the person has confirmed goes on wherever they are.
+    if (this.view?.phones.pairing?.step !== "finishing") void this.api.cancelPhonePairing().catch(() => undefined);
+  }
+
+  addDevice(group: string): void {
+    this.go({ at: "pair", group, tab: "phone" });
+  }
+
+  /** Opens the join form, and stays with the group that is being joined again. */
+  #enterInvitation(invitation: string): void {
+    this.go({ at: "join", group: this.place.at === "join" ? this.place.group : null, invitation });
+  }
+
+  #handleFileDrag(drag: FileDrag): void {
+    const { at } = this.place;
+    const takesImage = (at === "join" || at === "start") && ["ready", "firstStart"].includes(this.view?.screen ?? "");
+    if (drag === "dropped" && !takesImage) this.trouble = { code: "input-refused", args: { kind: "file" } };
+    else if (drag === "dropped" && at === "start") this.#enterInvitation("");
+    this.fileDrag = takesImage ? drag : "left";
   }
 
   /** Whoever goes somewhere sees where: a panel in its stead closes. */
@@ -150,12 +170,12 @@ export class Desk {
     this.isListShown = false;
   }
 
-  /** Closes the column at the side and goes back to what opened it. */
+  /** Closes the column at the side and goes back to the composer, or else to what opened it. */
   closePanel(): void {
     const opener = `open-${this.panel}`;
     this.panel = null;
     void tick().then(() => {
-      if (document.activeElement === document.body) document.getElementById(opener)?.focus();
+      (document.getElementById("composer") ?? document.getElementById(opener))?.focus();
     });
   }
 
@@ -188,31 +208,6 @@ export class Desk {
     void this.api.openLink(url).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
   }
 
-  /** Tells the app which group's newest messages are on the screen: no notification then. */
-  show(group: string | null): void {
-    if (this.#shown === group) return;
-    this.#shown = group;
-    this.#tellShown();
-  }
-
-  /** Tells the app whether the delivery issues are on the screen: no notification of them then. */
-  showIssues(areShown: boolean): void {
-    if (this.#showsIssues === areShown) return;
-    this.#showsIssues = areShown;
-    this.#tellShown();
-  }
-
-  #tellShown(): void {
-    void this.api.showing(this.#shown ?? null, this.#showsIssues).catch(() => undefined);
-  }
-
-  /** Tells the app that somebody is here, so that it doesn't lock; now and then is enough. */
-  noteUse(nowMs: number): void {
-    if (nowMs - this.#usedMs < USE_TOLD_MS) return;
-    this.#usedMs = nowMs;
-    void this.api.used().catch(() => undefined);
-  }
-
   endWelcome(group: string): void {
     if (!this.welcome.has(group)) return;
     this.welcome = new Set([...this.welcome].filter((id) => id !== group));
@@ -231,6 +226,10 @@ export class Desk {
     this.isLocked = view.screen === "keychain" && view.keychain?.kind === "locked" && (this.isLocked || before?.screen === "ready");
     for (const group of view.groups) {
       if (hasJustPaired(before?.groups.find(({ id }) => id === group.id), group)) this.#handlePaired(group.id);
+    }
+    if (this.place.at === "pair" && before?.phones.pairingClosed !== "paired" && view.phones.pairingClosed === "paired") {
+      if (this.place.group === null) this.go({ at: "phones" });
+      else this.#handlePaired(this.place.group);
     }
     this.#keepPlaceValid(before, view);
     // Whoever stands at a locked app, or unlocks it, need not be whoever a text was for.
@@ -251,15 +250,16 @@ export class Desk {
       this.landings += 1;
       this.openGroup(group);
     } else if (place === "issues") this.go({ at: "issues" });
-    else if (place === "pair") this.go({ at: "pair", group, tab: "show" });
-    else if (place === "join") this.go({ at: "pair", group: null, tab: "enter", invitation: invitation ?? "" });
+    else if (place === "pair") this.go({ at: "pair", group, tab: "phone" });
+    else if (place === "join") this.#enterInvitation(invitation ?? "");
     else if (place === "relay") this.showRelay();
     void this.api.arrived(id).catch(() => undefined);
   }
 
   #handlePaired(group: string): void {
     this.welcome = new Set([...this.welcome, group]);
-    if (showsCodeOf(this.place, group)) this.place = { at: "group", group };
+    if (showsCodeOf(this.place, group)) this.go({ at: "group", group });
+    this.codeClosed = false;
   }
 
   /** Leaves places whose group has gone, and opens the first group after a start. */
@@ -274,7 +274,7 @@ export class Desk {
       this.#lastGroup = last?.id ?? null;
     }
     const { place } = this;
-    if ((place.at !== "group" && place.at !== "pair") || place.group === null) return;
+    if (!("group" in place) || place.group === null) return;
     const isIn = (view: AppView | null): boolean => view?.groups.some((group) => group.id === place.group) ?? false;
     if (!isIn(before) || isIn(now)) return;
     this.place = next;
@@ -292,6 +292,6 @@ export async function attempt(work: () => Promise<unknown>): Promise<AppError | 
   }
 }
 
-function showsCodeOf(place: Place, group: string): boolean {
+function showsCodeOf(place: Place, group: string | null): boolean {
   return place.at === "pair" && place.group === group;
 }

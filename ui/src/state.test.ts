@@ -77,8 +77,8 @@ describe("the desk", () => {
 
   it("closes an open code when its page is left, and says so", () => {
     const desk = openDesk(ready({ ...group("a", "A", []), pairing }));
-    desk.go({ at: "pair", group: "a", tab: "show" });
-    desk.go({ at: "pair", group: "a", tab: "enter" });
+    desk.go({ at: "pair", group: "a", tab: "computer" });
+    desk.go({ at: "pair", group: "a", tab: "phone" });
     expect(asked).toEqual([]);
     desk.openGroup("a");
     expect(asked).toEqual([["cancel_pairing", { group: "a" }]]);
@@ -89,7 +89,7 @@ describe("the desk", () => {
 
   it("leads from the code to the conversation when a device was accepted", () => {
     const desk = openDesk(ready({ ...group("a", "A", []), pairing }));
-    desk.go({ at: "pair", group: "a", tab: "show" });
+    desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.handleView(ready({ ...group("a", "A", []), pairingClosed: "accepted" }));
     expect(desk.place).toEqual({ at: "group", group: "a" });
     expect(desk.welcome.has("a")).toBe(true);
@@ -99,20 +99,20 @@ describe("the desk", () => {
 
   it("leads there too when the code is gone before it is said to have done its work", () => {
     const desk = openDesk(ready({ ...group("a", "A", []), pairing }));
-    desk.go({ at: "pair", group: "a", tab: "show" });
+    desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.handleView(ready(group("a", "A", [])));
     expect(desk.place.at).toBe("pair");
     desk.handleView(ready({ ...group("a", "A", []), pairingClosed: "accepted" }));
     expect(desk.place).toEqual({ at: "group", group: "a" });
     // Once: whoever opens the page again stays there.
-    desk.go({ at: "pair", group: "a", tab: "show" });
+    desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.handleView(ready({ ...group("a", "A", []), pairingClosed: "accepted" }));
     expect(desk.place.at).toBe("pair");
   });
 
   it.each(["expired", "cancelled"] as const)("stays on the page of a code that is %s", (pairingClosed) => {
     const desk = openDesk(ready({ ...group("a", "A", []), pairing }));
-    desk.go({ at: "pair", group: "a", tab: "show" });
+    desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.handleView(ready({ ...group("a", "A", []), pairingClosed }));
     expect(desk.place.at).toBe("pair");
     expect(desk.welcome.size).toBe(0);
@@ -121,7 +121,7 @@ describe("the desk", () => {
   it("greets the joining side once the words were confirmed and it is in", () => {
     const joined = { ...joiningGroup(true), status: "member" as const };
     const desk = openDesk(ready(joiningGroup(false)));
-    desk.handleView(ready({ ...joined, join: { words, confirmed: false, progress: "onRelay" } }));
+    desk.handleView(ready({ ...joined, join: { words, confirmed: false, progress: "onRelay", refusal: null } }));
     expect(desk.welcome.size).toBe(0);
     desk.handleView(ready(joined));
     expect(desk.welcome.has("joining")).toBe(true);
@@ -147,7 +147,7 @@ describe("the desk", () => {
     expect(desk.place).toEqual({ at: "group", group: "a" });
     expect(asked.filter(([command]) => command === "arrived")).toEqual([["arrived", { id: 7 }]]);
     desk.handleView({ ...view, destination: { id: 8, place: "join", group: null, invitation: "trueseal://x" } });
-    expect(desk.place).toEqual({ at: "pair", group: null, tab: "enter", invitation: "trueseal://x" });
+    expect(desk.place).toEqual({ at: "join", group: null, invitation: "trueseal://x" });
     desk.handleView({ ...view, destination: { id: 9, place: "issues", group: null, invitation: null } });
     expect(desk.place).toEqual({ at: "issues" });
   });
@@ -199,7 +199,7 @@ describe("the desk", () => {
 
   it("tells the app which group is on the screen, and each time once", () => {
     const desk = openDesk(ready(group("a", "A", [])));
-    for (const shown of ["a", "a", null, null, "a"]) desk.show(shown);
+    for (const shown of ["a", "a", null, null, "a"]) desk.presence.show(shown);
     expect(asked.filter(([command]) => command === "showing").map(([, args]) => args)).toEqual([
       { group: "a", issues: false },
       { group: null, issues: false },
@@ -210,8 +210,8 @@ describe("the desk", () => {
   it("tells the app that it is used, but not with each key", () => {
     const desk = openDesk(ready(group("a", "A", [])));
     const told = (): number => asked.filter(([command]) => command === "used").length;
-    desk.noteUse(0);
-    for (let nowMs = 1; nowMs <= 60_000; nowMs += 50) desk.noteUse(nowMs);
+    desk.presence.noteUse(0);
+    for (let nowMs = 1; nowMs <= 60_000; nowMs += 50) desk.presence.noteUse(nowMs);
     expect(told()).toBeGreaterThan(1);
     expect(told()).toBeLessThanOrEqual(7);
   });

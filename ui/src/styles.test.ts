@@ -30,6 +30,13 @@ describe("the colours of the window", () => {
 });
 
 describe("the layout", () => {
+  // Otherwise a label for screen readers inside it makes the next positioned ancestor scroll.
+  it("positions every part that scrolls", () => {
+    const rules = Object.entries(sources).flatMap(([path, source]) => [...source.matchAll(/([^\n]*)\{[^{}]*overflow: auto[^{}]*\}/g)].map(([rule, selector]) => ({ path, rule, selector })));
+    expect(rules.length).toBeGreaterThan(5);
+    expect(rules.filter(({ rule, selector }) => !selector?.includes("textarea") && !rule.includes("position: ")).map(({ path }) => path)).toEqual([]);
+  });
+
   // WebKit lays a changed container out in two passes, and scrolls back to what the first left.
   it("has no query container in anything that scrolls", () => {
     expect(files.filter((path) => /container(-type)?:/.test(sources[path] ?? ""))).toEqual(["parts/ConversationHead.svelte"]);

@@ -124,6 +124,7 @@ export function formatShort(ms: number): string {
 /** How long ago or ahead, in the largest unit that fits. */
 export function formatAgo(ms: number, nowMs: number): string {
   const seconds = (ms - nowMs) / 1000;
+  if (Math.abs(seconds) < 60) return t("just-now");
   const units: [Intl.RelativeTimeFormatUnit, number][] = [["day", 86_400], ["hour", 3600], ["minute", 60]];
   const [unit, length] = units.find((one) => Math.abs(seconds) >= one[1]) ?? ["minute", 60];
   return new Intl.RelativeTimeFormat(regional, { numeric: "auto" }).format(Math.trunc(seconds / length), unit);

@@ -176,7 +176,9 @@ impl Controller {
     pub(super) fn handle_issue(&self, group: &str, issue: &DeliveryIssue) {
         let now_ms = self.now_ms();
         let mut state = self.state();
-        if let Some(group) = state.groups.get_mut(group) {
+        if let Some(group) = state.groups.get_mut(group)
+            && !group.stale_issues.claim(issue)
+        {
             group.issue_count = group.issue_count.saturating_add(1);
         }
         if needs_person(issue) && state.is_unlocked() {

@@ -1,7 +1,6 @@
 //! The codes that are read out and typed: for an invitation, and for a text.
 //!
-//! Owns the hand-overs that go on, where they are good, and the door that the relay on this
-//! computer needs for them. What is said to the other side, and how it ends, are the engine's
+//! Owns the hand-overs that go on, and where they are good. What is said to the other side, and how it ends, are the engine's
 //! ([`sealpost_engine::core::hand_over`]). Nothing of a code is kept: what was begun and is
 //! gone with the program is said at the next start.
 //!
@@ -10,12 +9,10 @@
 //!   or whatever closes it;
 //! - what a person takes is theirs only while they wait for it: what has arrived behind their
 //!   back leads nowhere, and touches nothing that was begun meanwhile;
-//! - a text that is given and one that is taken have nothing to do with each other;
-//! - the relay's web port is open while a code is good there, and closed again if nothing else
-//!   needs it.
+//! - a text that is given and one that is taken have nothing to do with each other.
 
-mod door;
 mod invitation;
+mod port;
 mod text;
 mod view;
 
@@ -49,8 +46,6 @@ pub(super) struct CodesSlot {
     text_given: Option<HandedOver>,
     text_taken: Option<HandedOver>,
     lost: Option<LostCode>,
-    /// The port that was opened for codes alone.
-    door: Option<u16>,
 }
 
 /// Where a code is good.
@@ -146,11 +141,6 @@ impl CodesSlot {
         }
     }
 
-    /// Whether something that goes on needs the door of the relay on this computer.
-    fn needs_door(&self) -> bool {
-        self.all().any(|one| one.is_here && one.goes_on())
-    }
-
     fn begun(&self) -> Option<LostCode> {
         let goes_on = |one: &Option<HandedOver>| one.as_ref().is_some_and(HandedOver::goes_on);
         let begun = [
@@ -241,6 +231,9 @@ impl Controller {
                 Err(AppErrorCode::CodeCancelled.into())
             }
             (None, Some(parcel)) => Ok(Taken { parcel, waited_for }),
+            (Some(HandOverEnd::TimedOut), _) => {
+                Err(AppError::new(AppErrorCode::CodeExpired).with_word("kind", "typed"))
+            }
             (end, _) => Err(end_error(end.unwrap_or(HandOverEnd::Damaged))),
         }
     }
@@ -301,25 +294,19 @@ impl Controller {
         is_news
     }
 
-    /// The relay on this computer goes away, or its door does: codes that are good there are
-    /// spent.
-    pub(super) async fn end_codes_here(&self, relay: Option<&sealpost_relay::Relay>) {
+    /// The relay on this computer stops: codes that are valid there are spent.
+    pub(super) fn end_codes_here(&self) {
         let mut is_news = false;
-        let door = {
-            let mut state = self.state();
-            for which in Which::ALL {
-                let place = state.codes.place_of(which);
-                if let Some(one) = place.as_mut().filter(|one| one.is_here && one.goes_on()) {
-                    one.failure = Some(AppErrorCode::CodeDoorClosed.into());
-                    one.courier.cancel();
-                    is_news = true;
-                }
+        let mut state = self.state();
+        for which in Which::ALL {
+            let place = state.codes.place_of(which);
+            if let Some(one) = place.as_mut().filter(|one| one.is_here && one.goes_on()) {
+                one.failure = Some(AppErrorCode::CodeDoorClosed.into());
+                one.courier.cancel();
+                is_news = true;
             }
-            state.codes.door.take()
-        };
-        if let (Some(_), Some(relay)) = (door, relay) {
-            relay.close_web().await;
         }
+        drop(state);
         if is_news {
             self.note_begun();
             self.changed();
@@ -330,10 +317,8 @@ impl Controller {
     pub(super) fn lose_codes(&self) {
         let mut state = self.state();
         let lost = state.codes.begun();
-        let door = state.codes.door;
         let codes = std::mem::take(&mut state.codes);
         state.codes.lost = lost;
-        state.codes.door = door;
         drop(state);
         drop(codes);
     }
@@ -381,7 +366,7 @@ impl Controller {
     }
 }
 
-/// Tells the window whenever a hand-over moves, and cleans up behind it.
+/// Tells the window whenever a hand-over moves.
 async fn follow(app: std::sync::Weak<super::Shared>, mut standing: watch::Receiver<Standing>) {
     loop {
         let changed = standing.changed().await;
@@ -394,10 +379,7 @@ async fn follow(app: std::sync::Weak<super::Shared>, mut standing: watch::Receiv
             if controller.still_has(&standing) {
                 controller.note_begun();
             }
-            drop(controller);
-            // What was said at the end is on its way until the mailbox is left.
-            while standing.changed().await.is_ok() {}
-            return door::leave(&app).await;
+            return;
         }
     }
 }

@@ -94,8 +94,16 @@ impl Controller {
             }
         });
         // The engine itself writes the history, in one transaction with the dedup record.
-        // There is nothing to do here, but without a handler it would not receive.
-        let handler = engine.on_message(|_| Box::pin(async { Ok(()) }));
+        let (app, name) = (self.downgrade(), group.to_owned());
+        let handler = engine.on_message(move |message| {
+            let (app, name) = (app.clone(), name.clone());
+            Box::pin(async move {
+                if let Some(shared) = app.upgrade() {
+                    Self { shared }.record_device_info(&name, message).await;
+                }
+                Ok(())
+            })
+        });
         debug_assert!(handler.is_ok(), "an engine is listened to once");
     }
 
@@ -137,6 +145,7 @@ impl Controller {
             }
             Event::StaleRequest { name, spent } => {
                 if let Some(group) = state.groups.get_mut(group) {
+                    group.stale_issues.expect();
                     group.stale_request = Some(StaleRequestView {
                         name: name.as_str().to_owned(),
                         spent: spent.into(),
@@ -204,6 +213,8 @@ impl Controller {
             }
         }
         self.learn_members().await;
+        self.dismiss_stale_issues().await;
+        self.publish_device_info().await;
         let view = self.snapshot().await;
         self.keep_group_ends().await;
         self.shared.phones_rang.notify_one();

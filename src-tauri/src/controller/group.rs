@@ -14,22 +14,23 @@ use sealpost_engine::engine::Engine;
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::invitation::Invitation;
+use sealpost_protocol::control_message::DeviceInfo;
+use sealpost_protocol::invitation::{Invitation, extract_link};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::name;
 use sealpost_protocol::token::PairingToken;
 
+use super::Controller;
+use super::device_info::Published;
 use super::failure::{address_part, invitation_part};
+use super::issues::StaleIssues;
 use super::pairing::DrawnCode;
 use super::snapshot::Counted;
-use super::{Controller, blocking};
 use crate::app_error::{AppError, AppErrorCode};
-use crate::qr_code;
 use crate::settings::{NamespaceList, Settings as _};
 use crate::view::{
-    DroppedAdmissionView, InGroup, InvitationPreview, InvitationText, JoinGroup, OpenedGroup,
-    PairingClosed, ReadInvitation, ReadInvitationImage, RelayChoice, StaleRequestView, StartGroup,
-    StatusReason,
+    DroppedAdmissionView, InGroup, InvitationPreview, JoinGroup, OpenedGroup, PairingClosed,
+    ReadInvitation, RelayChoice, StaleRequestView, StartGroup, StatusReason,
 };
 
 /// The groups whose join was taken back.
@@ -79,6 +80,12 @@ pub(super) struct Group {
     pub(super) members: BTreeMap<MemberId, KnownMember>,
     /// Whether that was asked for since the members changed.
     pub(super) members_known: bool,
+    /// What each member last said about itself.
+    pub(super) device_infos: BTreeMap<MemberId, DeviceInfo>,
+    /// What this device last said about itself in this run.
+    pub(super) published: Option<Published>,
+    /// The delivery issues that only repeat a stale request.
+    pub(super) stale_issues: StaleIssues,
 }
 
 /// What is known of a member beside its name.
@@ -110,6 +117,9 @@ impl Group {
             issue_count: 0,
             members: BTreeMap::new(),
             members_known: false,
+            device_infos: BTreeMap::new(),
+            published: None,
+            stale_issues: StaleIssues::default(),
         }
     }
 }
@@ -135,8 +145,10 @@ impl Controller {
             RelayChoice::ThisComputer => self.relay_here(&profile, &keys).await?,
             RelayChoice::Address { address } => read_address(address)?,
         };
-        keep_device_name(&profile, &name)?;
+        self.save_device_name(&profile, &name).await?;
+        let group_name = self.unused_group_name();
         let group = self.open_new_group(&profile, &keys, relay).await?;
+        self.engine(&group)?.rename_group(group_name).await?;
         if matches!(args.relay, RelayChoice::ThisComputer) {
             profile.list(GROUPS_ON_RELAY_HERE, &group)?;
         }
@@ -159,21 +171,11 @@ impl Controller {
 
     async fn join_group_locked(&self, args: JoinGroup) -> Result<OpenedGroup, AppError> {
         let name = device_name(&args.device_name)?;
-        let invitation = read_invitation(&args.invitation)?;
-        let relay = match (invitation.relay, &args.relay_address) {
-            (Some(relay), _) => relay,
-            (None, Some(address)) => read_address(address)?,
-            (None, None) => return Err(AppErrorCode::RelayNeeded.into()),
-        };
-        if self.is_own_token(&invitation.token) {
-            return Err(AppErrorCode::InvitationIsOwn.into());
-        }
-        if self.is_in_group_of(&invitation.token) {
-            return Err(AppErrorCode::AlreadyInGroup.into());
-        }
+        let (relay, token) =
+            self.check_invitation(&args.invitation, args.relay_address.as_deref())?;
         let (profile, keys) = self.opened()?;
-        keep_device_name(&profile, &name)?;
-        let waiting = self.waiting_for(&invitation.token);
+        self.save_device_name(&profile, &name).await?;
+        let waiting = self.waiting_for(&token);
         let group = match &waiting {
             // The new request takes the place of the one that waits for the same device.
             Some(group) => {
@@ -182,7 +184,7 @@ impl Controller {
             }
             None => self.open_new_group(&profile, &keys, relay).await?,
         };
-        if let Err(error) = self.engine(&group)?.join(invitation.token).await {
+        if let Err(error) = self.engine(&group)?.join(token).await {
             if waiting.is_none() {
                 self.retire_group(&group).await?;
             }
@@ -190,6 +192,37 @@ impl Controller {
         }
         self.changed();
         Ok(OpenedGroup { group })
+    }
+
+    /// Saves the device's name. A relay that is already running is announced under it.
+    async fn save_device_name(&self, profile: &Profile, name: &str) -> Result<(), AppError> {
+        if profile.device_name().as_deref() != Some(name) {
+            profile.set_device_name(name)?;
+            self.announce_relay().await;
+        }
+        Ok(())
+    }
+
+    /// Reads an invitation that this device can ask to join with. `address` is the relay for one
+    /// that names none.
+    pub(super) fn check_invitation(
+        &self,
+        text: &str,
+        address: Option<&str>,
+    ) -> Result<(RelayAddress, PairingToken), AppError> {
+        let Invitation { relay, token } = read_invitation(text)?;
+        let relay = match (relay, address) {
+            (Some(relay), _) => relay,
+            (None, Some(address)) => read_address(address)?,
+            (None, None) => return Err(AppErrorCode::RelayNeeded.into()),
+        };
+        if self.is_own_token(&token) {
+            return Err(AppErrorCode::InvitationIsOwn.into());
+        }
+        if self.is_in_group_of(&token) {
+            return Err(AppErrorCode::AlreadyInGroup.into());
+        }
+        Ok((relay, token))
     }
 
     /// A keychain that can't be used any more has a screen of its own, with a way out for a
@@ -257,19 +290,6 @@ impl Controller {
         })
     }
 
-    /// Reads the code in a picture.
-    ///
-    /// # Errors
-    ///
-    /// `image-unreadable`, `image-holds-no-code`.
-    pub async fn read_invitation_image(
-        &self,
-        args: ReadInvitationImage,
-    ) -> Result<InvitationText, AppError> {
-        let text = blocking(move || qr_code::read_base64(&args.bytes_base64)).await??;
-        Ok(InvitationText { text })
-    }
-
     /// The engine of a group.
     pub(super) fn engine(&self, group: &str) -> Result<Engine, AppError> {
         let state = self.state();
@@ -296,15 +316,25 @@ impl Controller {
     ) -> Result<String, AppError> {
         let namespace = self.take_namespace(profile)?;
         let group = namespace.as_str().to_owned();
-        let engine = self
-            .open_group(profile, keys, namespace, Some(relay))
+        self.open_group(profile, keys, namespace, Some(relay))
             .await?;
         if profile.key_store().is_none() {
             profile.set_key_store(KeyStoreKind::Keychain)?;
         }
-        let name = self.shared.setup.catalogue.get().text("group-default-name");
-        engine.rename_group(name).await?;
         Ok(group)
+    }
+
+    /// The default name for a new group, numbered if another group has it.
+    fn unused_group_name(&self) -> String {
+        let engines = self.engines().into_iter();
+        let taken: Vec<String> = engines
+            .filter_map(|(_, engine)| engine.group_name())
+            .collect();
+        let first = self.shared.setup.catalogue.get().text("group-default-name");
+        let numbered =
+            (2..=taken.len().saturating_add(1)).map(|number| format!("{first} {number}"));
+        let mut names = std::iter::once(first.clone()).chain(numbered);
+        names.find(|name| !taken.contains(name)).unwrap_or_default()
     }
 
     /// Whether a token is that of a pairing window of this device.
@@ -339,7 +369,9 @@ impl Controller {
     /// Puts a group aside that this device is in no more, if nothing ever happened in it.
     async fn retire_if_unused(&self, group: &str) -> Result<(), AppError> {
         let engine = self.engine(group)?;
+        let has_past = self.opened()?.0.group_end(group).is_some();
         let unused = engine.status() == Status::NotJoined
+            && !has_past
             && engine.messages_before(None, 1).await?.is_empty();
         if unused {
             self.retire_group(group).await?;
@@ -366,21 +398,14 @@ fn device_name(typed: &str) -> Result<String, AppError> {
     name::clean(typed).ok_or_else(|| AppErrorCode::NameEmpty.into())
 }
 
-fn keep_device_name(profile: &Profile, name: &str) -> Result<(), AppError> {
-    if profile.device_name().as_deref() != Some(name) {
-        profile.set_device_name(name)?;
-    }
-    Ok(())
-}
-
 pub(super) fn read_address(text: &str) -> Result<RelayAddress, AppError> {
-    RelayAddress::parse(text).map_err(|error| {
+    RelayAddress::parse(extract_link(text)).map_err(|error| {
         AppError::new(AppErrorCode::RelayAddressInvalid).with_word("part", address_part(error))
     })
 }
 
 fn read_invitation(text: &str) -> Result<Invitation, AppError> {
-    Invitation::parse(text).map_err(|error| {
+    Invitation::parse(extract_link(text)).map_err(|error| {
         AppError::new(AppErrorCode::InvitationInvalid).with_word("part", invitation_part(error))
     })
 }

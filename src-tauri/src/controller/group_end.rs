@@ -25,19 +25,23 @@ impl Controller {
     /// `group-unknown`; `group-not-over` while this device is in the group; `storage`.
     pub async fn delete_group_history(&self, args: InGroup) -> Result<(), AppError> {
         let _lifecycle = self.shared.lifecycle.lock().await;
+        self.delete_ended_group(args.group).await
+    }
+
+    /// The same for a caller that holds the lifecycle lock.
+    pub(super) async fn delete_ended_group(&self, group: String) -> Result<(), AppError> {
         let (profile, keys) = self.opened()?;
-        let engine = self.engine(&args.group)?;
+        let engine = self.engine(&group)?;
         if engine.status() != Status::NotJoined {
             return Err(AppError::new(AppErrorCode::GroupNotOver)
                 .with_word("status", engine.status().code()));
         }
-        let namespace = Namespace::parse(&args.group).map_err(|_| AppErrorCode::GroupUnknown)?;
+        let namespace = Namespace::parse(&group).map_err(|_| AppErrorCode::GroupUnknown)?;
         engine.close().await;
-        let removed = self.state().groups.remove(&args.group);
+        let removed = self.state().groups.remove(&group);
         drop(removed);
-        self.state().unkept_ends.remove(&args.group);
-        self.forget_subject(&args.group);
-        let group = args.group.clone();
+        self.state().unkept_ends.remove(&group);
+        self.forget_subject(&group);
         blocking(move || -> Result<(), AppError> {
             let database = database_path(profile.directory(), &namespace);
             for end in BESIDE {

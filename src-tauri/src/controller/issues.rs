@@ -10,11 +10,59 @@ use sealpost_engine::engine::Engine;
 use sealpost_engine::history::{PAGE_ROWS_MAX, StoredIssue};
 
 use super::Controller;
+use super::group::Group;
 use super::membership::page_rows;
 use crate::app_error::{AppError, ErrorArgument};
 use crate::view::{IssueAction, IssueIn, IssuePage, IssueView, ReadIssues};
 
+/// The engine follows each stale request with the issue `unauthorized`. The window reports the
+/// request by name, so the issue is dismissed instead of alarming the person.
+#[derive(Default)]
+pub(super) struct StaleIssues {
+    expected: usize,
+    stored: usize,
+}
+
+impl StaleIssues {
+    /// Notes a stale request, whose issue comes next.
+    pub(super) const fn expect(&mut self) {
+        self.expected = self.expected.saturating_add(1);
+    }
+
+    /// Whether `issue` is the one for a stale request.
+    pub(super) fn claim(&mut self, issue: &DeliveryIssue) -> bool {
+        let is_expected = self.expected > 0 && *issue == DeliveryIssue::Unauthorized;
+        if is_expected {
+            self.expected -= 1;
+            self.stored = self.stored.saturating_add(1);
+        }
+        is_expected
+    }
+}
+
 impl Controller {
+    /// Dismisses the issues that [`StaleIssues::claim`] has claimed.
+    pub(super) async fn dismiss_stale_issues(&self) {
+        for (group, engine) in self.engines() {
+            let take = |group: &mut Group| std::mem::take(&mut group.stale_issues.stored);
+            let count = self.state().groups.get_mut(&group).map_or(0, take);
+            if count == 0 {
+                continue;
+            }
+            let newest = engine
+                .delivery_issues(PAGE_ROWS_MAX)
+                .await
+                .unwrap_or_default();
+            let stale = newest
+                .iter()
+                .filter(|one| one.issue == DeliveryIssue::Unauthorized);
+            for id in stale.take(count).map(|one| one.id).collect::<Vec<_>>() {
+                // One that stays is listed like any other.
+                let _ = engine.dismiss_issue(id).await;
+            }
+        }
+    }
+
     /// The delivery issues of all groups, newest first.
     ///
     /// # Errors

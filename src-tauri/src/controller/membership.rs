@@ -191,7 +191,8 @@ fn history_entry(stored: StoredNote) -> HistoryEntry {
         kind: match (note.is_added, note.is_me, same) {
             (true, true, true) => HistoryKind::Created,
             (true, true, false) => HistoryKind::Joined,
-            (true, false, _) => HistoryKind::Added,
+            (true, false, true) => HistoryKind::Present,
+            (true, false, false) => HistoryKind::Added,
             (false, _, true) => HistoryKind::Left,
             (false, _, false) => HistoryKind::Removed,
         },

@@ -76,7 +76,7 @@ impl Controller {
         Ok(())
     }
 
-    /// Dismisses a request; the device that made it isn't told.
+    /// Declines a request.
     ///
     /// # Errors
     ///

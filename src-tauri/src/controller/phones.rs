@@ -34,7 +34,7 @@ use crate::view::{
 };
 
 use door::Door;
-use pairing::Pairing;
+use pairing::{Pairing, SwitchedOn};
 use transport::InProcessTransport;
 
 /// Of how many messages of a group it is remembered that they changed, until the phones are
@@ -53,6 +53,7 @@ pub(super) struct PhonesSlot {
     failure: Option<AppError>,
     pairing: Option<Pairing>,
     closed: Option<PhonePairingClosed>,
+    switched_on: SwitchedOn,
     /// The messages that the phones haven't been told of, by group.
     changes: BTreeMap<String, BTreeSet<MessageId>>,
 }
@@ -69,9 +70,16 @@ impl PhonesSlot {
         }
     }
 
-    /// The port that phones come in by, while it is open.
-    pub(super) fn open_port(&self) -> Option<u16> {
-        matches!(self.door, Door::Open).then_some(self.settings.port)
+    /// The names of the phones that see a group; `None` while the links aren't open.
+    pub(super) fn names_in(&self, group: &str) -> Option<Vec<String>> {
+        let Some(links) = &self.links else {
+            return self.settings.phones.is_empty().then(Vec::new);
+        };
+        let phones = links.list().into_iter().filter(|info| {
+            let is_paired = !matches!(info.state, LinkState::Pairing(_) | LinkState::Ended(_));
+            is_paired && self.sharing(&info.name).shows(group)
+        });
+        Some(phones.map(|info| info.peer_name).collect())
     }
 
     /// What a phone sees; nothing if that isn't known.

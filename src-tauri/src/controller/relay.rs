@@ -151,7 +151,7 @@ impl Controller {
         switched
     }
 
-    async fn run_or_stop(&self, on: bool) -> Result<(), AppError> {
+    pub(super) async fn run_or_stop(&self, on: bool) -> Result<(), AppError> {
         let (profile, keys) = self.opened()?;
         if on {
             self.run_relay(&profile, &keys).await.map(drop)
@@ -217,6 +217,7 @@ impl Controller {
 
     /// Stops the relay. What it stores stays.
     pub(super) async fn stop_relay(&self) {
+        self.end_codes_here();
         self.part_phones_from_relay().await;
         let was = self.state().relay.take();
         if let SlotState::On(relay) = was
@@ -333,6 +334,8 @@ impl Controller {
         let mut state = self.state();
         let (slot_state, answer) = match started {
             Ok((relay, settings, addresses)) => {
+                // The first code that is asked for tries again, and reports the error.
+                let _ = self.open_code_port(&relay);
                 state.relay.settings = Some(settings);
                 state.relay.addresses = addresses;
                 (SlotState::On(Arc::new(relay)), Ok(()))

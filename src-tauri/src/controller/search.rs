@@ -29,7 +29,7 @@ impl Controller {
         for (group, engine) in self.engines() {
             let name = engine.group_name().unwrap_or_default();
             for hit in engine
-                .search(&args.text, None, end.saturating_add(1))
+                .search_with_senders(&args.text, None, end.saturating_add(1))
                 .await?
             {
                 found.push((group.clone(), name.clone(), hit));

@@ -3,8 +3,6 @@
 //! Owns no state of its own but the drawn codes, which are kept with their groups because
 //! drawing one takes longer than everything else here.
 
-use std::collections::BTreeMap;
-
 use sealpost_engine::core::event::{
     JoinProgress as EngineProgress, JoinRequest, Member, PairingState, PairingWindow,
 };
@@ -13,19 +11,19 @@ use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
 use sealpost_engine::engine::Engine;
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::{MemberId, NoisePublic};
+use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::limit;
 
 use super::codes::known_relays;
-use super::group::{Group, KnownMember, fingerprint};
+use super::group::{Group, fingerprint};
 use super::keys::may_choose_passphrase;
 use super::pairing::{DrawnCode, request_text};
 use super::{Controller, Stage, State};
 use crate::catalogue::Language;
 use crate::view::{
     AppView, CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,
-    JoinProgress, JoinRequestView, JoinView, KeychainView, MemberView, PairingView, RelayState,
-    Screen, StatusReason, VersionsView,
+    JoinProgress, JoinRefusal, JoinRequestView, JoinView, KeychainView, MemberView, PairingView,
+    RelayState, Screen, StatusReason, VersionsView,
 };
 use crate::window::{TrayStatus, TrayView};
 
@@ -46,9 +44,14 @@ impl Controller {
         if let Some(view) = &state.kept_view {
             return view.clone();
         }
-        let relay_key = state.relay.public_key();
+        let on_relay_here = state.groups_on_relay_here();
         let now_ms = self.now_ms();
-        let State { groups, stage, .. } = &mut *state;
+        let State {
+            groups,
+            stage,
+            phones,
+            ..
+        } = &mut *state;
         // A group that is still being closed is out of sight already.
         let is_shut = matches!(
             stage,
@@ -56,7 +59,12 @@ impl Controller {
         );
         let groups = groups.iter_mut().filter(|_| !is_shut);
         let groups = groups
-            .map(|(name, group)| group_view(name.clone(), group, relay_key, now_ms))
+            .map(|(name, group)| {
+                let mut view =
+                    group_view(name.clone(), group, on_relay_here.contains(name), now_ms);
+                view.me.phones = phones.names_in(name).unwrap_or_default();
+                view
+            })
             .collect();
         self.app_view(&state, groups)
     }
@@ -216,12 +224,7 @@ fn keychain_view(stage: &Stage, profile: Option<&Profile>) -> Option<KeychainVie
     }
 }
 
-fn group_view(
-    id: String,
-    group: &mut Group,
-    relay_key: Option<NoisePublic>,
-    now_ms: u64,
-) -> GroupView {
+fn group_view(id: String, group: &mut Group, relay_is_here: bool, now_ms: u64) -> GroupView {
     let clock_off_ms = group.clock.off_ms(now_ms);
     group.clock_shown_off = clock_off_ms.is_some();
     let (engine, counted) = (&group.engine, group.counted);
@@ -242,14 +245,13 @@ fn group_view(
             .filter(|places| places.current() != places.for_others())
             .map(|places| places.current().host().to_owned()),
         found_again: group.found_again.clone(),
-        relay_is_here: relay
-            .as_ref()
-            .is_some_and(|relay| Some(*relay.public_key()) == relay_key),
-        me: member_view(&engine.me(), true, &group.members),
+        relay_is_here,
+        relay_owner: group.relay_owner(),
+        me: member_view(&engine.me(), true, group),
         members: engine
             .members()
             .iter()
-            .map(|member| member_view(member, false, &group.members))
+            .map(|member| member_view(member, false, group))
             .collect(),
         max_body_bytes: u32::try_from(engine.max_payload_bytes()).unwrap_or(u32::MAX),
         unread: counted.unread,
@@ -266,6 +268,7 @@ fn group_view(
             words: join.words.map(Vec::from).unwrap_or_default(),
             confirmed: join.confirmed,
             progress: join_progress(join.progress),
+            refusal: engine.join_refusal().map(refusal_view),
         }),
         pairing: window.and_then(|window| pairing_view(&mut group.drawn_code, &window, relay)),
     }
@@ -312,17 +315,22 @@ fn join_progress(progress: EngineProgress) -> JoinProgress {
     }
 }
 
-fn member_view(
-    member: &Member,
-    is_me: bool,
-    known: &BTreeMap<MemberId, KnownMember>,
-) -> MemberView {
-    let known = known.get(&member.id).cloned().unwrap_or_default();
+fn refusal_view(reason: RefusalReason) -> JoinRefusal {
+    match reason {
+        RefusalReason::Used => JoinRefusal::Used,
+        RefusalReason::Declined => JoinRefusal::Declined,
+        _ => JoinRefusal::Closed,
+    }
+}
+
+fn member_view(member: &Member, is_me: bool, group: &Group) -> MemberView {
+    let known = group.members.get(&member.id).cloned().unwrap_or_default();
     MemberView {
         id: member.id.as_str().to_owned(),
         name: member.name.as_str().to_owned(),
         fingerprint: fingerprint(member.keys.signing.as_bytes().iter().copied()),
         is_me,
+        phones: group.phones_of(&member.id),
         added_by: known.added_by,
         added_at_ms: known.added_at_ms,
         last_message_at_ms: known.last_message_at_ms,

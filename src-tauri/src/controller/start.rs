@@ -117,6 +117,7 @@ impl Controller {
         self.listen(&name, &engine);
         self.count_issues(&name, &engine).await;
         self.take_draft(&name, &engine).await;
+        self.load_device_infos(&name, &engine).await;
         self.changed();
         Ok(engine)
     }

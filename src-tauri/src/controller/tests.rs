@@ -36,8 +36,8 @@ use crate::catalogue::Language;
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::view::{
-    GroupView, InGroup, JoinGroup, JoinRequestIn, MessageView, MessagesChanged, ReadMessages,
-    RelayChoice, RelayTestView, Screen, SendMessage, StartGroup, Theme,
+    FileDrag, GroupView, InGroup, JoinGroup, JoinRequestIn, MessageView, MessagesChanged,
+    ReadMessages, RelayChoice, RelayTestView, Screen, SendMessage, StartGroup, Theme,
 };
 use crate::window::{FileProposal, LoginStart, TrayView};
 
@@ -128,6 +128,8 @@ impl Window for RecordedWindow {
         self.relay_test.send_replace(Some(test.clone()));
     }
 
+    fn emit_file_drag(&self, _drag: FileDrag) {}
+
     fn update_tray(&self, tray: TrayView) {
         if let Some(halt) = self.halt.lock().unwrap().take() {
             halt.wait();
@@ -199,6 +201,10 @@ impl Window for RecordedWindow {
 
     fn copy_text(&self, _text: &str) -> Result<(), AppError> {
         Err(AppErrorCode::ClipboardUnavailable.into())
+    }
+
+    fn clipboard_image(&self) -> Option<image::RgbaImage> {
+        None
     }
 
     fn has_tray(&self) -> bool {

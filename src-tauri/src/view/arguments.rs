@@ -87,6 +87,18 @@ pub struct JoinGroup {
     pub relay_address: Option<String>,
 }
 
+/// The arguments of `rejoin_group`.
+#[derive(Clone, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct RejoinGroup {
+    /// The group whose history the join continues.
+    pub group: String,
+    /// The invitation or the bare pairing token.
+    pub invitation: String,
+    /// The relay's address, for a bare pairing token.
+    pub relay_address: Option<String>,
+}
+
 /// The arguments of every command that needs a group only.
 #[derive(Clone, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]

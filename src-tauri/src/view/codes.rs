@@ -91,7 +91,7 @@ pub struct CodeRelayView {
     pub relay: String,
     /// How this device knows it.
     pub kind: CodeRelayKind,
-    /// Its name, or that of the group that uses it.
+    /// The name that it announces, or that of its member or group.
     pub name: String,
 }
 
@@ -101,6 +101,8 @@ pub struct CodeRelayView {
 pub enum CodeRelayKind {
     /// It says itself in the network that it is there.
     Found,
+    /// It runs in the app of a member of a group.
+    Member,
     /// A group uses it.
     Group,
 }

@@ -54,6 +54,8 @@ pub enum HistoryKind {
     Joined,
     /// A device was admitted.
     Added,
+    /// A device was in the group before this one joined.
+    Present,
     /// A device was removed by another one.
     Removed,
     /// A device left.

@@ -3,4 +3,4 @@
 /**
  * How this device knows a relay.
  */
-export type CodeRelayKind = "found" | "group";
+export type CodeRelayKind = "found" | "member" | "group";

@@ -14,6 +14,6 @@ relay: string,
  */
 kind: CodeRelayKind, 
 /**
- * Its name, or that of the group that uses it.
+ * The name that it announces, or that of its member or group.
  */
 name: string, };

@@ -51,6 +51,10 @@ foundAgain: string | null,
  */
 relayIsHere: boolean, 
 /**
+ * The name of the other member whose app runs the group's relay, if one does.
+ */
+relayOwner: string | null, 
+/**
  * This device.
  */
 me: MemberView, 

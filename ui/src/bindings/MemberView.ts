@@ -21,6 +21,10 @@ fingerprint: string,
  */
 isMe: boolean, 
 /**
+ * The names of the phones that read and write the group through it.
+ */
+phones: Array<string>, 
+/**
  * The name of who admitted it, where this device knows.
  */
 addedBy: string | null, 

@@ -8,6 +8,7 @@
   import { DRAFT_BYTES_MAX } from "../drafts";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
+  import { charactersOver, refuseLongText } from "../text_input";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
@@ -24,6 +25,7 @@
   const text = $derived(desk.drafts.text(group.id, group.draft));
   let field: HTMLTextAreaElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
+  let width = $state(0);
   let isOpen = true;
 
   onMount(() => () => (isOpen = false));
@@ -39,14 +41,28 @@
   }
 
   $effect(() => {
-    void text;
+    void [text, width];
     fitHeight();
   });
 
   function fitHeight(): void {
-    if (field === undefined) return;
+    const line = field?.parentElement;
+    if (!field || !line) return;
+    // If the line shrank with the field while that is measured, the messages would scroll.
+    line.style.minHeight = `${line.offsetHeight}px`;
     field.style.height = "auto";
     field.style.height = `${field.scrollHeight + 2}px`;
+    line.style.minHeight = "";
+  }
+
+  function limitText(event: ClipboardEvent | DragEvent): void {
+    failure = refuseLongText(event);
+    event.stopPropagation();
+  }
+
+  function handleInput(now: string): void {
+    failure = null;
+    desk.drafts.keep(group.id, now);
   }
 
   function handleKey(event: KeyboardEvent): void {
@@ -74,15 +90,16 @@
 </script>
 
 <form class="in-column" onsubmit={(event) => { event.preventDefault(); void send(); }}>
-  {#if failure}<ErrorText error={failure} />{/if}
+  {#if failure}<ErrorText error={failure} onclose={() => (failure = null)} />{/if}
   {#if bytes > max * COUNTER_FROM}
     <p class="counter" class:over={isTooLong} role="status" data-testid="byte-counter">
-      {isTooLong ? t("composer-too-long", { over: bytes - max, max }) : t("composer-left", { left: max - bytes })}
-      {#if isDraftTooLong}{t("composer-draft-too-long", { max: DRAFT_BYTES_MAX })}{/if}
+      {isTooLong ? t("composer-too-long", { over: charactersOver(text, max) }) : t("composer-left", { left: max - bytes })}
+      {#if isDraftTooLong}{t("composer-draft-too-long")}{/if}
     </p>
   {/if}
-  <div class="line">
-    <textarea class="input" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, (now) => desk.drafts.keep(group.id, now)} onkeydown={handleKey} aria-label={t("composer-label")}
+  <div class="line" bind:clientWidth={width}>
+    <textarea class="input" id="composer" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, handleInput} onkeydown={handleKey}
+      onpaste={limitText} ondrop={limitText} data-max-bytes={DRAFT_BYTES_MAX} aria-label={t("composer-label")}
       placeholder={t("composer-label")} aria-invalid={isTooLong} data-testid="composer"></textarea>
     <button type="submit" class="button primary" disabled={!canSend} aria-label={t("send")} title={t("send")} data-testid="send"><Icon name="send" /></button>
   </div>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { canPair, connectionMood, connectionSentence, groupName, memberCount, MEMBERS_MAX } from "../groups";
+  import { canPair, connectionMood, connectionSentence, deviceCount, groupName, memberCount, MEMBERS_MAX } from "../groups";
   import { t } from "../text";
   import Icon from "./Icon.svelte";
 
@@ -23,14 +23,14 @@
       <p class={mood} role="status" data-testid="connection" data-state={group.connection.state}><span class="dot" aria-hidden="true"></span>{connectionSentence(group)}</p>
     </div>
     <div class="tools">
-      <button type="button" class="icon-button" id="open-members" aria-pressed={desk.panel === "members"} aria-label={t("members-title", { count: memberCount(group) })}
-        title={t("members-title", { count: memberCount(group) })} onclick={() => desk.toggle("members")} data-testid="show-members">
-        <Icon name="people" /><span class="count" data-count={memberCount(group)}></span>
+      <button type="button" class="icon-button" id="open-members" aria-pressed={desk.panel === "members"} aria-label={t("members-title", { count: deviceCount(group) })}
+        title={t("members-title", { count: deviceCount(group) })} onclick={() => desk.toggle("members")} data-testid="show-members">
+        <Icon name="people" /><span class="count" data-count={deviceCount(group)}></span>
       </button>
       <button type="button" class="icon-button" id="open-relay" aria-pressed={desk.panel === "relay"} aria-label={t("relay-title")} title={t("relay-title")}
         onclick={() => desk.toggle("relay")} data-testid="show-relay"><Icon name="relay" /></button>
       {#if canPair(group) && memberCount(group) < MEMBERS_MAX}
-        <button type="button" class="button" title={t("pair-device")} onclick={() => desk.go({ at: "pair", group: group.id, tab: "show" })} data-testid="pair-device">
+        <button type="button" class="button" title={t("pair-device")} onclick={() => desk.addDevice(group.id)} data-testid="pair-device">
           <Icon name="pair" /><span class="long">{t("pair-device")}</span>
         </button>
       {/if}
@@ -132,7 +132,7 @@
     }
   }
 
-  @container (max-width: 40rem) {
+  @container (max-width: 38rem) {
     .long {
       position: absolute;
       width: 1px;

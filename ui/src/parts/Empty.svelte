@@ -26,6 +26,7 @@
     align-content: safe center;
     justify-items: center;
     gap: 0.75rem;
+    position: relative;
     overflow: auto;
     padding: 2rem 1.5rem;
     text-align: center;

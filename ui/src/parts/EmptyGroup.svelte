@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { canPair, memberCount } from "../groups";
+  import { canPair, deviceCount } from "../groups";
   import { t } from "../text";
   import Empty from "./Empty.svelte";
   import Icon from "./Icon.svelte";
@@ -13,7 +13,7 @@
   const { group }: Props = $props();
 
   const desk = useDesk();
-  const state = $derived(!canPair(group) ? "ended" : group.status === "new" ? "new" : memberCount(group) === 1 ? "alone" : "group");
+  const state = $derived(!canPair(group) ? "ended" : deviceCount(group) > 1 ? "group" : group.status === "new" ? "new" : "alone");
   const pictures = { alone: "ask", ended: "none", group: "wait", new: "wait" } as const;
   const titleKeys = { alone: "empty-alone", ended: "empty-ended", group: "empty-group", new: "empty-new" } as const;
   const aboutKeys = { alone: "empty-alone-about", ended: "empty-ended-about", group: "empty-group-about", new: "empty-new-about" } as const;
@@ -22,12 +22,9 @@
 <Empty picture={pictures[state]} title={t(titleKeys[state])} about={t(aboutKeys[state])} testid="empty-group">
   {#if state === "alone" || state === "new"}
     <div class="ways">
-      <button type="button" class="button primary" onclick={() => desk.go({ at: "pair", group: group.id, tab: "show" })} data-testid="pair-first">
+      <button type="button" class="button primary" onclick={() => desk.addDevice(group.id)} data-testid="pair-first">
         <Icon name="pair" />{t("pair-device")}
       </button>
-      {#if state === "new"}
-        <button type="button" class="button" onclick={() => desk.go({ at: "phones" })} data-testid="phones-first"><Icon name="phone" />{t("phone-pair")}</button>
-      {/if}
     </div>
   {/if}
 </Empty>

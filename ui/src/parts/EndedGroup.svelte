@@ -3,7 +3,7 @@
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { connectionSentence, endedSentence } from "../groups";
+  import { canRejoin, connectionSentence, endedSentence } from "../groups";
   import { t } from "../text";
   import CopyButton from "./CopyButton.svelte";
   import GroupEnding from "./GroupEnding.svelte";
@@ -24,7 +24,12 @@
       <p class="what" role="status"><Icon name="lock" />{connectionSentence(group)}</p>
       <p class="hint">{endedSentence(group)}</p>
     </div>
-    <GroupEnding {group} isFramed />
+    <div class="row">
+      {#if canRejoin(group)}
+        <button type="button" class="button primary" onclick={() => desk.go({ at: "join", group: group.id })} data-testid="join-again">{t("join-again")}</button>
+      {/if}
+      <GroupEnding {group} isFramed />
+    </div>
     {#if draft !== ""}
       <div class="row">
         <p class="hint">{t("composer-unsent")}</p>

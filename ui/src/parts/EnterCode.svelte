@@ -1,37 +1,41 @@
 <!-- The joining side: takes a code in any form it arrives in, says which relay it names,
      and connects only after the person has seen that. -->
 <script lang="ts">
-  import { onDestroy, onMount, untrack } from "svelte";
+  import { onDestroy, onMount, tick, untrack } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { CodeReading } from "../bindings/CodeReading";
   import type { InvitationPreview } from "../bindings/InvitationPreview";
-  import { withWord } from "../codes";
+  import type { InvitationText } from "../bindings/InvitationText";
+  import { unlessCancelled, withWord } from "../codes";
   import { useDesk } from "../desk";
   import { encodeBase64, firstImage } from "../files";
+  import { nameProblem } from "../name_problem";
   import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
+  import { isStrayTyping } from "../text_input";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
-  import Steps from "./Steps.svelte";
+  import NameField from "./NameField.svelte";
   import CodeProgress from "./codes/CodeProgress.svelte";
   import CodeRelay from "./codes/CodeRelay.svelte";
   import CodeWords from "./codes/CodeWords.svelte";
 
   interface Props {
+    /** The group whose entry the join continues. */
+    group: string | null;
     /** What a link brought along. */
-    invitation?: string;
+    invitation: string;
   }
-  const { invitation = "" }: Props = $props();
+  const { group, invitation }: Props = $props();
 
   const PAUSE_MS = 200;
   const CANCELLED: AppError = { code: "code-cancelled", args: {} };
-  const steps = [
-    { picture: "ask" as const, text: t("enter-how-ask") },
-    { picture: "give" as const, text: t("enter-how-give") },
-    { picture: "compare" as const, text: t("enter-how-compare") },
-  ];
   const desk = useDesk();
+  /** A first start by link or by a dropped image has passed no other field for the name. */
+  const asksName = desk.view?.deviceName === "" && desk.typedName === null;
+  let name = $state(desk.deviceName);
+  let nameField: HTMLInputElement | undefined = $state();
   let text = $state(untrack(() => invitation));
   let relayAddress = $state("");
   let preview = $state.raw<InvitationPreview | null>(null);
@@ -39,7 +43,6 @@
   let reading = $state.raw<CodeReading | null>(null);
   let codeRelay = $state("");
   let failure = $state.raw<AppError | null>(null);
-  let isOver = $state(false);
   let busy = $state(false);
   let fileInput: HTMLInputElement | undefined = $state();
   let field: HTMLTextAreaElement | undefined = $state();
@@ -50,7 +53,7 @@
 
   const taken = $derived(busy ? (desk.view?.codes.taken ?? null) : null);
   const canConnect = $derived.by(() => {
-    if (busy) return false;
+    if (busy || nameProblem(name) !== null) return false;
     if (reading !== null) return reading.code !== null && codeRelay.trim() !== "";
     return preview !== null && (!preview.needsRelay || relayAddress.trim() !== "");
   });
@@ -60,6 +63,14 @@
 
   onMount(() => {
     if (text !== "") void readTyped(++turns);
+    (nameField ?? field)?.focus();
+    nameField?.select();
+  });
+
+  $effect(() => {
+    if (desk.fileDrag !== "dropped") return;
+    desk.fileDrag = "left";
+    untrack(() => void readImage(() => desk.api.readDroppedInvitation()));
   });
 
   // Nobody waits any more for what a code leads to.
@@ -112,60 +123,64 @@
   }
 
   function handleKey(event: KeyboardEvent): void {
-    if (reading === null || event.isComposing) return;
+    if (event.isComposing) return;
     if (event.key === "ArrowDown" && words?.enter()) event.preventDefault();
     if (event.key !== "Enter") return;
-    // A code has one line.
     event.preventDefault();
-    if (canConnect) field?.form?.requestSubmit();
+    void submit();
   }
 
-  async function readImage(file: File | null): Promise<void> {
-    if (file === null) return;
+  /** Connects, or goes to the address if only that is missing. Enter may come before the text was read. */
+  async function submit(): Promise<void> {
+    if (busy || text.trim() === "") return;
+    await readTyped(++turns);
+    await tick();
+    if (canConnect) await connect();
+    else if (preview !== null || reading?.code) field?.form?.querySelector<HTMLElement>("input.mono")?.focus();
+  }
+
+  async function readImage(ask: () => Promise<InvitationText>): Promise<void> {
+    if (busy) return;
     const turn = ++turns;
     preview = null;
     const refused = await attempt(async () => {
-      const answer = await desk.api.readInvitationImage(encodeBase64(await file.arrayBuffer()));
+      const answer = await ask();
       if (turn !== turns) return;
       text = answer.text;
       await read(turn);
     });
     if (turn === turns) failure = refused;
+    (nameField ?? field)?.focus();
   }
 
-  function handleDrop(event: DragEvent): void {
-    event.preventDefault();
-    isOver = false;
-    const dropped = event.dataTransfer?.getData("text/plain") ?? "";
-    const image = firstImage(event.dataTransfer?.files);
-    if (image !== null) return void readImage(image);
-    if (dropped === "") return;
-    text = dropped;
-    handleInput();
+  function handleFile(input: HTMLInputElement): void {
+    const file = firstImage(input.files);
+    input.value = "";
+    if (file !== null) void readImage(async () => desk.api.readInvitationImage(encodeBase64(await file.arrayBuffer())));
   }
 
   function handlePaste(event: ClipboardEvent): void {
-    const image = firstImage(event.clipboardData?.files);
-    if (image === null) return;
+    if (event.clipboardData?.getData("text/plain")) return;
     event.preventDefault();
-    void readImage(image);
+    void readImage(() => desk.api.readPastedInvitation());
   }
 
-  async function connect(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
+  async function connect(): Promise<void> {
     if (!canConnect) return;
     busy = true;
-    failure = await attempt(() => (reading === null ? join(text, preview?.needsRelay ? relayAddress.trim() : null) : take()));
+    failure = null;
+    failure = unlessCancelled(await attempt(() => (reading === null ? join(text, preview?.needsRelay ? relayAddress.trim() : null) : take())));
     busy = false;
+    field?.focus();
   }
 
   async function join(invitation: string, address: string | null): Promise<void> {
-    const args = { deviceName: desk.deviceName, invitation, relayAddress: address };
+    const args = { invitation, relayAddress: address };
     const from = desk.place;
-    const { group } = await desk.api.joinGroup(args);
+    const joined = await (group === null ? desk.api.joinGroup({ ...args, deviceName: name.trim() }) : desk.api.rejoinGroup({ ...args, group }));
     // Whoever went elsewhere meanwhile isn't fetched back. That this is shown no more says
     // nothing: the first group alone takes it off the screen.
-    if (desk.place === from) desk.openGroup(group);
+    if (desk.place === from) desk.openGroup(joined.group);
   }
 
   /** Exchanges the code. An invitation to the relay that was named is followed at once; one to
@@ -183,35 +198,34 @@
   }
 </script>
 
-<form class="stack" class:over={isOver} onsubmit={connect} onpaste={handlePaste} ondrop={handleDrop}
-  ondragover={(event) => { event.preventDefault(); isOver = true; }} ondragleave={() => (isOver = false)}>
+<svelte:window onkeydown={(event) => isStrayTyping(event) && field?.focus()} />
+
+<form class="stack" class:over={desk.fileDrag === "entered"} onsubmit={(event) => { event.preventDefault(); void connect(); }}>
+  {#if asksName}<NameField bind:value={name} bind:field={nameField} label={t("name-label")} hint={t("name-hint")} testid="device-name" />{/if}
   <label class="field">
     <span>{t("enter-label")}</span>
-    <textarea class="input mono" rows={reading === null ? 4 : 2} bind:value={text} bind:this={field} oninput={handleInput} onkeydown={handleKey} spellcheck="false"
-      autocapitalize="off" autocomplete="off" aria-describedby="enter-hint" readonly={taken !== null} data-testid="invitation-input"></textarea>
+    <textarea class="input mono" class:code={reading !== null} rows={reading === null ? 2 : 1} bind:value={text} bind:this={field} oninput={handleInput} onkeydown={handleKey} onpaste={handlePaste}
+      placeholder={t("enter-example")} spellcheck="false" autocapitalize="off" autocomplete="off" readonly={taken !== null} data-testid="invitation-input"></textarea>
   </label>
-  <p class="hint" id="enter-hint">{t("enter-hint")}</p>
   {#if reading !== null && taken === null}
     <CodeWords bind:this={words} {reading} count={wordCount} onchoose={choose} onleave={() => field?.focus()} />
     {#if wordFailure}<ErrorText error={wordFailure} announce={false} />{/if}
-    <section class="card stack" data-testid="code-form"><CodeRelay bind:relay={codeRelay} /></section>
+  {:else if reading === null && preview === null}
+    <div class="row">
+      <button type="button" class="button small" onclick={() => fileInput?.click()} data-testid="open-image"><Icon name="picture" size="small" />{t("enter-open-image")}</button>
+      <span class="hint">{t("enter-drop")}</span>
+    </div>
   {/if}
-  {#if taken !== null}<CodeProgress code={taken} ongiveup={stop} />{/if}
-  {#if reading === null}
-  <div class="row">
-    <button type="button" class="button" onclick={() => fileInput?.click()} data-testid="open-image">
-      <Icon name="picture" />{t("enter-open-image")}
-    </button>
-    <span class="hint">{t("enter-drop")}</span>
-    <input class="visually-hidden" type="file" accept="image/png,image/jpeg" bind:this={fileInput} tabindex="-1" aria-hidden="true"
-      data-testid="image-input" onchange={(event) => { void readImage(firstImage(event.currentTarget.files)); event.currentTarget.value = ""; }} />
-  </div>
-  {/if}
-
+  <input class="visually-hidden" type="file" accept="image/png,image/jpeg" bind:this={fileInput} tabindex="-1" aria-hidden="true" data-testid="image-input" onchange={(event) => handleFile(event.currentTarget)} />
   {#if failure}<ErrorText error={failure} />{/if}
+  {#if taken !== null}<CodeProgress code={taken} ongiveup={stop} />{/if}
+  <!-- It stays mounted while a code is tried, so that nearby computers stay known. -->
+  <div hidden={taken !== null || (reading === null && text.trim() !== "")}>
+    <section class="card small stack" data-testid="code-form"><CodeRelay bind:relay={codeRelay} isForJoining /></section>
+  </div>
 
   {#if preview}
-    <section class="card stack" aria-live="polite" data-testid="invitation-preview">
+    <section class="card small stack" aria-live="polite" data-testid="invitation-preview">
       {#if preview.needsRelay}
         <h2>{t("preview-token")}</h2>
         <label class="field">
@@ -224,7 +238,7 @@
         <p class="relay" data-testid="preview-relay"><bdi>{preview.relayHost}</bdi></p>
         {#if preview.relayWords}<p class="hint">{t("preview-relay-key")} <span class="mono">{preview.relayWords}</span></p>{/if}
       {/if}
-      <p class="hint">{t("preview-nothing-yet", { name: cleanName(desk.deviceName) })}</p>
+      <p class="hint">{t("preview-nothing-yet", { name: cleanName(name) })}</p>
     </section>
   {/if}
   <div hidden={taken !== null}>
@@ -232,7 +246,6 @@
       {busy ? t("enter-connecting") : t("enter-connect")}
     </button>
   </div>
-  {#if !preview && !failure && !reading}<div class="how"><Steps label={t("pair-how")} {steps} /></div>{/if}
 </form>
 
 <style>
@@ -247,13 +260,11 @@
 
   textarea {
     line-height: 1.4;
-    resize: vertical;
+    resize: none;
   }
 
-  .how {
-    margin-top: 1rem;
-    padding-top: 1.5rem;
-    border-top: 1px solid var(--line);
+  .code {
+    font-size: 1.25rem;
   }
 
   .relay {

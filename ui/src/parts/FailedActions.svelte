@@ -6,7 +6,7 @@
   import { useDesk } from "../desk";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
-  import ConfirmDialog from "./ConfirmDialog.svelte";
+  import DeleteMessage from "./DeleteMessage.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
@@ -32,13 +32,6 @@
     failure = await attempt(() => desk.api.copyText(message.text ?? ""));
     if (failure === null) desk.say(t("copied"));
   }
-
-  async function remove(): Promise<void> {
-    const told = ondeleted;
-    await desk.api.deleteMessage(group, message.position);
-    desk.say(t("message-deleted"));
-    told?.();
-  }
 </script>
 
 <div class="row">
@@ -49,16 +42,7 @@
   <button type="button" class="button small" onclick={() => (deleting = true)} aria-label={t("message-delete-of", { text })} data-testid="delete-message"><Icon name="trash" size="small" />{t("message-delete")}</button>
 </div>
 {#if failure}<ErrorText error={failure} />{/if}
-{#if deleting}
-  <ConfirmDialog
-    title={t("message-delete-title")}
-    does={[t("message-delete-does")]}
-    doesNot={[t("message-delete-not")]}
-    confirm={t("message-delete")}
-    run={remove}
-    onclose={() => (deleting = false)}
-  />
-{/if}
+{#if deleting}<DeleteMessage {group} position={message.position} {ondeleted} onclose={() => (deleting = false)} />{/if}
 
 <style>
   .row {

@@ -23,6 +23,14 @@
   let recent = $state.raw<Newcomer | null>(null);
   let asking = $state<"leave" | "destroy" | "forget" | "erase" | null>(null);
 
+  // Only the members panel's copy of these buttons answers the context menu.
+  $effect(() => {
+    if (desk.groupAction !== "end" || isFramed) return;
+    desk.groupAction = null;
+    if (group.status === "member") void askToLeave();
+    else asking = "erase";
+  });
+
   async function askToLeave(): Promise<void> {
     // Where that can't be said, the question itself is asked all the same.
     recent = (await desk.api.leavingWarning(group.id).catch(() => null))?.newcomer ?? null;

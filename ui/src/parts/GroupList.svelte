@@ -1,7 +1,9 @@
 <!-- The groups of this profile: name, one sentence about the connection, unread count. -->
 <script lang="ts">
+  import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
   import { connectionMood, groupLine, groupName } from "../groups";
+  import { groupMenu } from "../menus";
   import { phonesToLookAt } from "../phones";
   import { t } from "../text";
   import Avatar from "./Avatar.svelte";
@@ -42,7 +44,8 @@
     {#each groups as group (group.id)}
       {@const name = groupName(group)}
       <li>
-        <button type="button" class="group" aria-current={group.id === chosen ? "page" : undefined} onclick={() => desk.openGroup(group.id)} data-testid="group" data-group={group.id}>
+        <button type="button" class="group" aria-current={group.id === chosen ? "page" : undefined} onclick={() => desk.openGroup(group.id)}
+          oncontextmenu={(event) => contextMenu.open(event, groupMenu(desk, group))} data-testid="group" data-group={group.id}>
           <Avatar id={group.id} {name} shape="group" />
           <span class="words">
             <bdi class="name">{name}</bdi>
@@ -107,6 +110,7 @@
   }
 
   ul {
+    position: relative;
     overflow: auto;
     min-height: 0;
     padding: 0.1875rem 0.5rem;
@@ -171,6 +175,7 @@
   }
 
   .tools {
+    margin-inline-start: auto;
     display: flex;
     flex: none;
   }

@@ -4,12 +4,13 @@
   import type { AppError } from "../bindings/AppError";
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { groupName } from "../groups";
-  import { GROUP_NAME_BYTES_MAX } from "../names";
+  import { canPair, groupName } from "../groups";
+  import { nameProblem } from "../name_problem";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
+  import NameField from "./NameField.svelte";
 
   interface Props {
     group: GroupView;
@@ -21,12 +22,18 @@
   let failure = $state.raw<AppError | null>(null);
   let field: HTMLInputElement | undefined = $state();
   let opener: HTMLButtonElement | undefined = $state();
-  const bytes = $derived(new TextEncoder().encode(typed?.trim() ?? "").length);
-  const problem = $derived(bytes > GROUP_NAME_BYTES_MAX ? t("name-too-long", { bytes, max: GROUP_NAME_BYTES_MAX }) : null);
+  const problem = $derived(nameProblem(typed ?? ""));
+
+  $effect(() => {
+    if (desk.groupAction !== "rename") return;
+    desk.groupAction = null;
+    void edit();
+  });
 
   async function edit(): Promise<void> {
     typed = group.name;
     await tick();
+    field?.focus();
     field?.select();
   }
 
@@ -40,7 +47,7 @@
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     const name = typed?.trim() ?? "";
-    if (name === "" || problem !== null) return;
+    if (problem !== null) return;
     failure = await attempt(() => desk.api.renameGroup(group.id, name));
     if (failure !== null) return;
     desk.say(t("group-renamed", { group: name }));
@@ -57,7 +64,7 @@
 {#if typed === null}
   <div class="shown">
     <p><span class="hint">{t("group-name")}</span><bdi>{groupName(group)}</bdi></p>
-    {#if group.status === "member"}
+    {#if canPair(group)}
       <button type="button" class="icon-button" bind:this={opener} aria-label={t("group-rename")} title={t("group-rename")} onclick={edit} data-testid="rename-group">
         <Icon name="pen" />
       </button>
@@ -65,15 +72,10 @@
   </div>
 {:else}
   <form class="stack" onsubmit={save}>
-    <label class="field">
-      <span>{t("group-name")}</span>
-      <input class="input" bind:this={field} bind:value={typed} onkeydown={handleKey} aria-invalid={problem !== null} aria-describedby="group-name-hint"
-        autocomplete="off" data-testid="group-name" />
-      <span class="hint" id="group-name-hint" aria-live="polite">{problem ?? t("group-name-hint")}</span>
-    </label>
+    <NameField bind:value={typed} bind:field label={t("group-name")} hint={t("group-name-hint")} onkeydown={handleKey} testid="group-name" />
     {#if failure}<ErrorText error={failure} />{/if}
     <div class="row">
-      <button type="submit" class="button primary" disabled={typed.trim() === "" || problem !== null} data-testid="save-group-name">{t("save")}</button>
+      <button type="submit" class="button primary" disabled={problem !== null} data-testid="save-group-name">{t("save")}</button>
       <button type="button" class="button" onclick={end}>{t("cancel")}</button>
     </div>
   </form>

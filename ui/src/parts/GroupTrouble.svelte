@@ -3,11 +3,13 @@
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { clockSentence } from "../groups";
+  import { absentRelayOwner, canPair, clockSentence, connectionAction } from "../groups";
   import { cleanName } from "../names";
+  import { attempt } from "../state.svelte";
   import { t } from "../text";
   import Icon from "./Icon.svelte";
   import Notice from "./Notice.svelte";
+  import StaleRequest from "./add_device/StaleRequest.svelte";
 
   interface Props {
     group: GroupView;
@@ -26,8 +28,23 @@
   /** Whether leaving may be the way on; that is asked for beside the members. */
   const isAdrift = $derived(group.cohesion === "admissionVoid" || group.cohesion === "cutOff");
   const clockOff = $derived(clockSentence(group));
+  const isRelayOff = $derived(group.relayIsHere && desk.view?.relay.state === "off");
+
+  async function startRelay(): Promise<void> {
+    desk.trouble = await attempt(() => desk.api.setRelayRunning(true));
+  }
 </script>
 
+{#if canPair(group) && isRelayOff}
+  <div class="caution in-column" data-testid="relay-off-banner">
+    <Icon name="relay" />
+    <p>{t("relay-off-banner")}</p>
+    <button type="button" class="button small" onclick={startRelay} data-testid="start-relay">{t("phones-start-relay")}</button>
+  </div>
+{:else if canPair(group) && absentRelayOwner(group) !== null}
+  <div class="caution in-column" role="status" data-testid="relay-advice"><Icon name="relay" /><p>{connectionAction(group)}</p></div>
+{/if}
+{#if canPair(group)}<div class="in-column"><StaleRequest {group} offersCode /></div>{/if}
 {#if group.foundAgain !== null}
   <div class="in-column">
     <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />

@@ -6,6 +6,7 @@
   import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
+  import MatchButtons from "./add_device/MatchButtons.svelte";
   import Avatar from "./Avatar.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
@@ -35,60 +36,39 @@
 
   async function answer(request: JoinRequestView, accepts: boolean): Promise<void> {
     busy = request.id;
-    failure = await attempt(() =>
-      accepts ? desk.api.acceptRequest(group, request.id) : desk.api.dismissRequest(group, request.id),
-    );
+    const [id, isLast] = [group, requests.length === 1];
+    failure = await attempt(async () => {
+      if (accepts) return desk.api.acceptRequest(id, request.id);
+      await desk.api.dismissRequest(id, request.id);
+      // Somebody else may know the invitation, and the declined device can't use it again.
+      if (isLast) await desk.api.cancelPairing(id);
+    });
     busy = null;
   }
 </script>
 
-<section class="stack" bind:this={list} aria-labelledby="requests-title">
-  <h2 id="requests-title">{t("requests-title")}</h2>
+<section class="stack" bind:this={list} aria-label={t("requests-title")}>
   {#if failure}<ErrorText error={failure} />{/if}
   {#each requests as request (request.id)}
     {@const name = cleanName(request.name)}
     <article class="card stack" aria-label={name} data-testid="join-request">
       <div class="who">
         <Avatar id={request.id} {name} shape="member" />
-        <p><bdi class="name">{name}</bdi><br /><span class="hint">{t("request-compare")}</span></p>
+        <h2>{t("request-compare", { name })}</h2>
       </div>
-      <Words words={request.words} size="small" />
+      <Words words={request.words} size={requests.length === 1 ? "big" : "small"} />
       {#if request.looksLike}
         <div class="caution" data-testid="looks-like"><Icon name="failed" /><p>{t("request-looks-like", { member: cleanName(request.looksLike) })}</p></div>
       {/if}
-      <div class="row">
-        <button type="button" class="button primary" disabled={busy !== null} onclick={() => answer(request, true)} data-testid="accept">
-          {t("request-accept")}
-        </button>
-        <button type="button" class="button" disabled={busy !== null} onclick={() => answer(request, false)} data-testid="dismiss">
-          {t("request-dismiss")}
-        </button>
-      </div>
+      <MatchButtons disabled={busy !== null} onanswer={(isMatch) => answer(request, isMatch)} testids={["accept", "dismiss"]} />
     </article>
-  {:else}
-    <p class="none hint">{t("requests-none")}</p>
   {/each}
 </section>
 
 <style>
-  section {
-    margin-top: 1.5rem;
-  }
-
   .who {
     display: flex;
     align-items: center;
     gap: 0.75rem;
-  }
-
-  .name {
-    font-size: 1.125rem;
-    font-weight: 650;
-  }
-
-  .none {
-    padding: 1rem 1.25rem;
-    border: 1px dashed var(--edge);
-    border-radius: var(--radius);
   }
 </style>

@@ -6,7 +6,7 @@
   import type { GroupView } from "../bindings/GroupView";
   import type { MemberView } from "../bindings/MemberView";
   import { useDesk } from "../desk";
-  import { canPair, memberCount, MEMBERS_MAX } from "../groups";
+  import { canPair, deviceCount, memberCount, MEMBERS_MAX } from "../groups";
   import { cleanName } from "../names";
   import { formatAgo, t } from "../text";
   import Avatar from "./Avatar.svelte";
@@ -61,7 +61,7 @@
     <MembershipHistory {group} />
   </Panel>
 {:else}
-  <Panel bind:this={panel} title={t("members-title", { count: memberCount(group) })} testid="members-panel">
+  <Panel bind:this={panel} title={t("members-title", { count: deviceCount(group) })} testid="members-panel">
     <div class="stack">
       <GroupName {group} />
       <ul data-testid="members">
@@ -76,12 +76,23 @@
               </span>
               <span class="forward"><Icon name="forward" size="small" /></span>
             </button>
+            {#if member.phones.length > 0}
+              <ul class="phones">
+                {#each member.phones as phone, index (index)}
+                  <li data-testid="member-phone">
+                    <Icon name="phone" />
+                    <span class="words"><bdi>{cleanName(phone)}</bdi><span class="hint">{t("member-phone", { computer: name })}</span></span>
+                    {#if member.id === group.me.id}<button type="button" class="link" onclick={() => desk.go({ at: "phones" })}>{t("member-phone-manage")}</button>{/if}
+                  </li>
+                {/each}
+              </ul>
+            {/if}
           </li>
         {/each}
       </ul>
       {#if canPair(group)}
         {#if memberCount(group) < MEMBERS_MAX}
-          <button type="button" class="button wide" onclick={() => desk.go({ at: "pair", group: group.id, tab: "show" })} data-testid="pair-from-members">
+          <button type="button" class="button wide" onclick={() => desk.addDevice(group.id)} data-testid="pair-from-members">
             <Icon name="pair" />{t("pair-device")}
           </button>
         {:else}
@@ -96,7 +107,7 @@
 {/if}
 
 <style>
-  li button {
+  .bare {
     display: flex;
     align-items: center;
     gap: 0.75rem;
@@ -106,6 +117,16 @@
 
   li + li {
     border-top: 1px solid var(--line);
+  }
+
+  .phones li {
+    display: flex;
+    align-items: center;
+    gap: 0.75rem;
+    margin-inline-start: 1.5rem;
+    padding: 0.25rem 0.5rem 0.375rem;
+    border: 0;
+    border-inline-start: 2px solid var(--line);
   }
 
   .words {

@@ -3,6 +3,7 @@
      changes its height around it. -->
 <script lang="ts">
   import { tick, untrack } from "svelte";
+  import type { MessageView } from "../bindings/MessageView";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
   import type { Row } from "../list/rows";
   import { t } from "../text";
@@ -31,8 +32,9 @@
     /** Told which position is the newest one on the screen. */
     onseen: (position: number) => void;
     ondetail: (id: string) => void;
+    onmenu: (event: MouseEvent, message: MessageView) => void;
   }
-  const { rows, group, more, newer, unread, start, found, onolder, onnewer, onend, onatend, onseen, ondetail }: Props = $props();
+  const { rows, group, more, newer, unread, start, found, onolder, onnewer, onend, onatend, onseen, ondetail, onmenu }: Props = $props();
 
   const SPARE_PX = 700;
   const NEAR_END_PX = 40;
@@ -40,6 +42,7 @@
   /** How much shows of what stands before the message to begin at; a low window has no room for it. */
   const FIRST_DISTANCE_PX = innerHeight < 500 ? 8 : 140;
   const SEEN_FROM_PX = 48;
+  const PAGE_SHARE = 0.85;
 
   let scroller: HTMLElement | undefined = $state();
   let scrollTop = $state(0);
@@ -49,6 +52,8 @@
   const heights = new Map<string, number>();
   /** What stays where it is: the end, or a row with its distance from the top edge. */
   let anchor: { id: string; distance: number } | null = untrack(() => (start === null ? null : { id: start, distance: FIRST_DISTANCE_PX }));
+  /** The size of the list when the anchor was last held. */
+  let heldSize = "";
 
   const offsets = $derived.by(() => {
     void measured;
@@ -66,6 +71,11 @@
     anchor = null;
     isAtEnd = true;
     void tick().then(holdAnchor);
+  }
+
+  /** Scrolls by most of the visible height. */
+  export function page(direction: 1 | -1): void {
+    scroller?.scrollBy(0, direction * scroller.clientHeight * PAGE_SHARE);
   }
 
   /** Lets reading go on at a row that is drawn. */
@@ -105,7 +115,12 @@
     void tick().then(holdAnchor);
   }
 
+  function size(): string {
+    return [scroller?.clientWidth, scroller?.clientHeight, scroller?.scrollHeight].join();
+  }
+
   function holdAnchor(): void {
+    heldSize = size();
     if (!scroller || isCovered()) return;
     const end = scroller.scrollHeight - scroller.clientHeight;
     let wanted = end;
@@ -131,6 +146,8 @@
 
   function handleScroll(): void {
     if (!scroller || isCovered()) return;
+    // A change of size scrolls too, and says nothing about where the person wants to be.
+    if (size() !== heldSize) return holdAnchor();
     readPlace();
     isAtEnd = !newer && scroller.scrollHeight - scrollTop - viewHeight < NEAR_END_PX;
     onatend(isAtEnd);
@@ -173,7 +190,7 @@
   <div class="scroller" bind:this={scroller} onscroll={handleScroll} tabindex="0" role="region" aria-label={t("messages-label")} data-testid="messages">
     <ol style:padding-top="{spaceAbove}px" style:padding-bottom="{spaceBelow}px">
       {#each drawn as row, index (row.message.id)}
-        <MessageRow {row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} isFound={row.message.id === found} {ondetail} />
+        <MessageRow {row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} isFound={row.message.id === found} {ondetail} {onmenu} />
       {/each}
     </ol>
   </div>
@@ -191,6 +208,7 @@
   }
 
   .scroller {
+    position: relative;
     overflow: auto;
     overflow-anchor: none;
     overscroll-behavior: contain;

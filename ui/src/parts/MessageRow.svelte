@@ -1,5 +1,6 @@
 <!-- One message, with the day or the "new messages" line that begins above it. -->
 <script lang="ts">
+  import type { MessageView } from "../bindings/MessageView";
   import { clock } from "../clock.svelte";
   import type { Row } from "../list/rows";
   import { cleanName } from "../names";
@@ -18,8 +19,9 @@
     /** Whether it was jumped to. */
     isFound: boolean;
     ondetail: (id: string) => void;
+    onmenu: (event: MouseEvent, message: MessageView) => void;
   }
-  const { row, group, place, count, isFound, ondetail }: Props = $props();
+  const { row, group, place, count, isFound, ondetail, onmenu }: Props = $props();
 
   const LATE_MS = 10 * 60_000;
 
@@ -35,7 +37,7 @@
 </script>
 
 <li data-message-id={message.id} data-position={message.position} data-own={message.own} aria-posinset={place} aria-setsize={count}
-  class:own={message.own} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" data-testid="message">
+  class:own={message.own} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => onmenu(event, message)} data-testid="message">
   {#if row.dayMs !== null}
     <h2 class="day" data-testid="day"><span>{formatDay(row.dayMs, clock.todayMs)}</span></h2>
   {/if}

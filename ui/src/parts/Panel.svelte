@@ -41,6 +41,7 @@
 
 <style>
   aside {
+    position: relative;
     scroll-padding-top: 3rem;
     overflow: auto;
     min-height: 0;

@@ -13,9 +13,10 @@
   };
   const desk = useDesk();
   const relay = $derived(desk.view?.relay ?? null);
+  const isUsed = $derived(Boolean(desk.view?.groups.some((group) => group.relayIsHere) || desk.view?.phones.phones.length));
 </script>
 
-{#if relay}
+{#if relay && (relay.state !== "off" || isUsed)}
   <button type="button" class="bare {relay.state}" onclick={() => desk.showRelay()} data-testid="relay-line">
     <Icon name={relay.state === "failed" ? "failed" : "relay"} />
     <span>{t(keys[relay.state], { count: relay.waitingBlobs })}</span>

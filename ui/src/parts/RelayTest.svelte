@@ -22,6 +22,7 @@
   let run = $state<number | null>(null);
   let asked = $state(false);
   let failure = $state.raw<AppError | null>(null);
+  const owner = $derived(of.kind === "group" ? (desk.group(of.group)?.relayOwner ?? null) : null);
   const test = $derived(desk.relayTest !== null && desk.relayTest.run === run ? desk.relayTest : null);
   /** The app tells of the latest test only: nothing more is heard of this one. */
   const isOvertaken = $derived(run !== null && (desk.relayTest?.run ?? 0) > run);
@@ -56,19 +57,25 @@
 {#if test !== null}
   <ol data-testid="test-steps" aria-label={t("test-relay")}>
     {#each test.steps as step (step.name)}
-      {@const trouble = stepTrouble(step)}
+      {@const trouble = stepTrouble(step, owner)}
+      {@const commands = causeCommands(step.cause, owner)}
       <li class={step.state} data-step={step.name} data-state={step.state}>
         <Icon name={signs[step.state]} size="small" />
         <span class="name">{stepName(step)}</span>
         <span class="result">{stepResult(step)}</span>
         {#if trouble}<p data-testid="test-cause" data-cause={step.cause?.code}>{trouble.why}. {trouble.action}</p>{/if}
-        {#each causeCommands(step.cause) as { where, command } (where + command)}
-          <div class="command" data-testid="test-command">
-            <span>{where}</span>
-            <code dir="ltr">{command}</code>
-            <CopyButton text={command} label={t("cause-copy")} small />
-          </div>
-        {/each}
+        {#if commands.length > 0}
+          <details>
+            <summary data-testid="test-commands">{t("cause-commands")}</summary>
+            {#each commands as { where, command } (where + command)}
+              <div class="command" data-testid="test-command">
+                <span>{where}</span>
+                <code dir="ltr">{command}</code>
+                <CopyButton text={command} label={t("cause-copy")} small />
+              </div>
+            {/each}
+          </details>
+        {/if}
       </li>
     {/each}
   </ol>
@@ -101,6 +108,11 @@
   }
 
   li p {
+    grid-column: 2 / -1;
+    font-size: 0.875rem;
+  }
+
+  details {
     grid-column: 2 / -1;
     font-size: 0.875rem;
   }

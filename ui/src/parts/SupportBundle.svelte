@@ -54,6 +54,7 @@
     max-height: 50vh;
     margin: 0;
     padding: 0.75rem;
+    position: relative;
     overflow: auto;
     border: 1px solid var(--line);
     border-radius: var(--radius-small);

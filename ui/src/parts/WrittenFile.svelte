@@ -19,7 +19,7 @@
 </script>
 
 <p role="status" data-testid="{testid}-done"><strong>{text}</strong>
-  {t("backup-counts", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) })}.</p>
+  {t("backup-counts", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) })}</p>
 {@render children()}
 <div class="field">
   <span>{t("backup-done-where")}</span>

@@ -22,11 +22,20 @@ export function pairingCommands(app: SampleState) {
       app.set({ screen: "ready", groups: [...app.view.groups, joiningGroup(false)] });
       return { group: "joining" };
     },
-    words_same: ({ group: id }: Args) => app.change(String(id), { join: { words, confirmed: true, progress: "onRelay" } }),
+    read_dropped_invitation: () => ({ text: LINK }),
+    read_pasted_invitation: () => ({ text: LINK }),
+    rejoin_group: ({ group: id }: Args) => {
+      app.change(String(id), { status: "pendingJoin", join: joiningGroup(false).join });
+      return { group: id };
+    },
+    words_same: ({ group: id }: Args) => app.change(String(id), { join: { words, confirmed: true, progress: "onRelay", refusal: null } }),
     words_different: ({ group: id }: Args) => app.remove(id),
     cancel_join: ({ group: id }: Args) => app.remove(id),
     start_pairing: ({ group: id }: Args) => app.change(String(id), { pairingClosed: null, pairing: { link: LINK, qrSvg: codeSvg, expiresAtMs: Date.now() + CODE_LIFE_MS, requests: [] } }),
-    cancel_pairing: ({ group: id }: Args) => app.change(String(id), { pairing: null, pairingClosed: "cancelled" }),
+    cancel_pairing: ({ group: id }: Args) => {
+      if (app.group(id).pairing !== null) app.change(String(id), { pairing: null, pairingClosed: "cancelled" });
+      app.set({ codes: { ...app.view.codes, given: null } });
+    },
     accept_request: (args: Args) => accept(app, args),
     dismiss_request: ({ group: id, request }: Args) => {
       const { pairing } = app.group(id);

@@ -87,7 +87,7 @@ export function phoneCommands(app: SampleState) {
   };
   return {
     start_phone_pairing: ({ insteadOf }: Args) => {
-      if (app.view.relay.state !== "on") throw refusal("phones-need-relay");
+      if (app.view.relay.state !== "on" && app.view.groups.some((one) => one.relayIsHere)) throw refusal("phones-need-relay");
       change({ on: true, door: "open", port: 24_817, pairingClosed: null, pairing: pairing({ insteadOf: insteadOf === null ? null : String(insteadOf) }) });
     },
     cancel_phone_pairing: () => change({ pairing: null, pairingClosed: "cancelled" }),

@@ -47,7 +47,7 @@ export const settings: SettingsView = {
 export function member(id: string, name: string, isMe = false): MemberView {
   const addedAtMs = Date.now() - 20 * DAY_MS - id.length * DAY_MS;
   const fingerprint = `${id.padEnd(4, "x").slice(0, 4)} 7Q2M 9KDA`.toUpperCase();
-  return { id, name, fingerprint, isMe, addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
+  return { id, name, fingerprint, isMe, phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
 }
 
 export function group(id: string, name: string, others: MemberView[]): GroupView {
@@ -61,6 +61,7 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     relayFoundHost: null,
     foundAgain: null,
     relayIsHere: true,
+    relayOwner: null,
     me: member("me", "Laptop", true),
     members: others,
     pairing: null,
@@ -142,6 +143,8 @@ function sampleGroups(): GroupView[] {
   const devices = group("devices", "My devices", [member("pixel", "Pixel 9"), member("desktop", "Desktop")]);
   const family = group("family", "Family", [member("anna", "Anna"), member("jonas", "Jonas"), member("amira", "أميرة"), member("long", LONG_NAME)]);
   family.unread = 3;
+  family.me.phones = ["Moto g84"];
+  family.members[0]?.phones.push("Anna’s iPhone");
   const many = group("many", "Ten thousand", [member("anna", "Anna"), member("wei", "小伟"), member("jonas", "Jonas")]);
   many.connection = { state: "disconnected", reason: "noAnswer" };
   many.relayHost = "relay.example.org";
@@ -205,6 +208,8 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "found-again") view.groups.forEach((one) => Object.assign(one, { connection: { state: "connected", reason: null }, foundAgain: "192.168.178.40", relayFoundHost: one.relayIsHere ? null : "192.168.178.40" }));
   if (name === "no-network") view.relay = { ...relayOn, addresses: [], isAnnounced: false, devices: 1 };
   if (name === "connection") view.groups.forEach((one) => Object.assign(one, { connection: connectionOf(detail) }, detail === "noRelay" ? { relayHost: "", relayIsHere: false } : {}));
+  if (name === "owner-absent") view.groups.forEach((one) => Object.assign(one, { connection: connectionOf("refused"), relayIsHere: false, relayOwner: "Desktop" }));
+  if (name === "owner-absent") view.relay = relayOff;
   if (name === "status") view.groups.forEach((one) => Object.assign(one, detail === "destroying" ? { status: "destroying" } : { status: "notJoined", statusReason: detail }));
   if (name === "dropped") view.groups.forEach((one) => (one.droppedAdmission = { name: "Pixel 9", reason: detail === "removed" ? "removed" : "groupFull" }));
   if (name === "join" || name === "join-wait") view.groups.unshift(joiningGroup(name === "join-wait", detail));
@@ -226,6 +231,6 @@ export function joiningGroup(confirmed: boolean, progress?: string): GroupView {
   const joining = group("joining", "", []);
   joining.status = "pendingJoin";
   joining.relayIsHere = false;
-  joining.join = progress === "preparing" ? null : { words, confirmed, progress: (progress ?? "onRelay") as JoinView["progress"] };
+  joining.join = progress === "preparing" ? null : { words, confirmed, progress: (progress ?? "onRelay") as JoinView["progress"], refusal: null };
   return joining;
 }

@@ -1,15 +1,19 @@
 <!-- One group: its messages, and where the next one is written. -->
 <script lang="ts">
   import { onMount, tick, untrack } from "svelte";
-  import { asAppError } from "../api";
   import { clock } from "../clock.svelte";
   import type { GroupView } from "../bindings/GroupView";
+  import type { MessageView } from "../bindings/MessageView";
+  import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
   import { canWrite, groupName } from "../groups";
   import { buildRows, firstNewAfter } from "../list/rows";
+  import { messageMenu } from "../menus";
   import { startOfDay, t } from "../text";
+  import { isStrayTyping } from "../text_input";
   import Composer from "../parts/Composer.svelte";
   import ConversationHead from "../parts/ConversationHead.svelte";
+  import DeleteMessage from "../parts/DeleteMessage.svelte";
   import DeliveryDetail from "../parts/DeliveryDetail.svelte";
   import EmptyGroup from "../parts/EmptyGroup.svelte";
   import EndedGroup from "../parts/EndedGroup.svelte";
@@ -18,6 +22,7 @@
   import Notice from "../parts/Notice.svelte";
   import Waiting from "../parts/Waiting.svelte";
   import { MessageSpeech } from "../speech";
+  import { attempt } from "../state.svelte";
 
   interface Props {
     group: GroupView;
@@ -34,6 +39,9 @@
   let list: MessageList | undefined = $state();
   let composer: Composer | undefined = $state();
   let detailOf = $state<string | null>(null);
+  let deleting = $state<number | null>(null);
+  /** The newest position that this window has shown; a phone may have read further. */
+  let shownUpTo = $state(untrack(() => group.lastPosition));
   let start = $state<string | null>(null);
   let found = $state<string | null>(null);
   let isOpened = $state(false);
@@ -46,12 +54,13 @@
     return buildRows(store.rows, store.firstNew, startOfDay);
   });
   const detail = $derived(store.rows.find((message) => message.id === detailOf) ?? null);
+  const unseen = $derived(Math.max(group.unread, store.rows.length - 1 - store.rows.findLastIndex((message) => message.position <= shownUpTo)));
   const isWelcome = $derived(desk.welcome.has(group.id));
 
   onMount(() => {
     void begin();
     if (jumpTo === undefined) composer?.focus();
-    return () => desk.show(null);
+    return () => desk.presence.show(null);
   });
 
   /** Begins at the message that was asked for, or at the first that is new to the person. */
@@ -74,7 +83,9 @@
 
   /** What is drawn before the place to begin at is known would count as seen. */
   async function begin(): Promise<void> {
-    await open().catch((thrown: unknown) => (desk.trouble = asAppError(thrown)));
+    const failure = await attempt(open);
+    // A group that has just gone, as after a cancelled join, leaves the screen by itself.
+    if (failure !== null && failure.code !== "group-unknown" && failure.code !== "closed") desk.trouble = failure;
     isOpened = true;
     await tick();
     if (found !== null) list?.focusRow(found);
@@ -97,10 +108,11 @@
   });
 
   // A notification of what stands on the screen would say nothing new.
-  $effect(() => desk.show(isAtEnd && !store.newer && !isCovered ? group.id : null));
+  $effect(() => desk.presence.show(isAtEnd && !store.newer && !isCovered ? group.id : null));
 
   function handleSeen(position: number): void {
     lastSeen = position;
+    shownUpTo = Math.max(shownUpTo, position);
     markSeen();
   }
 
@@ -131,9 +143,27 @@
     store.firstNew = null;
     void showEnd();
   }
+
+  function handleMenu(event: MouseEvent, message: MessageView): void {
+    const show = (dialog: "details" | "delete"): void => {
+      if (dialog === "details") detailOf = message.id;
+      else deleting = message.position;
+    };
+    contextMenu.open(event, messageMenu(desk, message, event.target, show));
+  }
+
+  /** Wherever the focus is, typing goes to the composer and the page keys to the messages. */
+  function handleKey(event: KeyboardEvent): void {
+    if (isCovered || event.defaultPrevented || document.querySelector("dialog[open], [role=menu]")) return;
+    if (isStrayTyping(event)) return composer?.focus();
+    const isPageKey = event.key === "PageUp" || event.key === "PageDown";
+    if (!isPageKey || (event.target instanceof Element && event.target.closest("aside, nav"))) return;
+    event.preventDefault();
+    list?.page(event.key === "PageUp" ? -1 : 1);
+  }
 </script>
 
-<svelte:window onfocus={markSeen} />
+<svelte:window onfocus={markSeen} onkeydown={handleKey} />
 
 <main aria-label={groupName(group)}>
   <ConversationHead {group} />
@@ -142,17 +172,20 @@
   {:else if rows.length === 0}
     <EmptyGroup {group} />
   {:else}
-    <MessageList bind:this={list} {rows} group={group.id} more={store.more} newer={store.newer} unread={group.unread} {start} {found} onolder={() => void store.loadOlder()}
-      onnewer={() => void store.loadNewer()} onend={() => void showEnd()} onatend={handleAtEnd} onseen={handleSeen} ondetail={(id) => (detailOf = id)} />
+    <MessageList bind:this={list} {rows} group={group.id} more={store.more} newer={store.newer} unread={unseen} {start} {found} onolder={() => void store.loadOlder()}
+      onnewer={() => void store.loadNewer()} onend={() => void showEnd()} onatend={handleAtEnd} onseen={handleSeen} ondetail={(id) => (detailOf = id)} onmenu={handleMenu} />
   {/if}
-  <div class="write">
+  <div class="notices">
     <div class="in-column">
       {#if isWelcome}<Notice text={t("paired")} onclose={() => desk.endWelcome(group.id)} testid="paired" />{/if}
+      {#if desk.notice !== null}<Notice text={desk.notice} onclose={() => (desk.notice = null)} testid="notice" />{/if}
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
     </div>
     <GroupTrouble {group} />
+    {#if isOpened && rows.length > 0 && group.status === "new"}<p class="hint in-column kept" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
+  </div>
+  <div class="write">
     {#if canWrite(group)}
-      {#if isOpened && rows.length > 0 && group.status === "new"}<p class="hint in-column kept" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
       <Composer bind:this={composer} {group} onsent={handleSent} />
     {:else}
       <EndedGroup {group} />
@@ -160,13 +193,21 @@
   </div>
 </main>
 {#if detail?.delivery}<DeliveryDetail group={group.id} message={detail} onclose={() => (detailOf = null)} />{/if}
+{#if deleting !== null}<DeleteMessage group={group.id} position={deleting} onclose={() => (deleting = null)} />{/if}
 
 <style>
   main {
     display: grid;
-    grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+    grid-template: auto minmax(0, 1fr) minmax(0, auto) auto / minmax(0, 1fr);
     height: 100%;
     min-height: 0;
+  }
+
+  /* In a low window these scroll, and the composer stays on the screen. */
+  .notices {
+    position: relative;
+    max-height: 40vh;
+    overflow: auto;
   }
 
   .kept {

@@ -35,7 +35,7 @@
   </div>
 </main>
 {#if asking === "restore"}
-  <RestoreBackup onclose={() => (asking = null)} onrestored={() => (asking = null)} />
+  <RestoreBackup onclose={() => (asking = null)} onrestored={(what) => { asking = null; desk.notice = what; }} />
 {:else if asking === "export"}
   <Export onclose={() => (asking = null)} />
 {/if}

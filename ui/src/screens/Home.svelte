@@ -13,10 +13,11 @@
   import RetireGroup from "../parts/RetireGroup.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
   import About from "./About.svelte";
+  import AddDevice from "./AddDevice.svelte";
   import Conversation from "./Conversation.svelte";
   import Issues from "./Issues.svelte";
   import Join from "./Join.svelte";
-  import Pair from "./Pair.svelte";
+  import JoinForm from "./JoinForm.svelte";
   import Phones from "./Phones.svelte";
   import Search from "./Search.svelte";
   import Settings from "./Settings.svelte";
@@ -42,19 +43,17 @@
     placeElement?.scrollTo(0, 0);
   });
 
+  // Escape would otherwise close a panel that nobody sees.
+  $effect(() => {
+    if (desk.panel === "members" && !isPanelShown) desk.panel = null;
+  });
+
   // What something outside leads to is not to wait behind a question about something else.
   $effect.pre(() => {
     if (desk.arrivedAt === null) return;
     for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[open]")) dialog.close();
   });
-
-  function handleKey(event: KeyboardEvent): void {
-    if (event.key !== "Escape" || event.defaultPrevented || document.querySelector("dialog[open]")) return;
-    desk.closePanel();
-  }
 </script>
-
-<svelte:window onkeydown={handleKey} />
 
 <div class="home" class:listed={desk.isListShown} class:paneled={isPanelShown}>
   <div class="list"><GroupList /></div>
@@ -67,7 +66,9 @@
     {/if}
     {#if desk.view?.codes.lost}<div class="failure"><LostCode /></div>{/if}
     {#if place.at === "pair"}
-      <Pair group={place.group} tab={place.tab} invitation={place.invitation ?? ""} />
+      {#key place.group}<AddDevice {group} tab={place.tab} insteadOf={place.insteadOf ?? null} />{/key}
+    {:else if place.at === "join"}
+      <JoinForm group={place.group} invitation={place.invitation ?? ""} />
     {:else if place.at === "about"}
       <About />
     {:else if place.at === "issues"}
@@ -107,6 +108,7 @@
   }
 
   .home > div {
+    position: relative;
     min-height: 0;
     overflow: hidden;
   }
@@ -114,6 +116,7 @@
   .home > .place {
     display: grid;
     grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr);
+    position: relative;
     overflow: auto;
   }
 

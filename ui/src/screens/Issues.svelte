@@ -28,8 +28,8 @@
 
   // What is on the screen calls for nobody.
   $effect(() => {
-    desk.showIssues(!isCovered);
-    return () => desk.showIssues(false);
+    desk.presence.showIssues(!isCovered);
+    return () => desk.presence.showIssues(false);
   });
 
   /** The focus goes to what took the place of the one that went. */

@@ -13,6 +13,7 @@
   import RelayTest from "../parts/RelayTest.svelte";
   import Waiting from "../parts/Waiting.svelte";
   import Words from "../parts/Words.svelte";
+  import MatchButtons from "../parts/add_device/MatchButtons.svelte";
 
   interface Props {
     group: GroupView;
@@ -27,12 +28,14 @@
     onRelay: "join-wait-accept",
     admitted: "join-wait-finish",
   } as const;
+  const refusalKeys = { closed: "join-refused-closed", used: "join-refused-used", declined: "join-refused-declined" } as const;
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   const isConfirmed = $derived(group.join?.confirmed ?? false);
   const progress = $derived(group.join?.progress);
   const isRefused = $derived(progress === "refused");
+  const refusedKey = $derived(group.join?.refusal ? refusalKeys[group.join.refusal] : "join-refused-relay");
   const isReached = $derived(connectionMood(group) === "good");
 
   async function run(work: () => Promise<void>): Promise<void> {
@@ -43,7 +46,7 @@
 </script>
 
 <main class="sheet-page stack" aria-labelledby="page-title">
-  <PageHead title={isRefused ? t("join-refused-title") : isConfirmed ? t("join-wait-title") : t("join-title")} {onback} />
+  <PageHead title={isRefused ? t(refusedKey) : isConfirmed ? t("join-wait-title") : t("join-title")} {onback} />
   {#if failure}<ErrorText error={failure} />{/if}
   {#if group.join === null}
     <Waiting text={t("join-preparing")} />
@@ -52,28 +55,24 @@
     <Words words={group.join.words} size={isConfirmed ? "small" : "big"} />
   {/if}
   {#if group.join !== null && !isConfirmed && !isRefused}
-    <div class="row answers">
-      <button type="button" class="button primary" disabled={busy} onclick={() => run(() => desk.api.wordsSame(group.id))} data-testid="words-same">
-        {t("words-same")}
-      </button>
-      <button type="button" class="button" disabled={busy} onclick={() => run(() => desk.api.wordsDifferent(group.id))} data-testid="words-different">
-        {t("words-different")}
-      </button>
-    </div>
+    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.wordsSame(group.id) : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
     <p class="hint">{t("words-different-about")}</p>
   {/if}
   {#if isRefused}
-    <div class="caution" role="status" data-testid="join-refused"><Icon name="failed" /><p>{t("join-wait-refused")}</p></div>
+    <div class="caution" role="status" data-testid="join-refused"><Icon name="failed" /><p>{t(`${refusedKey}.about`)}</p></div>
   {:else if isConfirmed && progress && progress !== "refused"}
     <Waiting text={t(waitKeys[progress])} />
   {/if}
+  {#if progress === "onRelay"}<p class="hint">{t("join-no-words")}</p>{/if}
   {#if !isReached}<p class="hint" role="status">{connectionSentence(group)}</p>{/if}
   {#if connectionMood(group) === "trouble"}<RelayTest of={{ kind: "group", group: group.id }} />{/if}
   <div class="end">
-    <button type="button" class="button" class:quiet={!isRefused} class:primary={isRefused} disabled={busy} onclick={() => run(() => desk.api.cancelJoin(group.id))} data-testid="cancel-join">
+    {#if group.status === "pendingJoin"}
+      <button type="button" class="button" class:quiet={!isRefused} class:primary={isRefused} onclick={() => desk.go({ at: "join", group: group.id })} data-testid="enter-new-code">{t("join-new-code")}</button>
+    {/if}
+    <button type="button" class="button" class:quiet={!isRefused} disabled={busy} onclick={() => run(() => (progress === "admitted" ? desk.api.wordsDifferent(group.id) : desk.api.cancelJoin(group.id)))} data-testid="cancel-join">
       {t("join-cancel")}
     </button>
-    {#if !isRefused}<span class="hint">{t("join-cancel-about")}</span>{/if}
   </div>
 </main>
 
@@ -87,12 +86,6 @@
 
   .lead p {
     flex: 1 1 16rem;
-  }
-
-  .answers .button {
-    min-width: 8rem;
-    min-height: 3rem;
-    font-size: 1.0625rem;
   }
 
   .end {

@@ -15,9 +15,10 @@
   const desk = useDesk();
   const { search } = desk;
   let field: HTMLInputElement | undefined = $state();
+  const fold = (text: string): string => text.toLowerCase().normalize("NFKD").replace(/[\u0300-\u036f]/g, "");
   const isEmpty = $derived(search.text.trim() === "");
-  const wanted = $derived(search.text.trim().toLocaleLowerCase());
-  const groups = $derived(isEmpty ? [] : (desk.view?.groups ?? []).filter((group) => groupName(group).toLocaleLowerCase().includes(wanted)));
+  const wanted = $derived(fold(search.text.trim()));
+  const groups = $derived(isEmpty ? [] : (desk.view?.groups ?? []).filter((group) => fold(groupName(group)).includes(wanted)));
   const isNothing = $derived(search.answered !== null && search.hits.length === 0 && groups.length === 0 && !search.busy);
 
   onMount(() => {

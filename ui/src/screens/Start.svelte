@@ -1,12 +1,13 @@
 <!-- The first screen, and later the page that adds a group: one name, two ways on. -->
 <script lang="ts">
-  import { tick } from "svelte";
+  import { onMount, tick } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import { useDesk } from "../desk";
+  import { nameProblem } from "../name_problem";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import ErrorText from "../parts/ErrorText.svelte";
-  import Icon from "../parts/Icon.svelte";
+  import NameField from "../parts/NameField.svelte";
   import PageHead from "../parts/PageHead.svelte";
   import Picture from "../parts/Picture.svelte";
   import RelayChoice from "../parts/RelayChoice.svelte";
@@ -15,45 +16,54 @@
   import Seal from "../parts/Seal.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
 
-  const NAME_BYTES_MAX = 64;
   const desk = useDesk();
   const isFirst = $derived(desk.view?.screen === "firstStart");
   let name = $state(desk.deviceName);
+  let groupName = $state("");
   let address = $state<string | null>(null);
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   let isRestoring = $state(false);
+  let nameField: HTMLInputElement | undefined = $state();
   let starter: HTMLButtonElement | undefined = $state();
 
-  const nameProblem = $derived.by(() => {
-    if (name.trim() === "") return t("name-empty");
-    const bytes = new TextEncoder().encode(name.trim()).length;
-    return bytes > NAME_BYTES_MAX ? t("name-too-long", { bytes, max: NAME_BYTES_MAX }) : null;
+  const isNamed = $derived(nameProblem(name) === null);
+  const canStart = $derived(isNamed && !busy && address?.trim() !== "" && (groupName === "" || nameProblem(groupName) === null));
+
+  onMount(() => {
+    nameField?.focus();
+    nameField?.select();
   });
 
   async function start(): Promise<void> {
-    if (nameProblem !== null || busy) return;
+    if (!canStart) return;
     busy = true;
     const relay = address === null ? { kind: "thisComputer" as const } : { kind: "address" as const, address: address.trim() };
+    const wanted = groupName;
     failure = await attempt(async () => {
       const { group } = await desk.api.startGroup({ deviceName: name.trim(), relay });
-      desk.go({ at: "pair", group, tab: "show" });
+      desk.addDevice(group);
+      if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
     });
     busy = false;
     if (failure !== null) await tick().then(() => starter?.scrollIntoView({ block: "nearest" }));
   }
 
   // The first screen is gone by then; its place is left for the first group that came back.
-  function showRestored(): void {
+  function showRestored(what: string): void {
     isRestoring = false;
     const first = desk.view?.groups[0];
     if (first !== undefined) desk.openGroup(first.id);
+    desk.notice = what;
+  }
+
+  function startOnEnter(event: KeyboardEvent): void {
+    if (event.key === "Enter" && !event.isComposing) void start();
   }
 
   function join(): void {
-    if (nameProblem !== null) return;
     desk.typedName = isFirst ? name.trim() : null;
-    desk.go({ at: "pair", group: null, tab: "enter" });
+    desk.go({ at: "join", group: null });
   }
 </script>
 
@@ -69,12 +79,7 @@
       </header>
       {#if desk.view?.failure}<ErrorText error={desk.view.failure} /><RetireGroup />{/if}
       <LostCode />
-      <label class="field">
-        <span>{t("name-label")}</span>
-        <input class="input name" bind:value={name} autocomplete="off" spellcheck="false" data-testid="device-name"
-          aria-invalid={nameProblem !== null} aria-describedby="name-hint" />
-        <span class="hint" class:problem={nameProblem !== null} id="name-hint" aria-live="polite">{nameProblem ?? t("name-hint")}</span>
-      </label>
+      <NameField bind:value={name} bind:field={nameField} label={t("name-label")} hint={t("name-hint")} testid="device-name" />
     {:else}
       <PageHead title={t("start-title")} onback={() => desk.back()} />
     {/if}
@@ -84,23 +89,19 @@
         <div class="title"><h2 id="way-start">{t("way-start")}</h2><Picture name="start" /></div>
         <p class="hint">{t("way-start-about")}</p>
         <div class="stack">
+          {#if !isFirst}<NameField bind:value={groupName} bind:field={nameField} label={t("group-name")} hint={t("group-name-new-hint")} isOptional onkeydown={startOnEnter} testid="new-group-name" />{/if}
           <RelayChoice bind:address />
           {#if failure}<ErrorText error={failure} />{/if}
         </div>
-        <button type="button" class="button primary" bind:this={starter} onclick={start} data-testid="start-group"
-          disabled={busy || nameProblem !== null || address?.trim() === ""}>
+        <button type="button" class="button primary" bind:this={starter} onclick={start} data-testid="start-group" disabled={!canStart}>
           {busy ? t("start-group-busy") : t("start-group")}
         </button>
       </section>
       <section class="card stack" aria-labelledby="way-join">
         <div class="title"><h2 id="way-join">{t("way-join")}</h2><Picture name="join" /></div>
         <p class="hint">{t("way-join-about")}</p>
-        <ul class="forms">
-          <li><Icon name="copy" />{t("way-join-link")}</li>
-          <li><Icon name="picture" />{t("way-join-picture")}</li>
-          <li><Icon name="pen" />{t("way-join-typed")}</li>
-        </ul>
-        <button type="button" class="button" onclick={join} disabled={nameProblem !== null} data-testid="join-with-code">{t("join-with-code")}</button>
+        <div></div>
+        <button type="button" class="button" onclick={join} disabled={!isNamed} data-testid="join-with-code">{t("join-with-code")}</button>
       </section>
     </div>
     <div class="row back">
@@ -143,16 +144,6 @@
     scroll-margin-bottom: 1.5rem;
   }
 
-  .name {
-    max-width: 26rem;
-    font-size: 1.125rem;
-  }
-
-  .problem {
-    color: var(--bad);
-    font-weight: 550;
-  }
-
   .ways {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(min(100%, 17rem), 1fr));
@@ -178,20 +169,7 @@
     gap: 1rem;
   }
 
-  .forms {
-    display: grid;
-    align-content: start;
-    gap: 0.375rem;
-  }
-
   .back .button {
     padding-inline: 0.25rem;
-  }
-
-  .forms li {
-    display: flex;
-    align-items: center;
-    gap: 0.625rem;
-    min-height: 2rem;
   }
 </style>

@@ -1,5 +1,7 @@
 //! The codes as the window shows them.
 
+use std::collections::BTreeSet;
+
 use sealpost_engine::core::hand_over::{HandOverEnd, Stage};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
@@ -55,41 +57,38 @@ fn code_view(one: &HandedOver) -> CodeView {
     }
 }
 
-/// The relays that the groups of this profile use, and those that announce themselves on this
-/// network with a door for codes; none that is on this computer.
+/// The relays on this network that serve codes, then those of this profile's groups; none that is
+/// on this computer. An announcement comes first because it names the port.
 pub(in crate::controller) fn known_relays(
     state: &State,
     found: &[FoundRelay],
 ) -> Vec<CodeRelayView> {
+    let nearby = found.iter().filter_map(|one| {
+        let (key, web) = (*one.relay.public_key(), one.web.clone()?);
+        Some((key, web, CodeRelayKind::Found, one.name.clone()))
+    });
+    let of_groups = state.groups.values().filter_map(|group| {
+        let relay = group.engine.relay()?;
+        let (kind, name) = match group.relay_owner() {
+            Some(owner) => (CodeRelayKind::Member, owner),
+            None => (
+                CodeRelayKind::Group,
+                group.engine.group_name().unwrap_or_default(),
+            ),
+        };
+        Some((
+            *relay.public_key(),
+            RelayUrl::of_relay(&relay).ok()?,
+            kind,
+            name,
+        ))
+    });
+    let mut keys = BTreeSet::from_iter(state.relay.public_key());
     let mut relays: Vec<CodeRelayView> = Vec::new();
-    let here = state.relay.public_key();
-    for group in state.groups.values() {
-        let relay = group.engine.relay();
-        let relay = relay.filter(|relay| Some(*relay.public_key()) != here);
-        let Some(url) = relay.and_then(|relay| RelayUrl::of_relay(&relay).ok()) else {
-            continue;
-        };
-        let known = url.to_spoken();
-        if relays.iter().all(|one| one.relay != known) {
-            relays.push(CodeRelayView {
-                relay: known,
-                kind: CodeRelayKind::Group,
-                name: group.engine.group_name().unwrap_or_default(),
-            });
-        }
-    }
-    for one in found {
-        let is_here = Some(*one.relay.public_key()) == here;
-        let Some(web) = one.web.as_ref().filter(|_| !is_here) else {
-            continue;
-        };
-        let known = web.to_spoken();
-        if relays.iter().all(|one| one.relay != known) {
-            relays.push(CodeRelayView {
-                relay: known,
-                kind: CodeRelayKind::Found,
-                name: one.name.clone(),
-            });
+    for (key, url, kind, name) in nearby.chain(of_groups) {
+        let relay = url.to_spoken();
+        if keys.insert(key) && relays.iter().all(|one| one.relay != relay) {
+            relays.push(CodeRelayView { relay, kind, name });
         }
     }
     relays

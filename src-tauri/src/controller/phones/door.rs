@@ -123,7 +123,6 @@ impl Controller {
 
     /// The relay is about to stop: no phone comes in any more, and no link is served.
     pub(in crate::controller) async fn part_phones_from_relay(&self) {
-        self.end_codes_here(None).await;
         self.end_pairing(PhonePairingClosed::DoorClosed).await;
         let mut state = self.state();
         let slot = &mut state.phones;
@@ -148,8 +147,6 @@ impl Controller {
             transport.until_claimed(&links.known_mailboxes()).await;
             end_unknown_mailboxes(relay, &links).await;
         }
-        // What was opened for codes alone makes room.
-        self.end_codes_here(Some(relay)).await;
         let door = match self.open_a_port(relay).await {
             Ok(()) => Door::Open,
             Err(error) => Door::Failed(error),
@@ -194,8 +191,7 @@ impl Controller {
         name.into_iter().collect()
     }
 
-    async fn close_door(&self) {
-        self.end_codes_here(None).await;
+    pub(super) async fn close_door(&self) {
         let relay = {
             let mut state = self.state();
             state.phones.door = Door::Closed;

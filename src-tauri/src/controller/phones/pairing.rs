@@ -35,6 +35,13 @@ pub(super) struct Pairing {
     drawn: Option<DrawnCode>,
 }
 
+/// What was switched on only to show a code, and is switched off again if no phone comes.
+#[derive(Default)]
+pub(super) struct SwitchedOn {
+    relay: bool,
+    port: bool,
+}
+
 /// Follows the links until they are closed: what the window shows of them and of a pairing doesn't
 /// wait for what phones are told.
 pub(super) async fn follow(app: Weak<Shared>, links: Links, mut events: LinksEvents) {
@@ -51,7 +58,8 @@ pub(super) async fn follow(app: Weak<Shared>, links: Links, mut events: LinksEve
 }
 
 impl Controller {
-    /// Shows a code to a phone. One that is shown stays: it may be on its way to a phone.
+    /// Shows a code to a phone. One that is shown stays: it may be on its way to a phone. Starts
+    /// this computer's relay, unless something uses that and the person has switched it off.
     ///
     /// # Errors
     ///
@@ -64,7 +72,11 @@ impl Controller {
         }
         let (profile, keys) = self.opened()?;
         if self.state().relay.running().is_none() {
-            return Err(AppErrorCode::PhonesNeedRelay.into());
+            if self.is_relay_used() {
+                return Err(AppErrorCode::PhonesNeedRelay.into());
+            }
+            self.run_or_stop(true).await?;
+            self.state().phones.switched_on.relay = true;
         }
         let host = self.state().relay.host(&self.shared.setup);
         let host = host.ok_or(AppErrorCode::PhonesNeedNetwork)?;
@@ -73,6 +85,8 @@ impl Controller {
             None => None,
         };
         let links = self.make_links(&profile, &keys).await?;
+        let was_off = !self.state().phones.settings.on;
+        self.state().phones.switched_on.port |= was_off;
         self.change_phones(|settings| settings.on = true)?;
         self.let_phones_in(&profile).await;
         self.door_answer()?;
@@ -112,11 +126,33 @@ impl Controller {
     ///
     /// # Errors
     ///
-    /// None; a command like the others.
+    /// What keeps the profile from being written.
     pub async fn cancel_phone_pairing(&self) -> Result<(), AppError> {
         let _lifecycle = self.shared.lifecycle.lock().await;
+        let step = self.phones_view(&self.state()).pairing.map(|one| one.step);
         self.end_pairing(PhonePairingClosed::Cancelled).await;
+        let switched_on = std::mem::take(&mut self.state().phones.switched_on);
+        // A phone that has used the code learns through the port that the pairing is over.
+        let is_unused = matches!(
+            step,
+            None | Some(PhonePairingStep::Preparing | PhonePairingStep::Code)
+        );
+        if is_unused && switched_on.port {
+            self.change_phones(|settings| settings.on = false)?;
+            self.close_door().await;
+            self.changed();
+        }
+        if is_unused && switched_on.relay && !self.is_relay_used() {
+            self.run_or_stop(false).await?;
+        }
         Ok(())
+    }
+
+    /// Whether a group or a phone depends on this computer's relay.
+    fn is_relay_used(&self) -> bool {
+        let state = self.state();
+        let here = state.groups_on_relay_here();
+        !state.phones.settings.phones.is_empty() || state.groups.keys().any(|id| here.contains(id))
     }
 
     /// Lets the phone in whose digits are the same.
@@ -262,7 +298,12 @@ impl Controller {
     }
 
     fn note_pairing_end(&self, end: PhonePairingClosed) {
-        self.state().phones.closed = Some(end);
+        let mut state = self.state();
+        state.phones.closed = Some(end);
+        if end == PhonePairingClosed::Paired {
+            state.phones.switched_on = SwitchedOn::default();
+        }
+        drop(state);
         self.changed();
     }
 

@@ -46,11 +46,6 @@ fn is_open(port: u16) -> bool {
     TcpStream::connect(("127.0.0.1", port)).is_ok()
 }
 
-/// Waits until the door that was opened for codes is closed again.
-pub(super) async fn until_closed(port: u16) {
-    until("the web port is closed", || !is_open(port)).await;
-}
-
 fn word(error: &AppError, name: &str) -> Option<&'static str> {
     match error.args.get(name) {
         Some(ErrorArgument::Word(word)) => Some(word),
@@ -59,7 +54,7 @@ fn word(error: &AppError, name: &str) -> Option<&'static str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_typed_code_leads_to_the_invitation_and_the_door_closes_behind_it() {
+async fn a_typed_code_leads_to_the_invitation() {
     let data = tempfile::tempdir().unwrap();
     let laptop = App::fresh(data.path(), "laptop").await;
     let group = laptop.start_group().await;
@@ -82,7 +77,6 @@ async fn a_typed_code_leads_to_the_invitation_and_the_door_closes_behind_it() {
     .await;
     assert_eq!((used.code, used.failure), (None, None));
     assert!(phone.controller.view().await.codes.taken.is_none());
-    until_closed(port).await;
 
     // The request with its words follows as ever, and takes the code off the screen.
     let pair = Pair::of(laptop, group, data).await;
@@ -110,19 +104,16 @@ async fn guess_wrong(laptop: &App, phone: &App, code: &CodeView) {
     assert_eq!(over.code, None, "a spent code is of no use");
 }
 
-/// Whichever side finds out first has a door to close or not: the other hears of it in any
-/// case, and then nothing listens there any more.
+/// Either side may find out first.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_wrong_code_is_said_on_both_sides_before_the_door_closes() {
+async fn a_wrong_code_is_reported_on_both_sides_every_time() {
     let data = tempfile::tempdir().unwrap();
     let laptop = App::fresh(data.path(), "laptop").await;
     let group = laptop.start_group().await;
     let phone = App::fresh(data.path(), "phone").await;
     for _ in 0..8 {
         let code = start_code(&laptop, &group).await;
-        let port = port_of(&code);
         guess_wrong(&laptop, &phone, &code).await;
-        until_closed(port).await;
     }
 }
 
@@ -147,14 +138,12 @@ async fn a_code_goes_with_its_window_and_a_typed_one_can_be_given_up() {
     let laptop = App::fresh(data.path(), "laptop").await;
     let group = laptop.start_group().await;
     let code = start_code(&laptop, &group).await;
-    let port = port_of(&code);
     let closing = laptop.controller.cancel_pairing(in_group(&group)).await;
     closing.expect("the window closes");
     laptop
         .window
         .until("no code", |view| view.codes.given.is_none())
         .await;
-    until_closed(port).await;
     let again = StartCode {
         group: group.clone(),
         relay: None,
@@ -208,28 +197,24 @@ async fn what_was_begun_is_said_to_be_gone_at_the_next_start_and_only_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_code_ends_with_the_relay_and_moves_to_the_door_of_phones() {
+async fn the_code_port_is_independent_of_phones_and_closes_with_the_relay() {
     let data = tempfile::tempdir().unwrap();
     let laptop = App::fresh(data.path(), "laptop").await;
     let group = laptop.start_group().await;
-    let alone = port_of(&start_code(&laptop, &group).await);
-    let on = SetPhonesOn { on: true };
-    laptop.controller.set_phones_on(on).await.expect("a door");
-    let is_over = |code: &CodeView| code.failure == Some(AppErrorCode::CodeDoorClosed.into());
-    until_given(&laptop, "that it is spent", is_over).await;
-    let phones = laptop.controller.view().await.phones.port;
+    let tablet = App::fresh(data.path(), "tablet").await;
     let code = start_code(&laptop, &group).await;
-    assert_eq!(port_of(&code), phones);
-    assert!(alone == phones || !is_open(alone));
+    let on = SetPhonesOn { on: true };
+    laptop.controller.set_phones_on(on).await.unwrap();
+    let typed = take(code.code.as_ref().unwrap(), &code.relay);
+    assert!(tablet.controller.take_code(typed).await.is_ok());
+    let port = port_of(&start_code(&laptop, &group).await);
+    assert_eq!(port, port_of(&code));
+
     let off = SetRelayRunning { on: false };
     laptop.controller.set_relay_running(off).await.unwrap();
+    let is_over = |code: &CodeView| code.failure == Some(AppErrorCode::CodeDoorClosed.into());
     until_given(&laptop, "that it is spent", is_over).await;
-    // Phones' own door isn't closed behind a code.
-    let on = SetRelayRunning { on: true };
-    laptop.controller.set_relay_running(on).await.unwrap();
-    start_code(&laptop, &group).await;
-    laptop.controller.cancel_code().unwrap();
-    assert!(is_open(phones));
+    until("the port is closed", || !is_open(port)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4,7 +4,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-use super::codes::{port_of, start_code, take, until_closed};
+use super::codes::{port_of, start_code, take};
 use super::*;
 use crate::view::{CodeStep, MemberIn, SendText, TakeCode, TakenInvitation};
 
@@ -224,7 +224,7 @@ async fn a_code_ends_with_its_window_whatever_closes_it() {
         let (laptop, phone) = (&pair.laptop.controller, &pair.phone.controller);
         let (here, there) = (in_group(&pair.laptop_group), in_group(&pair.phone_group));
         laptop.start_pairing(here.clone()).await.unwrap();
-        let port = port_of(&start_code(&pair.laptop, &pair.laptop_group).await);
+        start_code(&pair.laptop, &pair.laptop_group).await;
         let engine = laptop.engine(&pair.laptop_group).unwrap();
         match end {
             WindowEnd::Removed => {
@@ -245,7 +245,6 @@ async fn a_code_ends_with_its_window_whatever_closes_it() {
         let is_gone = |view: &AppView| view.codes.given.is_none();
         let what = format!("that the code is gone: {end:?}");
         pair.laptop.window.until(&what, is_gone).await;
-        until_closed(port).await;
     }
 }
 

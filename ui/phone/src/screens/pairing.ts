@@ -63,8 +63,8 @@ function compare(phone: Phone, digits: string): Child[] {
   return [
     code(digits),
     h("p", { class: "hint" }, t("page-digits-about")),
-    button("wide primary", t("page-digits-same"), "same", () => phone.answerDigits(true)),
-    button("wide danger", t("page-digits-different"), "different", () => phone.answerDigits(false)),
+    button("wide primary", t("match-yes"), "same", () => phone.answerDigits(true)),
+    button("wide danger", t("match-no"), "different", () => phone.answerDigits(false)),
   ];
 }
 

@@ -2,7 +2,7 @@
      another one by its name. -->
 <script lang="ts">
   import { onMount, untrack } from "svelte";
-  import type { CodeRelayKind } from "../../bindings/CodeRelayKind";
+  import type { CodeRelayView } from "../../bindings/CodeRelayView";
   import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
   import { t } from "../../text";
@@ -12,13 +12,15 @@
     relay: string;
     /** What else may be chosen, as the value `""`. */
     here?: string | null;
+    /** Whether the code comes from a computer that invites this one. */
+    isForJoining?: boolean;
   }
-  let { relay = $bindable(), here = null }: Props = $props();
+  let { relay = $bindable(), here = null, isForJoining = false }: Props = $props();
 
   const name = $props.id();
   const desk = useDesk();
   const known = $derived(desk.view?.codes.relays ?? []);
-  const kinds: Record<CodeRelayKind, string> = { found: "enter-relay-found", group: "enter-relay-group" };
+  const isLooking = $derived(isForJoining && known.length === 0 && desk.view?.network.state === "looking");
   /** What was typed or chosen before stays, when this comes back. */
   const before = untrack(() => relay);
   const wasKnown = untrack(() => known.some((one) => one.relay === before));
@@ -33,6 +35,13 @@
     return here === null ? (known[0]?.relay ?? "other") : "here";
   });
 
+  /** The address appears only where the name doesn't tell two apart. */
+  function describe({ relay: address, kind, name: called }: CodeRelayView): { title: string; hint: string } {
+    if (kind === "group") return { title: address, hint: t("enter-relay-group", { name: cleanName(called) }) };
+    const isAmbiguous = known.filter((one) => one.name === called).length > 1;
+    return { title: cleanName(called), hint: isAmbiguous ? address : kind === "found" ? t("enter-relay-found") : "" };
+  }
+
   onMount(() => {
     void desk.api.lookForRelays(true);
     return () => void desk.api.lookForRelays(false);
@@ -45,14 +54,15 @@
 
 {#if hasChoice}
   <fieldset data-testid="code-relays">
-    <legend>{t("enter-relay")}</legend>
+    <legend>{isForJoining ? t("enter-computer") : t("enter-relay")}</legend>
     {#if here !== null}
       <label><input type="radio" {name} checked={now === "here"} onchange={() => (chosen = "here")} data-testid="code-relay-here" /><span>{here}</span></label>
     {/if}
     {#each known as one (one.relay)}
+      {@const { title, hint } = describe(one)}
       <label>
         <input type="radio" {name} checked={now === one.relay} onchange={() => (chosen = one.relay)} data-testid="code-relay-known" />
-        <span><bdi class="mono">{one.relay}</bdi> <span class="hint">{t(kinds[one.kind], { name: cleanName(one.name) })}</span></span>
+        <span><bdi class="title">{title}</bdi> <bdi class="hint">{hint}</bdi></span>
       </label>
     {/each}
     <label><input type="radio" {name} checked={now === "other"} onchange={() => (chosen = "other")} data-testid="code-relay-other" /><span>{t("enter-relay-other")}</span></label>
@@ -60,9 +70,9 @@
 {/if}
 {#if now === "other"}
   <label class="field">
-    <span class:visually-hidden={hasChoice}>{t("enter-relay-label")}</span>
+    <span class:visually-hidden={hasChoice}>{isForJoining ? t("enter-computer-label") : t("enter-relay-label")}</span>
     <input class="input mono" bind:value={typed} spellcheck="false" autocomplete="off" autocapitalize="off" data-testid="code-relay" />
-    <span class="hint">{t("enter-relay-hint")}</span>
+    <span class="hint">{isLooking ? t("enter-computer-looking") : t("enter-relay-hint")}</span>
   </label>
 {/if}
 
@@ -85,6 +95,10 @@
     gap: 0.625rem;
     min-height: 2rem;
     overflow-wrap: anywhere;
+  }
+
+  .title {
+    font-weight: 600;
   }
 
   input[type="radio"] {

@@ -4,7 +4,7 @@
   import { onDestroy, tick } from "svelte";
   import type { AppError } from "../../bindings/AppError";
   import type { CodeReading } from "../../bindings/CodeReading";
-  import { withWord } from "../../codes";
+  import { unlessCancelled, withWord } from "../../codes";
   import { useDesk } from "../../desk";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -58,7 +58,8 @@
     event.preventDefault();
     if (busy || !isComplete) return;
     busy = true;
-    failure = await attempt(() => reception.receive({ code: typed, relay: relay.trim() }));
+    failure = null;
+    failure = unlessCancelled(await attempt(() => reception.receive({ code: typed, relay: relay.trim() })));
     busy = false;
     await tick();
     if (reception.text === null) return;
@@ -106,6 +107,7 @@
 <style>
   .text {
     max-height: 60vh;
+    position: relative;
     overflow: auto;
     overflow-wrap: anywhere;
     white-space: pre-wrap;

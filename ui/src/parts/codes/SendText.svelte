@@ -14,6 +14,8 @@
   import CodeRelay from "./CodeRelay.svelte";
   import SpokenCode from "./SpokenCode.svelte";
 
+  /** More than a relay accepts in one wormhole message. */
+  const TEXT_BYTES_MAX = 512 * 1024;
   const desk = useDesk();
   let relay = $state("");
   let failure = $state.raw<AppError | null>(null);
@@ -50,7 +52,7 @@
   <form class="stack" onsubmit={start}>
     <label class="field">
       <span>{t("texts-text")}</span>
-      <textarea class="input" rows="6" bind:value={desk.textToHand} data-testid="text-to-send"></textarea>
+      <textarea class="input" rows="6" bind:value={desk.textToHand} data-max-bytes={TEXT_BYTES_MAX} data-testid="text-to-send"></textarea>
     </label>
     <CodeRelay bind:relay here={isHere ? t("texts-relay-here") : null} />
     {#if failure}<ErrorText error={failure} />{/if}
@@ -60,7 +62,7 @@
   <section class="card stack" data-testid="text-code" data-step={code.step}>
     {#if code.failure}<ErrorText error={code.failure} />{/if}
     {#if code.code !== null && code.step === "waiting"}
-      <SpokenCode {code} />
+      <SpokenCode {code} instruction={t("spoken-type")} />
       <p class="hint tell">{t("texts-tell")} <span class="mono" translate="no" data-testid="text-server">{code.server}</span></p>
     {/if}
     {#if code.step === "done"}

@@ -9,8 +9,12 @@
 
   interface Props {
     code: CodeView;
+    /** What to do with it on the other device. */
+    instruction: string;
+    /** The name under which the other device finds the relay nearby, if it does. */
+    computer?: string;
   }
-  const { code }: Props = $props();
+  const { code, instruction, computer = "" }: Props = $props();
 
   const desk = useDesk();
   const parts = $derived(codeParts(code.code ?? ""));
@@ -25,14 +29,13 @@
 </script>
 
 <div class="spoken">
-  <p id="spoken-type">{t("spoken-type")}</p>
+  <p>{instruction}</p>
   <p class="code" translate="no" role="group" aria-label={t("spoken-label")} data-testid="spoken-code" data-code={code.code}>
     {#each parts as part, index (index)}<span>{part}{index < parts.length - 1 ? "-" : ""}</span>{/each}
   </p>
-  <p class="relay" data-testid="spoken-relay">{t("spoken-relay", { relay: code.relay })}</p>
+  <p class="relay" data-testid="spoken-relay">{computer === "" ? t("spoken-relay", { relay: code.relay }) : t("spoken-computer", { computer, relay: code.relay })}</p>
   <Countdown untilMs={code.expiresAtMs} />
-  <p class="hint">{t("spoken-one-guess")}</p>
-  <div><CopyButton text={code.code ?? ""} label={t("copy")} testid="copy-spoken" small /></div>
+  <div class="row"><CopyButton text={code.code ?? ""} label={t("copy")} testid="copy-spoken" small /><span class="hint">{t("spoken-one-guess")}</span></div>
 </div>
 
 <style>
@@ -43,7 +46,8 @@
 
   /* It is read across a table, and never broken within a word. */
   .code {
-    font-size: clamp(1.25rem, 3.5vw, 1.75rem);
+    font-size: clamp(1.25rem, 3.4vw, 2rem);
+    padding-block: 0.5rem;
     font-weight: 650;
     line-height: 1.25;
   }

@@ -5,6 +5,7 @@
   import type { PhoneView } from "../../bindings/PhoneView";
   import { clock } from "../../clock.svelte";
   import { useDesk } from "../../desk";
+  import { nameProblem } from "../../name_problem";
   import { contactSentence, passedOverWords, phoneName, phoneTroubles, wantsPairing } from "../../phones";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -12,18 +13,17 @@
   import ConfirmDialog from "../ConfirmDialog.svelte";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
+  import NameField from "../NameField.svelte";
   import PhoneSharing from "./PhoneSharing.svelte";
   import PhoneTrouble from "./PhoneTrouble.svelte";
 
   interface Props {
     phone: PhoneView;
     isDoorOpen: boolean;
-    /** Whether a code is shown already. */
-    isPairing: boolean;
     onpair: () => void;
     ongone: () => void;
   }
-  const { phone, isDoorOpen, isPairing, onpair, ongone }: Props = $props();
+  const { phone, isDoorOpen, onpair, ongone }: Props = $props();
 
   const id = $props.id();
   const desk = useDesk();
@@ -95,13 +95,9 @@
   </div>
   {#if typed !== null}
     <form class="stack" onsubmit={save}>
-      <label class="field">
-        <span>{t("phone-name")}</span>
-        <input class="input" bind:this={field} bind:value={typed} onkeydown={handleKey} autocomplete="off" maxlength="64" aria-describedby="{id}-hint" data-testid="phone-name" />
-        <span class="hint" id="{id}-hint">{t("phone-name-hint")}</span>
-      </label>
+      <NameField bind:value={typed} bind:field label={t("phone-name")} hint={t("phone-name-hint")} onkeydown={handleKey} testid="phone-name" />
       <div class="row">
-        <button type="submit" class="button primary" disabled={typed.trim() === ""} data-testid="save-phone-name">{t("save")}</button>
+        <button type="submit" class="button primary" disabled={nameProblem(typed) !== null} data-testid="save-phone-name">{t("save")}</button>
         <button type="button" class="button" onclick={end}>{t("cancel")}</button>
       </div>
     </form>
@@ -117,7 +113,7 @@
   {/if}
   <div class="row">
     {#if wantsPairing(phone, isDoorOpen)}
-      <button type="button" class="button small" disabled={isPairing || !isDoorOpen} onclick={onpair} data-testid="pair-phone-again"><Icon name="pair" />{t("phone-pair-again")}</button>
+      <button type="button" class="button small" disabled={!isDoorOpen} onclick={onpair} data-testid="pair-phone-again"><Icon name="pair" />{t("phone-pair-again")}</button>
     {/if}
     {#if hasEnded}
       <button type="button" class="button small" onclick={dismiss} data-testid="dismiss-phone">{t("phone-dismiss")}</button>

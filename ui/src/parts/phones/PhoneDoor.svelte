@@ -11,21 +11,29 @@
 
   interface Props {
     phones: PhonesView;
+    /** Called when the port has opened after a failure. */
+    onfixed?: () => Promise<void>;
   }
-  const { phones }: Props = $props();
+  const { phones, onfixed }: Props = $props();
 
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   let asking: "port" | "anew" | null = $state(null);
   const relay = $derived(desk.view?.relay.state ?? "off");
-  /** Without a relay nobody comes in, whether a phone was paired or not. */
-  const needsRelay = $derived(relay === "off" || relay === "failed");
+  /** A relay that nothing uses is started with the first pairing. */
+  const needsRelay = $derived(relay === "failed" || (relay === "off" && (onfixed !== undefined || phones.phones.length > 0)));
 
   async function run(work: () => Promise<unknown>): Promise<void> {
     busy = true;
     failure = await attempt(work);
     busy = false;
+  }
+
+  async function fix(work: () => Promise<void>): Promise<void> {
+    const done = onfixed;
+    await work();
+    await done?.();
   }
 </script>
 
@@ -39,7 +47,7 @@
 {:else if phones.failure}
   <ErrorText error={phones.failure} announce={false} />
   <div class="row">
-    <button type="button" class="button" disabled={busy} onclick={() => run(() => desk.api.tryPhoneDoorAgain())} data-testid="phones-try-again">{t("try-again")}</button>
+    <button type="button" class="button" disabled={busy} onclick={() => run(() => fix(() => desk.api.tryPhoneDoorAgain()))} data-testid="phones-try-again">{t("try-again")}</button>
     {#if phones.failure.code === "phone-port-in-use"}
       <button type="button" class="button" disabled={busy} onclick={() => (asking = "port")} data-testid="phones-new-port">{t("phones-new-port")}</button>
     {:else if phones.failure.code === "phones-lost"}
@@ -55,7 +63,7 @@
     does={[t("phones-new-port-does-move"), t("phones-new-port-does-pair")]}
     doesNot={[t("phones-new-port-not-groups")]}
     confirm={t("phones-new-port")}
-    run={() => desk.api.choosePhonePort()}
+    run={() => fix(() => desk.api.choosePhonePort())}
     onclose={() => (asking = null)}
   />
 {:else if asking === "anew"}
@@ -64,7 +72,7 @@
     does={[t("phones-anew-does-pair"), t("phones-anew-does-drop")]}
     doesNot={[t("phones-anew-not-groups")]}
     confirm={t("phones-anew")}
-    run={() => desk.api.startPhonesAnew()}
+    run={() => fix(() => desk.api.startPhonesAnew())}
     onclose={() => (asking = null)}
   />
 {/if}

@@ -8,6 +8,7 @@
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
+  import MatchButtons from "../add_device/MatchButtons.svelte";
   import CopyButton from "../CopyButton.svelte";
   import Countdown from "../Countdown.svelte";
   import ErrorText from "../ErrorText.svelte";
@@ -34,14 +35,12 @@
   // Each step is said; the digits one by one, as they are compared.
   $effect(() => {
     if (pairing.step === known) return;
-    const isFirst = known === null;
     known = pairing.step;
     if (pairing.step === "compare") {
       desk.say(t("phone-digits-spoken", { name, digits: (pairing.digits ?? "").split("").join(" ") }));
       void tick().then(() => heading?.focus());
     } else if (pairing.step === "contacted") desk.say(t("phone-contacted"));
     else if (pairing.step === "finishing") desk.say(t("phone-finishing"));
-    else if (isFirst) void tick().then(() => heading?.focus());
   });
 
   async function run(work: () => Promise<unknown>): Promise<void> {
@@ -51,25 +50,22 @@
   }
 </script>
 
-<section class="card stack" aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
+<section class="stack" class:card={pairing.step === "compare" || pairing.step === "finishing"} aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
   {#if pairing.step === "compare"}
-    <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-compare-title")}</h2>
-    <p>{t("phone-compare", { name })}</p>
+    <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-compare", { name })}</h2>
     <p class="digits" data-testid="phone-digits" translate="no" aria-label={(pairing.digits ?? "").split("").join(" ")}>{digits}</p>
-    <p class="hint">{t("phone-compare-why")}</p>
     {#if failure}<ErrorText error={failure} />{/if}
-    <div class="row">
-      <button type="button" class="button primary" disabled={busy} onclick={() => run(() => desk.api.confirmPhone())} data-testid="phone-same">{t("phone-same")}</button>
-      <button type="button" class="button danger" disabled={busy} onclick={() => run(() => desk.api.declinePhone())} data-testid="phone-different">{t("phone-different")}</button>
-    </div>
+    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.confirmPhone() : desk.api.declinePhone()))} testids={["phone-same", "phone-different"]} />
+    <p class="hint">{t("phone-compare-why")}</p>
+    <details>
+      <summary data-testid="phone-sees">{t("phone-will-see", { count: pairing.sharing.groups.length })}</summary>
+      <PhoneSharing title={t("phone-sees-newcomer")} sharing={pairing.sharing} onchange={(sharing) => desk.api.setPhoneSharing(null, sharing)} />
+    </details>
   {:else if pairing.step === "finishing"}
     <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-finishing-title", { name })}</h2>
     <Waiting text={t("phone-finishing")} />
     <p class="hint">{t("phone-finishing-about")}</p>
   {:else}
-    <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{pairing.step === "contacted" ? t("phone-finishing") : t("phone-pairing-title")}</h2>
-    <div class="caution" data-testid="phone-network"><Icon name="info" /><p><strong>{t("phone-network")}</strong> {t("phone-network-about")}</p></div>
-    {#if failure}<ErrorText error={failure} />{/if}
     <div class="code-and-text">
       <div class="stack">
         {#if pairing.qrSvg !== null}
@@ -81,35 +77,23 @@
         {/if}
       </div>
       <div class="stack">
+        <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{pairing.step === "contacted" ? t("phone-finishing") : t("phone-pairing-title")}</h2>
         {#if pairing.step === "contacted"}
           <Waiting text={t("phone-contacted")} />
         {:else}
-          <ol class="how">
-            <li>{t("phone-how-network")}</li>
-            <li>{t("phone-how-scan")}</li>
-            <li>{t("phone-how-compare")}</li>
-          </ol>
+          <p>{t("phone-how")}</p>
         {/if}
         <Countdown untilMs={pairing.expiresAtMs} lifeMs={LIFE_MS} />
-        {#if pairing.link !== null}
-          <p class="hint">{t("phone-code-secret")}</p>
-          <div><CopyButton text={pairing.link} label={t("phone-copy")} testid="copy-phone-link" small /></div>
-        {/if}
-        <div><button type="button" class="button" disabled={busy} onclick={() => run(() => desk.api.cancelPhonePairing())} data-testid="cancel-phone-pairing">{t("code-close")}</button></div>
+        {#if pairing.link !== null}<div><CopyButton text={pairing.link} label={t("code-copy")} testid="copy-phone-link" small /></div>{/if}
       </div>
     </div>
-  {/if}
-  {#if pairing.step !== "finishing"}
-    <PhoneSharing title={t("phone-sees-newcomer")} sharing={pairing.sharing} onchange={(sharing) => desk.api.setPhoneSharing(null, sharing)} />
+    <div class="caution" data-testid="phone-network"><Icon name="info" /><p><strong>{t("phone-network")}</strong> {t("phone-network-about")}</p></div>
   {/if}
 </section>
 
 <style>
-  .how {
-    display: grid;
-    gap: 0.5rem;
-    padding-inline-start: 1.25rem;
-    list-style: decimal;
+  .caution {
+    font-size: 0.875rem;
   }
 
   .digits {

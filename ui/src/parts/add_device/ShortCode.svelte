@@ -1,4 +1,4 @@
-<!-- The invitation of a group once more, as a code that can be read out and typed. -->
+<!-- The invitation of a group as a short code, which is asked for as soon as this is shown. -->
 <script lang="ts" module>
   import { SvelteMap } from "svelte/reactivity";
 
@@ -14,12 +14,13 @@
   import { clock } from "../../clock.svelte";
   import { patienceSentence, stepSentence } from "../../codes";
   import { useDesk } from "../../desk";
+  import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
   import Waiting from "../Waiting.svelte";
-  import SpokenCode from "./SpokenCode.svelte";
+  import SpokenCode from "../codes/SpokenCode.svelte";
 
   interface Props {
     group: GroupView;
@@ -38,13 +39,18 @@
   const patience = $derived(code === null ? null : patienceSentence(code, clock.nowMs));
   /** The address that was typed for the code that is awaited, and the code before it. */
   let tried = $state.raw<{ place: string; address: string; before: string | null } | null>(null);
-  const isUnreached = $derived(code?.failure?.code.startsWith("code-relay") || failure?.code.startsWith("code-relay"));
+  const isUnreached = $derived([code?.failure, failure].some((one) => one?.code.startsWith("code-relay")));
   /** Whether the relay may be called otherwise: only one that isn't here. An address that does
       here may not do for whoever is told the code, so it can be changed still. */
   const mayName = $derived(!group.relayIsHere && (isUnreached || tried !== null || provenBefore.has(place)));
 
+  /** What the other computer lists the relay as. */
+  const computer = $derived(cleanName((group.relayIsHere ? desk.view?.deviceName : group.relayOwner) ?? ""));
+
+  if (untrack(() => code === null || code.step === "over")) void start();
+
   $effect(() => {
-    if (sentence !== null) untrack(() => desk.say(sentence));
+    if (sentence !== null) untrack(() => { desk.say(sentence); });
   });
 
   // The next code is asked for there, too, until another address is typed.
@@ -72,35 +78,21 @@
     tried = { place, address: typed, before: code?.code ?? null };
     void ask(typed === "" ? null : typed);
   }
-
-  async function takeBack(): Promise<void> {
-    failure = await attempt(() => desk.api.cancelCode());
-  }
 </script>
 
-<section class="card small stack read-out" aria-labelledby="read-out-title" data-testid="read-out" data-step={code?.step ?? "none"}>
-  <h2 id="read-out-title">{t("spoken-title")}</h2>
+<section class="card stack read-out" aria-label={t("spoken-label")} data-testid="read-out" data-step={code?.step ?? "none"}>
   {#if failure}<ErrorText error={failure} />{/if}
-  {#if code === null}
-    <p class="hint">{t("spoken-about")}</p>
-    <div><button type="button" class="button" disabled={busy} onclick={start} data-testid="start-code">{t("spoken-start")}</button></div>
-  {:else}
-    {#if code.failure}<ErrorText error={code.failure} />{/if}
-    {#if code.code !== null && code.step === "waiting"}<SpokenCode {code} />{/if}
-    {#if code.step === "done"}
-      <p class="done" role="status"><Icon name="check" />{sentence}</p>
-    {:else if sentence !== null && !code.failure}
-      <Waiting text={sentence} />
-    {/if}
-    {#if patience}<p class="hint" role="status">{patience}</p>{/if}
-    <div class="row">
-      {#if code.step === "over" || code.step === "done" || patience || code.step === "waiting"}
-        <button type="button" class="button small" disabled={busy} onclick={start} data-testid="other-code">{t("spoken-other")}</button>
-      {/if}
-      {#if code.step !== "over" && code.step !== "done"}
-        <button type="button" class="button small" onclick={takeBack} data-testid="take-back-code">{t("spoken-take-back")}</button>
-      {/if}
-    </div>
+  {#if code?.failure}<ErrorText error={code.failure} />{/if}
+  {#if code?.code && code.step === "waiting"}
+    <SpokenCode {code} instruction={t("spoken-join")} {computer} />
+  {:else if code?.step === "done"}
+    <p class="done" role="status"><Icon name="check" />{sentence}</p>
+  {:else if !failure && !code?.failure}
+    <Waiting text={sentence ?? t("spoken-reaching")} />
+  {/if}
+  {#if patience}<p class="hint" role="status">{patience}</p>{/if}
+  {#if failure !== null || patience !== null || code?.step === "over" || code?.step === "done"}
+    <div><button type="button" class="button" disabled={busy} onclick={start} data-testid="other-code">{t("code-new")}</button></div>
   {/if}
   {#if mayName}
     <form class="stack" onsubmit={startAt}>

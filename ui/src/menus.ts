@@ -1,0 +1,69 @@
+// What the context menus of messages, groups and plain text offer.
+
+import type { GroupView } from "./bindings/GroupView";
+import type { MessageView } from "./bindings/MessageView";
+import type { MenuItem } from "./context_menu.svelte";
+import { canPair, canRejoin } from "./groups";
+import { isJoining } from "./joining";
+import { attempt, type Desk } from "./state.svelte";
+import { t } from "./text";
+
+/** Offers to copy a read-only field or the selection, if `target` is part of either. */
+export function textMenu(desk: Desk, target: EventTarget | null): MenuItem[] {
+  const text = copyableText(target);
+  return text === "" ? [] : [copyItem(desk, "copy", t("copy"), text)];
+}
+
+export function messageMenu(
+  desk: Desk,
+  message: MessageView,
+  target: EventTarget | null,
+  show: (dialog: "details" | "delete") => void,
+): MenuItem[] {
+  const text = copyableText(target) || message.text;
+  const link = target instanceof Element ? target.closest("a")?.getAttribute("href") : null;
+  return [
+    text ? copyItem(desk, "copy", t("copy"), text) : null,
+    link ? copyItem(desk, "copy-link", t("code-copy"), link) : null,
+    message.delivery && { id: "details", label: t("detail-title"), run: () => { show("details"); } },
+    { id: "delete", label: t("menu-delete"), isDangerous: true, run: () => { show("delete"); } },
+  ].filter((item) => item !== null);
+}
+
+export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
+  const { id, status } = group;
+  if (isJoining(group)) return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent(id)) }];
+  const inPanel = (action: Desk["groupAction"]) => (): void => {
+    desk.openGroup(id);
+    desk.panel = "members";
+    desk.groupAction = action;
+  };
+  const markRead = command(desk, () => desk.api.markRead(id, group.lastPosition));
+  const isEnding = status === "leaving" || status === "destroying";
+  return [
+    group.unread > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
+    canPair(group) && { id: "add-device", label: t("pair-device"), run: () => { desk.addDevice(id); } },
+    canRejoin(group) && { id: "rejoin", label: t("join-again"), run: () => { desk.go({ at: "join", group: id }); } },
+    { id: "members", label: t("menu-members"), run: inPanel(null) },
+    canPair(group) && { id: "rename", label: t("menu-rename"), run: inPanel("rename") },
+    !isEnding && { id: "end", label: status === "member" ? t("menu-leave") : t("menu-delete"), isDangerous: true, run: inPanel("end") },
+  ].filter((item) => item !== false);
+}
+
+function copyableText(target: EventTarget | null): string {
+  if (target instanceof HTMLTextAreaElement || (target instanceof HTMLInputElement && target.type === "text")) return target.value;
+  const selection = getSelection();
+  return target instanceof Node && selection?.containsNode(target, true) ? selection.toString() : "";
+}
+
+function copyItem(desk: Desk, id: string, label: string, text: string): MenuItem {
+  const copy = async (): Promise<void> => {
+    await desk.api.copyText(text);
+    desk.say(t("copied"));
+  };
+  return { id, label, run: command(desk, copy) };
+}
+
+function command(desk: Desk, work: () => Promise<void>): () => void {
+  return () => void attempt(work).then((failure) => (desk.trouble = failure));
+}

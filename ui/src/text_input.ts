@@ -1,0 +1,46 @@
+// Rules for all text fields: which keys belong in one, and how much may be pasted.
+
+import type { AppError } from "./bindings/AppError";
+
+/** The limit for fields that hold a name, a code, an address or a passphrase. */
+export const FIELD_BYTES_MAX = 8192;
+
+type TextField = HTMLInputElement | HTMLTextAreaElement;
+
+export function isTextField(target: EventTarget | null): target is TextField {
+  if (target instanceof HTMLTextAreaElement) return true;
+  return target instanceof HTMLInputElement && !["checkbox", "radio", "file"].includes(target.type);
+}
+
+/** Whether a key that was pressed outside of any field would type or paste in one. */
+export function isStrayTyping(event: KeyboardEvent): boolean {
+  const { key, target } = event;
+  if (isTextField(target) || target instanceof HTMLSelectElement) return false;
+  const isShortcut = (event.ctrlKey || event.metaKey) && !event.getModifierState("AltGraph");
+  if (isShortcut) return key.toLowerCase() === "v";
+  if (key === " ") return !(target instanceof Element && target.closest("button, summary, input"));
+  return /^.$/u.test(key) || ["Backspace", "Dead", "Process"].includes(key);
+}
+
+/**
+ * Cancels a paste or drop that would grow its field past the field's `data-max-bytes`, and returns
+ * the error to show. Web views freeze for seconds over each megabyte that they lay out.
+ */
+export function refuseLongText(event: ClipboardEvent | DragEvent): AppError | null {
+  const field = event.target;
+  if (event.defaultPrevented || !isTextField(field)) return null;
+  const isPaste = "clipboardData" in event;
+  const text = (isPaste ? event.clipboardData : event.dataTransfer)?.getData("text/plain") ?? "";
+  const { value, selectionStart, selectionEnd } = field;
+  const kept = isPaste ? value.slice(0, selectionStart ?? 0) + value.slice(selectionEnd ?? 0) : value;
+  const max = Number(field.dataset["maxBytes"] ?? FIELD_BYTES_MAX);
+  if (text.length <= max && charactersOver(kept + text, max) === 0) return null;
+  event.preventDefault();
+  return { code: "input-refused", args: { count: text.length } };
+}
+
+/** How many characters must go from the end of `text` for it to fit in `maxBytes` of UTF-8. */
+export function charactersOver(text: string, maxBytes: number): number {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(maxBytes));
+  return Array.from(text.slice(read)).length;
+}
