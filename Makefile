@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -29,6 +29,9 @@ test: setup ## the gate: every check, and end-to-end tests of every feature
 
 test-full: setup ## the gate, the slow tests, compatibility and packages; needs root
 	@scripts/test full
+
+journeys: setup ## the real app, operated by mouse, keyboard and clipboard; screenshots in target/journeys
+	@scripts/test full build journeys
 
 compat: setup ## check this version against the programs, data and API of earlier releases
 	@scripts/compat

@@ -149,6 +149,18 @@ impl AppWindow {
         }
     }
 
+    /// Returns the invitation link from the open "Add a device" page, and leaves it showing.
+    ///
+    /// # Errors
+    ///
+    /// When the page shows none in time.
+    pub async fn invitation_link(&self) -> anyhow::Result<String> {
+        self.click("tab-computer").await?;
+        self.click("show-link").await?;
+        let link = self.element("invitation-link").await?.prop("value").await?;
+        link.context("there is no invitation")
+    }
+
     /// Calls a command of the app as its page does, and returns the answer.
     ///
     /// # Errors

@@ -1,5 +1,6 @@
 //! Tests of the real app in a desktop of its own, driven by WebDriver.
 
+mod journeys;
 mod phone;
 mod shell;
 mod typed_code;

@@ -137,9 +137,6 @@ impl Stage {
 
     /// Scans the code off the screen, compares the digits on both and confirms on both.
     async fn pair(&self, phone: &Phone) -> anyhow::Result<()> {
-        self.window.click("phones-open").await?;
-        self.window.click("pair-phone").await?;
-        self.window.element("qr-code").await?;
         let url = self
             .window
             .scan_code(&self.pictures.join("code.png"))
@@ -166,7 +163,7 @@ impl Stage {
         phone.tap("same").await?;
         self.window.click("phone-same").await?;
         phone.element("groups").await?;
-        self.window.element("phone-paired").await?;
+        self.window.element("paired").await?;
         self.picture(phone, "paired").await
     }
 
@@ -199,11 +196,8 @@ impl Stage {
     async fn admit(&self, guest: &Device) -> anyhow::Result<()> {
         let window = &self.window;
         window.click("pair-device").await?;
-        window.element("qr-code").await?;
-        let link = "return document.querySelector('[data-testid=\"invitation-link\"]').value";
-        let link = window.run(link, vec![]).await?;
-        let link = link.as_str().context("there is no invitation")?;
-        let mut joining = guest.start(&["join", link])?;
+        let link = window.invitation_link().await?;
+        let mut joining = guest.start(&["join", &link])?;
         joining.wait_for("question")?;
         joining.type_line("yes")?;
         joining.wait_for("words")?;

@@ -85,7 +85,7 @@ fn check_first_menu(tray: &TrayHost) -> anyhow::Result<()> {
         "Quit",
     ];
     ensure!(labels == all, "{labels:?}");
-    ensure!(!tray.line("Pair a device")?.enabled, "there is no group");
+    ensure!(!tray.line("Add a device")?.enabled, "there is no group");
     Ok(())
 }
 

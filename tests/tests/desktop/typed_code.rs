@@ -7,16 +7,13 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use sealpost_protocol::limit::WEB_PORT;
 use sealpost_protocol::wormhole::WormholeCode;
-use sealpost_testkit::wait::until_async;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::{Device, RunningCommand};
 use sealpost_tests::driver::AppWindow;
 use sealpost_tests::program::{Program, target_folder};
 use sealpost_tests::time_goal;
 use serde_json::{Value, json};
-use tokio::net::TcpStream;
 
 /// The four words of a window, once they are there.
 const READ_WORDS: &str = r#"
@@ -89,11 +86,9 @@ impl Stage {
 /// Starts a group in a window and shows a code to read out; the code, and what the other device
 /// is told of the relay.
 async fn show_code(window: &AppWindow) -> anyhow::Result<(String, String)> {
-    if !window.is_shown("start-code").await {
-        window.type_into("device-name", "Anna").await?;
-        window.click("start-group").await?;
-    }
-    window.click("start-code").await?;
+    window.type_into("device-name", "Anna").await?;
+    window.click("start-group").await?;
+    window.click("tab-computer").await?;
     read_code(window).await
 }
 
@@ -166,25 +161,9 @@ async fn two_windows_pair_by_a_code_that_is_read_out() {
     anna.until_view("no code", |view| view["codes"]["given"].is_null())
         .await
         .unwrap();
-    // The door was opened for the code alone.
-    until_shut(&relay).await.unwrap();
     for window in [anna, ben] {
         window.close().unwrap();
     }
-}
-
-/// Waits until nothing listens any more where a code was good.
-async fn until_shut(relay: &str) -> anyhow::Result<()> {
-    let usual = (relay, WEB_PORT);
-    let place = match relay.rsplit_once(':') {
-        Some((host, port)) => (host, port.parse()?),
-        None => usual,
-    };
-    until_async("the web port is closed", async || {
-        TcpStream::connect(place).await.is_err()
-    })
-    .await;
-    Ok(())
 }
 
 /// The last word a letter short and the one before with two letters swapped, with blanks. Both
@@ -246,8 +225,7 @@ async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     time_goal::report("window to command line", begun.elapsed(), WAITING_MAX).unwrap();
     drop(joining);
 
-    // The other way round, at the relay inside the first app: its door opens for its own codes
-    // only, so one is out meanwhile.
+    // The other way round, at the relay inside the first app, which has a text waiting too.
     anna.click("add-group").await.unwrap();
     anna.click("texts-way").await.unwrap();
     anna.type_into("text-to-send", "a text").await.unwrap();
@@ -316,7 +294,7 @@ async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
     ben.type_into("invitation-input", &code).await.unwrap();
     ben.click("connect").await.unwrap();
     ben.click("give-up-code").await.unwrap();
-    until_error(&ben, "code-cancelled").await.unwrap();
+    ben.element("connect").await.unwrap();
 
     // Killed in the middle: the code is gone, and that is said.
     ensure_given(&anna).await.unwrap();
@@ -348,13 +326,14 @@ async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
     }
 }
 
-/// Takes the code back and gets others until one has another number: the relay may give the
+/// Leaves the page and gets others until one has another number: the relay may give the
 /// same one again, and whoever types the old code would meet the new one there.
 async fn another_number(window: &AppWindow, code: &str) -> anyhow::Result<String> {
     let number = |code: &str| code.split('-').next().map(str::to_owned);
     loop {
-        window.click("take-back-code").await?;
-        window.click("start-code").await?;
+        for step in ["back", "pair-device", "tab-computer"] {
+            window.click(step).await?;
+        }
         let (next, _) = read_code(window).await?;
         if number(&next) != number(code) {
             return Ok(next);

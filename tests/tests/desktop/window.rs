@@ -180,15 +180,9 @@ impl Stage {
         self.picture(anna, "first-start").await?;
         host.type_into("device-name", anna.name).await?;
         host.click("start-group").await?;
-        host.element("qr-code").await?;
+        let shown = host.invitation_link().await?;
         let link = self.read_code(anna).await?;
-        let shown = host
-            .run(
-                "return document.querySelector('[data-testid=\"invitation-link\"]').value",
-                vec![],
-            )
-            .await?;
-        ensure!(shown == json!(link), "the code and the link differ");
+        ensure!(shown == link, "the code and the link differ");
 
         self.open(ben).await?;
         let guest = ben.window()?;

@@ -221,10 +221,7 @@ async fn pair(window: &AppWindow, relay: &RelayProcess) -> anyhow::Result<Guest>
     window.click("relay-elsewhere").await?;
     window.type_into("relay-address", &relay.address()?).await?;
     window.click("start-group").await?;
-    window.element("qr-code").await?;
-    let link = "return document.querySelector('[data-testid=\"invitation-link\"]').value";
-    let link = window.run(link, vec![]).await?;
-    let guest = Guest::ask(Invitation::parse(link.as_str().context("no invitation")?)?).await?;
+    let guest = Guest::ask(Invitation::parse(&window.invitation_link().await?)?).await?;
     window.click("accept").await?;
     until("the admission", PATIENCE, async || Ok(guest.is_admitted())).await?;
     guest.confirm().await?;

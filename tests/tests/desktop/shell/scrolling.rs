@@ -5,24 +5,23 @@ use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
 use serde_json::json;
 
-use super::stage::{Stage, VALUE_OF};
+use super::stage::Stage;
 
 const ACCEPT_IS_IN_SIGHT: &str = "return document.querySelector('[data-testid=accept]')\
      .getBoundingClientRect().bottom <= innerHeight";
 const IS_RENAMED: &str =
-    "return document.querySelector('#page-title').innerText.includes('Renamed')";
+    "return document.querySelector('[data-testid=group]').innerText.includes('Renamed')";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_to_join_stays_in_sight_when_something_else_changes() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;
-    stage.store_frame((1180, 760), false)?;
+    stage.store_frame((760, 480), false)?;
     let window = stage.open(&[]).await?;
     window.click("start-group").await?;
-    window.element("qr-code").await?;
-    let link = window.run(VALUE_OF, vec![json!("invitation-link")]).await?;
+    let link = window.invitation_link().await?;
     let guest = Device::new("guest", "Guest")?;
-    let _joining = guest.start(&["join", link.as_str().unwrap(), "--yes"])?;
+    let _joining = guest.start(&["join", &link, "--yes"])?;
     window.element("accept").await?;
     window
         .run_until("the request in sight", ACCEPT_IS_IN_SIGHT, vec![])

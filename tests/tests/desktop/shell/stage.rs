@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use sealpost_testkit::wait::{TIMEOUT, blocking_poll};
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::Device;
@@ -167,9 +167,7 @@ pub(crate) async fn pair(window: &AppWindow, guest: &Device) -> anyhow::Result<S
 
 /// Lets a device in by the code that the window shows; returns the invitation.
 pub(crate) async fn admit(window: &AppWindow, guest: &Device) -> anyhow::Result<String> {
-    window.element("qr-code").await?;
-    let link = window.run(VALUE_OF, vec![json!("invitation-link")]).await?;
-    let link = link.as_str().context("there is no invitation")?.to_owned();
+    let link = window.invitation_link().await?;
     let mut joining = guest.start(&["join", &link])?;
     joining.wait_for("question")?;
     joining.type_line("yes")?;

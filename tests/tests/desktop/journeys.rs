@@ -1,0 +1,15 @@
+//! The real app, operated like a person does: by X input, the X clipboard and drag and drop.
+//!
+//! WebDriver only looks at the page here, and calls the app's commands to set a scene. Each click
+//! fails unless its target is on the screen and uncovered, so nothing is reached by scrolling.
+//! Screenshots are kept in `target/journeys/`.
+
+mod backup;
+mod computer;
+mod conversation;
+mod first_start;
+mod input;
+mod joining;
+mod names;
+mod random_walk;
+mod relay;

@@ -1,0 +1,95 @@
+//! Backing up and restoring through the system's file dialogs.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::json;
+
+use super::computer::Computer;
+use super::input::WHEEL_DOWN;
+use super::joining::join_again;
+
+const PASSPHRASE: &str = "four unrelated long words";
+
+/// Opens the settings and scrolls to a button in them.
+async fn click_in_settings(computer: &mut Computer, button: &str) -> anyhow::Result<()> {
+    computer.click("settings").await?;
+    for _ in 0..40 {
+        computer.press_at([300, 340], WHEEL_DOWN).await?;
+    }
+    computer.click(button).await
+}
+
+async fn back_up(computer: &mut Computer) -> anyhow::Result<PathBuf> {
+    let path = computer.desktop.folder().join("mine.sealpost-backup");
+    click_in_settings(computer, "backup").await?;
+    computer.fill("passphrase", PASSPHRASE).await?;
+    computer.fill("passphrase-again", PASSPHRASE).await?;
+    computer.click("passphrase-submit").await?;
+    computer.choose_file(&path)?;
+    computer.see("backup-done").await?;
+    computer.screenshot("saved")?;
+    computer.click("backup-close").await?;
+    computer.click("group").await?;
+    Ok(path)
+}
+
+/// Restores a backup in the dialog that is open.
+async fn restore(computer: &mut Computer, path: &Path) -> anyhow::Result<()> {
+    computer.click("choose-backup").await?;
+    computer.choose_file(path)?;
+    computer.fill("passphrase", PASSPHRASE).await?;
+    computer.keys("Return").await?;
+    computer.until_gone("restore-dialog").await
+}
+
+#[tokio::test]
+async fn restore_on_the_first_screen_is_confirmed_and_can_join_again() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let mut laptop = Computer::start().await?;
+    laptop.chat(2).await?;
+    let backup = back_up(&mut laptop).await?;
+    let mut new = Computer::start().await?;
+    new.click("restore").await?;
+    restore(&mut new, &backup).await?;
+    new.see_text("[role=status]", "Restored").await?;
+    new.see_text("notice", "Restored 1 group with 2 messages.")
+        .await?;
+    new.check_fit("restored").await?;
+    join_again(&mut laptop, &mut new).await?;
+    new.see_text("message-text", "Message 1").await?;
+    new.finish().await?;
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
+    let (group, _) = laptop.host_for(&desktop).await?;
+    laptop.click("group").await?;
+    desktop.click("group").await?;
+    laptop.write(&group, "In the backup").await?;
+    desktop.see_text("message-text", "In the backup").await?;
+    let backup = back_up(&mut desktop).await?;
+    laptop.write(&group, "After the backup").await?;
+    desktop.see_text("message-text", "After the backup").await?;
+    let member = laptop.until_group(&group, "/members/0/id").await?;
+    laptop
+        .window
+        .invoke("remove_member", json!({ "group": group, "member": member }))
+        .await?;
+    desktop.see("join-again").await?;
+    click_in_settings(&mut desktop, "restore").await?;
+    restore(&mut desktop, &backup).await?;
+    desktop.until("shown('group').length === 2").await?;
+    desktop.click("group").await?;
+    desktop.see_text("ended-group", "restored").await?;
+    join_again(&mut laptop, &mut desktop).await?;
+    let texts = desktop.eval("shown('message-text').map(textOf)").await?;
+    assert_eq!(
+        texts,
+        json!(["In the backup", "After the backup", "Back again"])
+    );
+    desktop.finish().await?;
+    laptop.finish().await
+}

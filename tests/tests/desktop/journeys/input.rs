@@ -1,0 +1,198 @@
+//! Real input to a [`Computer`]: pointer, keyboard, clipboard and drag and drop.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use anyhow::{Context as _, ensure};
+use sealpost_testkit::wait::TIMEOUT;
+use sealpost_tests::process::{OwnedProcess, wait_until};
+use serde_json::json;
+
+use super::computer::Computer;
+
+pub(super) const LEFT_BUTTON: &str = "1";
+pub(super) const RIGHT_BUTTON: &str = "3";
+pub(super) const WHEEL_UP: &str = "4";
+pub(super) const WHEEL_DOWN: &str = "5";
+
+/// The centre of the last matching element that is enabled, on the screen and uncovered.
+const CENTRE: &str = "(what) => shown(what).filter((one) => !one.disabled && isOnScreen(one)).flatMap((one) => {
+    const box = one.getBoundingClientRect();
+    const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+    return one.contains(document.elementFromPoint(x, y)) ? [[x, y].map((at) => Math.round(at * devicePixelRatio))] : [];
+}).at(-1)";
+
+/// Returns after the page has handled the input so far and drawn the result.
+const TWO_FRAMES: &str = "const done = arguments[0]; \
+    setTimeout(() => requestAnimationFrame(() => requestAnimationFrame(() => done(true))), 30)";
+
+/// A position in the window, in pixels.
+pub(super) type Point = [u32; 2];
+
+impl Computer {
+    pub(super) async fn click(&mut self, what: &str) -> anyhow::Result<()> {
+        self.clicks += 1;
+        self.press(what, LEFT_BUTTON).await
+    }
+
+    /// Presses a mouse button, or turns the wheel, over an element.
+    pub(super) async fn press(&self, what: &str, button: &str) -> anyhow::Result<()> {
+        let point = self.centre(what).await?;
+        self.press_at(point, button).await
+    }
+
+    pub(super) async fn press_at(&self, point: Point, button: &str) -> anyhow::Result<()> {
+        self.move_to(point)?;
+        self.xdotool(&["click", button])?;
+        self.settle().await
+    }
+
+    /// Presses keys one after the other, such as `ctrl+a Return`.
+    pub(super) async fn keys(&self, keys: &str) -> anyhow::Result<()> {
+        let arguments: Vec<&str> = std::iter::once("key").chain(keys.split(' ')).collect();
+        self.xdotool(&arguments)?;
+        self.settle().await
+    }
+
+    /// Types a text. A line break is the Enter key.
+    pub(super) async fn type_text(&self, text: &str) -> anyhow::Result<()> {
+        self.xdotool(&["type", "--", &text.replace('\n', "\r")])?;
+        self.settle().await
+    }
+
+    /// Replaces the text of a field.
+    pub(super) async fn fill(&mut self, field: &str, text: &str) -> anyhow::Result<()> {
+        self.click(field).await?;
+        self.keys("ctrl+a").await?;
+        self.type_text(text).await
+    }
+
+    pub(super) async fn resize(&self, [width, height]: Point) -> anyhow::Result<()> {
+        let (width, height) = (width.to_string(), height.to_string());
+        self.xdotool(&["windowsize", &self.window_id, &width, &height])?;
+        self.xdotool(&["windowmove", &self.window_id, "150", "50"])?;
+        self.settle().await
+    }
+
+    /// Puts `bytes` on the clipboard as `mime_type`, for as long as the returned process lives.
+    pub(super) fn copy(&self, mime_type: &str, bytes: &[u8]) -> anyhow::Result<OwnedProcess> {
+        let file = self.desktop.folder().join("clipboard");
+        std::fs::write(&file, bytes)?;
+        let mut command = self.xclip(mime_type);
+        command
+            .arg("-quiet")
+            .arg(file)
+            .stdout(Stdio::null())
+            .stderr(Stdio::null());
+        let owner = OwnedProcess::start("xclip", &mut command)?;
+        wait_until("the clipboard", || {
+            (self.clipboard(mime_type) == bytes).then_some(())
+        })?;
+        Ok(owner)
+    }
+
+    pub(super) async fn paste(&self, text: &str) -> anyhow::Result<OwnedProcess> {
+        let owner = self.copy("UTF8_STRING", text.as_bytes())?;
+        self.keys("ctrl+v").await?;
+        Ok(owner)
+    }
+
+    pub(super) fn until_copied(&self, text: &str) -> anyhow::Result<()> {
+        wait_until("the copied text", || {
+            (self.clipboard("UTF8_STRING") == text.as_bytes()).then_some(())
+        })
+    }
+
+    fn clipboard(&self, mime_type: &str) -> Vec<u8> {
+        let output = self.xclip(mime_type).arg("-out").output();
+        output.map(|output| output.stdout).unwrap_or_default()
+    }
+
+    fn xclip(&self, mime_type: &str) -> Command {
+        let mut command = Command::new("xclip");
+        self.desktop
+            .place(&mut command)
+            .args(["-selection", "clipboard", "-target", mime_type]);
+        command
+    }
+
+    /// Drags a file from another program's window and drops it on an element.
+    pub(super) async fn drop_file(&self, file: &Path, what: &str) -> anyhow::Result<()> {
+        let [x, y] = self.centre(what).await?;
+        let mut command = Command::new("/usr/bin/python3");
+        command
+            .args(["-c", include_str!("drag_source.py")])
+            .arg(file);
+        let mut source = OwnedProcess::start("the drag source", self.desktop.place(&mut command))?;
+        let source_id = self.find_window("^Drag source$")?;
+        self.xdotool(&[
+            "mousemove",
+            "--window",
+            &source_id,
+            "50",
+            "50",
+            "mousedown",
+            LEFT_BUTTON,
+        ])?;
+        // Both sides of a drag learn about each other from its movement.
+        for remaining in (0..10).rev() {
+            self.move_to([x - remaining, y])?;
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+        self.settle().await?;
+        self.xdotool(&["mouseup", LEFT_BUTTON])?;
+        source.wait(TIMEOUT).map(drop)
+    }
+
+    /// Types a path into the system's file dialog, once that is open.
+    pub(super) fn choose_file(&self, path: &Path) -> anyhow::Result<()> {
+        let is_dialog_active = || Some(self.xdotool(&["getactivewindow"]).ok()? != self.window_id);
+        wait_until("the file dialog", || is_dialog_active()?.then_some(()))?;
+        self.xdotool(&["key", "ctrl+l", "ctrl+a"])?;
+        self.xdotool(&["type", "--delay", "30", &path.to_string_lossy()])?;
+        // The dialog ignores Enter while it is still completing the path.
+        wait_until("the dialog to close", || {
+            self.xdotool(&["key", "Return", "sleep", "1"]).ok()?;
+            (!is_dialog_active()?).then_some(())
+        })
+    }
+
+    /// Waits for a visible window whose title matches, gives it the keyboard and returns its id.
+    pub(super) fn find_window(&self, title: &str) -> anyhow::Result<String> {
+        let search = ["search", "--onlyvisible", "--name", title];
+        let id = wait_until(title, || self.xdotool(&search).ok())?;
+        self.xdotool(&["windowactivate", "--sync", &id])?;
+        Ok(id)
+    }
+
+    pub(super) async fn settle(&self) -> anyhow::Result<()> {
+        self.window.run_async(TWO_FRAMES).await.map(drop)
+    }
+
+    /// Waits until an element can be clicked and has stopped moving.
+    async fn centre(&self, what: &str) -> anyhow::Result<Point> {
+        let look = format!("({CENTRE})({})", json!(what));
+        loop {
+            let point = self.until(&look).await?;
+            self.settle().await?;
+            if self.eval(&look).await? == point {
+                return Ok(serde_json::from_value(point)?);
+            }
+        }
+    }
+
+    fn move_to(&self, [x, y]: Point) -> anyhow::Result<()> {
+        let (x, y) = (x.to_string(), y.to_string());
+        self.xdotool(&["mousemove", "--window", &self.window_id, &x, &y])
+            .map(drop)
+    }
+
+    pub(super) fn xdotool(&self, arguments: &[&str]) -> anyhow::Result<String> {
+        let mut command = Command::new("xdotool");
+        let output = self.desktop.place(&mut command).args(arguments).output();
+        let output = output.context("xdotool isn't installed")?;
+        ensure!(output.status.success(), "xdotool {arguments:?} failed");
+        Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    }
+}

@@ -1,0 +1,81 @@
+//! The relay in one computer's app goes away and comes back.
+
+use sealpost_tests::local_network::{LocalNetwork, ip};
+
+use super::computer::Computer;
+
+#[tokio::test]
+async fn relay_that_returns_at_its_address_has_not_moved() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test = "journeys::relay::relay_that_returns_at_its_address_has_not_moved";
+    let Some(_network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    // A second address that the relay announces, and at which it can be found first.
+    ip(&["address", "add", "192.168.77.21/24", "dev", "lan0"])?;
+    let (mut laptop, mut desktop) = (
+        Computer::start_in_network().await?,
+        Computer::start_in_network().await?,
+    );
+    let (group, _) = laptop.host_for(&desktop).await?;
+    desktop.click("group").await?;
+    for step in ["group", "show-relay", "relay-switch"] {
+        laptop.click(step).await?;
+    }
+    desktop
+        .see("[data-testid=connection]:not([data-state=connected])")
+        .await?;
+    desktop.type_text("While it was off\n").await?;
+    // By now the search has begun, and reconnects are seconds apart.
+    tokio::time::sleep(std::time::Duration::from_secs(20)).await;
+    laptop.click("relay-switch").await?;
+    laptop.click("close-panel").await?;
+    laptop.see_text("message-text", "While it was off").await?;
+    assert_eq!(
+        laptop.count("found-again").await? + desktop.count("found-again").await?,
+        0
+    );
+
+    let laptop = laptop.restart(&[]).await?;
+    laptop.write(&group, "After the restart").await?;
+    desktop
+        .see_text("message-text", "After the restart")
+        .await?;
+    assert_eq!(
+        laptop.count("found-again").await? + desktop.count("found-again").await?,
+        0
+    );
+    desktop.finish().await?;
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
+    laptop.host_for(&desktop).await?;
+    desktop.click("group").await?;
+    desktop
+        .see_text("connection", "Connected through Laptop")
+        .await?;
+    for step in ["group", "show-relay", "relay-switch", "close-panel"] {
+        laptop.click(step).await?;
+    }
+    desktop
+        .see_text("relay-advice", "Open Sealpost on Laptop")
+        .await?;
+    desktop.check_fit("guest").await?;
+    laptop.check_fit("host").await?;
+    desktop.click("show-relay").await?;
+    desktop.click("test-relay").await?;
+    desktop
+        .see_text("test-cause", "Open Sealpost on Laptop")
+        .await?;
+    assert_eq!(desktop.count("test-commands").await?, 0);
+    desktop.screenshot("test")?;
+    desktop.keys("Escape").await?;
+    laptop.click("start-relay").await?;
+    desktop.until_gone("relay-advice").await?;
+    desktop.finish().await?;
+    laptop.finish().await
+}
