@@ -119,6 +119,7 @@ export class Desk {
     this.codeClosed = false;
     this.notice = null;
     this.trouble = null;
+    this.groupAction = null;
     if (left.at === "pair" && !showsCodeOf(place, left.group)) this.#closeCodes(left.group, left.tab);
     if (left.at === "texts" && place.at !== "texts") this.reception.forget();
     if ("group" in place && place.group !== null) this.#lastGroup = place.group;
@@ -267,7 +268,9 @@ export class Desk {
     const first = now.groups[0];
     const next: Place = first === undefined ? { at: "start" } : { at: "group", group: first.id };
     const hasStarted = before === null || (before.screen !== "ready" && before.screen !== "firstStart");
-    if (hasStarted && now.screen === "ready" && this.place.at === "start") {
+    // The confirmation of a restore can arrive before the restored groups.
+    const isRestored = before?.screen === "firstStart" && this.notice !== null;
+    if ((hasStarted || isRestored) && now.screen === "ready" && this.place.at === "start") {
       // After a lock, where the person was before it.
       const last = now.groups.find(({ id }) => id === this.#lastGroup) ?? first;
       this.place = last === undefined ? next : { at: "group", group: last.id };

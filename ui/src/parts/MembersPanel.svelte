@@ -29,6 +29,13 @@
   let panel: Panel | undefined = $state();
   const detail = $derived(members.find((member) => member.id === shown) ?? null);
 
+  // Renaming and leaving are on the panel's first page.
+  $effect.pre(() => {
+    if (desk.groupAction === null) return;
+    shown = null;
+    isHistory = false;
+  });
+
   function lineOf(member: MemberView): string {
     if (member.lastMessageAtMs !== null) return t("member-last", { when: formatAgo(member.lastMessageAtMs, clock.nowMs) });
     return member.id === group.me.id ? t("this-device") : t("member-no-message");

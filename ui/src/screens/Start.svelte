@@ -39,10 +39,10 @@
     if (!canStart) return;
     busy = true;
     const relay = address === null ? { kind: "thisComputer" as const } : { kind: "address" as const, address: address.trim() };
-    const wanted = groupName;
+    const [wanted, from] = [groupName, desk.place];
     failure = await attempt(async () => {
       const { group } = await desk.api.startGroup({ deviceName: name.trim(), relay });
-      desk.addDevice(group);
+      if (desk.place === from) desk.addDevice(group);
       if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
     });
     busy = false;

@@ -1,8 +1,9 @@
 <!-- Reports a device that tried to join with an invitation that was no longer valid. -->
 <script lang="ts" module>
-  import { SvelteSet } from "svelte/reactivity";
+  import { SvelteMap } from "svelte/reactivity";
 
-  const dismissed = new SvelteSet<string>();
+  /** The report that was closed in each group. */
+  const dismissed = new SvelteMap<string, string>();
 </script>
 
 <script lang="ts">
@@ -22,16 +23,20 @@
   const staleKeys = { accepted: "request-stale-accepted", closed: "request-stale-closed" } as const;
   const desk = useDesk();
   const request = $derived(group.staleRequest);
-  const key = $derived(JSON.stringify([group.id, request]));
+  const key = $derived(JSON.stringify(request));
+
+  $effect(() => {
+    if (request === null) dismissed.delete(group.id);
+  });
 </script>
 
-{#if request !== null && !dismissed.has(key)}
+{#if request !== null && dismissed.get(group.id) !== key}
   <div class="caution" role="status" data-testid="stale-request">
     <p>{t(staleKeys[request.spent], { name: cleanName(request.name) })}</p>
     {#if offersCode}
       <button type="button" class="button small" onclick={() => { desk.go({ at: "pair", group: group.id, tab: "computer" }); }} data-testid="stale-new-code">{t("code-new")}</button>
     {/if}
-    <button type="button" class="icon-button" aria-label={t("close")} onclick={() => dismissed.add(key)}><Icon name="close" /></button>
+    <button type="button" class="icon-button" aria-label={t("close")} onclick={() => dismissed.set(group.id, key)}><Icon name="close" /></button>
   </div>
 {/if}
 
