@@ -32,6 +32,8 @@
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
+  /** Empty until they are computed. */
+  const words = $derived(group.join?.words ?? []);
   const isConfirmed = $derived(group.join?.confirmed ?? false);
   const progress = $derived(group.join?.progress);
   const isRefused = $derived(progress === "refused");
@@ -48,13 +50,13 @@
 <main class="sheet-page stack" aria-labelledby="page-title">
   <PageHead title={isRefused ? t(refusedKey) : isConfirmed ? t("join-wait-title") : t("join-title")} {onback} />
   {#if failure}<ErrorText error={failure} />{/if}
-  {#if group.join === null}
+  {#if words.length === 0 && !isRefused}
     <Waiting text={t("join-preparing")} />
   {:else if !isRefused}
     <div class="lead"><Picture name="compare" size={isConfirmed ? "small" : "big"} /><p>{isConfirmed ? t("join-wait-about") : t("join-about")}</p></div>
-    <Words words={group.join.words} size={isConfirmed ? "small" : "big"} />
+    <Words {words} size={isConfirmed ? "small" : "big"} />
   {/if}
-  {#if group.join !== null && !isConfirmed && !isRefused}
+  {#if words.length > 0 && !isConfirmed && !isRefused}
     <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.wordsSame(group.id) : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
     <p class="hint">{t("words-different-about")}</p>
   {/if}
