@@ -58,6 +58,7 @@ confirm-does-not = Zu bedenken
 match-yes = Stimmen überein
 match-no = Stimmen nicht überein
 just-now = gerade eben
+menu-label = Aktionen
 menu-delete = Löschen …
 menu-leave = Verlassen …
 menu-mark-read = Als gelesen markieren

@@ -25,14 +25,28 @@ export function messageMenu(
   return [
     text ? copyItem(desk, "copy", t("copy"), text) : null,
     link ? copyItem(desk, "copy-link", t("code-copy"), link) : null,
-    message.delivery && { id: "details", label: t("detail-title"), run: () => { show("details"); } },
-    { id: "delete", label: t("menu-delete"), isDangerous: true, run: () => { show("delete"); } },
+    message.delivery && {
+      id: "details",
+      label: t("detail-title"),
+      run: () => {
+        show("details");
+      },
+    },
+    {
+      id: "delete",
+      label: t("menu-delete"),
+      isDangerous: true,
+      run: () => {
+        show("delete");
+      },
+    },
   ].filter((item) => item !== null);
 }
 
 export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const { id, status } = group;
-  if (isJoining(group)) return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent(id)) }];
+  if (isJoining(group))
+    return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent(id)) }];
   const inPanel = (action: Desk["groupAction"]) => (): void => {
     desk.openGroup(id);
     desk.panel = "members";
@@ -42,16 +56,34 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const isEnding = status === "leaving" || status === "destroying";
   return [
     group.unread > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
-    canPair(group) && { id: "add-device", label: t("pair-device"), run: () => { desk.addDevice(id); } },
-    canRejoin(group) && { id: "rejoin", label: t("join-again"), run: () => { desk.go({ at: "join", group: id }); } },
+    canPair(group) && {
+      id: "add-device",
+      label: t("pair-device"),
+      run: () => {
+        desk.addDevice(id);
+      },
+    },
+    canRejoin(group) && {
+      id: "rejoin",
+      label: t("join-again"),
+      run: () => {
+        desk.go({ at: "join", group: id });
+      },
+    },
     { id: "members", label: t("menu-members"), run: inPanel(null) },
     canPair(group) && { id: "rename", label: t("menu-rename"), run: inPanel("rename") },
-    !isEnding && { id: "end", label: status === "member" ? t("menu-leave") : t("menu-delete"), isDangerous: true, run: inPanel("end") },
+    !isEnding && {
+      id: "end",
+      label: status === "member" ? t("menu-leave") : t("menu-delete"),
+      isDangerous: true,
+      run: inPanel("end"),
+    },
   ].filter((item) => item !== false);
 }
 
 function copyableText(target: EventTarget | null): string {
-  if (target instanceof HTMLTextAreaElement || (target instanceof HTMLInputElement && target.type === "text")) return target.value;
+  if (target instanceof HTMLTextAreaElement || (target instanceof HTMLInputElement && target.type === "text"))
+    return target.value;
   const selection = getSelection();
   return target instanceof Node && selection?.containsNode(target, true) ? selection.toString() : "";
 }

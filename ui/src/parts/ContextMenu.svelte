@@ -1,6 +1,7 @@
 <!-- The open context menu: kept inside the window, and operated by mouse or arrow keys. -->
 <script lang="ts">
   import { contextMenu, type MenuItem } from "../context_menu.svelte";
+  import { t } from "../text";
 
   interface Props {
     x: number;
@@ -15,7 +16,8 @@
   $effect(() => {
     if (menu === undefined) return;
     const { width, height } = menu.getBoundingClientRect();
-    const within = (at: number, size: number, room: number): string => `${String(Math.max(MARGIN_PX, at + size + MARGIN_PX > room ? at - size : at))}px`;
+    const within = (at: number, size: number, room: number): string =>
+      `${String(Math.max(MARGIN_PX, at + size + MARGIN_PX > room ? at - size : at))}px`;
     menu.style.left = within(x, width, innerWidth);
     menu.style.top = within(y, height, innerHeight);
     menu.focus();
@@ -28,7 +30,12 @@
     if (event.key === "Escape" || event.key === "Tab") contextMenu.close();
     const buttons = [...(menu?.querySelectorAll("button") ?? [])];
     const at = buttons.findIndex((button) => button === document.activeElement);
-    const targets: Partial<Record<string, number>> = { ArrowDown: (at + 1) % buttons.length, ArrowUp: Math.max(at, 0) - 1, Home: 0, End: -1 };
+    const targets: Partial<Record<string, number>> = {
+      ArrowDown: (at + 1) % buttons.length,
+      ArrowUp: Math.max(at, 0) - 1,
+      Home: 0,
+      End: -1,
+    };
     const target = targets[event.key];
     if (target !== undefined) buttons.at(target)?.focus();
   }
@@ -43,14 +50,44 @@
   }
 </script>
 
-<svelte:window onpointerdowncapture={closeIfOutside} onwheelcapture={closeIfOutside} onresize={closeIfOutside} onblur={closeIfOutside} />
+<svelte:window
+  onpointerdowncapture={closeIfOutside}
+  onwheelcapture={closeIfOutside}
+  onresize={closeIfOutside}
+  onblur={closeIfOutside}
+/>
 
-<div role="menu" tabindex="-1" bind:this={menu} onkeydown={handleKey} oncontextmenu={(event) => { event.preventDefault(); }} data-testid="context-menu">
-  {#each items as item (item.id)}
-    <button type="button" role="menuitem" tabindex="-1" class:dangerous={item.isDangerous} onclick={() => { choose(item); }}
-      onpointermove={(event) => { event.currentTarget.focus(); }} data-testid="menu-{item.id}">{item.label}</button>
-  {/each}
-</div>
+<!-- The menu is outside of the page's landmarks, so it brings its own. -->
+<section aria-label={t("menu-label")}>
+  <div
+    role="menu"
+    tabindex="-1"
+    bind:this={menu}
+    onkeydown={handleKey}
+    oncontextmenu={(event) => {
+      event.preventDefault();
+    }}
+    data-testid="context-menu"
+  >
+    {#each items as item (item.id)}
+      <button
+        type="button"
+        role="menuitem"
+        tabindex="-1"
+        class:dangerous={item.isDangerous}
+        onclick={() => {
+          choose(item);
+        }}
+        onpointermove={(event) => {
+          event.currentTarget.focus();
+        }}
+        data-testid="menu-{item.id}"
+      >
+        {item.label}
+      </button>
+    {/each}
+  </div>
+</section>
 
 <style>
   div {

@@ -23,4 +23,11 @@
   }
 </script>
 
-<ConfirmDialog title={t("message-delete-title")} does={[t("message-delete-does")]} doesNot={[t("message-delete-not")]} confirm={t("message-delete")} run={remove} {onclose} />
+<ConfirmDialog
+  title={t("message-delete-title")}
+  does={[t("message-delete-does")]}
+  doesNot={[t("message-delete-not")]}
+  confirm={t("message-delete")}
+  run={remove}
+  {onclose}
+/>

@@ -12,7 +12,15 @@
     field?: HTMLInputElement | undefined;
     onkeydown?: (event: KeyboardEvent) => void;
   }
-  let { value = $bindable(), field = $bindable(), label, hint, testid, isOptional = false, onkeydown }: Props = $props();
+  let {
+    value = $bindable(),
+    field = $bindable(),
+    label,
+    hint,
+    testid,
+    isOptional = false,
+    onkeydown,
+  }: Props = $props();
 
   const id = $props.id();
   const problem = $derived(isOptional && value === "" ? null : nameProblem(value));
@@ -20,7 +28,17 @@
 
 <label class="field">
   <span>{label}</span>
-  <input class="input" bind:value bind:this={field} {onkeydown} autocomplete="off" spellcheck="false" aria-invalid={problem !== null} aria-describedby={id} data-testid={testid} />
+  <input
+    class="input"
+    bind:value
+    bind:this={field}
+    {onkeydown}
+    autocomplete="off"
+    spellcheck="false"
+    aria-invalid={problem !== null}
+    aria-describedby={id}
+    data-testid={testid}
+  />
   <span class="hint" class:problem={problem !== null} {id} aria-live="polite">{problem ?? hint}</span>
 </label>
 

@@ -11,13 +11,11 @@
   interface Props {
     label: string;
     steps: Step[];
-    /** Whether they stand below each other wherever they are. */
-    isColumn?: boolean;
   }
-  const { label, steps, isColumn = false }: Props = $props();
+  const { label, steps }: Props = $props();
 </script>
 
-<ol class="steps" class:column={isColumn} aria-label={label}>
+<ol class="steps" aria-label={label}>
   {#each steps as { picture, text, about } (text)}
     <li>
       <Picture name={picture} />
@@ -44,26 +42,6 @@
     display: grid;
     gap: 0.125rem;
     text-wrap: pretty;
-  }
-
-  .column {
-    gap: 0.5rem;
-    grid-template-columns: minmax(0, 1fr);
-  }
-
-  .column li {
-    display: flex;
-    align-items: center;
-    gap: 0.75rem;
-  }
-
-  .column li > :global(svg) {
-    width: 5rem;
-  }
-
-  .column .words {
-    font-size: 0.9375rem;
-    line-height: 1.4;
   }
 
   @media (max-width: 44rem) {

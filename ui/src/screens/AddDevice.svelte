@@ -30,7 +30,10 @@
   // Both codes stay valid behind their tabs, so a device that uses one brings its tab up.
   $effect(() => {
     const wanted = hasRequest ? "computer" : hasPhone ? "phone" : null;
-    if (wanted !== null) untrack(() => { choose(wanted); });
+    if (wanted !== null)
+      untrack(() => {
+        choose(wanted);
+      });
   });
 
   function choose(chosen: PairTab): void {
@@ -45,7 +48,9 @@
 <main class="sheet-page stack" aria-labelledby="page-title" data-testid="add-device">
   <div class="head">
     <PageHead title={group === null ? t("phone-pair") : t("pair-device")} onback={leave} />
-    {#if group?.status === "new"}<button type="button" class="button quiet" onclick={leave} data-testid="add-later">{t("add-later")}</button>{/if}
+    {#if group?.status === "new"}<button type="button" class="button quiet" onclick={leave} data-testid="add-later">
+        {t("add-later")}
+      </button>{/if}
   </div>
   {#if group === null}
     <AddPhone {insteadOf} />

@@ -35,7 +35,8 @@
   const group = $derived("group" in place ? desk.group(place.group) : null);
   const isPanelShown = $derived(desk.panel === "relay" || (desk.panel === "members" && place.at === "group" && group !== null));
 
-  const isCovered = $derived((isPanelShown && isTight.current) || (desk.isListShown && isNarrow.current));
+  const isListAlone = $derived(desk.isListShown && isNarrow.current);
+  const isCovered = $derived((isPanelShown && isTight.current) || isListAlone);
 
   // A page begins at its top, however far the one before was scrolled.
   $effect(() => {
@@ -56,7 +57,10 @@
 </script>
 
 <div class="home" class:listed={desk.isListShown} class:paneled={isPanelShown}>
-  <div class="list"><GroupList /></div>
+  <div class="list" role={isListAlone ? "main" : undefined}>
+    {#if isListAlone}<h1 class="visually-hidden">{t("groups-label")}</h1>{/if}
+    <GroupList />
+  </div>
   <div class="place" bind:this={placeElement}>
     {#if failure && failure.code !== hidden}
       <div class="failure stack"><ErrorText error={failure} onclose={() => (hidden = failure.code)} /><RetireGroup /></div>

@@ -24,7 +24,13 @@
 </script>
 
 <main class="sheet-page stack" aria-labelledby="page-title" data-testid="join-form">
-  <PageHead title={known !== null && isAgain ? t("join-again-title", { group: groupName(known) }) : t("way-join")} onback={leave} />
-  <p>{t("enter-how")} {#if isAgain}{t("join-again-about")}{/if}</p>
+  <PageHead
+    title={known !== null && isAgain ? t("join-again-title", { group: groupName(known) }) : t("way-join")}
+    onback={leave}
+  />
+  <p>
+    {t("enter-how")}
+    {#if isAgain}{t("join-again-about")}{/if}
+  </p>
   {#key invitation}<EnterCode {group} {invitation} />{/key}
 </main>

@@ -22,7 +22,11 @@
   }
   const { group }: Props = $props();
 
-  const closedKeys = { accepted: "code-closed-accepted", cancelled: "code-closed-cancelled", expired: "code-closed-expired" } as const;
+  const closedKeys = {
+    accepted: "code-closed-accepted",
+    cancelled: "code-closed-cancelled",
+    expired: "code-closed-expired",
+  } as const;
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let showsLink = $state(false);
@@ -54,9 +58,16 @@
     <JoinRequests group={group.id} requests={group.pairing.requests} />
   {:else if connectionMood(group) === "trouble"}
     <div class="stack" data-testid="pair-trouble">
-      <div class="caution" role="status"><Icon name="failed" /><p><strong>{connectionSentence(group)}</strong><br />{t("pair-needs-relay")}</p></div>
+      <div class="caution" role="status">
+        <Icon name="failed" />
+        <p><strong>{connectionSentence(group)}</strong><br />{t("pair-needs-relay")}</p>
+      </div>
       {#if group.relayIsHere && desk.view?.relay.state === "off"}
-        <div><button type="button" class="button primary" onclick={startRelay} data-testid="start-relay">{t("phones-start-relay")}</button></div>
+        <div>
+          <button type="button" class="button primary" onclick={startRelay} data-testid="start-relay">
+            {t("phones-start-relay")}
+          </button>
+        </div>
       {:else}
         <p>{connectionAction(group)}</p>
         <RelayTest of={{ kind: "group", group: group.id }} />
@@ -69,11 +80,22 @@
       {#key group.pairing.link}<ShortCode {group} />{/key}
     {/if}
     <div>
-      <button type="button" class="link" onclick={() => (showsLink = !showsLink)} data-testid={showsLink ? "show-short-code" : "show-link"}>{showsLink ? t("add-by-code") : t("add-by-link")}</button>
+      <button
+        type="button"
+        class="link"
+        onclick={() => (showsLink = !showsLink)}
+        data-testid={showsLink ? "show-short-code" : "show-link"}
+      >
+        {showsLink ? t("add-by-code") : t("add-by-link")}
+      </button>
     </div>
   {:else if wasShown && group.pairingClosed}
     <div class="card" role="status">
-      <Empty picture={group.pairingClosed === "accepted" ? "open" : "closed"} title={t(closedKeys[group.pairingClosed])} about={t("code-closed-why")}>
+      <Empty
+        picture={group.pairingClosed === "accepted" ? "open" : "closed"}
+        title={t(closedKeys[group.pairingClosed])}
+        about={t("code-closed-why")}
+      >
         <button type="button" class="button primary" onclick={start} data-testid="new-code">{t("code-new")}</button>
       </Empty>
     </div>

@@ -33,11 +33,21 @@
   <div class="stack">
     <label class="field">
       <span>{t("code-link")}</span>
-      <input class="input mono" readonly value={pairing.link} data-testid="invitation-link" onfocus={(event) => { event.currentTarget.select(); }} />
+      <input
+        class="input mono"
+        readonly
+        value={pairing.link}
+        data-testid="invitation-link"
+        onfocus={(event) => {
+          event.currentTarget.select();
+        }}
+      />
     </label>
     <div class="row">
       <CopyButton text={pairing.link} label={t("code-copy")} testid="copy-link" small />
-      <button type="button" class="button small" onclick={saveImage} data-testid="save-code"><Icon name="picture" size="small" />{t("code-save")}</button>
+      <button type="button" class="button small" onclick={saveImage} data-testid="save-code">
+        <Icon name="picture" size="small" />{t("code-save")}
+      </button>
     </div>
     <Countdown untilMs={pairing.expiresAtMs} />
     <p class="hint">{t("code-anyone")}</p>

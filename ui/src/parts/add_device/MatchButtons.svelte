@@ -12,8 +12,12 @@
 </script>
 
 <div class="row">
-  <button type="button" class="button primary" {disabled} onclick={() => onanswer(true)} data-testid={testids[0]}>{t("match-yes")}</button>
-  <button type="button" class="button" {disabled} onclick={() => onanswer(false)} data-testid={testids[1]}>{t("match-no")}</button>
+  <button type="button" class="button primary" {disabled} onclick={() => onanswer(true)} data-testid={testids[0]}>
+    {t("match-yes")}
+  </button>
+  <button type="button" class="button" {disabled} onclick={() => onanswer(false)} data-testid={testids[1]}>
+    {t("match-no")}
+  </button>
 </div>
 
 <style>

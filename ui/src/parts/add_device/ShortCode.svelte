@@ -50,13 +50,17 @@
   if (untrack(() => code === null || code.step === "over")) void start();
 
   $effect(() => {
-    if (sentence !== null) untrack(() => { desk.say(sentence); });
+    if (sentence !== null)
+      untrack(() => {
+        desk.say(sentence);
+      });
   });
 
   // The next code is asked for there, too, until another address is typed.
   $effect(() => {
     const shown = code?.code ?? null;
-    if (tried !== null && tried.address !== "" && shown !== null && shown !== tried.before) provenBefore.set(tried.place, tried.address);
+    if (tried !== null && tried.address !== "" && shown !== null && shown !== tried.before)
+      provenBefore.set(tried.place, tried.address);
   });
 
   async function ask(relay: string | null): Promise<void> {
@@ -80,7 +84,12 @@
   }
 </script>
 
-<section class="card stack read-out" aria-label={t("spoken-label")} data-testid="read-out" data-step={code?.step ?? "none"}>
+<section
+  class="card stack read-out"
+  aria-label={t("spoken-label")}
+  data-testid="read-out"
+  data-step={code?.step ?? "none"}
+>
   {#if failure}<ErrorText error={failure} />{/if}
   {#if code?.failure}<ErrorText error={code.failure} />{/if}
   {#if code?.code && code.step === "waiting"}
@@ -92,16 +101,31 @@
   {/if}
   {#if patience}<p class="hint" role="status">{patience}</p>{/if}
   {#if failure !== null || patience !== null || code?.step === "over" || code?.step === "done"}
-    <div><button type="button" class="button" disabled={busy} onclick={start} data-testid="other-code">{t("code-new")}</button></div>
+    <div>
+      <button type="button" class="button" disabled={busy} onclick={start} data-testid="other-code">
+        {t("code-new")}
+      </button>
+    </div>
   {/if}
   {#if mayName}
     <form class="stack" onsubmit={startAt}>
       <label class="field">
         <span>{t("spoken-relay-label")}</span>
-        <input class="input mono" bind:value={address} spellcheck="false" autocomplete="off" autocapitalize="off" data-testid="web-address" />
+        <input
+          class="input mono"
+          bind:value={address}
+          spellcheck="false"
+          autocomplete="off"
+          autocapitalize="off"
+          data-testid="web-address"
+        />
         <span class="hint">{t("spoken-relay-hint")}</span>
       </label>
-      <div><button type="submit" class="button small" disabled={busy} data-testid="use-web-address">{t(address.trim() === "" ? "spoken-relay-usual" : "spoken-relay-again")}</button></div>
+      <div>
+        <button type="submit" class="button small" disabled={busy} data-testid="use-web-address">
+          {t(address.trim() === "" ? "spoken-relay-usual" : "spoken-relay-again")}
+        </button>
+      </div>
     </form>
   {/if}
 </section>

@@ -34,9 +34,20 @@
   <div class="caution" role="status" data-testid="stale-request">
     <p>{t(staleKeys[request.spent], { name: cleanName(request.name) })}</p>
     {#if offersCode}
-      <button type="button" class="button small" onclick={() => { desk.go({ at: "pair", group: group.id, tab: "computer" }); }} data-testid="stale-new-code">{t("code-new")}</button>
+      <button
+        type="button"
+        class="button small"
+        onclick={() => {
+          desk.go({ at: "pair", group: group.id, tab: "computer" });
+        }}
+        data-testid="stale-new-code"
+      >
+        {t("code-new")}
+      </button>
     {/if}
-    <button type="button" class="icon-button" aria-label={t("close")} onclick={() => dismissed.set(group.id, key)}><Icon name="close" /></button>
+    <button type="button" class="icon-button" aria-label={t("close")} onclick={() => dismissed.set(group.id, key)}>
+      <Icon name="close" />
+    </button>
   </div>
 {/if}
 
