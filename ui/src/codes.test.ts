@@ -15,10 +15,10 @@ describe("a code", () => {
   it("says what may be wrong only after a while, and not where a failure says it", () => {
     const typed = { ...code, group: null, gives: false };
     expect(patienceSentence(typed, 15_999)).toBeNull();
-    expect(patienceSentence(typed, 16_000)).toMatch(/Nobody has answered/);
+    expect(patienceSentence(typed, 16_000)).toMatch(/No answer yet/);
     expect(patienceSentence(code, 99_000)).toBeNull();
     expect(patienceSentence({ ...typed, failure: { code: "code-relay-unreached", args: {} } }, 99_000)).toBeNull();
-    expect(patienceSentence({ ...code, step: "passing" }, 99_000)).toMatch(/get another code/);
+    expect(patienceSentence({ ...code, step: "passing" }, 99_000)).toMatch(/get a new code/);
   });
 
   it("says of a text that it is one", () => {

@@ -27,9 +27,9 @@ describe("the state of an own message", () => {
     ["On relay for 2 of 2", delivery("onRelay", recipients("onRelay", "onRelay"))],
     ["On relay for 6 of 7 · 1 waiting", delivery("waiting", recipients("waiting", ...Array<"onRelay">(6).fill("onRelay")))],
     ["On relay for 1 of 2 · 1 sending", delivery("sending", recipients("sending", "onRelay"))],
-    ["Failed: not taken within 30 days", delivery("failed", recipients("failed", "failed"), "expired")],
+    ["Failed: not accepted within 30 days", delivery("failed", recipients("failed", "failed"), "expired")],
     ["On relay for 1 of 2 · 1 failed: too large for the relay", delivery("failed", recipients("failed", "onRelay"), "tooLarge")],
-    ["Kept here", delivery("kept", [])],
+    ["Saved here", delivery("kept", [])],
   ])("is said as %j", (text, view) => {
     expect(plain(deliverySummary(view))).toBe(text);
   });
@@ -39,7 +39,7 @@ describe("the state of an own message", () => {
       "Waiting",
       "Sending",
       "On relay",
-      "Failed: not taken within 30 days",
+      "Failed: not accepted within 30 days",
     ]);
   });
 

@@ -88,15 +88,16 @@ describe("drafts", () => {
     expect(saved.at(-1)).toEqual({ group: "a", text: "" });
   });
 
-  it("beyond a bound stay in the window, whole", () => {
+  it("beyond a bound stay whole in the window, and replace the saved draft", () => {
     const drafts = makeDrafts();
     const long = "x".repeat(DRAFT_BYTES_MAX + 1);
     drafts.keep("a", long);
     drafts.flush();
-    expect(saved).toEqual([]);
+    // The engine keeps its beginning. If it weren't saved, an older draft would return after a restart.
+    expect(saved).toEqual([{ group: "a", text: long }]);
     expect(drafts.text("a", "")).toBe(long);
     drafts.keep("a", "ä".repeat(DRAFT_BYTES_MAX / 2));
     drafts.flush();
-    expect(saved).toHaveLength(1);
+    expect(saved).toHaveLength(2);
   });
 });

@@ -27,7 +27,7 @@ describe("the test of a relay", () => {
     const last = testStates(1, "key", "ofTheFuture").at(-1);
     expect(last?.done).toBe(true);
     expect(last?.steps.map(({ state }) => state)).toEqual(["ok", "ok", "ok", "ok", "failed", "skipped", "skipped", "skipped", "skipped", "skipped"]);
-    expect(last && testSummary(last)).toContain("Check its key");
+    expect(last && testSummary(last)).toContain("Check key");
     const failed = last?.steps[4];
     expect(failed && stepTrouble({ ...failed, cause: null })?.why).toBe("This step did not succeed");
   });
@@ -35,8 +35,8 @@ describe("the test of a relay", () => {
   it("tells how long a step took, where it took any time", () => {
     const plain = (text: string): string => text.replace(/[\u2066-\u2069]/g, "");
     const step = { name: "push", state: "ok", ms: 48, code: null, cause: null } as const;
-    expect(plain(stepResult(step))).toBe("fine, 48 ms");
-    expect(plain(stepResult({ ...step, state: "skipped", ms: null }))).toBe("not tested");
+    expect(plain(stepResult(step))).toBe("OK, 48 ms");
+    expect(plain(stepResult({ ...step, state: "skipped", ms: null }))).toBe("skipped");
   });
 
   it("has words of its own, and something to do, for each cause of the engine", () => {
@@ -52,9 +52,17 @@ describe("the test of a relay", () => {
     const why = (cause: object): string => plain(stepTrouble({ name: "clock", state: "failed", ms: 1, code: null, cause: { ...plainCause("clockOff"), ...cause } })?.why);
     expect(why({ clockAheadMinutes: -525_600, clockOf: "here" })).toBe("This computer’s clock is 365 days behind");
     expect(why({ clockAheadMinutes: 61, clockOf: "either" })).toContain("1 hour ahead of the relay’s");
-    expect(why({ code: "otherProgram", door: "push", program: "ssh" })).toContain("secure shell");
+    expect(why({ code: "otherProgram", door: "push", program: "ssh" })).toContain("SSH server");
     const at = causeCommands({ ...plainCause("firewall"), atRelay: true, commands: [{ system: "macos", command: "x" }] });
     expect(at.map(({ where }) => plain(where))).toEqual(["On the relay’s computer, macOS"]);
     expect(causeCommands(null)).toEqual([]);
+  });
+
+  it("names the member whose app runs the relay, and offers no server commands for it", () => {
+    const cause = { ...plainCause("relayOff"), commands: [{ system: "linux", command: "x" }] };
+    const trouble = stepTrouble({ name: "connect", state: "failed", ms: 1, code: "refused", cause }, "Desktop");
+    expect(trouble?.action).toMatch(/^Open Sealpost on .Desktop/);
+    expect(causeCommands(cause, "Desktop")).toEqual([]);
+    expect(causeCommands(cause)).toHaveLength(1);
   });
 });

@@ -80,8 +80,9 @@ describe("the desk", () => {
     desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.go({ at: "pair", group: "a", tab: "phone" });
     expect(asked).toEqual([]);
+    desk.go({ at: "pair", group: "a", tab: "computer" });
     desk.openGroup("a");
-    expect(asked).toEqual([["cancel_pairing", { group: "a" }]]);
+    expect(asked).toEqual([["cancel_pairing", { group: "a" }], ["cancel_phone_pairing", {}]]);
     expect(desk.codeClosed).toBe(true);
     desk.go({ at: "about" });
     expect(desk.codeClosed).toBe(false);

@@ -20,16 +20,19 @@ describe("the relay", () => {
     await page.locator('[data-step="key"][data-state="failed"]').waitFor();
     // The push port is looked at once the key is known.
     await expect.poll(async () => page.locator('[data-state="skipped"]').count()).toBe(5);
-    await page.waitForFunction(() => document.querySelector('[data-testid="spoken"]')?.textContent?.includes("Check its key"));
+    await page.waitForFunction(() => document.querySelector('[data-testid="spoken"]')?.textContent?.includes("Check key"));
   });
 
   itFull("can be tested where pairing waits for it, and says what mends it", async () => {
     const page = await open("?scene=connection:noAnswer");
     await at(page, "pair-device").first().click();
+    await at(page, "tab-computer").click();
     await at(page, "pair-trouble").waitFor();
     await sample(page, (app) => (app.failingStep = "pushPort"));
     await at(page, "test-relay").click();
     await page.locator('[data-cause="firewall"]').waitFor();
+    expect(await at(page, "test-command").first().isVisible()).toBe(false);
+    await at(page, "test-commands").click();
     expect(await at(page, "test-command").count()).toBe(3);
     expect(await at(page, "test-command").first().innerText()).toContain("sudo ufw allow 7700,7701/tcp");
   });
@@ -38,7 +41,7 @@ describe("the relay", () => {
     const page = await open();
     await at(page, "show-relay").click();
     await at(page, "change-relay").click();
-    expect(await at(page, "relay-change-dialog").innerText()).toContain("have to switch to the same relay");
+    expect(await at(page, "relay-change-dialog").innerText()).toContain("has to switch to the same relay");
     await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
     await at(page, "save-relay").click();
     await page.getByText("relay.example.net").first().waitFor();
@@ -54,7 +57,7 @@ describe("the relay", () => {
     await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
     await sample(page, (app) => (app.failingStep = "key"));
     await dialog.getByTestId("test-relay").click();
-    await dialog.locator("[aria-live]").getByText("Check its key").waitFor({ state: "attached" });
+    await dialog.locator("[aria-live]").getByText("Check key").waitFor({ state: "attached" });
     await at(page, "relay-address").fill("trueseal://x@other.example.net:7700");
     await dialog.getByTestId("test-steps").waitFor({ state: "detached" });
     await at(page, "close-dialog").click();

@@ -17,7 +17,7 @@ describe("a backup", () => {
     await at(page, "backup-dialog").waitFor();
     // The cursor stands in the field already.
     await page.keyboard.type("short");
-    expect(await at(page, "passphrase-strength").innerText()).toBe("Still too short.");
+    expect(await at(page, "passphrase-strength").innerText()).toBe("Too short.");
     await page.keyboard.type(" lantern piano cliff");
     expect(await at(page, "passphrase-strength").innerText()).toBe("Good.");
     await page.keyboard.press("Tab");
@@ -83,7 +83,8 @@ describe("a restore", () => {
     await page.locator('[data-group="restored"]').waitFor();
     await page.locator("dialog").waitFor({ state: "detached" });
     await at(page, "ended-group").waitFor();
-    expect(await at(page, "ended-group").innerText()).toContain("is from a backup");
+    expect(await at(page, "ended-group").innerText()).toContain("restored from a backup");
+    expect(await at(page, "notice").innerText()).toMatch(/Restored[^]*12,840 messages/);
   });
 
   itFull("doesn't say of one file what was wrong with the last", async () => {
@@ -116,11 +117,11 @@ describe("an export", () => {
     await sample(page, (app) => void (app.damaged = 1));
     await at(page, "settings").click();
     await at(page, "export").click();
-    expect(await at(page, "export-dialog").innerText()).toContain("not sealed");
+    expect(await at(page, "export-dialog").innerText()).toContain("isn’t encrypted");
     await at(page, "export-choose-place").click();
     await at(page, "export-done").waitFor();
     expect(await at(page, "export-dialog").innerText()).toContain("/home/anna/Documents/sealpost-messages.txt");
-    expect(await at(page, "export-damaged").innerText()).toContain("One group is damaged");
+    expect(await at(page, "export-damaged").innerText()).toContain("1 group is damaged");
   });
 
   itFull("is one step from a backup in which groups are missing", async () => {

@@ -10,6 +10,7 @@ import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import type { Look } from "./browser";
 import { at, settled, useWindows } from "./fixture";
+import { showLink } from "./scene";
 import { isFullTier } from "./tier";
 
 const open = useWindows();
@@ -29,8 +30,7 @@ const looks: [string, Look][] = [
 
 async function openCode(look: Look): Promise<{ page: Page; link: string }> {
   const page = await open("", look);
-  await at(page, "pair-device").click();
-  await at(page, "qr-code").locator("svg").waitFor();
+  await showLink(page);
   return { page, link: await at(page, "invitation-link").inputValue() };
 }
 

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { at, sample, useWindows } from "./fixture";
 import { come, crossAt, noted } from "./other_side";
-import { press } from "./scene";
+import { addComputer, joinForm, press } from "./scene";
 import { itFull } from "./tier";
 
 const open = useWindows();
@@ -23,30 +23,39 @@ const askedAt = async (page: Page): Promise<() => Promise<string[]>> => {
   return () => page.evaluate(() => (globalThis as unknown as { sampleApp: { asked: string[] } }).sampleApp.asked);
 };
 
+/** Ends the code that is shown, and asks for a new one. */
+async function askAgain(page: Page): Promise<void> {
+  await sample(page, (app) => {
+    const { codes } = app.view;
+    app.set({ codes: { ...codes, given: codes.given && { ...codes.given, step: "over", code: null, failure: { code: "code-wrong", args: {} } } } });
+  });
+  await at(page, "other-code").click();
+}
+
 describe("a code that is read out", () => {
-  it("comes on demand, says the relay, is spoken, and goes with its window", async () => {
+  it("comes at once, says the relay, is spoken, and goes with its window", async () => {
     const page = await open();
-    await press("pair-device", "start-code")(page);
+    await addComputer(page);
     expect(await at(page, "spoken-code").innerText()).toBe("7-velvet-cottage-abbey");
     expect(await at(page, "spoken-relay").innerText()).toContain("192.168.178.24");
     await page.getByText(/The code is .7, velvet, cottage, abbey/).waitFor({ state: "attached" });
-    await at(page, "take-back-code").click();
-    await at(page, "start-code").waitFor();
+    await at(page, "back").click();
+    await expect.poll(() => sample(page, (app) => app.view.codes.given)).toBeNull();
   });
 
   itFull("asks for the web address of a relay elsewhere that isn't reached", async () => {
     const page = await open();
-    await press("pair-device")(page);
     await sample(page, (app) => app.change("devices", { relayIsHere: false }));
     await sample(page, (app) => app.refuse("start_code", "code-relay-invalid"));
-    await at(page, "start-code").click();
+    await addComputer(page);
+    await at(page, "web-address").waitFor();
     await at(page, "web-address").fill("https://relay.example.org");
     await sample(page, (app) => app.refuse("start_code", null));
     await at(page, "use-web-address").click();
     await at(page, "spoken-code").waitFor();
     // The next code is asked for there, too.
     const asked = await askedAt(page);
-    await at(page, "other-code").click();
+    await askAgain(page);
     await expect.poll(asked).toEqual(["https://relay.example.org"]);
     // Whoever is told the code may not reach it there: it can be changed as long as it is used.
     expect(await at(page, "web-address").inputValue()).toBe("https://relay.example.org");
@@ -54,20 +63,20 @@ describe("a code that is read out", () => {
 
   itFull("asks without a web address again once it was cleared, and never at one that led to no code", async () => {
     const page = await open();
-    await press("pair-device")(page);
     await sample(page, (app) => app.change("devices", { relayIsHere: false }));
     await sample(page, (app) => app.refuse("start_code", "code-relay-invalid"));
-    await at(page, "start-code").click();
+    await addComputer(page);
+    await at(page, "web-address").waitFor();
     const asked = await askedAt(page);
     await at(page, "web-address").fill("relay.example.orgg");
     await at(page, "use-web-address").click();
     await expect.poll(asked).toEqual(["relay.example.orgg"]);
     await sample(page, (app) => app.refuse("start_code", null));
-    await at(page, "start-code").click();
+    await at(page, "other-code").click();
     await expect.poll(asked).toEqual(["relay.example.orgg", null]);
-    await at(page, "take-back-code").click();
+    await at(page, "spoken-code").waitFor();
     await sample(page, (app) => app.refuse("start_code", "code-relay-invalid"));
-    await at(page, "start-code").click();
+    await askAgain(page);
     await at(page, "web-address").fill("relay.example.org");
     await sample(page, (app) => app.refuse("start_code", null));
     await at(page, "use-web-address").click();
@@ -75,7 +84,8 @@ describe("a code that is read out", () => {
     // What was kept is given up by an empty field.
     await at(page, "web-address").fill("");
     await at(page, "use-web-address").click();
-    await at(page, "other-code").click();
+    await page.locator('[data-testid="use-web-address"]:enabled').waitFor();
+    await askAgain(page);
     await expect.poll(asked).toEqual(["relay.example.orgg", null, null, "relay.example.org", null, null]);
   });
 });
@@ -83,7 +93,7 @@ describe("a code that is read out", () => {
 describe("a code that is typed", () => {
   const type = async (text: string): Promise<Page> => {
     const page = await open();
-    await press("pair-device", "tab-enter")(page);
+    await joinForm(page);
     await at(page, "invitation-input").pressSequentially(text);
     return page;
   };
@@ -128,7 +138,7 @@ describe("a code that is typed", () => {
 
   itFull("says which word can't be one, and what it may be, before anything is tried", async () => {
     const page = await type("7 qqqq cottage");
-    expect(await at(page, "error").innerText()).toMatch(/Word 1[^]*velvet[^]*not tried/);
+    expect(await at(page, "error").innerText()).toMatch(/Word 1[^]*velvet[^]*hasn’t been tried/);
     expect(await at(page, "connect").isDisabled()).toBe(true);
   });
 
@@ -137,7 +147,8 @@ describe("a code that is typed", () => {
     await at(page, "code-relay").fill("192.168.178.24");
     await at(page, "connect").click();
     await at(page, "give-up-code").click();
-    expect(await at(page, "error").getAttribute("data-code")).toBe("code-cancelled");
+    await page.locator('[data-testid="connect"]:enabled').waitFor();
+    expect(await at(page, "error").count()).toBe(0);
     expect(await at(page, "code-relay").inputValue()).toBe("192.168.178.24");
     expect(await at(page, "connect").isEnabled()).toBe(true);
   });
@@ -150,14 +161,14 @@ describe("a code that is typed", () => {
     await crossAt(page, "cancel_taking");
     await page.clock.install();
     await at(page, testid).click();
-    await at(page, testid === "back" ? "messages" : "error").waitFor();
+    await page.locator(testid === "back" ? '[data-testid="start-group"]' : '[data-testid="connect"]:enabled').waitFor();
     await expect.poll(() => noted(page)).toContain("cancel_taking");
     // What would be done with the invitation is done right after it has come.
     await page.clock.runFor(200);
     expect(await noted(page)).not.toContain("join_group");
     expect(await page.locator('[data-testid="words-same"]').count()).toBe(0);
     if (testid === "back") return;
-    expect(await at(page, "error").getAttribute("data-code")).toBe("code-cancelled");
+    expect(await at(page, "error").count()).toBe(0);
     expect(await at(page, "invitation-input").inputValue()).toBe("7 velvet cottage abbey");
     await page.locator('[data-testid="connect"]:enabled').waitFor();
   });
@@ -201,7 +212,7 @@ describe("a code that is typed", () => {
 
   itFull("is good at a relay that this device knows without typing it", async () => {
     const page = await open("?scene=codes:relays");
-    await press("pair-device", "tab-enter")(page);
+    await joinForm(page);
     await at(page, "invitation-input").pressSequentially("7 velvet cottage abbey");
     expect(await at(page, "code-relay-known").first().isChecked()).toBe(true);
     // The last key is read before the button is there for it.
@@ -214,7 +225,7 @@ describe("a code that is typed", () => {
 describe("a code that a restart cut off", () => {
   it("is said once, and put away", async () => {
     const page = await open("?scene=codes:lost");
-    expect(await at(page, "lost-code").innerText()).toContain("gone");
+    expect(await at(page, "lost-code").innerText()).toContain("no longer valid");
     await at(page, "dismiss-lost-code").click();
     await at(page, "lost-code").waitFor({ state: "detached" });
   });

@@ -77,7 +77,7 @@ describe("a panel", () => {
       [() => page.keyboard.press("Alt+ArrowDown"), "messages"],
       [() => lead(page, "issues", null), "issues-page"],
       [() => lead(page, "group", "devices"), "messages"],
-      [() => at(page, "pair-from-members").click(), "tab-show"],
+      [() => at(page, "pair-from-members").click(), "tab-phone"],
     ];
     for (const [go, wanted] of ways) {
       await openGroup(page, "devices");

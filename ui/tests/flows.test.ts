@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { at, openGroup, play, sample, settled, useWindows } from "./fixture";
+import { addComputer, showLink } from "./scene";
 import { itFull } from "./tier";
 
 const KEY = "38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a1260027e4b46c1f4884c67";
@@ -10,12 +11,12 @@ const LINK = `trueseal://${KEY}@192.168.178.24:7700?push=7701#tsp1_q83vASNFZ4mrz
 const open = useWindows();
 
 describe("the admitting side", () => {
-  it("goes from the first start to the first message in three clicks", async () => {
+  it("goes from the first start to the first message with a second computer in three clicks", async () => {
     const page = await open("?scene=first");
     expect(await at(page, "device-name").inputValue()).toBe("Laptop");
     await at(page, "start-group").click();
-    await at(page, "qr-code").locator("svg").waitFor();
-    expect(await at(page, "invitation-link").inputValue()).toMatch(/^trueseal:\/\//);
+    await at(page, "tab-computer").click();
+    await at(page, "spoken-code").waitFor();
     await play(page, "request", "group-1", "Pixel 9", ["lemon", "orbit", "patient", "quilt"]);
     expect(await at(page, "words").innerText()).toMatch(/lemon[^]*orbit[^]*patient[^]*quilt/);
     await at(page, "accept").click();
@@ -30,38 +31,37 @@ describe("the admitting side", () => {
 
   itFull("copies the link and says so", async () => {
     const page = await open();
-    await at(page, "pair-device").click();
+    await showLink(page);
+    expect(await at(page, "invitation-link").inputValue()).toMatch(/^trueseal:\/\//);
     await at(page, "copy-link").click();
     await page.getByText("Copied").first().waitFor();
     const copied = await page.evaluate(() => (globalThis as unknown as { sampleApp: { copied: string[] } }).sampleApp.copied);
     expect(copied).toEqual([await at(page, "invitation-link").inputValue()]);
   });
 
-  itFull("dismisses a request, and closes the code when its page is left", async () => {
+  itFull("closes the code when its page is left", async () => {
     const page = await open();
-    await at(page, "pair-device").click();
-    await at(page, "qr-code").waitFor();
-    await play(page, "request", "devices", "Stranger");
-    await at(page, "dismiss").click();
-    await at(page, "join-request").waitFor({ state: "detached" });
+    await showLink(page);
     await at(page, "back").click();
     await at(page, "code-closed-left").waitFor();
   });
 
-  itFull("offers one way on from a code that has ended", async () => {
+  itFull("closes the code when its request is dismissed, and offers a new one", async () => {
     const page = await open();
-    await at(page, "pair-device").click();
-    await at(page, "close-code").click();
+    await showLink(page);
+    await play(page, "request", "devices", "Stranger");
+    await at(page, "dismiss").click();
+    await at(page, "join-request").waitFor({ state: "detached" });
     await at(page, "new-code").click();
     await at(page, "qr-code").locator("svg").waitFor();
   });
 
   itFull("opens no new code by itself when one closes that was there before its page", async () => {
     const page = await open();
-    await at(page, "pair-device").click();
-    await at(page, "qr-code").waitFor();
-    for (const tab of [1, 0]) await page.getByRole("tab").nth(tab).click();
-    await at(page, "close-code").click();
+    await addComputer(page);
+    await at(page, "spoken-code").waitFor();
+    for (const tab of [0, 1]) await page.getByRole("tab").nth(tab).click();
+    await play(page, "change", "devices", { pairing: null, pairingClosed: "expired" });
     await at(page, "new-code").waitFor();
     await settled(page);
     expect(await sample(page, (app) => app.group("devices").pairing)).toBeNull();
@@ -78,7 +78,7 @@ describe("the joining side", () => {
     await at(page, "words-same").waitFor();
     expect((await at(page, "words").innerText()).match(/[a-z]+/g)).toEqual(["harbor", "velvet", "cactus", "march"]);
     await at(page, "words-same").click();
-    await page.getByText("Waiting for somebody to press").waitFor();
+    await page.getByText("Now choose “They match”").waitFor();
     await play(page, "change", "joining", { status: "member" });
     await at(page, "paired").waitFor();
     await at(page, "composer").waitFor();
@@ -93,6 +93,21 @@ describe("the joining side", () => {
       await at(page, button).click();
       await at(page, "device-name").waitFor();
     }
+  });
+
+  itFull("joins a group again in its old entry, with its messages", async () => {
+    const page = await open();
+    await openGroup(page, "removed");
+    const groups = await at(page, "group").count();
+    await at(page, "join-again").click();
+    await at(page, "invitation-input").fill(LINK);
+    await page.keyboard.press("Enter");
+    await at(page, "words-same").click();
+    await page.getByText("Now choose “They match”").waitFor();
+    await play(page, "change", "removed", { status: "member", statusReason: null });
+    await at(page, "composer").waitFor();
+    await at(page, "message").first().waitFor();
+    expect(await at(page, "group").count()).toBe(groups);
   });
 
   itFull("names what is wrong with a code, in three parts", async () => {
@@ -125,12 +140,9 @@ describe("the joining side", () => {
     for (const kind of ["paste", "drop"]) {
       await at(page, "invitation-input").fill("");
       await at(page, "invitation-preview").waitFor({ state: "detached" });
-      await at(page, "invitation-input").evaluate((field, name) => {
-        const data = new DataTransfer();
-        data.items.add(new File([new Uint8Array(400)], "code.png", { type: "image/png" }));
-        const init = { bubbles: true, cancelable: true };
-        field.dispatchEvent(name === "paste" ? new ClipboardEvent("paste", { ...init, clipboardData: data }) : new DragEvent("drop", { ...init, dataTransfer: data }));
-      }, kind);
+      // The app reads both itself: WebKitGTK gives the page no files.
+      if (kind === "paste") await at(page, "invitation-input").dispatchEvent("paste");
+      else await sample(page, (app) => { app.emit("file-drag", "dropped"); });
       await at(page, "invitation-preview").waitFor();
     }
     await at(page, "image-input").setInputFiles({ ...file, buffer: Buffer.alloc(10) });
@@ -173,7 +185,7 @@ describe("the composer", () => {
     expect(await at(page, "composer").inputValue()).toBe("half a thought");
     const long = "ä".repeat(30_721);
     await at(page, "composer").fill(long);
-    expect(await at(page, "byte-counter").innerText()).toContain("2 bytes too long");
+    expect(await at(page, "byte-counter").innerText()).toContain("1 character too long");
     expect(await at(page, "send").isDisabled()).toBe(true);
     expect((await at(page, "composer").inputValue()).length).toBe(long.length);
   });
@@ -193,7 +205,7 @@ describe("the panels", () => {
     await page.keyboard.press("Escape");
     await at(page, "members-panel").waitFor({ state: "detached" });
     await settled(page);
-    expect(await page.evaluate(() => document.activeElement?.id)).toBe("open-members");
+    expect(await page.evaluate(() => document.activeElement?.id)).toBe("composer");
   });
 
   itFull("show where a message is for each device, and give the focus back", async () => {
@@ -227,7 +239,7 @@ describe("the keys", () => {
       const page = await open(`?scene=keychain:${kind}`);
       titles.add(await at(page, "keychain-trouble").innerText());
       await at(page, "try-keychain-again").click();
-      await page.getByText("still the same").waitFor();
+      await page.getByText("with the same result").waitFor();
       expect(await at(page, "use-passphrase").count()).toBe(kind === "missing" || kind === "dismissed" ? 1 : 0);
     }
     expect(titles.size).toBe(5);

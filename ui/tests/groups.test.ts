@@ -57,34 +57,30 @@ describe("a group that has no other device yet", () => {
   it("takes what is written, says that it is kept here, and who will see what", async () => {
     const page = await open();
     await openGroup(page, "alone");
-    await at(page, "empty-group").getByText("Devices that join later see what is written from then on").waitFor();
+    await at(page, "empty-group").getByText("start with a note to yourself").waitFor();
     await expect.poll(() => at(page, "kept-hint").count()).toBe(0);
     await at(page, "composer").fill("The blue folder, second shelf");
     await page.keyboard.press("Enter");
     const state = at(page, "delivery-state").and(page.locator('[data-state="kept"]'));
-    await state.getByText("Kept here").waitFor();
-    await at(page, "kept-hint").getByText("Devices that join later see what is written from then on").waitFor();
+    await state.getByText("Saved here").waitFor();
+    await at(page, "kept-hint").getByText("Computers that join later won’t get them").waitFor();
     // It stays so: there is nobody to take it to.
     await settled(page);
     await expect.poll(() => state.count()).toBe(1);
     await state.click();
     const detail = at(page, "message-detail");
-    await detail.getByText("devices that joined later don’t have it").waitFor();
+    await detail.getByText("only on this computer and its phones").waitFor();
     await expect.poll(() => detail.locator("li").count()).toBe(0);
   });
 
   itFull("leads to a second device and to a phone, and can be deleted", async () => {
     const page = await open();
     await openGroup(page, "alone");
-    await at(page, "phones-first").click();
-    await at(page, "phones-page").waitFor();
-    await openGroup(page, "alone");
     await at(page, "pair-first").click();
-    await at(page, "pair-alone-phone").click();
-    await at(page, "phones-page").waitFor();
-    await openGroup(page, "alone");
-    await at(page, "pair-first").click();
-    await at(page, "pair-alone-write").click();
+    await at(page, "phone-pairing").waitFor();
+    await at(page, "tab-computer").click();
+    await at(page, "spoken-code").waitFor();
+    await at(page, "add-later").click();
     await at(page, "composer").waitFor();
     await at(page, "show-members").click();
     await at(page, "erase-group").click();
@@ -142,7 +138,7 @@ describe("the members", () => {
     await page.locator("dialog").waitFor({ state: "detached" });
     await expect.poll(() => sample(page, (app) => app.group("devices").members.length)).toBe(2);
     await at(page, "remove-member").click();
-    await expect.poll(() => at(page, "confirm").innerText()).toMatch(/What this does[^]*no new messages[^]*Keep in mind[^]*keeps the messages/);
+    await expect.poll(() => at(page, "confirm").innerText()).toMatch(/What this does[^]*no longer send or receive[^]*Keep in mind[^]*keeps the messages/);
     await at(page, "confirm-go").click();
     await page.getByText("Members (2)").waitFor();
   });
@@ -173,7 +169,7 @@ describe("the ways out", () => {
     const page = await open("?scene=fresh-member");
     await at(page, "show-members").click();
     await at(page, "leave-group").click();
-    await expect.poll(() => at(page, "confirm").innerText()).toContain("only minutes ago");
+    await expect.poll(() => at(page, "confirm").innerText()).toContain("a few minutes ago");
     await expect.poll(() => at(page, "confirm-go").isDisabled()).toBe(true);
     await at(page, "understood").check();
     await at(page, "confirm-go").click();

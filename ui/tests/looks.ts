@@ -110,6 +110,7 @@ export function holdInEveryLook(scenes: Record<string, Scene>): void {
         await page.setViewportSize({ width, height });
         await settled(page);
         await settled(page);
+        await scene.reopen?.(page);
         const byAxe = look.axe === null ? [] : await axeFaults(page, look.axe);
         expect([look.name, ...byAxe, ...(await faults(page))]).toEqual([look.name]);
       }

@@ -276,7 +276,7 @@ describe("a message", () => {
     const long = Array.from({ length: 400 }, (_, index) => `line ${index}`).join("\n");
     await play(page, "receive", "devices", long);
     const row = at(page, "message").last();
-    await row.getByRole("button", { name: "Show all of it" }).click();
+    await row.getByRole("button", { name: "Show full message" }).click();
     expect(await row.locator("p").count()).toBeGreaterThanOrEqual(400);
   });
 });

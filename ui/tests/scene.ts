@@ -6,6 +6,8 @@ import { at, settled } from "./fixture";
 export interface Scene {
   address: string;
   go?: (page: Page) => Promise<void>;
+  /** Opens what a resize closes, such as a menu. Runs after `go`, and again in each look. */
+  reopen?: (page: Page) => Promise<void>;
   /** How high a window shows all of it, for its picture. */
   tall?: number;
   /** Whether it differs from another scene in its words only. */
@@ -34,8 +36,14 @@ export const press = (...testids: string[]) => async (page: Page) => {
   for (const testid of testids) await (await reach(page, at(page, testid).first())).click();
   await settled(page);
 };
+export const joinForm = press("add-group", "join-with-code");
+export const addComputer = press("pair-device", "tab-computer");
+export const showLink = async (page: Page) => {
+  await press("pair-device", "tab-computer", "show-link")(page);
+  await at(page, "qr-code").locator("svg").waitFor();
+};
 export const enter = (text: string) => async (page: Page) => {
-  await press("pair-device", "tab-enter")(page);
+  await joinForm(page);
   await at(page, "invitation-input").fill(text);
   await page.locator('[data-testid="invitation-preview"], [data-testid="error"]').waitFor();
 };

@@ -1,7 +1,7 @@
 // What belongs to the app as a whole: relay, issues, search, settings, keys.
 
 import { at, play } from "./fixture";
-import { after, dialog, group, press, search, settings, tested, type Scene } from "./scene";
+import { addComputer, after, dialog, group, press, search, settings, tested, type Scene } from "./scene";
 
 export const appScenes: Record<string, Scene> = {
   "issues": { address: "", gate: "light", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
@@ -50,9 +50,13 @@ export const appScenes: Record<string, Scene> = {
   "relay-test": { address: "", go: tested(null) },
   "relay-test-failed": { address: "", go: after(group("many"), tested("connect")) },
   "relay-test-near-german": { address: "?lang=de", tall: 1_500, go: after(group("many"), tested("connect")) },
-  "relay-test-firewall": { address: "", tall: 1_500, go: tested("pushPort") },
-  "relay-test-clock-german": { address: "?lang=de", tall: 1_500, go: tested("clock") },
-  "pair-without-relay": { address: "?scene=connection:noAnswer", go: press("pair-device") },
+  "relay-test-firewall": { address: "", tall: 1_500, go: after(tested("pushPort"), press("test-commands")) },
+  "relay-test-clock-german": { address: "?lang=de", tall: 1_500, go: after(tested("clock"), press("test-commands")) },
+  "pair-without-relay": { address: "?scene=connection:noAnswer", go: after(addComputer, async (page) => at(page, "pair-trouble").waitFor()) },
+  "pair-relay-off": { address: "?scene=relay-off", isVariant: true, go: after(addComputer, async (page) => at(page, "start-relay").waitFor()) },
+  "relay-owner-absent": { address: "?scene=owner-absent", go: async (page) => at(page, "relay-advice").waitFor() },
+  "relay-owner-absent-german": { address: "?scene=owner-absent&lang=de", go: async (page) => at(page, "relay-advice").waitFor() },
+  "relay-owner-absent-test": { address: "?scene=owner-absent", tall: 1_500, go: tested("connect") },
   "relay-change": { address: "", go: dialog(null, "show-relay", "change-relay") },
   "relay-change-found": { address: "", go: dialog(null, "show-relay", "change-relay", "relay-elsewhere", "found-relay") },
   "relay-change-quiet": { address: "?scene=network:quiet", isVariant: true, go: dialog(null, "show-relay", "change-relay", "relay-elsewhere") },

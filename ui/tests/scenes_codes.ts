@@ -3,9 +3,10 @@
 import type { Page } from "playwright-core";
 import type { CodeView } from "../src/bindings/CodeView";
 import { at, sample } from "./fixture";
-import { after, press, type Scene } from "./scene";
+import { addComputer, after, joinForm, press, type Scene } from "./scene";
 
-const shown = after(press("pair-device"), async (page) => at(page, "qr-code").locator("svg").waitFor(), press("start-code"));
+const shown = after(addComputer, async (page) => at(page, "spoken-code").waitFor());
+const elsewhere = async (page: Page) => sample(page, (app) => app.change("devices", { relayIsHere: false, relayHost: "relay.example.org" }));
 
 /** The other side has done something. */
 const change = (which: "given" | "taken" | "textGiven", to: Partial<CodeView>) => async (page: Page) => {
@@ -19,7 +20,7 @@ const change = (which: "given" | "taken" | "textGiven", to: Partial<CodeView>) =
   );
   await at(page, which === "given" ? "read-out" : which === "taken" ? "code-progress" : "text-code").scrollIntoViewIfNeeded();
 };
-const typed = (text: string) => after(press("pair-device", "tab-enter"), async (page) => {
+const typed = (text: string) => after(joinForm, async (page) => {
   await at(page, "invitation-input").pressSequentially(text);
   await at(page, "code-form").waitFor();
 });
@@ -34,7 +35,6 @@ const tall = 1_500;
 const failure = { code: "code-relay-unreached", args: { kind: "refused" } } as const;
 
 export const codeScenes: Record<string, Scene> = {
-  "code-none": { address: "", tall, go: after(press("pair-device"), async (page) => at(page, "start-code").scrollIntoViewIfNeeded()) },
   "code-shown": { address: "", gate: "light", tall, go: shown },
   "code-shown-german": { address: "?lang=de", tall, go: shown },
   "code-met": { address: "", tall, isVariant: true, go: after(shown, change("given", { step: "met", code: "7-velvet-cottage-abbey" })) },
@@ -44,15 +44,14 @@ export const codeScenes: Record<string, Scene> = {
   "code-elsewhere": {
     address: "",
     tall,
-    go: after(press("pair-device"), async (page) => sample(page, (app) => app.change("devices", { relayIsHere: false, relayHost: "relay.example.org" })), press("start-code"), change("given", { step: "reaching", code: null, failure })),
+    go: after(elsewhere, shown, change("given", { step: "reaching", code: null, failure })),
   },
   "code-elsewhere-shown": {
     address: "",
     tall,
     go: after(
-      press("pair-device"),
-      async (page) => sample(page, (app) => app.change("devices", { relayIsHere: false, relayHost: "relay.example.org" })),
-      press("start-code"),
+      elsewhere,
+      shown,
       change("given", { step: "reaching", code: null, failure }),
       async (page) => at(page, "web-address").fill("https://relay.example.org"),
       press("use-web-address"),

@@ -1,7 +1,15 @@
 // A group: its messages, members, and the ways out of it.
 
+import type { Page } from "playwright-core";
 import { at, play } from "./fixture";
-import { after, dialog, group, open, press, reach, type Scene } from "./scene";
+import { addComputer, after, dialog, group, open, press, reach, type Scene } from "./scene";
+
+/** Right-clicks the last element that matches. */
+const openMenu = (selector: string) => async (page: Page) => {
+  if (await at(page, "context-menu").isVisible()) await page.keyboard.press("Escape");
+  await (await reach(page, page.locator(selector).last())).click({ button: "right" });
+  await at(page, "context-menu").waitFor();
+};
 
 export const groupScenes: Record<string, Scene> = {
   "group": { address: "" },
@@ -21,14 +29,18 @@ export const groupScenes: Record<string, Scene> = {
     address: "",
     isVariant: true,
     go: async (page) => {
-      await press("pair-device")(page);
-      await at(page, "qr-code").locator("svg").waitFor();
+      await addComputer(page);
+      await at(page, "spoken-code").waitFor();
       await play(page, "request", "devices", "Tablet");
       await press("accept")(page);
       await at(page, "paired").waitFor();
     },
   },
-  "group-code-closed": { address: "", isVariant: true, go: press("pair-device", "back") },
+  "group-code-closed": { address: "", isVariant: true, go: after(addComputer, async (page) => at(page, "spoken-code").waitFor(), press("back"), async (page) => at(page, "code-closed-left").waitFor()) },
+  "group-stale-request": { address: "", go: after((page) => play(page, "change", "devices", { staleRequest: { name: "Tablet", spent: "closed" } }), async (page) => at(page, "stale-new-code").waitFor()) },
+  "group-menu": { address: "", reopen: openMenu('[data-testid="group"][data-group="family"]') },
+  "group-menu-german": { address: "?lang=de", reopen: openMenu('[data-testid="group"][data-group="family"]') },
+  "message-menu": { address: "", gate: "light", go: group("devices"), reopen: openMenu('[data-testid="message-text"]') },
   "group-cut-off": { address: "?scene=apart:cutOff", isVariant: true },
   "group-unlisted": { address: "?scene=apart:unlisted", isVariant: true },
   "group-admission-void": { address: "?scene=apart:admissionVoid", isVariant: true },
@@ -41,6 +53,8 @@ export const groupScenes: Record<string, Scene> = {
   "group-left": { address: "", go: group("left") },
   "group-ended-draft": { address: "", isVariant: true, go: (page) => play(page, "change", "devices", { status: "notJoined", statusReason: "removed", draft: "Half a thought about the keys to the shed" }) },
   "group-removed": { address: "", go: group("removed") },
+  "join-again": { address: "", go: after(group("removed"), press("join-again")) },
+  "join-again-german": { address: "?lang=de", go: after(group("removed"), press("join-again")) },
   "group-destroyed": { address: "", go: group("destroyed") },
   "group-leaving": { address: "", go: group("leaving") },
   "group-one-closed": { address: "?scene=one-closed" },
@@ -68,6 +82,8 @@ export const groupScenes: Record<string, Scene> = {
   "message-too-long": { address: "", go: async (page) => at(page, "composer").fill("x".repeat(61_500)) },
   "members": { address: "", go: press("show-members") },
   "members-german": { address: "?lang=de", go: press("show-members") },
+  "members-phones": { address: "", go: after(group("family"), press("show-members"), async (page) => at(page, "member-phone").nth(1).waitFor()) },
+  "members-phones-german": { address: "?lang=de", go: after(group("family"), press("show-members")) },
   "members-32-all": { address: "", tall: 2_800, isVariant: true, go: after(group("full"), press("show-members")) },
   "members-32": { address: "", go: after(group("full"), press("show-members")) },
   "member": { address: "", gate: "light", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("compare"), async (page) => at(page, "compare-code").waitFor()) },

@@ -4,20 +4,23 @@ import { at } from "./fixture";
 import { after, dialog, group, press, type Scene } from "./scene";
 
 const phones = press("phones-open");
+const pairing = press("pair-device");
 
 export const phoneScenes: Record<string, Scene> = {
   "phones": { address: "?scene=phones:list", tall: 1_700, go: phones },
   "phones-german": { address: "?scene=phones:list&lang=de", tall: 1_800, go: phones },
   "phones-none": { address: "", go: phones },
   "phones-none-german": { address: "?lang=de", go: phones },
-  "phones-code": { address: "?scene=phones:code", tall: 1_200, go: after(phones, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
-  "phones-code-german": { address: "?scene=phones:code&lang=de", tall: 1_300, go: after(phones, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
-  "phones-contacted": { address: "?scene=phones:contacted", tall: 1_200, go: phones },
-  "phones-compare": { address: "?scene=phones:compare", gate: "light", tall: 1_000, go: phones },
-  "phones-compare-german": { address: "?scene=phones:compare&lang=de", go: phones },
-  "phones-finishing": { address: "?scene=phones:finishing", go: phones },
-  "phones-declined": { address: "?scene=phones:compare", go: after(phones, press("phone-different"), async (page) => at(page, "pairing-ended").waitFor()) },
-  "phones-paired": { address: "?scene=phones:compare", isVariant: true, go: after(phones, press("phone-same"), async (page) => at(page, "phone-paired").waitFor()) },
+  "phones-code": { address: "", go: after(pairing, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "phones-code-german": { address: "?lang=de", go: after(pairing, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "phones-code-from-list": { address: "", isVariant: true, go: after(phones, press("pair-phone"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "phones-code-relay-off": { address: "?scene=phones:relay-off", isVariant: true, go: after(pairing, async (page) => at(page, "phones-need-relay").waitFor()) },
+  "phones-contacted": { address: "?scene=phones:contacted", go: pairing },
+  "phones-compare": { address: "?scene=phones:compare", gate: "light", tall: 1_000, go: after(pairing, press("phone-sees")) },
+  "phones-compare-german": { address: "?scene=phones:compare&lang=de", go: after(pairing, press("phone-sees")) },
+  "phones-finishing": { address: "?scene=phones:finishing", go: pairing },
+  "phones-declined": { address: "?scene=phones:compare", go: after(pairing, press("phone-different"), async (page) => at(page, "pairing-ended").waitFor()) },
+  "phones-paired": { address: "?scene=phones:compare", isVariant: true, go: after(pairing, press("phone-same"), async (page) => at(page, "paired").waitFor()) },
   "phones-sees": { address: "?scene=phones:list", tall: 2_000, go: after(phones, async (page) => page.locator("summary").first().click()) },
   "phones-sees-before": { address: "?scene=phones:joining", tall: 1_200, go: after(phones, async (page) => page.locator("summary").first().click(), async (page) => at(page, "phone-group-before").waitFor()) },
   "phones-sees-before-german": { address: "?scene=phones:joining&lang=de", go: after(phones, async (page) => page.locator("summary").first().click()) },

@@ -1,7 +1,14 @@
 // From the first start to the first message: start, keys, pairing; and made-up languages.
 
+import type { Page } from "playwright-core";
+import type { JoinRefusal } from "../src/bindings/JoinRefusal";
 import { at, play, sample } from "./fixture";
-import { after, enter, group, LINK, LONG, press, type Scene } from "./scene";
+import { addComputer, after, enter, group, joinForm, LINK, LONG, press, showLink, type Scene } from "./scene";
+
+const refused = (refusal: JoinRefusal) => async (page: Page) => {
+  await play(page, "change", "joining", { join: { words: [], confirmed: true, progress: "refused", refusal } });
+  await at(page, "join-refused").waitFor();
+};
 
 export const startScenes: Record<string, Scene> = {
   starting: { address: "?scene=starting" },
@@ -43,14 +50,13 @@ export const startScenes: Record<string, Scene> = {
   "failed-storage": { address: "?scene=failed:storage" },
   "failed-retire": { address: "?scene=failed:storage", isVariant: true, go: press("retire-group") },
   "failed-newer-data": { address: "?scene=failed:profile-too-new" },
-  "pair-code": { address: "", go: press("pair-device") },
-  "pair-group-of-one": { address: "", go: after(group("alone"), press("pair-first"), async (page) => at(page, "pair-alone").waitFor()) },
+  "pair-link": { address: "", go: showLink },
+  "pair-group-of-one": { address: "", go: after(group("alone"), press("pair-first"), async (page) => at(page, "add-later").waitFor()) },
   "pair-group-of-one-german": { address: "?lang=de", go: after(group("alone"), press("pair-first")) },
   "pair-requests": {
     address: "",
     go: async (page) => {
-      await press("pair-device")(page);
-      await at(page, "qr-code").locator("svg").waitFor();
+      await showLink(page);
       await play(page, "request", "devices", "Pixel 9");
       await play(page, "request", "devices", LONG, ["zebra", "outside", "language", "mushroom"]);
       await at(page, "accept").nth(1).waitFor();
@@ -59,18 +65,21 @@ export const startScenes: Record<string, Scene> = {
   "pair-expired": {
     address: "",
     go: async (page) => {
-      await press("pair-device")(page);
-      await at(page, "qr-code").locator("svg").waitFor();
+      await showLink(page);
       await play(page, "change", "devices", { pairing: null, pairingClosed: "expired" });
+      await at(page, "new-code").waitFor();
     },
   },
-  "pair-closed": { address: "", isVariant: true, go: press("pair-device", "close-code") },
+  "pair-closed": {
+    address: "",
+    isVariant: true,
+    go: after(showLink, (page) => play(page, "request", "devices", "Stranger"), async (page) => at(page, "dismiss").click(), async (page) => at(page, "new-code").waitFor()),
+  },
   "pair-careful": {
     address: "",
     isVariant: true,
     go: async (page) => {
-      await press("pair-device")(page);
-      await at(page, "qr-code").locator("svg").waitFor();
+      await showLink(page);
       await sample(page, (app) => {
         const { pairing } = app.group("devices");
         const request = { id: "one", name: "Pixe1 9", words: ["zebra", "outside", "language", "mushroom"], looksLike: "Pixel 9" };
@@ -85,14 +94,14 @@ export const startScenes: Record<string, Scene> = {
     isVariant: true,
     go: async (page) => {
       await play(page, "refuse", "start_pairing", "storage", { kind: "full" });
-      await press("pair-device")(page);
+      await addComputer(page);
       await at(page, "error").waitFor();
     },
   },
-  "pair-without-group": { address: "?scene=first", go: press("join-with-code", "tab-show") },
-  "pair-german": { address: "?lang=de", go: press("pair-device") },
-  "pair-enter-german": { address: "?lang=de", go: press("pair-device", "tab-enter") },
-  "pair-enter": { address: "", go: press("pair-device", "tab-enter") },
+  "pair-enter-first": { address: "?scene=first", go: press("join-with-code") },
+  "pair-link-german": { address: "?lang=de", go: showLink },
+  "pair-enter-german": { address: "?lang=de", go: joinForm },
+  "pair-enter": { address: "", go: joinForm },
   "pair-preview": { address: "", go: enter(LINK) },
   "pair-bare-code": { address: "", go: enter("tsp1_e06Qm75") },
   "pair-wrong-code": { address: "", go: enter("https://example.org") },
@@ -103,6 +112,8 @@ export const startScenes: Record<string, Scene> = {
   "join-waiting": { address: "?scene=join-wait" },
   "join-admitted": { address: "?scene=join-wait:admitted", isVariant: true },
   "join-refused": { address: "?scene=join-wait:refused", isVariant: true },
+  "join-expired": { address: "?scene=join-wait", go: refused("closed") },
+  "join-declined-german": { address: "?scene=join-wait&lang=de", go: refused("declined") },
   "add-group": { address: "", go: press("add-group") },
   "about": { address: "", go: press("settings", "about") },
   "about-german": { address: "?lang=de", go: press("settings", "about") },

@@ -27,6 +27,7 @@ async function take(name: string, scene: Scene, look: Look, colours: Colours): P
   const page = await open(scene.address, scene.tall === undefined ? look : { ...look, height: scene.tall * (look.zoom ?? 1) });
   await settled(page);
   await scene.go?.(page);
+  await scene.reopen?.(page);
   await settled(page);
   const paths = [];
   for (const [colour, media] of Object.entries(colours)) {
