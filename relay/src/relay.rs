@@ -245,7 +245,7 @@ impl Relay {
     }
 
     /// Opens a second web port that serves only wormholes, until the relay stops, and returns its
-    /// number. It is announced while the web port is closed.
+    /// number. It is announced instead of the web port.
     ///
     /// # Errors
     ///
@@ -344,12 +344,11 @@ impl Relay {
     }
 
     /// The web port is only announced where it speaks plain HTTP: a certificate is for a name.
+    /// The wormhole port comes first, because it stays open for as long as the relay runs.
     fn announced_ports(&self) -> AnnouncedPorts {
         let web = self.web();
-        let plain = web
-            .iter()
-            .chain(self.wormhole_port.get())
-            .find(|web| !web.is_tls);
+        let mut ports = self.wormhole_port.get().into_iter().chain(web.iter());
+        let plain = ports.find(|web| !web.is_tls);
         AnnouncedPorts {
             receive: self.ports.receive,
             push: self.ports.push,

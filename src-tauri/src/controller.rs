@@ -151,6 +151,8 @@ struct State {
     changed_rows: BTreeMap<String, ChangedRows>,
     /// How groups ended, or that they go on, as far as it isn't on disk yet.
     unkept_ends: BTreeMap<String, Option<StatusReason>>,
+    /// Groups that were joined and whose restored copies are yet to be deleted.
+    newly_joined: Vec<String>,
     /// What the person chose, of the profile that is open.
     preferences: Preferences,
     /// What the window shows while the keys move, and all groups are closed for it.
@@ -314,6 +316,8 @@ impl Controller {
         // Somebody may be asked for the keychain's password just now; nothing is open then.
         let lifecycle = self.shared.lifecycle.lock();
         let _lifecycle = tokio::time::timeout(QUIT_PATIENCE, lifecycle).await;
+        // What can't be switched off now stays on, and the settings show it.
+        let _ = self.switch_off_unused().await;
         self.shut_groups(Stage::Closed).await;
         self.stop_relay().await;
         self.keep_group_ends().await;

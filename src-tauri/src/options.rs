@@ -90,6 +90,7 @@ impl Options {
                 return Err(error);
             };
             all.remove(unknown);
+            all = Self::arguments(all);
         }
     }
 

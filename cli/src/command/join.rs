@@ -446,8 +446,7 @@ impl Waiting<'_> {
         }
         self.told = Some(state);
         if progress == JoinProgress::Refused {
-            let refusal = self.group.engine.join_refusal();
-            return Err(refusal.map_or_else(refused_by_relay, refused_by_inviter));
+            return Err(self.refused());
         }
         // On its way is no news for a person; it comes and goes with each attempt.
         if progress == JoinProgress::Sending && !self.output.is_json() {
@@ -472,13 +471,18 @@ impl Waiting<'_> {
         })
     }
 
+    fn refused(&self) -> Failure {
+        let refusal = self.group.engine.join_refusal();
+        refusal.map_or_else(refused_by_relay, refused_by_inviter)
+    }
+
     fn say_pending(&self) -> Result<(), Failure> {
         if self.group.engine.status() != Status::PendingJoin {
             return Ok(());
         }
         let progress = self.open_join().map(|join| join.progress);
         if progress == Some(JoinProgress::Refused) {
-            return Err(refused_by_relay());
+            return Err(self.refused());
         }
         let on_relay = progress == Some(JoinProgress::OnRelay);
         let group = self.group.namespace.as_str().to_owned();

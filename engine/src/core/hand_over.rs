@@ -256,7 +256,7 @@ impl HandOver {
 
     /// The connection to the relay came up or failed.
     ///
-    /// Whoever gives an invitation speaks before showing the code, and the relay replays that at
+    /// The inviter sends its first message before showing the code, and the relay replays that at
     /// once. So a connection on which nobody answers means a used, expired or mistyped code. A
     /// text's receiver may come first, and keeps waiting.
     pub fn handle_connection(&mut self, is_up: bool, now_ms: u64) {

@@ -16,7 +16,8 @@
 //! - a request that will never be accepted is answered with a refusal, if it proves that it
 //!   knows the secret of an open or remembered window;
 //! - what strangers cause is bounded: the requests of a window, the windows that are
-//!   remembered, the refusals for each, and one computation of words for each request that can still be shown.
+//!   remembered, the refusals for each, and one computation of words for each request that can
+//!   still be shown.
 //!
 //! Spec: 4; amendments 3 and 13.
 
@@ -72,6 +73,8 @@ struct Window {
     token: PairingToken,
     opened_at_ms: u64,
     requests: BTreeMap<JoinRequestId, Request>,
+    /// How many requests were answered that a dismissed device sent again.
+    repeated_requests: usize,
 }
 
 /// A device that asked, also after it was dismissed.
@@ -94,7 +97,7 @@ struct Join {
 pub(super) enum Asked {
     /// A new request; its words have to be computed before it is shown.
     New(WordsRequest),
-    /// The same device asked before, or is in the group.
+    /// Nothing to report: the device asked before, is in the group, or is sent a refusal.
     Known,
     /// It knows the secret of a window that is closed, which nobody has said yet.
     Stale { name: DeviceName, spent: Spent },
@@ -170,6 +173,7 @@ impl Pairing {
             token: token.clone(),
             opened_at_ms: now_ms,
             requests: BTreeMap::new(),
+            repeated_requests: 0,
         });
         token
     }
@@ -248,7 +252,8 @@ impl Pairing {
             return self.handle_late_pair(body);
         };
         if let Some(known) = window.requests.values().find(|one| one.keys == body.keys) {
-            if known.is_dismissed {
+            if known.is_dismissed && window.repeated_requests < timing::LATE_REQUESTS_MAX {
+                window.repeated_requests = window.repeated_requests.saturating_add(1);
                 let refusal = JoinRefusal::new(window.token.secret(), RefusalReason::Declined);
                 self.refusals.push((body.keys, refusal));
             }
@@ -290,7 +295,7 @@ impl Pairing {
         let refusal = JoinRefusal::new(past.token.secret(), refusal_reason(past.spent));
         self.refusals.push((body.keys, refusal));
         if past.late_requests > 1 {
-            return Asked::Refused;
+            return Asked::Known;
         }
         Asked::Stale {
             name: body.name,

@@ -1,4 +1,4 @@
-//! The table `device_info`: what each member last said about itself.
+//! The table `device_info`: the latest device info of each member.
 
 use std::collections::{BTreeMap, BTreeSet};
 

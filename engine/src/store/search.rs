@@ -1,9 +1,9 @@
 //! Search in the message history.
 //!
 //! Owns the table `search`: the three-letter pieces of every folded text and of its sender's
-//! name (`folding.rs`). It only says which messages are worth a look; each is folded again and compared, so what is
-//! answered never rests on it. Terms of one or two letters have no such piece: for them the
-//! messages themselves are looked at.
+//! name (`folding.rs`). It only says which messages are worth a look; each is folded again and
+//! compared, so what is answered never rests on it. Terms of one or two letters have no such piece:
+//! for them the messages themselves are looked at.
 //!
 //! A text is added after its message, in steps while nothing else goes on. Neither `send` nor a
 //! full inbox pays for it, and an old store is taken up the same way. A search writes nothing, so

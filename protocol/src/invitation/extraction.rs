@@ -7,7 +7,8 @@ const SCHEME: &str = "trueseal://";
 /// Returns the first invitation or relay address in `text`, or all of `text` if there is none.
 ///
 /// The result isn't validated. A pairing token has a fixed length, so it may span lines. An
-/// address without a token ends at white space, and closing punctuation is not part of it.
+/// address without a token ends at white space, and closing punctuation is not part of it. If it
+/// may continue on the next line, the rest of the text is kept, so that the parser refuses it.
 #[must_use]
 pub fn extract_link(text: &str) -> &str {
     let bytes = text.as_bytes();
@@ -40,27 +41,36 @@ fn token_start(link: &str) -> Option<usize> {
     link.find('#')?.checked_add(1)
 }
 
-/// Token characters that follow without a break are kept, so that the parser refuses them.
+/// Token characters or a query that follow without a break are kept, so that the parser reports
+/// them.
 fn token_end(link: &str, start: usize) -> usize {
     let characters = link.char_indices().skip_while(|(at, _)| *at < start);
     let mut seen = 0_usize;
     for (at, character) in characters {
         if character.is_ascii_alphanumeric() || matches!(character, '-' | '_') {
             seen = seen.saturating_add(1);
-        } else if seen >= TEXT_CHARS {
+        } else if seen >= TEXT_CHARS && !is_query(link.get(at..).unwrap_or_default()) {
             return at;
         }
     }
     link.len()
 }
 
+fn is_query(text: &str) -> bool {
+    let rest = text.strip_prefix(['?', '&', '=']);
+    rest.is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_alphanumeric()))
+}
+
 fn address_end(address: &str) -> usize {
     let word = address.split(char::is_whitespace).next().unwrap_or(address);
-    // White space before the host means a wrapped address, which the parser should report.
-    if !word.contains('@') {
+    let is_closing = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, ']' | '/');
+    let rest = address.get(word.len()..).unwrap_or_default();
+    let next_line = rest.strip_prefix("\r\n").or(rest.strip_prefix('\n'));
+    let continues = |c: char| c.is_ascii_alphanumeric() || ".:?=-".contains(c);
+    // The first line of a wrapped address can be a valid address of another host or port.
+    if !word.contains('@') || next_line.is_some_and(|line| line.starts_with(continues)) {
         return address.len();
     }
-    let is_closing = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, ']' | '/');
     word.trim_end_matches(is_closing).len()
 }
 
@@ -89,13 +99,14 @@ mod tests {
             for pattern in [
                 "{}",
                 "{}.",
+                "Is it {}? Yes",
                 "`{}`",
                 "```\n{}\n```",
                 "Hi Bén, here it is: {}, see you!",
                 "({})",
                 "[Join]({})",
                 "“{}”",
-                "{}\nThanks",
+                "{}\n\nThanks",
                 "加入：{}。",
             ] {
                 assert_eq!(extract_link(&pattern.replace("{}", &wanted)), wanted);
@@ -114,6 +125,17 @@ mod tests {
         let mail = format!("Hello,\r\n{}\r\nAnna", lines.join("\r\n"));
         let found = Invitation::parse(extract_link(&mail)).unwrap();
         assert_eq!(found, Invitation::parse(&link).unwrap());
+    }
+
+    #[test]
+    fn wrapped_address_is_never_read_as_another_one() {
+        let address = address();
+        for at in 1..address.len() {
+            let (first, second) = address.split_at(at);
+            let mail = format!("Use {first}\r\n{second}");
+            let found = crate::address::RelayAddress::parse(extract_link(&mail));
+            assert!(found.is_err(), "{mail}");
+        }
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! The codes that are read out and typed: for an invitation, and for a text.
 //!
-//! Owns the hand-overs that go on, and where they are good. What is said to the other side, and how it ends, are the engine's
-//! ([`sealpost_engine::core::hand_over`]). Nothing of a code is kept: what was begun and is
-//! gone with the program is said at the next start.
+//! Owns the hand-overs that go on, and where they are valid. What is said to the other side, and
+//! how it ends, are the engine's ([`sealpost_engine::core::hand_over`]). Nothing of a code is kept:
+//! what was begun and is gone with the program is said at the next start.
 //!
 //! Invariants:
 //! - a code that stands for an invitation is gone with the window of that invitation, whoever

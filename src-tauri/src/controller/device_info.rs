@@ -13,7 +13,8 @@ use super::group::{GROUPS_ON_RELAY_HERE, Group};
 use super::{Controller, State};
 use crate::settings::Settings as _;
 
-/// This device's info and the members that have it.
+/// This device's info and the members that have it, this device included: its id changes when
+/// it joins again.
 pub(super) type Published = (DeviceInfo, Vec<MemberId>);
 
 impl Controller {
@@ -43,7 +44,7 @@ impl Controller {
         }
     }
 
-    /// Reads what the members last said about themselves.
+    /// Loads the latest device info of each member.
     pub(super) async fn load_device_infos(&self, group: &str, engine: &Engine) {
         let infos = engine.device_infos().await;
         if let (Ok(infos), Some(group)) = (infos, self.state().groups.get_mut(group)) {
@@ -84,10 +85,8 @@ impl State {
             relay.map(|relay| *relay.public_key()),
             phones.iter().map(String::as_str),
         );
-        let due = (
-            info,
-            engine.members().into_iter().map(|one| one.id).collect(),
-        );
+        let others = engine.members().into_iter().map(|one| one.id);
+        let due = (info, others.chain([engine.me().id]).collect());
         (group.published.as_ref() != Some(&due)).then_some(due)
     }
 }

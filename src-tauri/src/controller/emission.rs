@@ -181,6 +181,9 @@ impl Controller {
         if let Some(group) = state.groups.get_mut(group) {
             group.status_reason = Some(reason);
         }
+        if reason == StatusReason::Joined {
+            state.newly_joined.push(group.to_owned());
+        }
         let end = Some(reason).filter(|reason| reason.is_end());
         state.unkept_ends.insert(group.to_owned(), end);
         drop(state);
@@ -217,6 +220,7 @@ impl Controller {
         self.publish_device_info().await;
         let view = self.snapshot().await;
         self.keep_group_ends().await;
+        self.delete_copies_of_joined_groups();
         self.shared.phones_rang.notify_one();
         self.window().update_tray(view.tray());
         if last.as_ref() != Some(&view) {

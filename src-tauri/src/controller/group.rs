@@ -80,9 +80,9 @@ pub(super) struct Group {
     pub(super) members: BTreeMap<MemberId, KnownMember>,
     /// Whether that was asked for since the members changed.
     pub(super) members_known: bool,
-    /// What each member last said about itself.
+    /// The latest device info of each member.
     pub(super) device_infos: BTreeMap<MemberId, DeviceInfo>,
-    /// What this device last said about itself in this run.
+    /// The device info that this device last sent in this run.
     pub(super) published: Option<Published>,
     /// The delivery issues that only repeat a stale request.
     pub(super) stale_issues: StaleIssues,

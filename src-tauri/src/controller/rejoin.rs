@@ -1,4 +1,7 @@
 //! Joining a group again in the entry that holds its history.
+//!
+//! A restored backup may hold part of the same history in a second entry. Entries are matched by
+//! their message ids, and only a restored one is ever deleted.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +14,25 @@ use super::Controller;
 use super::group::GROUPS_ON_RELAY_HERE;
 use crate::app_error::{AppError, AppErrorCode};
 use crate::settings::Settings as _;
-use crate::view::{OpenedGroup, RejoinGroup};
+use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
+
+/// The history of a group that has ended on this device.
+struct EndedHistory {
+    group: String,
+    is_restored: bool,
+    messages: BTreeSet<MessageId>,
+}
+
+impl EndedHistory {
+    /// An empty history is part of every other one, so it is taken for a copy of none.
+    fn is_restored_copy_of(&self, messages: &BTreeSet<MessageId>) -> bool {
+        self.is_restored && !self.messages.is_empty() && self.messages.is_subset(messages)
+    }
+}
 
 impl Controller {
     /// Asks to join with a new invitation, in a group that has ended here or whose join is pending.
-    ///
-    /// A restored backup may have left the same history in a second entry. The join then uses the
-    /// fullest one, and deletes those that hold no message of their own.
+    /// For a restored copy, the join uses the entry that holds more of the same history.
     ///
     /// # Errors
     ///
@@ -26,9 +41,9 @@ impl Controller {
         let _lifecycle = self.shared.lifecycle.lock().await;
         let (relay, token) =
             self.check_invitation(&args.invitation, args.relay_address.as_deref())?;
-        let (group, copies) = match self.engine(&args.group)?.status() {
-            Status::NotJoined => self.fullest_copy(args.group).await?,
-            Status::PendingJoin => (args.group, Vec::new()),
+        let group = match self.engine(&args.group)?.status() {
+            Status::NotJoined => self.original_of(&args.group).await?.unwrap_or(args.group),
+            Status::PendingJoin => args.group,
             _ => return Err(AppErrorCode::AlreadyInGroup.into()),
         };
         let engine = self.engine(&group)?;
@@ -40,43 +55,64 @@ impl Controller {
         }
         engine.set_relay(relay).await?;
         engine.join(token).await?;
-        for copy in copies {
-            // One that can't be deleted stays in the list, where the person can try again.
-            let _ = self.delete_ended_group(copy).await;
-        }
         self.changed();
         Ok(OpenedGroup { group })
     }
 
-    /// Among the ended groups named like `chosen`, finds the largest that has all of its messages,
-    /// and the others whose messages that one has too.
-    async fn fullest_copy(&self, chosen: String) -> Result<(String, Vec<String>), AppError> {
-        let engine = self.engine(&chosen)?;
-        let (profile, _) = self.opened()?;
-        let mut namesakes = self.engines();
-        namesakes.retain(|(id, other)| {
-            let has_ended = other.status() == Status::NotJoined && profile.group_end(id).is_some();
-            has_ended && other.group_name() == engine.group_name()
-        });
-        if namesakes.iter().all(|(id, _)| *id == chosen) {
-            return Ok((chosen, Vec::new()));
+    /// Starts deleting the restored copies of each group that was joined since the last call.
+    pub(super) fn delete_copies_of_joined_groups(&self) {
+        for group in std::mem::take(&mut self.state().newly_joined) {
+            let controller = self.clone();
+            // A copy that can't be deleted stays in the list, where the user can delete it.
+            tokio::spawn(async move { controller.delete_copies_of(&group).await });
         }
-        let mut histories = Vec::new();
-        for (id, other) in namesakes {
-            histories.push((id, message_ids(&other).await?));
+    }
+
+    async fn delete_copies_of(&self, group: &str) -> Result<(), AppError> {
+        let _lifecycle = self.shared.lifecycle.lock().await;
+        let ended = self.ended_histories().await?;
+        if ended.is_empty() {
+            return Ok(());
         }
-        let own = message_ids(&engine).await?;
-        // An empty history is part of every other one, and identifies none.
-        let contains =
-            |all: &BTreeSet<_>, part: &BTreeSet<_>| !part.is_empty() && part.is_subset(all);
-        let fuller = histories.iter().filter(|(_, ids)| contains(ids, &own));
-        let Some((group, all)) = fuller.max_by_key(|(id, ids)| (ids.len(), *id == chosen)) else {
-            return Ok((chosen, Vec::new()));
+        let messages = message_ids(&self.engine(group)?).await?;
+        for copy in ended {
+            if copy.group != group && copy.is_restored_copy_of(&messages) {
+                self.delete_ended_group(copy.group).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The entry with the most messages of which `group` is a restored copy.
+    async fn original_of(&self, group: &str) -> Result<Option<String>, AppError> {
+        let ended = self.ended_histories().await?;
+        let Some(copy) = ended.iter().find(|one| one.group == group) else {
+            return Ok(None);
         };
-        let copies = histories
+        let original = ended
             .iter()
-            .filter(|(id, ids)| id != group && contains(all, ids));
-        Ok((group.clone(), copies.map(|(id, _)| id.clone()).collect()))
+            .filter(|one| copy.is_restored_copy_of(&one.messages))
+            .max_by_key(|one| (!one.is_restored, one.messages.len(), one.group == group));
+        Ok(original.map(|one| one.group.clone()))
+    }
+
+    /// The histories of all ended groups, or none unless one of them was restored.
+    async fn ended_histories(&self) -> Result<Vec<EndedHistory>, AppError> {
+        let (profile, _) = self.opened()?;
+        let is_restored = |group: &str| profile.group_end(group) == Some(StatusReason::Restored);
+        let mut ended = self.engines();
+        ended.retain(|(_, engine)| engine.status() == Status::NotJoined);
+        let mut histories = Vec::new();
+        if ended.iter().any(|(group, _)| is_restored(group)) {
+            for (group, engine) in ended {
+                histories.push(EndedHistory {
+                    is_restored: is_restored(&group),
+                    messages: message_ids(&engine).await?,
+                    group,
+                });
+            }
+        }
+        Ok(histories)
     }
 }
 

@@ -215,10 +215,10 @@ fn a_dismissed_device_does_not_ask_again_and_another_is_let_in() {
     inviting.wait_for("question").unwrap();
     inviting.type_line("no").unwrap();
     assert_eq!(inviting.wait_for("dismissed").unwrap()["name"], "First");
+    assert_eq!(ended(&mut joining), (Some(10), "join-refused".into()));
     // It asks once more with the same invitation, as a new program.
-    joining.terminate().unwrap();
     let mut joining = first.start(&["join", &link, "--yes"]).unwrap();
-    wait_for_progress(&mut joining, "on_relay");
+    assert_eq!(ended(&mut joining), (Some(10), "join-refused".into()));
 
     let mut other = second.start(&["join", &link, "--yes"]).unwrap();
     let request = inviting.wait_for("join_request").unwrap();
@@ -228,7 +228,6 @@ fn a_dismissed_device_does_not_ask_again_and_another_is_let_in() {
     other.wait_for("joined").unwrap();
     inviting.wait_for("accepted").unwrap();
     assert_eq!(ended(&mut inviting).0, Some(0));
-    joining.terminate().unwrap();
     assert_eq!(members(&host), 2);
 }
 

@@ -113,6 +113,8 @@ impl Device {
     pub(super) fn replace_identity(&mut self, rng: &mut impl CryptoRngCore) {
         self.secrets = DeviceSecrets::generate(rng);
         self.keys = self.secrets.keys();
+        // A joiner accepts a refusal only from the keys in its invitation.
+        self.pairing.take_refusals();
         let changes = &mut self.step.changes;
         changes.retain(|change| !matches!(change, Change::IdentityReplaced(_)));
         changes.push(Change::IdentityReplaced(self.secrets.clone()));

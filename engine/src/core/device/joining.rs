@@ -109,7 +109,7 @@ impl Device {
         }
     }
 
-    /// Tells refused devices so. A refusal that is lost only leaves its recipient waiting, so
+    /// Sends the pending refusals. A refusal that is lost only leaves its recipient waiting, so
     /// refusals bypass the outbox, which holds `Sync` messages for members only.
     pub(super) fn push_refusals(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         for (recipient, refusal) in self.pairing.take_refusals() {

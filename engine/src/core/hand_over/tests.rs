@@ -214,3 +214,17 @@ fn nothing_that_is_handed_over_prints_itself() {
         "{shown}"
     );
 }
+
+#[test]
+fn only_a_typed_invitation_code_gives_up_when_nobody_answers() {
+    for (contents, due) in [
+        (Contents::Invitation, Some(5 + GIVER_TIMEOUT_MS)),
+        (Contents::Text, None),
+    ] {
+        let mut side = HandOver::new(Role::Takes(contents), None);
+        side.handle_connection(true, 5);
+        assert_eq!(side.next_timer(), due);
+        side.handle_connection(false, 6);
+        assert_eq!(side.next_timer(), None);
+    }
+}

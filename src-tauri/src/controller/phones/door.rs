@@ -56,6 +56,7 @@ impl Controller {
         let _lifecycle = self.shared.lifecycle.lock().await;
         let (profile, _) = self.opened()?;
         self.change_phones(|settings| settings.on = args.on)?;
+        self.state().phones.switched_on.port = false;
         if args.on {
             self.let_phones_in(&profile).await;
             return self.door_answer();

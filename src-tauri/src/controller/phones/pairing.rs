@@ -39,7 +39,7 @@ pub(super) struct Pairing {
 #[derive(Default)]
 pub(super) struct SwitchedOn {
     relay: bool,
-    port: bool,
+    pub(super) port: bool,
 }
 
 /// Follows the links until they are closed: what the window shows of them and of a pairing doesn't
@@ -129,20 +129,33 @@ impl Controller {
     /// What keeps the profile from being written.
     pub async fn cancel_phone_pairing(&self) -> Result<(), AppError> {
         let _lifecycle = self.shared.lifecycle.lock().await;
-        let step = self.phones_view(&self.state()).pairing.map(|one| one.step);
+        let switched_on = self.take_unused_switches();
         self.end_pairing(PhonePairingClosed::Cancelled).await;
+        self.switch_off(switched_on).await
+    }
+
+    /// Switches off what was switched on for a code that no phone has used.
+    pub(in crate::controller) async fn switch_off_unused(&self) -> Result<(), AppError> {
+        self.switch_off(self.take_unused_switches()).await
+    }
+
+    fn take_unused_switches(&self) -> SwitchedOn {
+        let step = self.phones_view(&self.state()).pairing.map(|one| one.step);
         let switched_on = std::mem::take(&mut self.state().phones.switched_on);
         // A phone that has used the code learns through the port that the pairing is over.
-        let is_unused = matches!(
-            step,
-            None | Some(PhonePairingStep::Preparing | PhonePairingStep::Code)
-        );
-        if is_unused && switched_on.port {
+        match step {
+            None | Some(PhonePairingStep::Preparing | PhonePairingStep::Code) => switched_on,
+            Some(_) => SwitchedOn::default(),
+        }
+    }
+
+    async fn switch_off(&self, switched_on: SwitchedOn) -> Result<(), AppError> {
+        if switched_on.port {
             self.change_phones(|settings| settings.on = false)?;
             self.close_door().await;
             self.changed();
         }
-        if is_unused && switched_on.relay && !self.is_relay_used() {
+        if switched_on.relay && !self.is_relay_used() {
             self.run_or_stop(false).await?;
         }
         Ok(())

@@ -152,6 +152,9 @@ async fn a_code_goes_with_its_window_and_a_typed_one_can_be_given_up() {
     assert_eq!(refused.unwrap_err().code, AppErrorCode::PairingClosed);
 
     // Nothing listens there: that is said while it is tried again, until the person stops.
+    let off = SetRelayRunning { on: false };
+    laptop.controller.set_relay_running(off).await.unwrap();
+    until("the port is closed", || !is_open(port_of(&code))).await;
     let phone = App::fresh(data.path(), "phone").await;
     let controller = phone.controller.clone();
     let typed = take(code.code.as_deref().unwrap(), &code.relay);

@@ -485,6 +485,8 @@ async fn a_phone_is_renamed_unpaired_here_and_unpaired_there() {
 async fn whose_digits_differ_is_turned_away() {
     let pair = Pair::new().await;
     let app = &pair.laptop;
+    let on = SetPhonesOn { on: true };
+    app.controller.set_phones_on(on).await.unwrap();
     let too_early = app.controller.confirm_phone().await;
     assert_eq!(too_early, Err(AppErrorCode::PhonePairingOver.into()));
     let phone = TestPhone::scan(&app.phone_code().await, "Moto").await;

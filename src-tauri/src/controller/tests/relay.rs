@@ -26,7 +26,8 @@ async fn messages_wait_while_the_relay_is_off() {
                 })
         })
         .await;
-    assert!(!find(&view, &pair.laptop_group).relay_is_here);
+    // The window offers to start it.
+    assert!(find(&view, &pair.laptop_group).relay_is_here);
     app.send(&pair.laptop_group, "later").await;
     let waiting = app.messages(&pair.laptop_group).await;
     let delivery = waiting[0].delivery.as_ref().unwrap();

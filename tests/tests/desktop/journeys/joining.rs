@@ -280,6 +280,6 @@ pub(super) async fn join_again(host: &mut Computer, guest: &mut Computer) -> any
     guest.see("composer").await?;
     guest.type_text("Back again\n").await?;
     host.see_text("message-text", "Back again").await?;
-    assert_eq!(guest.count("group").await?, 1);
+    guest.until("shown('group').length === 1").await?;
     guest.check_fit("rejoined").await
 }

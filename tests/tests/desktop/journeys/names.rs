@@ -9,7 +9,13 @@ use super::joining::unanswered_link;
 async fn groups_get_distinct_names_and_can_be_named_while_alone() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
-    for step in ["start-group", "back", "add-group", "start-group", "back"] {
+    for step in [
+        "start-group",
+        "add-later",
+        "add-group",
+        "start-group",
+        "add-later",
+    ] {
         laptop.click(step).await?;
     }
     let names = "shown('[data-testid=group] .name').map(textOf).join()";

@@ -13,6 +13,7 @@ mod manifests;
 mod naming;
 mod pairing;
 mod pairing_adversaries;
+mod pairing_refusals;
 mod pairing_restarts;
 mod pairing_states;
 mod progress;

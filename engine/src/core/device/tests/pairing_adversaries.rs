@@ -19,7 +19,12 @@ use crate::core::step::{Effect, WordsTarget};
 use crate::core::timing;
 
 /// An envelope to a device with any tag and body.
-fn sealed(rig: &mut Rig, author: &DeviceSecrets, tag: MessageTag, body: &[u8]) -> Vec<u8> {
+pub(super) fn sealed(
+    rig: &mut Rig,
+    author: &DeviceSecrets,
+    tag: MessageTag,
+    body: &[u8],
+) -> Vec<u8> {
     let recipient = rig.noise();
     let sealing = Sealing {
         author: &author.signing,
@@ -50,7 +55,7 @@ fn manifest(rig: &mut Rig, members: &[DeviceKeys], issuer: &DeviceSecrets) -> Ve
 }
 
 /// A joiner that has asked the first device; both are connected.
-fn asking() -> (Post, PairingToken) {
+pub(super) fn asking() -> (Post, PairingToken) {
     let mut post = Post::new(3);
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
@@ -62,7 +67,7 @@ fn asking() -> (Post, PairingToken) {
 }
 
 /// Lets the first device in the post accept the request that it has.
-fn accept_first(post: &mut Post, admitter: usize) {
+pub(super) fn accept_first(post: &mut Post, admitter: usize) {
     let rig = &mut post.rigs[admitter];
     let request = rig.device.pairing().window.expect("open").requests[0].id;
     rig.device
@@ -272,7 +277,7 @@ fn who_comes_too_late_is_told_apart_from_who_guesses() {
         assert_eq!(issues(&effects), vec![DeliveryIssue::Unauthorized]);
         let effects = rig.deliver(&envelope);
         assert!(stale_requests(&effects).is_empty(), "told once");
-        assert_eq!(issues(&effects), vec![DeliveryIssue::Unauthorized]);
+        assert_eq!((issues(&effects), pushes(&effects).len()), (vec![], 1));
     }
     let guessed = PairingToken::new(used.keys(), PairingSecret::from_bytes([0; 32]));
     let envelope = pair(&mut rig, &guessed, &late.keys(), &late);
@@ -309,7 +314,7 @@ fn a_second_joiner_with_the_same_code_is_not_let_in() {
     );
     assert_eq!(rig.device.members().len(), 1);
     let join = post.rigs[2].device.pairing().join.expect("it waits");
-    assert_eq!(join.progress, JoinProgress::OnRelay);
+    assert_eq!(join.progress, JoinProgress::Refused);
     // A new code lets it in.
     post.pair(0, 2);
     assert_eq!(post.rigs[2].device.status(), Status::Member);
