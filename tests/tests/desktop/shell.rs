@@ -73,13 +73,13 @@ async fn tray_and_notifications_lead_to_the_right_place() {
 }
 
 fn check_first_menu(tray: &TrayHost) -> anyhow::Result<()> {
-    tray.until_line("No group yet", |line| !line.enabled)?;
+    tray.until_line("No groups yet", |line| !line.enabled)?;
     let labels: Vec<String> = tray.menu()?.into_iter().map(|line| line.label).collect();
     let all = [
-        "No group yet",
+        "No groups yet",
         "Show Sealpost",
         "Relay on this computer",
-        "Pair a device…",
+        "Add a device…",
         "Delivery issues",
         "Mute notifications",
         "Quit",
@@ -139,7 +139,7 @@ async fn check_notification(
 
 async fn check_tray_choices(window: &AppWindow, tray: &TrayHost, link: &str) -> anyhow::Result<()> {
     tray.until_line("Connected", |_| true)?;
-    tray.choose("Pair a device")?;
+    tray.choose("Add a device")?;
     window.element("qr-code").await?;
 
     push_rubbish(link).await?;
@@ -213,7 +213,7 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
     let tray = TrayHost::start(&stage.desktop).unwrap();
     let mut app = stage.start(&["--hidden"]).unwrap();
     tray.until_icon().unwrap();
-    tray.until_line("No group yet", |_| true).unwrap();
+    tray.until_line("No groups yet", |_| true).unwrap();
     // Whatever shows a window by mistake has done so by now: all is open and told.
     assert!(!stage.is_on_screen().unwrap(), "the window is shown");
     // The login's entry starts it once more: nobody asked for the window.
@@ -226,7 +226,7 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
     drop(tray);
     let tray = TrayHost::start(&stage.desktop).unwrap();
     tray.until_icon().unwrap();
-    tray.until_line("No group yet", |_| true).unwrap();
+    tray.until_line("No groups yet", |_| true).unwrap();
     assert!(app.is_running());
     tray.choose("Quit").unwrap();
     let status = app.wait(TIMEOUT).unwrap();

@@ -94,7 +94,7 @@ describe("pairing", () => {
   });
 
   it.each([
-    ["different", async (page: Page): Promise<void> => page.getByTestId("different").click(), "Nothing was paired"],
+    ["different", async (page: Page): Promise<void> => page.getByTestId("different").click(), "This phone wasn’t paired"],
     ["cancelled there", async (_: Page, desktop: Desktop): Promise<unknown> => desktop.cancel(), "The pairing was ended on the computer"],
   ] as const)("ends with words and a way on: %s", async (_, end, words) => {
     const made = await phone();
@@ -416,7 +416,7 @@ describe("the link", () => {
     await page.getByTestId("send").click();
     const own = page.locator('[data-testid="message"].own').last();
     await expect.poll(() => plain(own)).toContain("Waiting on this phone");
-    await expect.poll(() => text(page, "link-line")).toContain("no network");
+    await expect.poll(() => text(page, "link-line")).toContain("is offline");
     await page.getByTestId("composer").fill("and a second one");
     await page.getByTestId("send").click();
     await made.context.setOffline(false);
@@ -576,7 +576,7 @@ describe("the link", () => {
   itFull.each([
     [403, "wrong_token", "Something else has taken this phone’s place"],
     [404, "claims_closed", "The relay doesn’t know this phone any more"],
-    [421, "bad_host", "doesn’t answer at this address"],
+    [421, "bad_host", "isn’t responding at this address"],
     [503, "unavailable", "The relay is busy"],
     [401, "unauthorized", "have different versions"],
     [500, "internal", "No connection to"],

@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, ensure};
+use anyhow::ensure;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::driver::AppWindow;

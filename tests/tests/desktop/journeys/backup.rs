@@ -85,7 +85,9 @@ async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> 
     desktop.click("group").await?;
     desktop.see_text("ended-group", "restored").await?;
     join_again(&mut laptop, &mut desktop).await?;
-    let texts = desktop.eval("shown('message-text').map(textOf)").await?;
+    let texts = desktop
+        .eval("shown('message-text').map((one) => textOf(one).trim())")
+        .await?;
     assert_eq!(
         texts,
         json!(["In the backup", "After the backup", "Back again"])

@@ -63,7 +63,7 @@ async fn a_maximised_window_stays_so_through_hidden_starts() {
         let tray = TrayHost::start(&stage.desktop).unwrap();
         let mut app = stage.start(&["--hidden"]).unwrap();
         tray.until_icon().unwrap();
-        tray.until_line("No group yet", |_| true).unwrap();
+        tray.until_line("No groups yet", |_| true).unwrap();
         if is_looked_at {
             tray.choose("Show").unwrap();
             stage.until_property("_NET_WM_STATE", "MAXIMIZED").unwrap();

@@ -77,8 +77,8 @@ async fn switch_relay(window: &AppWindow, on: bool) -> anyhow::Result<()> {
 /// The relay is off: both places that speak of it say so.
 async fn check_off(window: &AppWindow) -> anyhow::Result<()> {
     for (place, words) in [
-        ("relay-line", "Relay here: off"),
-        ("connection", "No relay is running at 127.0.0.1"),
+        ("relay-line", "Relay is off"),
+        ("connection", "The relay on this computer isn’t running"),
     ] {
         let arguments = vec![json!(place), json!(words)];
         window.run_until(words, SAYS, arguments).await?;
