@@ -41,8 +41,15 @@
   }
 
   $effect(() => {
-    void [text, width];
+    void text;
     fitHeight();
+  });
+
+  // The width comes from a resize observer, whose element must not change size in the same frame.
+  $effect(() => {
+    void width;
+    const frame = requestAnimationFrame(fitHeight);
+    return () => cancelAnimationFrame(frame);
   });
 
   function fitHeight(): void {

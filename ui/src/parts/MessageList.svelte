@@ -178,10 +178,19 @@
 
   $effect(() => {
     if (!scroller) return;
-    const observer = new ResizeObserver(() => settle());
+    let frame = 0;
+    // Measuring resizes the observed list, which is an error within the observer's own frame.
+    const observer = new ResizeObserver(() => {
+      holdAnchor();
+      cancelAnimationFrame(frame);
+      frame = requestAnimationFrame(settle);
+    });
     observer.observe(scroller);
     for (const child of scroller.children) observer.observe(child);
-    return () => observer.disconnect();
+    return () => {
+      observer.disconnect();
+      cancelAnimationFrame(frame);
+    };
   });
 </script>
 

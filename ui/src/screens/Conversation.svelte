@@ -177,7 +177,7 @@
   {/if}
   <div class="notices">
     <div class="in-column">
-      {#if isWelcome}<Notice text={t("paired")} onclose={() => desk.endWelcome(group.id)} testid="paired" />{/if}
+      {#if isWelcome && group.connection.state === "connected"}<Notice text={t("paired")} onclose={() => desk.endWelcome(group.id)} testid="paired" />{/if}
       {#if desk.notice !== null}<Notice text={desk.notice} onclose={() => (desk.notice = null)} testid="notice" />{/if}
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
     </div>

@@ -154,6 +154,7 @@ impl Computer {
     pub(super) async fn check_fit(&self, name: &str) -> anyhow::Result<()> {
         let overflow = "[...document.querySelectorAll('.place, .alone, main')]\
             .map((part) => part.scrollHeight - part.clientHeight).find((px) => px > 0) ?? 0";
+        self.settle().await?;
         let overflow = self.eval(overflow).await?;
         self.screenshot(name)?;
         ensure!(overflow == 0, "{name} overflows by {overflow} px");

@@ -80,7 +80,7 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
 
     let secrets = Secrets::of(&stage.desktop).unwrap();
     let kept = secrets.read_all().unwrap();
-    assert_eq!(kept.len(), 2, "one item for the group, one for the relay");
+    assert_eq!(kept.len(), 3, "one each for group, relay and phones");
     secrets.write_all(&kept, |_| b"damaged".to_vec()).unwrap();
     let window = stage.open(&[]).await.unwrap();
     window
