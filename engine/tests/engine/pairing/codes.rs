@@ -54,7 +54,7 @@ async fn an_own_code_and_a_second_group_are_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_comes_with_a_used_or_a_closed_code_is_told_of_and_waits() {
+async fn a_used_or_closed_code_is_reported_on_both_sides() {
     let relay = TestRelay::start().await;
     let homes = ["Laptop", "Phone", "Tablet"].map(Home::new);
     let a = homes[0].start(Some(relay.address())).await;
@@ -72,8 +72,8 @@ async fn who_comes_with_a_used_or_a_closed_code_is_told_of_and_waits() {
     for (token, spent) in [(used, Spent::Accepted), (closed, Spent::Closed)] {
         late.engine.join(token).await.unwrap();
         until("the admitter is told", || was_told_stale(&a, spent)).await;
-        until("the relay has it", || {
-            progress(&late) == Some(JoinProgress::OnRelay)
+        until("the joiner is refused", || {
+            progress(&late) == Some(JoinProgress::Refused)
         })
         .await;
         assert_eq!(late.engine.status(), Status::PendingJoin);
