@@ -10,6 +10,7 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use image::imageops::{self, FilterType};
 use image::{DynamicImage, GrayImage, ImageReader, Limits};
 use qrcode::{Color, EcLevel, QrCode};
 
@@ -23,6 +24,9 @@ pub const IMAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// The longest side of a picture that is decoded, in pixels.
 const IMAGE_SIDE_MAX: u32 = 12_000;
+
+/// The longest side of an image that is also searched at twice its size: a 4K screenshot.
+const DOUBLED_SIDE_MAX: u32 = 4096;
 
 /// The memory that decoding a picture may take.
 const IMAGE_MEMORY_MAX: u64 = 512 * 1024 * 1024;
@@ -146,6 +150,7 @@ pub fn read_image(picture: &DynamicImage) -> Result<String, AppError> {
     let picture = on_white(picture);
     find_code(&picture)
         .or_else(|| find_code(&inverted(&picture)))
+        .or_else(|| find_code(&doubled(&picture)?))
         .ok_or_else(|| AppErrorCode::ImageHoldsNoCode.into())
 }
 
@@ -179,8 +184,16 @@ fn on_white(picture: &DynamicImage) -> GrayImage {
 
 fn inverted(picture: &GrayImage) -> GrayImage {
     let mut picture = picture.clone();
-    image::imageops::invert(&mut picture);
+    imageops::invert(&mut picture);
     picture
+}
+
+/// The decoder misses some codes whose modules are only a few pixels wide, as in a screenshot,
+/// and finds them at twice the size.
+fn doubled(image: &GrayImage) -> Option<GrayImage> {
+    let (width, height) = image.dimensions();
+    (width.max(height) <= DOUBLED_SIDE_MAX)
+        .then(|| imageops::resize(image, width * 2, height * 2, FilterType::Triangle))
 }
 
 fn find_code(picture: &GrayImage) -> Option<String> {
@@ -270,6 +283,19 @@ mod tests {
     fn a_painted_code_is_read_whether_dark_or_light() {
         assert_eq!(read(&as_png(&paint(TEXT, 0, 255))), Ok(TEXT.to_owned()));
         assert_eq!(read(&as_png(&paint(TEXT, 255, 0))), Ok(TEXT.to_owned()));
+    }
+
+    #[test]
+    fn code_is_read_at_the_size_of_a_screenshot() {
+        let (text, small) = (0..24)
+            .map(|number| {
+                let text = format!("{TEXT}{}", format!("{number}aZ-").repeat(34));
+                let small = imageops::thumbnail(&paint(&text, 0, 255), 343, 343);
+                (text, small)
+            })
+            .find(|(_, small)| find_code(small).is_none())
+            .expect("a code that the decoder misses at this size");
+        assert_eq!(read_image(&small.into()), Ok(text));
     }
 
     #[test]

@@ -17,6 +17,7 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::time::Instant;
 
 use anyhow::{Context as _, anyhow, bail, ensure};
+use image::imageops::FilterType;
 use sealpost_testkit::wait::TIMEOUT;
 use serde_json::{Map, Value, json};
 
@@ -141,7 +142,11 @@ impl AppWindow {
     pub async fn scan_code(&self, path: &Path) -> anyhow::Result<String> {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            let read = read_qr_code(&self.screenshot(path).await?);
+            let image = self.screenshot(path).await?;
+            // The decoder misses some codes with small modules, and finds them at twice the size.
+            let (width, height) = (image.width() * 2, image.height() * 2);
+            let read = read_qr_code(&image)
+                .or_else(|_| read_qr_code(&image.resize(width, height, FilterType::Triangle)));
             if read.is_ok() || Instant::now() >= deadline {
                 return read;
             }
