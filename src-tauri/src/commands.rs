@@ -143,7 +143,6 @@ commands! {
         try_phone_door_again -> (),
     }
     written_out: {
-        cancel_code,
         cancel_data_work,
         cancel_receiving,
         cancel_taking,
@@ -154,11 +153,6 @@ commands! {
         used,
         view,
     }
-}
-
-#[tauri::command]
-async fn cancel_code(app: State<'_, Controller>) -> Answer<()> {
-    app.cancel_code()
 }
 
 #[tauri::command]

@@ -69,7 +69,6 @@ export interface Api {
   startPairing(group: string): Promise<void>;
   cancelPairing(group: string): Promise<void>;
   startCode(group: string, relay: string | null): Promise<void>;
-  cancelCode(): Promise<void>;
   readCode(text: string, any: boolean): Promise<CodeReading>;
   takeCode(args: TakeCode): Promise<TakenInvitation>;
   cancelTaking(): Promise<void>;
@@ -175,7 +174,6 @@ export function makeApi(channel: Channel): Api {
     startPairing: (group) => call("start_pairing", { group }),
     cancelPairing: (group) => call("cancel_pairing", { group }),
     startCode: (group, relay) => call("start_code", { group, relay }),
-    cancelCode: () => call("cancel_code"),
     readCode: (text, any) => call("read_code", { text, any }),
     takeCode: (args) => call("take_code", args),
     cancelTaking: () => call("cancel_taking"),

@@ -110,7 +110,7 @@ fn waiting(name: RelayTestStepName) -> RelayTestStep {
 
 fn cause_view(cause: Cause, exam: &RelayExam) -> RelayTestCause {
     let commands = exam.mends(cause, System::here()).into_iter();
-    let commands = commands.filter(|mend| mend.system == System::here());
+    let commands = commands.filter(|remedy| remedy.system == System::here());
     let commands = commands.map(|mend| RelayTestCommand {
         system: mend.system.code(),
         command: mend.command,

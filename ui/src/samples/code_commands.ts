@@ -31,7 +31,6 @@ export function codeCommands(app: SampleState) {
   };
   return {
     start_code: ({ group }: Args) => change({ lost: null, given: code({ group: String(group) }) }),
-    cancel_code: () => change({ given: null }),
     read_code: ({ text, any }: Args) => read(String(text), any === true),
     take_code: async ({ relay }: Args) => {
       await wait("taken", relay);

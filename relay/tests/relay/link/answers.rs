@@ -249,3 +249,18 @@ async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
     here.erase(&mailbox(), &token()).await.unwrap();
     door.relay.stop().await;
 }
+
+#[tokio::test]
+async fn wormhole_port_serves_no_links_and_closes_with_the_relay() {
+    let mut door = Door::claimed().await;
+    let relay = door.relay.running();
+    let port = relay.open_wormhole_port(super::door::config()).unwrap();
+    assert_eq!(relay.wormhole_port(), Some(port));
+    assert!(relay.open_wormhole_port(super::door::config()).is_err());
+    assert_eq!(door.head("a2b").await.status, 200);
+    assert_eq!(at(&["a2b"]).head().send(port).await.status, 404);
+    assert_eq!(at(&[]).put().send(port).await.status, 404);
+    door.relay.stop().await;
+    let closed = tokio::net::TcpStream::connect(("127.0.0.1", port)).await;
+    assert!(closed.is_err());
+}

@@ -71,16 +71,6 @@ impl Controller {
         Ok(())
     }
 
-    /// Takes the code back; the window of its invitation stays open.
-    ///
-    /// # Errors
-    ///
-    /// None; a command like the others.
-    pub fn cancel_code(&self) -> Result<(), AppError> {
-        self.drop_code(Which::Given);
-        Ok(())
-    }
-
     /// The window of a group is another one, or closed: its code leads nowhere.
     pub(in crate::controller) fn end_code_of(&self, group: &str) {
         self.drop_code_if(Which::Given, |given| {

@@ -194,7 +194,11 @@ async fn what_was_begun_is_said_to_be_gone_at_the_next_start_and_only_once() {
         .await
         .unwrap();
     start_code(&laptop, &group).await;
-    laptop.controller.cancel_code().unwrap();
+    laptop
+        .controller
+        .cancel_pairing(in_group(&group))
+        .await
+        .unwrap();
     let laptop = laptop.restart(data.path(), "laptop").await;
     assert_eq!(laptop.controller.view().await.codes.lost, None);
 }

@@ -109,6 +109,8 @@ async fn an_invitation_that_comes_behind_a_persons_back_leads_nowhere_and_ends_n
     let group = laptop.start_group().await;
     let phone = App::fresh(data.path(), "phone").await;
     for (stops, types) in [(true, false), (true, true), (false, true)] {
+        let pairing = laptop.controller.start_pairing(in_group(&group));
+        pairing.await.unwrap();
         let code = start_code(&laptop, &group).await;
         let slow = SlowWay::to(port_of(&code)).await;
         let first = taking(&phone, take(code.code.as_deref().unwrap(), &slow.relay()));
@@ -136,7 +138,11 @@ async fn an_invitation_that_comes_behind_a_persons_back_leads_nowhere_and_ends_n
         let is_over = |view: &AppView| view.codes.taken.is_none();
         let view = phone.window.until("that it is over", is_over).await;
         assert!(view.groups.is_empty());
-        laptop.controller.cancel_code().unwrap();
+        laptop
+            .controller
+            .cancel_pairing(in_group(&group))
+            .await
+            .unwrap();
         let is_gone = |view: &AppView| view.codes.given.is_none();
         laptop.window.until("that the code is gone", is_gone).await;
     }

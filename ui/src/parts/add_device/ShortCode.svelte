@@ -36,7 +36,7 @@
   const given = $derived(desk.view?.codes.given ?? null);
   const code = $derived(given?.group === group.id ? given : null);
   const sentence = $derived(code === null ? null : stepSentence(code));
-  const patience = $derived(code === null ? null : patienceSentence(code, clock.nowMs));
+  const waitHint = $derived(code === null ? null : patienceSentence(code, clock.nowMs));
   /** The address that was typed for the code that is awaited, and the code before it. */
   let tried = $state.raw<{ place: string; address: string; before: string | null } | null>(null);
   const isUnreached = $derived([code?.failure, failure].some((one) => one?.code.startsWith("code-relay")));
@@ -99,8 +99,8 @@
   {:else if !failure && !code?.failure}
     <Waiting text={sentence ?? t("spoken-reaching")} />
   {/if}
-  {#if patience}<p class="hint" role="status">{patience}</p>{/if}
-  {#if failure !== null || patience !== null || code?.step === "over" || code?.step === "done"}
+  {#if waitHint}<p class="hint" role="status">{waitHint}</p>{/if}
+  {#if failure !== null || waitHint !== null || code?.step === "over" || code?.step === "done"}
     <div>
       <button type="button" class="button" disabled={busy} onclick={start} data-testid="other-code">
         {t("code-new")}
