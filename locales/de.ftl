@@ -185,6 +185,7 @@ enter-computer-label = Adresse des anderen Computers
 enter-computer-looking = Suche nach Computern in der Nähe … Die Adresse steht auch unter dem Code.
 enter-open-image = Bild des Codes öffnen
 enter-drop = oder eines hier einfügen oder ablegen
+enter-reading-image = Das Bild wird gelesen …
 enter-connect = Verbinden
 enter-connecting = Es wird verbunden …
 preview-relay = Dieser Code führt zum Relay
@@ -553,18 +554,14 @@ relay-title = Relay
 relay-of-group = Relay dieser Gruppe
 relay-path-others = { $count ->
     [0] noch niemand sonst
-    [one] ein anderes Gerät
-   *[other] { $count } andere Geräte
+    [one] ein anderer Computer
+   *[other] { $count } andere Computer
 }
 relay-address = Adresse
 relay-run = Ein Relay auf diesem Computer betreiben
 relay-line-off = Relay hier: aus
 relay-line-starting = Relay hier: startet …
-relay-line-on = { $count ->
-    [0] Relay hier: an
-    [one] Relay hier: an, eine wartet
-   *[other] Relay hier: an, { $count } warten
-}
+relay-line-on = Relay hier: an
 relay-line-failed = Relay hier: läuft nicht
 relay-off-about = Ein Relay bewahrt Nachrichten auf, bis die anderen Geräte sie holen. Lesen kann es sie nicht. Solange es aus ist, warten die Gruppen, die es benutzen.
 relay-off-banner = Das Relay auf diesem Computer ist aus. Nachrichten warten, bis es wieder an ist.
@@ -1688,7 +1685,7 @@ page-group-waiting = { $count ->
 
 page-connecting = Verbindung wird aufgebaut…
 page-offline = Dieses Handy hat kein Netz. Was du schreibst, wartet hier und geht von selbst hinaus.
-page-unreachable = Keine Verbindung zu { $relay }. Was du schreibst, wartet hier und geht von selbst hinaus.
+page-unreachable = Keine Verbindung zu { $desktop }. Prüfe, ob Sealpost dort in diesem Netz läuft. Was du schreibst, wartet hier und geht von selbst hinaus.
 page-busy = Das Relay ist ausgelastet. Was du schreibst, wartet hier und geht von selbst hinaus.
 page-misbehaves = Was unter { $relay } antwortet, ergibt keinen Sinn. Was du schreibst, wartet hier; hält es an, sieh am Computer nach dem Relay.
 page-refused-address = Das Relay antwortet unter dieser Adresse nicht mehr. Was du schreibst, wartet hier. Bleibt es so, scanne einen neuen Code.
@@ -1720,7 +1717,8 @@ page-older-waiting = Ältere Nachrichten liegen bei { $desktop }. Sie kommen mit
 page-empty = Was du schreibst, geht zu { $desktop } und von dort in die Gruppe.
 page-empty-new = Was du schreibst, bleibt auf { $desktop } und auf diesem Handy. Geräte, die später dazukommen, sehen, was ab dann geschrieben wird.
 page-kept = Auf { $desktop } aufbewahrt
-page-only = nur { $desktop } und Handys
+page-only = Nur { $desktop } und Handys
+page-computers = { $count } Computer
 page-cut = Das ist nur der Anfang. Der ganze Text liegt bei { $desktop }.
 page-by-this-phone = Von diesem Handy
 

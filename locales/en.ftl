@@ -181,6 +181,7 @@ enter-how = On a computer in the group, choose “Add a device”, then “Compu
 enter-example = 7-velvet-cottage-abbey
 enter-open-image = Open a QR code image
 enter-drop = or paste or drop one here
+enter-reading-image = Reading the image…
 enter-connect = Connect
 enter-connecting = Connecting…
 preview-relay = This invitation uses the relay at
@@ -549,17 +550,14 @@ relay-title = Relay
 relay-of-group = This group’s relay
 relay-path-others = { $count ->
     [0] No others yet
-    [one] 1 other device
-   *[other] { $count } other devices
+    [one] 1 other computer
+   *[other] { $count } other computers
 }
 relay-address = Address
 relay-run = Run a relay on this computer
 relay-line-off = Relay is off
 relay-line-starting = Relay is starting…
-relay-line-on = { $count ->
-    [0] Relay is on
-   *[other] Relay is on, { $count } waiting
-}
+relay-line-on = Relay is on
 relay-line-failed = Relay couldn’t start
 relay-off-about = A relay holds messages until devices download them, and can’t read them. While it’s off, groups that use it have to wait.
 relay-off-banner = The relay on this computer is off. Messages will wait until it’s back on.
@@ -1679,7 +1677,7 @@ page-group-waiting = { $count ->
 
 page-connecting = Connecting…
 page-offline = This phone is offline. Your messages will go out when it reconnects.
-page-unreachable = No connection to { $relay }. Your messages will go out when it’s back.
+page-unreachable = No connection to { $desktop }. Check that Sealpost is open there, on this network. Your messages will go out when it’s back.
 page-busy = The relay is busy. Your messages will go out shortly.
 page-misbehaves = { $relay } is responding incorrectly. Your messages will wait here; if this continues, check the relay on the computer.
 page-refused-address = The relay isn’t responding at this address any more. Your messages will wait here. Scan a new code if this continues.
@@ -1709,9 +1707,10 @@ page-refused-other = { $desktop } couldn’t accept it
 page-older-asked = Fetching older messages from { $desktop }…
 page-older-waiting = Older messages are on { $desktop }. They’ll load when it answers.
 page-empty = What you write goes to { $desktop }, and from there to the group.
-page-empty-new = What you write is kept on { $desktop }, and on this phone. Devices that join later see what is written from then on.
-page-kept = Kept on { $desktop }
-page-only = only { $desktop } and its phones
+page-empty-new = Your messages are saved on { $desktop } and this phone. Computers that join later won’t get them.
+page-kept = Saved on { $desktop }
+page-only = Only { $desktop } and its phones
+page-computers = { $count } computers
 page-cut = This is only the beginning. The full message is on { $desktop }.
 page-by-this-phone = From this phone
 

@@ -8,7 +8,7 @@
   import type { Desk } from "./state.svelte";
   import { findShortcut } from "./shortcuts";
   import { currentLanguage, documentLanguage, setLanguage, textDirection } from "./text";
-  import { isTextField, refuseLongText } from "./text_input";
+  import { isStraySelectAll, isTextField, refuseLongText } from "./text_input";
   import ContextMenu from "./parts/ContextMenu.svelte";
   import ErrorText from "./parts/ErrorText.svelte";
   import ShortcutSheet from "./parts/ShortcutSheet.svelte";
@@ -55,6 +55,7 @@
 
   function handleKey(event: KeyboardEvent): void {
     if (event.key === "Escape" && !event.defaultPrevented && !event.isComposing && !hasDialog()) return goBack();
+    if (isStraySelectAll(event) && !hasDialog()) return event.preventDefault();
     const shortcut = findShortcut(event);
     if (shortcut === null || event.defaultPrevented) return;
     const isBlocked = screen !== "ready" || hasDialog();
@@ -64,7 +65,11 @@
   }
 
   const hasDialog = (): boolean => document.querySelector("dialog[open]") !== null;
-  const noteUse = (): void => desk.presence.noteUse(Date.now());
+
+  function noteUse(event: Event): void {
+    desk.presence.noteUse(Date.now());
+    document.body.classList.toggle("arrow-keys", event instanceof KeyboardEvent && event.key.startsWith("Arrow"));
+  }
 
   /** One step towards the conversation, or the first screen. */
   function goBack(): void {

@@ -22,6 +22,13 @@ export function isStrayTyping(event: KeyboardEvent): boolean {
   return /^.$/u.test(key) || ["Backspace", "Dead", "Process"].includes(key);
 }
 
+/** Whether a key would select the whole window, labels and buttons included. */
+export function isStraySelectAll(event: KeyboardEvent): boolean {
+  return (
+    (event.ctrlKey || event.metaKey) && !event.altKey && event.key.toLowerCase() === "a" && !isTextField(event.target)
+  );
+}
+
 /**
  * Cancels a paste or drop that would grow its field past the field's `data-max-bytes`, and returns
  * the error to show. Web views freeze for seconds over each megabyte that they lay out.

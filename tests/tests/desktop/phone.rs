@@ -185,7 +185,7 @@ impl Stage {
                 .run_until(
                     "that it is kept there",
                     HAS_ARRIVED_AS,
-                    vec![json!(text), json!("Kept on Anna")],
+                    vec![json!(text), json!("Saved on Anna")],
                 )
                 .await?;
         }

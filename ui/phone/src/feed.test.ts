@@ -43,7 +43,7 @@ describe("the state of a message", () => {
   it("that goes to nobody is that it is kept on the desktop, and one of a later version is none that is known", () => {
     const kept = stateOf({ state: "kept", onRelay: 0, total: 0, reason: null });
     expect(kept).toEqual({ state: "kept", onRelay: 0, total: 0, reason: null });
-    expect(kept && deliveryLine(kept, "Anna’s laptop").replace(/[\u2068\u2069]/gu, "")).toBe("Kept on Anna’s laptop");
+    expect(kept && deliveryLine(kept, "Anna’s laptop").replace(/[\u2068\u2069]/gu, "")).toBe("Saved on Anna’s laptop");
     expect(stateOf({ state: "framed", onRelay: 1, total: 2 })).toEqual({ state: "other", onRelay: 1, total: 2, reason: null });
     expect(stateOf(null)).toBeNull();
   });

@@ -58,7 +58,7 @@ export function linkLine(view: PhoneView, desktop: string, relay: string, isOnli
   if (!isOnline && !status.isConnected) return { text: t("page-offline"), tone: "caution", action: null };
   if (status.trouble === "wrongToken") return { text: t("page-wrong-token"), tone: "bad", action: "unpair" };
   if (status.trouble === "notUnderstood") return { text: t("page-not-understood"), tone: "bad", action: "reload" };
-  if (status.trouble !== null) return { text: t(troubleKeys[status.trouble], { relay }), tone: "caution", action: "retry" };
+  if (status.trouble !== null) return { text: t(troubleKeys[status.trouble], { relay, desktop }), tone: "caution", action: "retry" };
   if (status.lost) return { text: t("page-link-lost", { desktop }), tone: "bad", action: "unpair" };
   if (!status.isConnected) return { text: t("page-connecting"), tone: "quiet", action: null };
   if (status.unconfirmedSinceMs !== null) {
@@ -93,9 +93,9 @@ export function deliveryLine({ state, onRelay, total, reason }: Delivery, deskto
   return state === "sending" ? t("delivery-sending") : t("delivery-waiting");
 }
 
-/** How many devices are in a group; of one alone, which it is: not this phone. */
+/** How many computers are in a group, or the name of the only one. Phones aren't counted. */
 export function devices(count: number, desktop: string): string {
-  return count === 1 ? t("page-only", { desktop }) : t("group-devices", { count });
+  return count === 1 ? t("page-only", { desktop }) : t("page-computers", { count });
 }
 
 /** The desktop's name, or a word for it. */

@@ -349,7 +349,7 @@ describe("messages", () => {
     await desktop.tellTail("home");
     desktop.messages.push(message(5, "The beginning of", { cut: true }));
     await desktop.tellTail("home");
-    await expect.poll(() => text(page, "cut")).toBe("This is only the beginning. The whole text is on Study.");
+    await expect.poll(() => text(page, "cut")).toBe("This is only the beginning. The full message is on Study.");
     await page.getByTestId("show-all").click();
     await expect.poll(() => text(page, "messages")).toContain("line 89");
     // The list still holds on to its end.

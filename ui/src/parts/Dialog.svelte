@@ -24,10 +24,15 @@
   let isGone = false;
 
   $effect(() => {
-    dialog?.showModal();
+    const element = dialog;
+    if (element === undefined) return;
+    // A narrow window hides whole columns. A modal dialog inside one would block the page unseen.
+    document.body.append(element);
+    element.showModal();
     return () => {
       isGone = true;
-      dialog?.close();
+      element.close();
+      element.remove();
     };
   });
 
@@ -44,20 +49,23 @@
   }
 </script>
 
-<!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
-<dialog bind:this={dialog} class:wide={isWide} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
-  <div class="inner">
-    <header>
-      <h2 id="{id}-title">{title}</h2>
-      <button type="button" class="icon-button" aria-label={t("close")} onclick={onclose} data-testid="close-dialog"><Icon name="close" /></button>
-    </header>
-    {@render children()}
-  </div>
-  <!-- What lies behind a dialog is not spoken, the window's own region included. -->
-  <div class="visually-hidden" aria-live="polite" data-testid="spoken-in-dialog">{hasSpoken ? desk.spoken : ""}</div>
-  <div class="shade"></div>
-  <div class="end"></div>
-</dialog>
+<!-- Svelte removes this wrapper, which stays where the dialog was declared. -->
+<div hidden>
+  <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
+  <dialog bind:this={dialog} class:wide={isWide} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
+    <div class="inner">
+      <header>
+        <h2 id="{id}-title">{title}</h2>
+        <button type="button" class="icon-button" aria-label={t("close")} onclick={onclose} data-testid="close-dialog"><Icon name="close" /></button>
+      </header>
+      {@render children()}
+    </div>
+    <!-- What lies behind a dialog is not spoken, the window's own region included. -->
+    <div class="visually-hidden" aria-live="polite" data-testid="spoken-in-dialog">{hasSpoken ? desk.spoken : ""}</div>
+    <div class="shade"></div>
+    <div class="end"></div>
+  </dialog>
+</div>
 
 <style>
   dialog {

@@ -17,6 +17,7 @@
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
   import NameField from "./NameField.svelte";
+  import Waiting from "./Waiting.svelte";
   import CodeProgress from "./codes/CodeProgress.svelte";
   import CodeRelay from "./codes/CodeRelay.svelte";
   import CodeWords from "./codes/CodeWords.svelte";
@@ -44,6 +45,7 @@
   let codeRelay = $state("");
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
+  let imagesPending = $state(0);
   let fileInput: HTMLInputElement | undefined = $state();
   let field: HTMLTextAreaElement | undefined = $state();
   let words: CodeWords | undefined = $state();
@@ -143,12 +145,15 @@
     if (busy) return;
     const turn = ++turns;
     preview = null;
+    failure = null;
+    imagesPending += 1;
     const refused = await attempt(async () => {
       const answer = await ask();
       if (turn !== turns) return;
       text = answer.text;
       await read(turn);
     });
+    imagesPending -= 1;
     if (turn === turns) failure = refused;
     (nameField ?? field)?.focus();
   }
@@ -210,6 +215,8 @@
   {#if reading !== null && taken === null}
     <CodeWords bind:this={words} {reading} count={wordCount} onchoose={choose} onleave={() => field?.focus()} />
     {#if wordFailure}<ErrorText error={wordFailure} announce={false} />{/if}
+  {:else if imagesPending > 0}
+    <Waiting text={t("enter-reading-image")} />
   {:else if reading === null && preview === null}
     <div class="row">
       <button type="button" class="button small" onclick={() => fileInput?.click()} data-testid="open-image"><Icon name="picture" size="small" />{t("enter-open-image")}</button>

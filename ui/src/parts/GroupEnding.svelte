@@ -37,6 +37,11 @@
     asking = "leave";
   }
 
+  /** The conversation, which a panel may cover, says how the group has ended. */
+  function showOutcome(): void {
+    if (desk.panel !== null) desk.closePanel();
+  }
+
   function warning({ name: newcomer, isMe }: Newcomer): string {
     return isMe ? t("leave-recent-me") : t("leave-recent", { name: cleanName(newcomer) });
   }
@@ -62,7 +67,7 @@
     doesNot={[t("leave-not-history"), ...(isAlone ? [] : [t("leave-not-others")])]}
     {...recent === null ? {} : { understood: t("leave-recent-anyway") }}
     confirm={t("leave-group")}
-    run={() => desk.api.leaveGroup(group.id)}
+    run={() => desk.api.leaveGroup(group.id).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "destroy"}
@@ -72,7 +77,7 @@
     doesNot={[t("destroy-not-history"), t("destroy-not-offline"), t("destroy-not-back")]}
     understood={t("destroy-understood")}
     confirm={t("destroy-group")}
-    run={() => desk.api.destroyGroup(group.id)}
+    run={() => desk.api.destroyGroup(group.id).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "forget"}

@@ -19,7 +19,7 @@
 {#if relay && (relay.state !== "off" || isUsed)}
   <button type="button" class="bare {relay.state}" onclick={() => desk.showRelay()} data-testid="relay-line">
     <Icon name={relay.state === "failed" ? "failed" : "relay"} />
-    <span>{t(keys[relay.state], { count: relay.waitingBlobs })}</span>
+    <span>{t(keys[relay.state])}</span>
   </button>
 {/if}
 

@@ -73,7 +73,7 @@
               <li class="hint">{t("relay-no-address")}</li>
             {/each}
           </ul>
-          {#if relay.addresses.length > 0}
+          {#if relay.addresses.length > 0 && !group?.relayIsHere}
             <button type="button" class="button wide" onclick={() => (isShared = true)} data-testid="share-own-relay"><Icon name="pair" />{t("relay-share")}</button>
           {/if}
           <p class="hint">{t("relay-on-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>

@@ -103,6 +103,7 @@
       const { spoken, firstFresh } = speech.take(now, newer);
       const isUnseen = isCovered || !document.hasFocus();
       if (firstFresh !== null && isUnseen && (store.firstNew === null || store.firstNew <= marked)) store.firstNew = firstFresh;
+      if (firstFresh !== null) desk.endWelcome(group.id);
       if (spoken !== "") desk.say(spoken);
     });
   });

@@ -1,6 +1,7 @@
 <!-- The keychain can't be used: which trouble it is, in its own words, and a safe way on.
      Never a fresh empty start over a profile that exists. -->
 <script lang="ts">
+  import { onMount } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { KeychainTrouble } from "../bindings/KeychainTrouble";
   import { useDesk } from "../desk";
@@ -30,6 +31,11 @@
   let choosing = $state(false);
   let busy = $state(false);
   let failure = $state.raw<AppError | null>(null);
+  let button: HTMLButtonElement | undefined = $state();
+
+  onMount(() => {
+    if (isLocked) button?.focus();
+  });
 
   async function tryAgain(): Promise<void> {
     busy = true;
@@ -57,7 +63,7 @@
     {#if failure}<ErrorText error={failure} />
     {:else if triedMs !== null}<p class="hint" role="status">{t("keychain-still", { time: formatTime(triedMs) })}</p>{/if}
     <div class="row">
-      <button type="button" class="button" class:primary={!choosing} disabled={busy} onclick={tryAgain} data-testid="try-keychain-again">
+      <button type="button" class="button" class:primary={!choosing} disabled={busy} onclick={tryAgain} bind:this={button} data-testid="try-keychain-again">
         {busy ? t("keychain-trying") : isLocked ? t("locked-unlock") : t("try-again")}
       </button>
       {#if mayChoose && !choosing}

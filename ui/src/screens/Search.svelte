@@ -30,6 +30,14 @@
     if (search.answered !== null && !search.busy) desk.say(t("search-found", { count: search.hits.length }));
   });
 
+  /** Opens the first result if the results are up to date, and searches at once otherwise. */
+  function handleSubmit(event: SubmitEvent): void {
+    event.preventDefault();
+    const first = document.querySelector<HTMLElement>("[data-hit]");
+    if (first === null || search.busy || search.failure) void search.run();
+    else first.click();
+  }
+
   function handleKey(event: KeyboardEvent): void {
     const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
     if (step === 0) return;
@@ -45,7 +53,7 @@
 <main class="sheet-page stack" aria-labelledby="page-title" data-testid="search-page">
   <PageHead title={t("search-title")} onback={() => desk.back()} />
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-  <form class="stack" role="search" onsubmit={(event) => { event.preventDefault(); void search.run(); }} onkeydown={handleKey}>
+  <form class="stack" role="search" onsubmit={handleSubmit} onkeydown={handleKey}>
     <label class="field">
       <span class="visually-hidden">{t("search-label")}</span>
       <input class="input" type="search" dir="auto" bind:this={field} value={search.text} oninput={(event) => search.type(event.currentTarget.value)}

@@ -192,3 +192,55 @@ async fn search_finds_a_sender() -> anyhow::Result<()> {
     assert_eq!(laptop.count("search-hit").await?, 1);
     laptop.finish().await
 }
+
+#[tokio::test]
+async fn dialog_stays_visible_when_a_panel_covers_the_conversation() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let mut laptop = Computer::start().await?;
+    laptop.chat(1).await?;
+    laptop.resize([1280, 800]).await?;
+    laptop.click("show-members").await?;
+    laptop.click("delivery-state").await?;
+    laptop.see("message-detail").await?;
+    laptop.resize([640, 900]).await?;
+    laptop.until_gone("composer").await?;
+    laptop.click("close-dialog").await?;
+    laptop.click("close-panel").await?;
+    laptop.see("composer").await?;
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn keyboard_works_in_search_one_time_text_and_lock_screen() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let mut laptop = Computer::start().await?;
+    laptop.chat(2).await?;
+    laptop.click("message-text").await?;
+    laptop.keys("ctrl+a").await?;
+    assert_eq!(laptop.eval("getSelection().toString()").await?, "");
+
+    laptop.click("search").await?;
+    laptop.type_text("message").await?;
+    laptop.until("shown('search-hit').length === 2").await?;
+    laptop.keys("Down").await?;
+    let ring = "shown('[data-hit]:focus').map((hit) => getComputedStyle(hit).outlineStyle)";
+    assert_eq!(laptop.eval(ring).await?, json!(["solid"]));
+    laptop.keys("Up Return").await?;
+    laptop
+        .see_text("[data-testid=message].found", "Message 2")
+        .await?;
+
+    laptop.click("add-group").await?;
+    laptop.click("texts-way").await?;
+    laptop.type_text("secret").await?;
+    laptop.see_text("text-to-send", "secret").await?;
+    laptop.click("tab-receive-text").await?;
+    laptop.type_text("7").await?;
+    laptop.see_text("text-code-input", "7").await?;
+
+    laptop.keys("ctrl+l").await?;
+    laptop.see("locked").await?;
+    laptop.keys("Return").await?;
+    laptop.see("group").await?;
+    laptop.finish().await
+}

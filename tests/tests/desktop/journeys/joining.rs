@@ -283,3 +283,36 @@ pub(super) async fn join_again(host: &mut Computer, guest: &mut Computer) -> any
     guest.until("shown('group').length === 1").await?;
     guest.check_fit("rejoined").await
 }
+
+#[tokio::test]
+async fn computer_that_left_joins_again_from_a_screenshot() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
+    laptop.host_for(&desktop).await?;
+    for step in [
+        "group",
+        "show-members",
+        "leave-group",
+        "understood",
+        "confirm-go",
+        "join-again",
+    ] {
+        desktop.click(step).await?;
+    }
+    for step in ["group", "pair-device", "tab-computer", "show-link"] {
+        laptop.click(step).await?;
+    }
+    let link = laptop.see("invitation-link").await?;
+    laptop.settle().await?;
+    let screenshot = std::fs::read(laptop.screenshot("invitation")?)?;
+    let _clipboard = desktop.copy("image/png", &screenshot)?;
+    desktop.keys("ctrl+v").await?;
+    desktop.see_text("invitation-input", &link).await?;
+    desktop.click("connect").await?;
+    desktop.click("words-same").await?;
+    laptop.click("accept").await?;
+    desktop.see("composer").await?;
+    assert_eq!(desktop.count("group").await?, 1);
+    desktop.finish().await?;
+    laptop.finish().await
+}
