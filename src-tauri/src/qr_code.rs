@@ -25,8 +25,9 @@ pub const IMAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// The longest side of a picture that is decoded, in pixels.
 const IMAGE_SIDE_MAX: u32 = 12_000;
 
-/// The longest side of an image that is also searched at twice its size: a 4K screenshot.
-const DOUBLED_SIDE_MAX: u32 = 4096;
+/// The largest image that is also searched at twice its size: a 4K screenshot. Resizing takes
+/// 32 bytes for each pixel.
+const DOUBLED_PIXELS_MAX: usize = 3840 * 2160;
 
 /// The memory that decoding a picture may take.
 const IMAGE_MEMORY_MAX: u64 = 512 * 1024 * 1024;
@@ -192,7 +193,7 @@ fn inverted(picture: &GrayImage) -> GrayImage {
 /// and finds them at twice the size.
 fn doubled(image: &GrayImage) -> Option<GrayImage> {
     let (width, height) = image.dimensions();
-    (width.max(height) <= DOUBLED_SIDE_MAX)
+    (image.len() <= DOUBLED_PIXELS_MAX)
         .then(|| imageops::resize(image, width * 2, height * 2, FilterType::Triangle))
 }
 
