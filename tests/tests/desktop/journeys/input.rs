@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use sealpost_testkit::wait::TIMEOUT;
@@ -63,7 +63,14 @@ impl Computer {
 
     /// Replaces the text of a field.
     pub(super) async fn fill(&mut self, field: &str, text: &str) -> anyhow::Result<()> {
+        let has_focus = format!("shown({}).includes(document.activeElement)", json!(field));
         self.click(field).await?;
+        // A hint about what was typed before may move the field between aiming and clicking.
+        let deadline = Instant::now() + TIMEOUT;
+        while self.eval(&has_focus).await? == false {
+            ensure!(Instant::now() < deadline, "{field} takes no focus");
+            self.press(field, LEFT_BUTTON).await?;
+        }
         self.keys("ctrl+a").await?;
         self.type_text(text).await
     }

@@ -52,6 +52,12 @@ async fn at_join_form() -> anyhow::Result<Computer> {
     Ok(computer)
 }
 
+/// Fills in the address first, because word suggestions move its field while a code is typed.
+async fn enter_code(computer: &mut Computer, code: &str, address: &str) -> anyhow::Result<()> {
+    computer.fill("code-relay", address).await?;
+    computer.fill("invitation-input", code).await
+}
+
 #[tokio::test]
 async fn pasted_image_is_read() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
@@ -158,8 +164,7 @@ async fn stopping_a_code_leaves_no_error_in_the_next_attempt() -> anyhow::Result
     let (group, _) = laptop.host("Laptop").await?;
     let (_, address) = short_code(&laptop, &group).await?;
     let mut desktop = at_join_form().await?;
-    desktop.type_text("999 velvet cottage abbey").await?;
-    desktop.fill("code-relay", &address).await?;
+    enter_code(&mut desktop, "999 velvet cottage abbey", &address).await?;
     desktop.click("connect").await?;
     desktop.click("give-up-code").await?;
     desktop.click("connect").await?;
@@ -185,8 +190,7 @@ async fn used_code_is_reported() -> anyhow::Result<()> {
         .window
         .invoke("send_text", json!({ "text": "other" }))
         .await?;
-    desktop.type_text(&code).await?;
-    desktop.fill("code-relay", &address).await?;
+    enter_code(&mut desktop, &code, &address).await?;
     desktop.click("connect").await?;
     desktop.see_text("error", "already used").await?;
     desktop.check_fit("used").await?;
