@@ -270,9 +270,15 @@ async fn removed_computer_joins_again_in_the_same_entry() -> anyhow::Result<()> 
 
 /// Takes `guest` back into the group that `host` shows, and exchanges a message.
 pub(super) async fn join_again(host: &mut Computer, guest: &mut Computer) -> anyhow::Result<()> {
-    for step in ["pair-device", "tab-computer", "show-link", "copy-link"] {
+    for step in ["pair-device", "tab-computer"] {
         host.click(step).await?;
     }
+    // The switch stays under the pointer, whichever form of the invitation is above it.
+    let top = |id: &str| format!("shown('{id}')[0]?.offsetTop");
+    let before = host.until(&top("show-link")).await?;
+    host.click("show-link").await?;
+    assert_eq!(host.until(&top("show-short-code")).await?, before);
+    host.click("copy-link").await?;
     let link = host.see("invitation-link").await?;
     host.until_copied(&link)?;
     guest.click("join-again").await?;

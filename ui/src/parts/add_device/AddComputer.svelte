@@ -74,11 +74,13 @@
       {/if}
     </div>
   {:else if group.pairing}
-    {#if showsLink}
-      <InvitationLink group={group.id} pairing={group.pairing} />
-    {:else}
-      {#key group.pairing.link}<ShortCode {group} />{/key}
-    {/if}
+    <div class="invitation">
+      {#if showsLink}
+        <InvitationLink group={group.id} pairing={group.pairing} />
+      {:else}
+        {#key group.pairing.link}<ShortCode {group} />{/key}
+      {/if}
+    </div>
     <div>
       <button
         type="button"
@@ -105,3 +107,13 @@
     <Waiting text={t("code-preparing")} />
   {/if}
 </div>
+
+<style>
+  /* As high as the QR code, so that the button below doesn't move when the short code arrives. */
+  .invitation {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--gap);
+    min-height: 18rem;
+  }
+</style>
