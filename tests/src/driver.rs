@@ -17,7 +17,6 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::time::Instant;
 
 use anyhow::{Context as _, anyhow, bail, ensure};
-use image::imageops::FilterType;
 use sealpost_testkit::wait::TIMEOUT;
 use serde_json::{Map, Value, json};
 
@@ -142,11 +141,8 @@ impl AppWindow {
     pub async fn scan_code(&self, path: &Path) -> anyhow::Result<String> {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            let image = self.screenshot(path).await?;
-            // The decoder misses some codes with small modules, and finds them at twice the size.
-            let (width, height) = (image.width() * 2, image.height() * 2);
-            let read = read_qr_code(&image)
-                .or_else(|_| read_qr_code(&image.resize(width, height, FilterType::Triangle)));
+            self.screenshot(path).await?;
+            let read = read_qr_code(path).await;
             if read.is_ok() || Instant::now() >= deadline {
                 return read;
             }
@@ -222,18 +218,25 @@ async fn until_ended(process: &mut OwnedProcess) -> ExitStatus {
     }
 }
 
-/// Reads the only QR code of a picture. Its dots may by chance look like the corner of another,
-/// so only what can be decoded counts.
-fn read_qr_code(picture: &image::DynamicImage) -> anyhow::Result<String> {
-    let mut prepared = rqrr::PreparedImage::prepare(picture.to_luma8());
-    let grids = prepared.detect_grids();
-    let mut texts: Vec<String> = grids
-        .iter()
-        .filter_map(|grid| Some(grid.decode().ok()?.1))
-        .collect();
+/// Reads the only QR code in an image file with zbar, a decoder independent of the app's.
+async fn read_qr_code(path: &Path) -> anyhow::Result<String> {
+    let output = tokio::process::Command::new("zbarimg")
+        .args([
+            "--quiet",
+            "--nodbus",
+            "--raw",
+            "-Sdisable",
+            "-Sqrcode.enable",
+        ])
+        .arg(path)
+        .output()
+        .await
+        .context("zbarimg didn't start")?;
+    let printed = String::from_utf8(output.stdout)?;
+    let mut texts: Vec<&str> = printed.lines().collect();
     texts.dedup();
     match texts.as_slice() {
-        [text] => Ok(text.clone()),
+        [text] => Ok((*text).to_owned()),
         all => bail!("{} readable QR codes where one was expected", all.len()),
     }
 }
