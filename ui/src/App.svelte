@@ -66,7 +66,7 @@
 
   const hasDialog = (): boolean => document.querySelector("dialog[open]") !== null;
 
-  function noteUse(event: Event): void {
+  function handleInput(event: Event): void {
     desk.presence.noteUse(Date.now());
     document.body.classList.toggle("arrow-keys", event instanceof KeyboardEvent && event.key.startsWith("Arrow"));
   }
@@ -103,7 +103,7 @@
   }
 </script>
 
-<svelte:window onkeydowncapture={noteUse} onpointerdowncapture={noteUse} onwheelcapture={noteUse} onkeydown={handleKey} oncontextmenu={handleContextMenu} onpaste={limitText} ondrop={limitText}
+<svelte:window onkeydowncapture={handleInput} onpointerdowncapture={handleInput} onwheelcapture={handleInput} onkeydown={handleKey} oncontextmenu={handleContextMenu} onpaste={limitText} ondrop={limitText}
   onclick={keepHere} onauxclick={keepHere} onpagehide={() => desk.drafts.flush()} onblur={() => desk.drafts.flush()} />
 
 {#key language}
