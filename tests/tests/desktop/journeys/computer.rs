@@ -16,7 +16,8 @@ use serde_json::{Value, json};
 pub(super) const LOOPBACK: &[&str] = &["--relay-host", "127.0.0.1"];
 
 /// Collects the page's errors, and defines `shown(what)`: the drawn elements with a test id, or
-/// with a selector if it starts with a bracket.
+/// with a selector if it starts with a bracket. While `aim` is set, a click that begins outside
+/// `shown(aim.what)` is recorded in `aim.missed` and kept from the page.
 const INSTRUMENT: &str = r#"
     window.errors = [];
     const log = console.error;
@@ -32,6 +33,11 @@ const INSTRUMENT: &str = r#"
     window.textOf = (element) => (element.matches("input, textarea") ? element.value : element.innerText)
         .replace(/[\u2068\u2069]/g, "");
     window.isAtEnd = (list) => list.scrollHeight - list.scrollTop - list.clientHeight < 3;
+    window.aim = null;
+    for (const type of ["mousedown", "mouseup", "click"]) addEventListener(type, (event) => {
+        if (aim && type === "mousedown") aim.missed = !shown(aim.what).some((one) => one.contains(event.target));
+        if (aim?.missed) { event.preventDefault(); event.stopImmediatePropagation(); }
+    }, true);
 "#;
 
 const POLL: Duration = Duration::from_millis(40);

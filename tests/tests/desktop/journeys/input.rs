@@ -2,9 +2,9 @@
 
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, bail, ensure};
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use serde_json::json;
@@ -15,6 +15,8 @@ pub(super) const LEFT_BUTTON: &str = "1";
 pub(super) const RIGHT_BUTTON: &str = "3";
 pub(super) const WHEEL_UP: &str = "4";
 pub(super) const WHEEL_DOWN: &str = "5";
+
+const CLICK_ATTEMPTS: usize = 3;
 
 /// The centre of the last matching element that is enabled, on the screen and uncovered.
 const CENTRE: &str = "(what) => shown(what).filter((one) => !one.disabled && isOnScreen(one)).flatMap((one) => {
@@ -31,9 +33,19 @@ const TWO_FRAMES: &str = "const done = arguments[0]; \
 pub(super) type Point = [u32; 2];
 
 impl Computer {
+    /// Clicks an element once. Content that arrives may move it between aiming and pressing, so a
+    /// press that lands beside it is discarded and aimed again.
     pub(super) async fn click(&mut self, what: &str) -> anyhow::Result<()> {
         self.clicks += 1;
-        self.press(what, LEFT_BUTTON).await
+        for _ in 0..CLICK_ATTEMPTS {
+            self.eval(&format!("aim = {}", json!({ "what": what })))
+                .await?;
+            self.press(what, LEFT_BUTTON).await?;
+            if self.eval("[aim?.missed, aim = null][0]").await? != true {
+                return Ok(());
+            }
+        }
+        bail!("{what} keeps moving away from the pointer")
     }
 
     /// Presses a mouse button, or turns the wheel, over an element.
@@ -63,14 +75,9 @@ impl Computer {
 
     /// Replaces the text of a field.
     pub(super) async fn fill(&mut self, field: &str, text: &str) -> anyhow::Result<()> {
-        let has_focus = format!("shown({}).includes(document.activeElement)", json!(field));
         self.click(field).await?;
-        // A hint about what was typed before may move the field between aiming and clicking.
-        let deadline = Instant::now() + TIMEOUT;
-        while self.eval(&has_focus).await? == false {
-            ensure!(Instant::now() < deadline, "{field} takes no focus");
-            self.press(field, LEFT_BUTTON).await?;
-        }
+        let has_focus = format!("shown({}).includes(document.activeElement)", json!(field));
+        self.until(&has_focus).await?;
         self.keys("ctrl+a").await?;
         self.type_text(text).await
     }
@@ -202,4 +209,23 @@ impl Computer {
         ensure!(output.status.success(), "xdotool {arguments:?} failed");
         Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
     }
+}
+
+#[tokio::test]
+async fn click_reaches_a_moved_element_once_and_nothing_else() -> anyhow::Result<()> {
+    const SCENE: &str = r#"
+        window.clicked = [];
+        addEventListener("click", (event) => clicked.push(event.target.dataset.testid), true);
+        document.body.insertAdjacentHTML("beforeend", `<button data-testid="moving">Moving</button>`);
+        const [button] = shown("moving");
+        button.style.cssText = "position: fixed; z-index: 99; top: 20px; left: 20px";
+        button.onmousemove = () => { button.style.top = "200px"; };
+    "#;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let mut laptop = Computer::start().await?;
+    laptop.window.run(SCENE, vec![]).await?;
+    laptop.click("moving").await?;
+    assert_eq!(laptop.eval("shown('moving')[0].offsetTop").await?, 200);
+    assert_eq!(laptop.eval("clicked").await?, json!(["moving"]));
+    laptop.finish().await
 }
