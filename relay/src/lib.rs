@@ -10,6 +10,7 @@
 
 mod announcer;
 mod clock;
+pub mod command_line;
 mod config;
 mod doors;
 mod folder;
