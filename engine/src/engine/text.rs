@@ -58,12 +58,22 @@ impl Engine {
         phone: &str,
         text: String,
     ) -> Result<MessageId, EngineError> {
-        let me = self.me().id;
-        let body = AppMessage {
+        self.write_once(AppMessage {
             id,
             kind: AppMessageKind::Text(text),
             via: DeviceName::of_phone(phone),
-        };
+        })
+        .await
+    }
+
+    /// Queues or keeps a message as [`Self::write_text`] does. Idempotent: if this device has
+    /// already written a message with the same id, returns that one's Message ID.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send`].
+    pub async fn write_once(&self, body: AppMessage) -> Result<MessageId, EngineError> {
+        let (me, id) = (self.me().id, body.id);
         self.actor()
             .call_with(
                 move |store| store.message_of_app_id(&me, &id),
