@@ -4,7 +4,7 @@
 //! and the frames of a watch. Decides nothing: what an answer means is the machine's business.
 //!
 //! - [`exchange`]: one request, and the connections between requests;
-//! - [`socket`]: the WebSocket of a watch;
+//! - [`socket`]: the WebSocket client;
 //! - [`line`]: from an address to a connection.
 //!
 //! Invariant: neither token nor mailbox reach a log, and the token stands in a header only.
@@ -12,7 +12,7 @@
 mod exchange;
 pub(crate) mod line;
 mod reading;
-mod socket;
+pub(crate) mod socket;
 #[cfg(test)]
 mod tests;
 mod timing;
@@ -29,11 +29,17 @@ use zeroize::Zeroizing;
 
 use self::exchange::{Connections, Question};
 use self::reading::{answer, frame};
-use self::socket::{Heard, NotOpen, Socket};
+use self::socket::{Incoming, Limits, Socket, UpgradeError};
+use self::timing::{FRAME_BYTES_MAX, WATCH_SILENCE_MAX};
 use super::relay_url::RelayUrl;
 use super::transport::{LinkAddress, LinkFailure, LinkTransport, WatchSink};
 use crate::core::link::{Answer, LinkRequest, WatchClose, WatchEvent};
 use crate::engine::BoxFuture;
+
+const WATCH_LIMITS: Limits = Limits {
+    frame_bytes: FRAME_BYTES_MAX,
+    idle: WATCH_SILENCE_MAX,
+};
 
 /// Reaches one relay over HTTP.
 pub struct HttpTransport {
@@ -101,16 +107,17 @@ async fn watch(
 ) -> Result<WatchClose, LinkFailure> {
     let path = format!("{}/watch", direction_path(address, direction));
     let authorization = bearer(&address.token)?;
-    let mut socket = match Socket::open(url, &path, &authorization).await {
+    let mut socket = match Socket::open(url, &path, Some(authorization), WATCH_LIMITS).await {
         Ok(socket) => socket,
-        Err(NotOpen::Failed(failure)) => return Err(failure),
-        Err(NotOpen::Refused) => return Ok(WatchClose::Other),
+        Err(UpgradeError::Failed(failure)) => return Err(failure),
+        // The next request finds out why.
+        Err(UpgradeError::Refused(_)) => return Ok(WatchClose::Other),
     };
     loop {
         match socket.next().await {
-            Heard::Text(text) => sink(frame(&text)),
-            Heard::Closed { code, reason } => return Ok(WatchClose::parse(code, &reason)),
-            Heard::Lost => return Err(LinkFailure::Lost),
+            Incoming::Text(text) => sink(frame(&text)),
+            Incoming::Closed { code, reason } => return Ok(WatchClose::parse(code, &reason)),
+            Incoming::Lost => return Err(LinkFailure::Lost),
         }
     }
 }

@@ -9,12 +9,13 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 use zeroize::Zeroizing;
 
-use super::socket::{Heard, Socket};
+use super::socket::{TOO_LARGE, connect};
 use crate::clock::Clock;
 use crate::core::wormhole::{
     SendError, Start, Wormhole, WormholeEffect, WormholeEnd, WormholeEvent,
 };
 use crate::engine::BoxFuture;
+use crate::link::socket::{Incoming, Socket};
 use crate::link::{LinkFailure, RelayUrl};
 
 /// How long leaving the mailbox may take.
@@ -133,7 +134,7 @@ struct Host {
 enum Woken {
     Called(Option<Call>),
     Opened(Box<Result<Socket, LinkFailure>>),
-    Heard(Heard),
+    Heard(Incoming),
     Late,
 }
 
@@ -181,7 +182,7 @@ impl Host {
                     .close(WormholeEnd::Cancelled, now_ms, &mut OsRng);
             }
             Woken::Opened(opened) => self.take_socket(*opened, now_ms),
-            Woken::Heard(Heard::Text(text)) => {
+            Woken::Heard(Incoming::Text(text)) => {
                 self.machine.handle_frame(&text, now_ms, &mut OsRng);
             }
             Woken::Heard(end) => self.lose(&end),
@@ -206,11 +207,13 @@ impl Host {
     }
 
     /// The connection is gone.
-    fn lose(&mut self, end: &Heard) {
+    fn lose(&mut self, end: &Incoming) {
         self.socket = None;
         let now_ms = self.clock.now_ms();
         match end {
-            Heard::TooLarge => self.machine.handle_too_large(now_ms, &mut OsRng),
+            Incoming::Closed {
+                code: TOO_LARGE, ..
+            } => self.machine.handle_too_large(now_ms, &mut OsRng),
             _ => self.machine.handle_lost(now_ms, &mut OsRng),
         }
     }
@@ -221,7 +224,7 @@ impl Host {
             match effect {
                 WormholeEffect::Connect => {
                     let url = self.url.clone();
-                    self.opening = Some(Box::pin(async move { Socket::open(&url).await }));
+                    self.opening = Some(Box::pin(async move { connect(&url).await }));
                 }
                 WormholeEffect::Disconnect => {
                     self.opening = None;
@@ -232,7 +235,7 @@ impl Host {
                 WormholeEffect::Send(frame) => {
                     self.frames = self.frames.saturating_add(1);
                     if let Some(socket) = &mut self.socket
-                        && !socket.send(frame.encode(self.frames)).await
+                        && !socket.send([frame.encode(self.frames)]).await
                     {
                         let end = socket.last().await;
                         self.lose(&end);
@@ -255,7 +258,7 @@ async fn opened(
     }
 }
 
-async fn heard(socket: &mut Option<Socket>) -> Heard {
+async fn heard(socket: &mut Option<Socket>) -> Incoming {
     match socket {
         Some(socket) => socket.next().await,
         None => std::future::pending().await,

@@ -15,7 +15,7 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
 use super::timing::CONNECT_MAX;
-pub(crate) use super::timing::{GOODBYE_MAX, REQUEST_MAX as OPENING_MAX};
+pub(crate) use super::timing::GOODBYE_MAX;
 use crate::session::dial::{Way, dial};
 use crate::session::timing::Timing;
 

@@ -1,125 +1,165 @@
-//! The WebSocket of a watch.
+//! A WebSocket client for text frames, used by link watches and by wormholes.
 //!
-//! Owns the opening with the token in the Authorization header, the 75 s of silence after
-//! which the other side counts as gone, and the look at whether the network has changed.
-//! Sends nothing of its own; pings are answered. Reads no frame that is larger than any that
-//! a door sends.
+//! Answers pings, and treats the connection as lost when its network route changes.
+
+use std::time::Duration;
 
 use futures_util::{SinkExt as _, StreamExt as _};
-use hyper::header::HeaderValue;
+use hyper::StatusCode;
+use hyper::header::{AUTHORIZATION, HeaderValue};
 use tokio::time::timeout;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
-use tokio_tungstenite::tungstenite::{ClientRequestBuilder, Error, Message};
+use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 
 use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
 use super::line::{self, Stream};
-use super::timing::{FRAME_BYTES_MAX, REQUEST_MAX, WATCH_SILENCE_MAX};
+use super::timing::{GOODBYE_MAX, REQUEST_MAX};
 use crate::session::dial::{Way, moved};
 
-/// Why a watch could not be opened.
-pub(super) enum NotOpen {
-    /// There was no answer.
-    Failed(LinkFailure),
-    /// The door refused; a request tells why.
-    Refused,
+/// What a socket accepts from its server.
+#[derive(Clone, Copy)]
+pub(crate) struct Limits {
+    /// The size of the largest frame or message.
+    pub(crate) frame_bytes: usize,
+    /// How long the server may send nothing; `Duration::MAX` for no limit.
+    pub(crate) idle: Duration,
 }
 
-/// What a watch brought.
-pub(super) enum Heard {
-    /// A text.
+/// Why a socket could not be opened.
+pub(crate) enum UpgradeError {
+    /// There was no HTTP response.
+    Failed(LinkFailure),
+    /// The server refused the upgrade with this status.
+    Refused(StatusCode),
+}
+
+impl From<LinkFailure> for UpgradeError {
+    fn from(failure: LinkFailure) -> Self {
+        Self::Failed(failure)
+    }
+}
+
+/// The result of reading from a socket.
+pub(crate) enum Incoming {
+    /// A text frame.
     Text(String),
-    /// The door closed it, with a code and a reason.
+    /// The server closed the connection with a code and a reason.
     Closed { code: u16, reason: String },
-    /// It broke, or was silent for too long.
+    /// The connection broke or was idle for too long.
     Lost,
 }
 
-/// An open watch.
-pub(super) struct Socket {
+/// An open WebSocket.
+pub(crate) struct Socket {
     stream: WebSocketStream<Box<dyn Stream>>,
     way: Option<Way>,
+    idle: Duration,
 }
 
 impl Socket {
-    /// Opens the watch at `path`.
-    pub(super) async fn open(
+    /// Connects to `path` below `url`.
+    pub(crate) async fn open(
         url: &RelayUrl,
         path: &str,
-        authorization: &HeaderValue,
-    ) -> Result<Self, NotOpen> {
-        let line = line::open(url).await.map_err(NotOpen::Failed)?;
-        let opening = Self::upgrade(url, path, authorization, line.stream);
-        let stream = timeout(REQUEST_MAX, opening)
-            .await
-            .unwrap_or(Err(NotOpen::Failed(LinkFailure::NoAnswer)))?;
-        let way = line.way;
-        Ok(Self { stream, way })
-    }
-
-    async fn upgrade(
-        url: &RelayUrl,
-        path: &str,
-        authorization: &HeaderValue,
-        stream: Box<dyn Stream>,
-    ) -> Result<WebSocketStream<Box<dyn Stream>>, NotOpen> {
+        authorization: Option<HeaderValue>,
+        limits: Limits,
+    ) -> Result<Self, UpgradeError> {
+        let line = line::open(url).await?;
         let scheme = if url.is_tls() { "wss" } else { "ws" };
-        let address = format!("{scheme}://{}{}{path}", url.authority(), url.path());
-        let broken = NotOpen::Failed(LinkFailure::SomethingElse);
-        let (Ok(address), Ok(authorization)) = (address.parse(), authorization.to_str()) else {
-            return Err(broken);
-        };
-        let request =
-            ClientRequestBuilder::new(address).with_header("Authorization", authorization);
+        let mut request = format!("{scheme}://{}{}{path}", url.authority(), url.path())
+            .into_client_request()
+            .map_err(|_| LinkFailure::SomethingElse)?;
+        if let Some(value) = authorization {
+            request.headers_mut().insert(AUTHORIZATION, value);
+        }
         let config = WebSocketConfig::default()
-            .max_message_size(Some(FRAME_BYTES_MAX))
-            .max_frame_size(Some(FRAME_BYTES_MAX));
-        match client_async_with_config(request, stream, Some(config)).await {
-            Ok((stream, _)) => Ok(stream),
-            Err(Error::Http(_)) => Err(NotOpen::Refused),
-            Err(Error::Io(_)) => Err(NotOpen::Failed(LinkFailure::Lost)),
-            Err(_) => Err(broken),
+            .max_message_size(Some(limits.frame_bytes))
+            .max_frame_size(Some(limits.frame_bytes));
+        let upgrade = client_async_with_config(request, line.stream, Some(config));
+        let (way, idle) = (line.way, limits.idle);
+        match timeout(REQUEST_MAX, upgrade).await {
+            Ok(Ok((stream, _))) => Ok(Self { stream, way, idle }),
+            Ok(Err(Error::Http(response))) => Err(UpgradeError::Refused(response.status())),
+            Ok(Err(Error::Io(_))) => Err(LinkFailure::Lost.into()),
+            Ok(Err(_)) => Err(LinkFailure::SomethingElse.into()),
+            Err(_) => Err(LinkFailure::NoAnswer.into()),
         }
     }
 
-    /// A watch that is open over what a test plays.
-    #[cfg(test)]
-    pub(super) async fn over(stream: Box<dyn Stream>) -> Self {
-        let role = tokio_tungstenite::tungstenite::protocol::Role::Client;
-        Self {
-            stream: WebSocketStream::from_raw_socket(stream, role, None).await,
-            way: None,
-        }
+    /// Sends text frames and flushes once. Returns `false` if the connection is gone.
+    pub(crate) async fn send(&mut self, texts: impl IntoIterator<Item = String>) -> bool {
+        let sending = async {
+            for text in texts {
+                self.stream.feed(Message::text(text)).await?;
+            }
+            self.stream.flush().await
+        };
+        matches!(timeout(REQUEST_MAX, sending).await, Ok(Ok(())))
     }
 
-    /// What the watch brings next.
-    pub(super) async fn next(&mut self) -> Heard {
+    /// Reads the next text frame or the end of the connection. Cancel safe.
+    pub(crate) async fn next(&mut self) -> Incoming {
         let way = self.way;
         tokio::select! {
-            heard = self.read() => heard,
-            () = moved(way) => Heard::Lost,
+            incoming = self.read() => incoming,
+            () = moved(way) => Incoming::Lost,
         }
     }
 
-    async fn read(&mut self) -> Heard {
+    /// Skips the remaining frames after a failed send, to learn why the server closed.
+    pub(crate) async fn last(&mut self) -> Incoming {
+        let reading = async {
+            loop {
+                match self.next().await {
+                    Incoming::Text(_) => {}
+                    end => return end,
+                }
+            }
+        };
+        timeout(GOODBYE_MAX, reading)
+            .await
+            .unwrap_or(Incoming::Lost)
+    }
+
+    /// Sends a close frame, waiting only briefly.
+    pub(crate) async fn close(mut self) {
+        let _ = timeout(GOODBYE_MAX, self.stream.close(None)).await;
+    }
+
+    async fn read(&mut self) -> Incoming {
         loop {
-            let Ok(Some(Ok(message))) = timeout(WATCH_SILENCE_MAX, self.stream.next()).await else {
-                return Heard::Lost;
+            let Ok(Some(Ok(message))) = timeout(self.idle, self.stream.next()).await else {
+                return Incoming::Lost;
             };
             match message {
-                Message::Text(text) => return Heard::Text(text.as_str().to_owned()),
+                Message::Text(text) => return Incoming::Text(text.as_str().to_owned()),
                 Message::Close(Some(frame)) => {
-                    return Heard::Closed {
+                    return Incoming::Closed {
                         code: frame.code.into(),
                         reason: frame.reason.as_str().to_owned(),
                     };
                 }
-                Message::Close(None) => return Heard::Lost,
-                // A ping is answered by the stream itself, once something is written.
-                Message::Ping(_) if self.stream.flush().await.is_err() => return Heard::Lost,
+                Message::Close(None) => return Incoming::Lost,
+                // The stream queues the pong itself, but sends it only on a flush.
+                Message::Ping(_) if self.stream.flush().await.is_err() => return Incoming::Lost,
                 _ => {}
             }
+        }
+    }
+}
+
+#[cfg(test)]
+impl Socket {
+    /// A socket over a stream that needs no handshake.
+    pub(super) async fn over(stream: Box<dyn Stream>, limits: Limits) -> Self {
+        let role = tokio_tungstenite::tungstenite::protocol::Role::Client;
+        Self {
+            stream: WebSocketStream::from_raw_socket(stream, role, None).await,
+            way: None,
+            idle: limits.idle,
         }
     }
 }

@@ -170,9 +170,9 @@ async fn a_watch_that_says_nothing_for_75_seconds_is_lost_and_a_beat_keeps_it() 
         socket.send(beat).await.unwrap();
         std::future::pending::<()>().await;
     });
-    let mut socket = Socket::over(Box::new(near)).await;
-    assert!(matches!(socket.next().await, Heard::Text(_)));
-    assert!(matches!(socket.next().await, Heard::Lost));
+    let mut socket = Socket::over(Box::new(near), WATCH_LIMITS).await;
+    assert!(matches!(socket.next().await, Incoming::Text(_)));
+    assert!(matches!(socket.next().await, Incoming::Lost));
     assert_eq!(begun.elapsed(), Duration::from_secs(145));
     server.abort();
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 pub(super) const CONNECT_MAX: Duration = Duration::from_secs(5);
 
 /// How long a request may take, from its first byte to the last of its answer.
-pub(crate) const REQUEST_MAX: Duration = Duration::from_secs(30);
+pub(super) const REQUEST_MAX: Duration = Duration::from_secs(30);
 
 /// The largest answer that is read: a page of the largest envelopes in base64, and what
 /// stands around them.

@@ -14,7 +14,8 @@ use super::Actor;
 use super::call::{Input, Shared, room_of};
 use crate::link::RelayUrl;
 use crate::link::line::GOODBYE_MAX;
-use crate::wormhole::socket::{Heard, Socket};
+use crate::link::socket::{Incoming, Socket};
+use crate::wormhole::socket::{TOO_LARGE, connect};
 
 /// How many frames are written before they are flushed.
 const FRAMES_AT_ONCE_MAX: usize = 256;
@@ -47,7 +48,7 @@ impl Line {
 }
 
 async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedReceiver<String>) {
-    let mut socket = match Socket::open(&url).await {
+    let mut socket = match connect(&url).await {
         Ok(socket) => socket,
         Err(failure) => {
             let failure = Some(failure);
@@ -59,20 +60,20 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
     loop {
         tokio::select! {
             heard = socket.next() => match heard {
-                Heard::Text(text) => if !pass_on(text, run, &shared).await {
+                Incoming::Text(text) => if !pass_on(text, run, &shared).await {
                     break;
                 },
-                Heard::TooLarge => return too_large(run, &shared),
-                Heard::Gone => break,
+                Incoming::Closed { code: TOO_LARGE, .. } => return too_large(run, &shared),
+                Incoming::Closed { .. } | Incoming::Lost => break,
             },
             count = out.recv_many(&mut frames, FRAMES_AT_ONCE_MAX) => {
                 if count == 0 {
                     return socket.close().await;
                 }
-                if !socket.send_all(frames.drain(..)).await {
+                if !socket.send(frames.drain(..)).await {
                     // What was said before, and perhaps why, is still to be read.
                     let reading = read_rest(&mut socket, run, &shared);
-                    if let Ok(Heard::TooLarge) = timeout(GOODBYE_MAX, reading).await {
+                    if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = timeout(GOODBYE_MAX, reading).await {
                         return too_large(run, &shared);
                     }
                     break;
@@ -84,10 +85,10 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
     shared.input(Input::Lost { run, failure });
 }
 
-async fn read_rest(socket: &mut Socket, run: u64, shared: &Shared) -> Heard {
+async fn read_rest(socket: &mut Socket, run: u64, shared: &Shared) -> Incoming {
     loop {
         match socket.next().await {
-            Heard::Text(text) => {
+            Incoming::Text(text) => {
                 pass_on(text, run, shared).await;
             }
             end => return end,
