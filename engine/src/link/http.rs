@@ -21,13 +21,14 @@ use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use http_body_util::Full;
 use hyper::Method;
-use hyper::header::HeaderValue;
+use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, HeaderValue};
 use sealpost_protocol::limit::LINK_PAGE_ENVELOPES_MAX;
 use sealpost_protocol::link::key::{Direction, LinkToken};
 use zeroize::Zeroizing;
 
-use self::exchange::{Connections, Question};
+use self::exchange::{Connections, Request};
 use self::reading::{answer, frame};
 use self::socket::{Incoming, Limits, Socket, UpgradeError};
 use self::timing::{FRAME_BYTES_MAX, WATCH_SILENCE_MAX};
@@ -43,7 +44,6 @@ const WATCH_LIMITS: Limits = Limits {
 
 /// Reaches one relay over HTTP.
 pub struct HttpTransport {
-    url: RelayUrl,
     connections: Arc<Connections>,
 }
 
@@ -51,8 +51,8 @@ impl HttpTransport {
     /// Nothing is connected before the first request.
     #[must_use]
     pub fn new(url: RelayUrl) -> Self {
-        let connections = Arc::new(Connections::new(url.clone()));
-        Self { url, connections }
+        let connections = Arc::new(Connections::new(url));
+        Self { connections }
     }
 }
 
@@ -71,16 +71,16 @@ impl LinkTransport for HttpTransport {
         let connections = Arc::clone(&self.connections);
         Box::pin(async move {
             let is_page = matches!(request, LinkRequest::Page { .. });
-            let reply = connections.ask(question(&address, request)?).await?;
+            let request = http_request(&connections.url, &address, request)?;
+            let reply = connections.ask(request).await?;
             Ok(answer(&reply, is_page))
         })
     }
 
     fn watch(&self, address: LinkAddress, direction: Direction, sink: WatchSink) -> BoxFuture<()> {
-        let url = self.url.clone();
         let connections = Arc::clone(&self.connections);
         Box::pin(async move {
-            let close = match watch(&url, &address, direction, &sink).await {
+            let close = match watch(&connections.url, &address, direction, &sink).await {
                 Ok(close) => close,
                 Err(failure) => {
                     tracing::debug!(code = failure.code(), "no watch");
@@ -122,7 +122,11 @@ async fn watch(
     }
 }
 
-fn question(address: &LinkAddress, request: LinkRequest) -> Result<Question, LinkFailure> {
+fn http_request(
+    url: &RelayUrl,
+    address: &LinkAddress,
+    request: LinkRequest,
+) -> Result<Request, LinkFailure> {
     let mailbox = mailbox_path(address);
     let mut body = Bytes::new();
     let (method, path) = match request {
@@ -148,12 +152,16 @@ fn question(address: &LinkAddress, request: LinkRequest) -> Result<Question, Lin
             (Method::DELETE, format!("{path}?through={through}"))
         }
     };
-    Ok(Question {
-        method,
-        path,
-        authorization: bearer(&address.token)?,
-        body,
-    })
+    let mut builder = hyper::Request::builder()
+        .method(method)
+        .uri(format!("{}{path}", url.path()))
+        .header(HOST, url.authority())
+        .header(AUTHORIZATION, bearer(&address.token)?);
+    if !body.is_empty() {
+        builder = builder.header(CONTENT_TYPE, "application/octet-stream");
+    }
+    let request = builder.body(Full::new(body));
+    request.map_err(|_| LinkFailure::SomethingElse)
 }
 
 fn mailbox_path(address: &LinkAddress) -> String {

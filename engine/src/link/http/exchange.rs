@@ -3,14 +3,16 @@
 //! Owns the connections that stay open between requests. A request that fails on one of
 //! these is made once more on a new one: the other side may have closed it meanwhile, and
 //! every operation of the door is safe to repeat.
+//!
+//! The pool in `hyper-util` doesn't fit: it repeats only requests that were never written, and it
+//! can't time a request separately from its connection.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 use bytes::Bytes;
 use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::Response;
 use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, HeaderMap, HeaderValue};
-use hyper::{Method, Request, StatusCode};
 use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
@@ -21,42 +23,27 @@ use super::timing::{ANSWER_BYTES_MAX, IDLE_CONNECTIONS_MAX, REQUEST_MAX};
 
 type Sender = SendRequest<Full<Bytes>>;
 
-/// What is asked of a door.
-#[derive(Clone)]
-pub(super) struct Question {
-    pub(super) method: Method,
-    /// From `/v1` on.
-    pub(super) path: String,
-    /// The value of the Authorization header.
-    pub(super) authorization: HeaderValue,
-    pub(super) body: Bytes,
-}
-
-/// What a door answered.
-pub(super) struct Reply {
-    pub(super) status: StatusCode,
-    pub(super) headers: HeaderMap,
-    pub(super) body: Bytes,
-}
+/// A request with its whole body, so that it can be repeated.
+pub(super) type Request = hyper::Request<Full<Bytes>>;
 
 /// The connections to one door.
 pub(super) struct Connections {
-    url: RelayUrl,
-    idle: Arc<Mutex<Vec<Sender>>>,
+    pub(super) url: RelayUrl,
+    idle: Mutex<Vec<Sender>>,
 }
 
 impl Connections {
     pub(super) fn new(url: RelayUrl) -> Self {
         Self {
             url,
-            idle: Arc::default(),
+            idle: Mutex::default(),
         }
     }
 
     /// Asks, within the time of a whole request.
-    pub(super) async fn ask(&self, question: Question) -> Result<Reply, LinkFailure> {
+    pub(super) async fn ask(&self, request: Request) -> Result<Response<Bytes>, LinkFailure> {
         if let Some(sender) = self.take_idle() {
-            match timeout(REQUEST_MAX, self.exchange(sender, &question)).await {
+            match timeout(REQUEST_MAX, self.exchange(sender, &request)).await {
                 Ok(Ok(reply)) => return Ok(reply),
                 Ok(Err(_)) => {}
                 Err(_) => {
@@ -67,7 +54,7 @@ impl Connections {
             }
         }
         let sender = self.connect().await?;
-        timeout(REQUEST_MAX, self.exchange(sender, &question))
+        timeout(REQUEST_MAX, self.exchange(sender, &request))
             .await
             .unwrap_or(Err(LinkFailure::NoAnswer))
     }
@@ -110,33 +97,15 @@ impl Connections {
     async fn exchange(
         &self,
         mut sender: Sender,
-        question: &Question,
-    ) -> Result<Reply, LinkFailure> {
-        let request = self.request(question)?;
+        request: &Request,
+    ) -> Result<Response<Bytes>, LinkFailure> {
         sender.ready().await.map_err(|_| LinkFailure::Lost)?;
-        let response = sender.send_request(request).await;
+        let response = sender.send_request(request.clone()).await;
         let (head, body) = response.map_err(|error| not_http(&error))?.into_parts();
         let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|_| LinkFailure::Lost)?.to_bytes();
         self.keep(sender);
-        Ok(Reply {
-            status: head.status,
-            headers: head.headers,
-            body,
-        })
-    }
-
-    fn request(&self, question: &Question) -> Result<Request<Full<Bytes>>, LinkFailure> {
-        let mut request = Request::builder()
-            .method(&question.method)
-            .uri(format!("{}{}", self.url.path(), question.path))
-            .header(HOST, self.url.authority())
-            .header(AUTHORIZATION, &question.authorization);
-        if !question.body.is_empty() {
-            request = request.header(CONTENT_TYPE, "application/octet-stream");
-        }
-        let request = request.body(Full::new(question.body.clone()));
-        request.map_err(|_| LinkFailure::SomethingElse)
+        Ok(Response::from_parts(head, body))
     }
 }
 

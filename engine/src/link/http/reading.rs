@@ -5,12 +5,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use hyper::StatusCode;
+use bytes::Bytes;
 use hyper::header::HeaderMap;
+use hyper::{Response, StatusCode};
 use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MAX;
 use serde::Deserialize;
 
-use super::exchange::Reply;
 use crate::core::link::{
     Answer, Done, PageEnvelope, Refused, RefusedError, RelayHeaders, WatchEvent,
 };
@@ -19,15 +19,15 @@ use crate::core::link::{
 const DATA_CHARS_MAX: usize = LINK_ENVELOPE_BYTES_MAX.div_ceil(3) * 4;
 
 /// Reads a reply; that to a page has envelopes in it.
-pub(super) fn answer(reply: &Reply, is_page: bool) -> Answer {
-    if !reply.status.is_success() {
-        return Answer::Refused(refused(reply.status, &reply.headers));
+pub(super) fn answer(reply: &Response<Bytes>, is_page: bool) -> Answer {
+    if !reply.status().is_success() {
+        return Answer::Refused(refused(reply.status(), reply.headers()));
     }
-    let Some(headers) = relay_headers(&reply.headers) else {
+    let Some(headers) = relay_headers(reply.headers()) else {
         return Answer::Unreadable;
     };
     let envelopes = if is_page {
-        match page(&reply.body) {
+        match page(reply.body()) {
             Some(envelopes) => envelopes,
             None => return Answer::Unreadable,
         }
@@ -35,7 +35,7 @@ pub(super) fn answer(reply: &Reply, is_page: bool) -> Answer {
         Vec::new()
     };
     Answer::Done(Done {
-        is_new: reply.status == StatusCode::CREATED,
+        is_new: reply.status() == StatusCode::CREATED,
         headers,
         envelopes,
     })
@@ -146,20 +146,17 @@ pub(super) fn frame(text: &str) -> WatchEvent {
 
 #[cfg(test)]
 mod tests {
-    use bytes::Bytes;
-
     use super::*;
 
-    fn reply(status: u16, headers: &[(&'static str, &'static str)], body: &str) -> Reply {
+    fn reply(status: u16, headers: &[(&'static str, &'static str)], body: &str) -> Response<Bytes> {
         let headers = headers.iter().map(|(name, value)| {
             let value = value.parse().unwrap();
             (hyper::header::HeaderName::from_static(name), value)
         });
-        Reply {
-            status: StatusCode::from_u16(status).unwrap(),
-            headers: headers.collect(),
-            body: Bytes::from(body.to_owned()),
-        }
+        let mut reply = Response::new(Bytes::from(body.to_owned()));
+        *reply.status_mut() = StatusCode::from_u16(status).unwrap();
+        reply.headers_mut().extend(headers);
+        reply
     }
 
     #[test]
