@@ -51,6 +51,7 @@ use crate::core::issue::DeliveryIssue;
 use crate::core::message::Message;
 use crate::core::status::Connection;
 use crate::core::step::{Change, Effect, HandlerRun, Step, WordsRequest};
+use crate::core::timing::doubled_ms;
 use crate::core::uplink::NetworkChange;
 use crate::session::Report;
 use crate::store::Applied;
@@ -71,8 +72,8 @@ const TIDY_AFTER: Duration = Duration::from_secs(5);
 pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(3_600);
 
 /// How long the group rests after its store failed, at first and at most.
-pub(crate) const REST_FIRST_MS: u64 = 1_000;
-pub(crate) const REST_MAX_MS: u64 = 60_000;
+const REST_FIRST_MS: u64 = 1_000;
+const REST_MAX_MS: u64 = 60_000;
 
 /// How long after a failed computation of pairing words the next one begins.
 const WORDS_PAUSE: Duration = Duration::from_secs(2);
@@ -665,13 +666,7 @@ impl Actor {
     /// Begins a rest that is longer than the one before.
     fn take_rest(&mut self) {
         let failures = self.rest.map_or(0, |rest| rest.failures);
-        let pause = REST_FIRST_MS
-            .saturating_mul(1 << failures.min(10))
-            .min(REST_MAX_MS);
-        self.rest = Some(Rest {
-            until_ms: self.clock.now_ms().saturating_add(pause),
-            failures: failures.saturating_add(1),
-        });
+        self.rest = Some(Rest::after(failures, self.clock.now_ms()));
     }
 
     fn rests(&self) -> bool {
@@ -700,6 +695,14 @@ impl Actor {
 }
 
 impl Rest {
+    /// The backoff that starts at `now_ms`, after `failures` earlier ones in a row.
+    pub(crate) fn after(failures: u32, now_ms: u64) -> Self {
+        Self {
+            until_ms: now_ms.saturating_add(doubled_ms(REST_FIRST_MS, failures, REST_MAX_MS)),
+            failures: failures.saturating_add(1),
+        }
+    }
+
     /// Whether it isn't over. A clock that was set back must not make it longer.
     pub(crate) const fn lasts(self, now_ms: u64) -> bool {
         now_ms < self.until_ms && self.until_ms - now_ms <= REST_MAX_MS

@@ -37,7 +37,7 @@ use super::timing::{
     FINDING_AFTER_CHANGE_MS, FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS,
     FINDING_CHANGE_LASTS_MS, FINDING_DOUBT_AGAIN_MS, FINDING_DOUBT_TRIALS_MAX, FINDING_DOUBTS,
     FINDING_DOUBTS_APART_MS, FINDING_FAILED_MAX, FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS,
-    SILENT_BEFORE_FINDING_MS,
+    SILENT_BEFORE_FINDING_MS, doubled_ms,
 };
 
 /// The addresses of one relay.
@@ -155,7 +155,7 @@ struct Failed {
 
 impl Failed {
     fn handle_failed(&mut self, first_ms: u64, max_ms: u64, now_ms: u64) {
-        let pause = first_ms.saturating_mul(1 << self.times.min(16)).min(max_ms);
+        let pause = doubled_ms(first_ms, self.times, max_ms);
         self.times = self.times.saturating_add(1);
         self.again_ms = now_ms.saturating_add(pause);
     }
@@ -543,7 +543,9 @@ impl Finding {
 
     fn again_ms(&self, address: &RelayAddress, now_ms: u64) -> u64 {
         let failed = self.failed.get(address);
-        failed.map_or(0, |failed| failed.due_ms(FINDING_PAUSE_MAX_MS, now_ms))
+        failed.map_or(0, |failed| {
+            failed.due_ms(FINDING_PAUSE_MAX_MS, now_ms)
+        })
     }
 
     /// What was given, where the relay was found elsewhere.

@@ -710,12 +710,7 @@ fn failure_of(refusal: Refusal) -> SendFailure {
 /// Doubles with every failure, moved at random, within the first and the longest delay.
 fn backoff_ms(failures: u32, rng: &mut impl CryptoRngCore) -> u64 {
     let delay_ms = timing::backoff_ms(failures);
-    let reach_ms = delay_ms.saturating_mul(timing::JITTER_PERCENT) / 100;
-    let span_ms = reach_ms.saturating_mul(2).saturating_add(1);
-    let moved_ms = u64::from(rng.next_u32()) % span_ms;
-    delay_ms
-        .saturating_sub(reach_ms)
-        .saturating_add(moved_ms)
+    timing::jittered_ms(delay_ms, timing::JITTER_PERCENT, rng.next_u32().into())
         .clamp(timing::BACKOFF_FIRST_MS, timing::BACKOFF_MAX_MS)
 }
 

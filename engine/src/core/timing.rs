@@ -169,10 +169,17 @@ pub fn backoff_ms(failures: u32) -> u64 {
     doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)
 }
 
-/// A delay that doubles each time, and has a most.
+/// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);
     first_ms.saturating_mul(factor).min(most_ms)
+}
+
+/// Moves a delay by up to `percent` per cent in either direction, as `random` selects.
+pub(crate) const fn jittered_ms(delay_ms: u64, percent: u64, random: u64) -> u64 {
+    let spread_ms = delay_ms.saturating_mul(percent) / 100;
+    let offset_ms = random % spread_ms.saturating_mul(2).saturating_add(1);
+    delay_ms.saturating_sub(spread_ms).saturating_add(offset_ms)
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use rand_core::RngCore;
 use super::SessionFault;
 use super::timing::{JITTER_PERCENT, Timing};
 use crate::core::status::ConnectFailure;
+use crate::core::timing::{doubled_ms, jittered_ms};
 
 /// How often in a row something failed. Clones count together, so that the count outlives
 /// the task that waits by it.
@@ -36,18 +37,13 @@ impl Backoff {
     /// The delay after `fault`.
     pub(crate) fn delay(&mut self, fault: SessionFault, rng: &mut impl RngCore) -> Duration {
         let failures = self.failures.0.load(Ordering::Relaxed);
-        let doubled = self
-            .timing
-            .reconnect_first
-            .saturating_mul(1 << failures.min(20));
         self.failures
             .0
             .store(failures.saturating_add(1), Ordering::Relaxed);
-        let delay = doubled.min(self.longest(fault));
-        let delay_ms = u64::try_from(delay.as_millis()).unwrap_or(u64::MAX);
-        let spread = delay_ms.saturating_mul(JITTER_PERCENT) / 100;
-        let moved = rng.next_u64() % spread.saturating_mul(2).saturating_add(1);
-        Duration::from_millis(delay_ms.saturating_sub(spread).saturating_add(moved))
+        let [first_ms, max_ms] = [self.timing.reconnect_first, self.longest(fault)]
+            .map(|delay| u64::try_from(delay.as_millis()).unwrap_or(u64::MAX));
+        let delay_ms = doubled_ms(first_ms, failures, max_ms);
+        Duration::from_millis(jittered_ms(delay_ms, JITTER_PERCENT, rng.next_u64()))
     }
 
     const fn longest(&self, fault: SessionFault) -> Duration {

@@ -28,6 +28,7 @@ use super::name::WormholeName;
 use super::store::{self, WormholeStore};
 use crate::clock::Clock;
 use crate::core::issue::HandlerError;
+use crate::core::timing::doubled_ms;
 use crate::core::wormhole::Start;
 use crate::engine::BoxFuture;
 use crate::keys::KeyStore;
@@ -36,8 +37,8 @@ use crate::profile::ProfileId;
 use crate::subscription::Subscription;
 
 /// How long a message waits whose handler failed, at first and at most.
-const HANDLER_REST_FIRST: Duration = Duration::from_secs(1);
-const HANDLER_REST_MAX: Duration = Duration::from_secs(60);
+const HANDLER_REST_FIRST_MS: u64 = 1_000;
+const HANDLER_REST_MAX_MS: u64 = 60_000;
 
 /// How many messages are read at once for a handler.
 const HANDLED_AT_ONCE_MAX: usize = 64;
@@ -237,7 +238,7 @@ impl Wormholes {
         H: Fn(WormholeArrived) -> BoxFuture<Result<(), HandlerError>> + Send + Sync + 'static,
     {
         let mut events = self.subscribe();
-        let mut rest = HANDLER_REST_FIRST;
+        let mut failures = 0;
         loop {
             match self.arrived(name, None, HANDLED_AT_ONCE_MAX).await {
                 Ok(arrived) if arrived.is_empty() => {
@@ -260,15 +261,16 @@ impl Wormholes {
                         failed |= self.handled(name, done).await.is_err();
                     }
                     if !failed {
-                        rest = HANDLER_REST_FIRST;
+                        failures = 0;
                         continue;
                     }
                 }
                 Err(WormholesError::Storage(_)) => {}
                 Err(_) => return,
             }
-            sleep(rest).await;
-            rest = rest.saturating_mul(2).min(HANDLER_REST_MAX);
+            let delay_ms = doubled_ms(HANDLER_REST_FIRST_MS, failures, HANDLER_REST_MAX_MS);
+            sleep(Duration::from_millis(delay_ms)).await;
+            failures = failures.saturating_add(1);
         }
     }
 

@@ -7,7 +7,7 @@ use rand_core::RngCore;
 
 use super::step::{Answer, Done, RefusedError};
 use super::timing;
-use crate::core::timing::doubled_ms;
+use crate::core::timing::{doubled_ms, jittered_ms};
 
 /// What an answer means.
 #[derive(Debug, PartialEq, Eq)]
@@ -100,9 +100,7 @@ impl Retry {
 
     /// Waits as long as the relay asks for, moved by up to a fifth to either side.
     pub(super) fn wait_as_asked(&mut self, asked_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
-        let spread = asked_ms.saturating_mul(timing::RETRY_AFTER_JITTER_PERCENT) / 100;
-        let moved = below(spread.saturating_mul(2), rng);
-        let wait_ms = asked_ms.saturating_sub(spread).saturating_add(moved);
+        let wait_ms = jittered_ms(asked_ms, timing::RETRY_AFTER_JITTER_PERCENT, rng.next_u64());
         self.wait(wait_ms, now_ms);
     }
 

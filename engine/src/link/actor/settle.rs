@@ -8,11 +8,10 @@ use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
 use super::traffic::Traffic;
-use crate::actor::{REST_FIRST_MS, REST_MAX_MS, Rest};
+use crate::actor::Rest;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
 use crate::core::link::{Link, LinkChange, LinkEffect, LinkEvent, LinkStep, RowFailure, RowKind};
-use crate::core::timing::doubled_ms;
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::{LinkEnd, LinkInfo};
@@ -235,11 +234,7 @@ impl Actor {
             entry.traffic = Traffic::default();
             entry.run = self.ways.count();
         }
-        let rest_ms = doubled_ms(REST_FIRST_MS, self.failures, REST_MAX_MS);
-        self.rest = Some(Rest {
-            until_ms: self.now_ms.saturating_add(rest_ms),
-            failures: self.failures,
-        });
+        self.rest = Some(Rest::after(self.failures, self.now_ms));
         self.failures = self.failures.saturating_add(1);
         self.shared
             .listeners

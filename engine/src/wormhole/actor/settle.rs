@@ -9,9 +9,8 @@ use sealpost_protocol::wormhole::Application;
 use super::Actor;
 use super::entry::{Entry, Machine};
 use super::line::Line;
-use crate::actor::{REST_FIRST_MS, REST_MAX_MS, Rest};
+use crate::actor::Rest;
 use crate::core::error::StorageFault;
-use crate::core::timing::doubled_ms;
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
 };
@@ -196,11 +195,7 @@ impl Actor {
             (entry.code, entry.lasting) = (None, None);
             entry.stale = Some(fault);
         }
-        let rest_ms = doubled_ms(REST_FIRST_MS, self.failures, REST_MAX_MS);
-        self.rest = Some(Rest {
-            until_ms: self.now_ms().saturating_add(rest_ms),
-            failures: self.failures,
-        });
+        self.rest = Some(Rest::after(self.failures, self.now_ms()));
         self.failures = self.failures.saturating_add(1);
         let changed = WormholesEvent::Changed(name.clone());
         self.shared.listeners.tell(&changed);
