@@ -7,7 +7,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 use super::{BODY_BYTES_MAX, HISTORY_MESSAGES_MAX, TEXT_BYTES_MAX};
 use crate::core::message::{AppMessageId, DeliveryState};
-use crate::history::{Delivery, Progress, StoredMessage};
+use crate::history::{Content, Delivery, Progress, StoredMessage};
 
 /// The most messages in the tail of a group.
 pub const TAIL_MESSAGES_MAX: usize = 20;
@@ -78,9 +78,12 @@ fn newest(rows: &[StoredMessage], most: usize) -> (Vec<Message>, Option<&StoredM
 /// A message as a phone gets it.
 #[must_use]
 pub fn message(row: &StoredMessage) -> Message {
-    let (text, cut) = match row.content.text().map(begin) {
-        Some((text, cut)) => (Some(text.to_owned()), cut),
-        None => (None, false),
+    let (text, cut) = match &row.content {
+        Content::Text(text) => {
+            let (text, cut) = begin(text);
+            (Some(text.to_owned()), cut)
+        }
+        Content::Unknown => (None, false),
     };
     Message {
         position: row.position,
