@@ -14,7 +14,7 @@ mod finder;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_protocol::key::NoisePublic;
@@ -26,6 +26,7 @@ pub use crate::core::finding::{Look, RelayPlaces};
 use crate::core::neighbourhood::AnnouncedService;
 pub use crate::core::neighbourhood::FoundRelay;
 use crate::core::timing::QUIET_AFTER_MS;
+use crate::mutex::lock;
 
 /// The environment variable that switches everything here off with the value `off`: nothing is
 /// sent to the network, and nothing is heard.
@@ -97,7 +98,7 @@ struct Wished {
 
 impl Wishes {
     fn change(&self, change: impl FnOnce(&mut Vec<Wished>)) {
-        let mut list = self.list.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut list = lock(&self.list);
         let before = asking(&list);
         change(&mut list);
         let begins = !asking(&list).is_subset(&before);

@@ -24,6 +24,7 @@ pub mod history;
 pub mod keys;
 pub mod link;
 mod listeners;
+mod mutex;
 pub mod namespace;
 mod notices;
 pub mod profile;

@@ -5,9 +5,11 @@
 //! after the commit that it follows from.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use tokio::sync::Notify;
+
+use crate::mutex::lock;
 
 /// The events for one listener, from the call on that made this.
 pub struct Events<E> {
@@ -37,7 +39,7 @@ impl<E> Queue<E> {
     }
 
     fn lock(&self) -> MutexGuard<'_, State<E>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 
@@ -89,7 +91,7 @@ impl<E: Clone + PartialEq> Listeners<E> {
 
     /// Tells everybody, with the next [`Self::publish`].
     pub(crate) fn tell(&self, event: &E) {
-        let mut told = self.told.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut told = lock(&self.told);
         if !told.contains(event) {
             told.push(event.clone());
         }
@@ -97,7 +99,7 @@ impl<E: Clone + PartialEq> Listeners<E> {
 
     /// What was told can be seen now.
     pub(crate) fn publish(&self) {
-        let told = std::mem::take(&mut *self.told.lock().unwrap_or_else(PoisonError::into_inner));
+        let told = std::mem::take(&mut *lock(&self.told));
         for event in told {
             self.each(|state| {
                 if !state.waiting.contains(&event) {
@@ -125,7 +127,7 @@ impl<E: Clone + PartialEq> Listeners<E> {
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<Weak<Queue<E>>>> {
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.queues)
     }
 }
 

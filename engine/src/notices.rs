@@ -20,6 +20,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use crate::core::event::Event;
 use crate::core::issue::DeliveryIssue;
+use crate::mutex::lock;
 use crate::subscription::Subscription;
 
 type EventListener = Arc<dyn Fn(Event) + Send + Sync>;
@@ -130,7 +131,7 @@ impl Notices {
 
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     fn run(&self) {

@@ -20,7 +20,7 @@ use std::fmt;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Seek, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use rand_core::{CryptoRng, OsRng, RngCore};
 use serde::{Deserialize, Serialize};
@@ -29,6 +29,7 @@ use crate::backup;
 use crate::core::error::StorageFault;
 use crate::durable_file;
 use crate::link::Links;
+use crate::mutex;
 use crate::namespace::Namespace;
 use crate::store::salvage;
 
@@ -389,12 +390,12 @@ impl Profile {
     }
 
     fn record(&self) -> MutexGuard<'_, Record> {
-        self.record.lock().unwrap_or_else(PoisonError::into_inner)
+        mutex::lock(&self.record)
     }
 
     /// Makes a change in the file first and in memory when that has worked.
     fn change(&self, change: impl FnOnce(&mut Record)) -> Result<(), ProfileError> {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = mutex::lock(&self.writing);
         let mut record = self.record().clone();
         change(&mut record);
         write_record(&self.directory, &record)?;

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -18,6 +18,7 @@ use tokio::sync::watch;
 
 use crate::clock::Clock;
 use crate::core::uplink::{NetworkChange, Unrest, Uplink, Uplinks};
+use crate::mutex::lock;
 
 /// How often it is looked.
 const LOOK_EVERY: Duration = Duration::from_secs(3);
@@ -95,7 +96,7 @@ static STATE: LazyLock<Mutex<State>> = LazyLock::new(Mutex::default);
 static UNREST: LazyLock<watch::Sender<u64>> = LazyLock::new(|| watch::channel(0).0);
 
 fn state() -> MutexGuard<'static, State> {
-    STATE.lock().unwrap_or_else(PoisonError::into_inner)
+    lock(&STATE)
 }
 
 /// Starts the thread, unless it is there.

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::Sender;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use rand_core::OsRng;
 use tokio::sync::{oneshot, watch};
@@ -17,6 +17,7 @@ use crate::core::message::Message;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
 use crate::engine::BoxFuture;
+use crate::mutex::lock;
 use crate::notices::Notices;
 use crate::session::Report;
 use crate::session::backoff::Failures;
@@ -163,10 +164,6 @@ impl Way {
             connection: view.connection,
         }
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The way to an actor. The actor ends when this is dropped.

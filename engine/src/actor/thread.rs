@@ -4,12 +4,13 @@
 //! the process ends, whoever still uses them, so a program that ended beside a thread that was
 //! closing its store would crash.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::thread::{self, JoinHandle};
 
 use tokio::sync::oneshot;
 
 use crate::core::error::StorageFault;
+use crate::mutex::lock;
 
 /// The part of a handle that waits for the actor's end. The handle asks for that end first.
 #[derive(Default)]
@@ -43,7 +44,7 @@ impl ActorThread {
         let opened = is_opened.await;
         match opened.unwrap_or_else(|_| Err(StorageFault::Unavailable.into())) {
             Ok(handle) => {
-                *handle.as_ref().lock() = Some(thread);
+                *lock(&handle.as_ref().0) = Some(thread);
                 Ok(handle)
             }
             Err(error) => {
@@ -55,12 +56,8 @@ impl ActorThread {
 
     /// Waits until the thread is gone, without holding up the runtime.
     pub(crate) async fn ended(&self) {
-        let taken = Self(Mutex::new(self.lock().take()));
+        let taken = Self(Mutex::new(lock(&self.0).take()));
         drop(tokio::task::spawn_blocking(|| drop(taken)).await);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Option<JoinHandle<()>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -68,7 +65,7 @@ impl Drop for ActorThread {
     fn drop(&mut self) {
         // A handler may hold the last handle, and the actor itself lets handlers go.
         let is_other = |thread: &JoinHandle<()>| thread.thread().id() != thread::current().id();
-        if let Some(thread) = self.lock().take().filter(is_other) {
+        if let Some(thread) = lock(&self.0).take().filter(is_other) {
             // A panic in it was told where it happened.
             drop(thread.join());
         }

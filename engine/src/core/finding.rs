@@ -543,9 +543,7 @@ impl Finding {
 
     fn again_ms(&self, address: &RelayAddress, now_ms: u64) -> u64 {
         let failed = self.failed.get(address);
-        failed.map_or(0, |failed| {
-            failed.due_ms(FINDING_PAUSE_MAX_MS, now_ms)
-        })
+        failed.map_or(0, |failed| failed.due_ms(FINDING_PAUSE_MAX_MS, now_ms))
     }
 
     /// What was given, where the relay was found elsewhere.

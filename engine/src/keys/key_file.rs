@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
@@ -27,6 +27,7 @@ use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use crate::durable_file;
+use crate::mutex::lock;
 
 const MAGIC: &[u8; 4] = b"SPKF";
 const FORMAT: u8 = 1;
@@ -162,10 +163,6 @@ impl KeyStore for KeyFileStore {
 }
 
 type Items = BTreeMap<String, KeyItem>;
-
-fn lock(file: &Mutex<ItemFile>) -> MutexGuard<'_, ItemFile> {
-    file.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// The file and what is in it.
 struct ItemFile {

@@ -1,9 +1,10 @@
 //! A key store that forgets everything with the process. For tests.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
+use crate::mutex::lock;
 
 /// Keeps items in memory, and fails on demand.
 #[derive(Default)]
@@ -42,7 +43,7 @@ impl MemoryStore {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 

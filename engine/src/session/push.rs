@@ -5,7 +5,7 @@
 //! relay or network changes is given up at once, whatever it waits for.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::frame::Frame;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
@@ -20,6 +20,7 @@ use super::{Report, Reporter, SessionFault};
 use crate::core::status::ConnectFailure;
 use crate::core::step::{Push, PushId, PushOutcome};
 use crate::core::timing::PUSHES_IN_FLIGHT_MAX;
+use crate::mutex::lock;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Refusal;
 
@@ -30,11 +31,11 @@ pub(crate) struct PushFailure(Arc<Mutex<Option<ConnectFailure>>>);
 impl PushFailure {
     /// The failure, or `None` when the last attempt found the relay.
     pub(crate) fn last(&self) -> Option<ConnectFailure> {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        *lock(&self.0)
     }
 
     fn set(&self, failure: Option<ConnectFailure>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = failure;
+        *lock(&self.0) = failure;
     }
 }
 

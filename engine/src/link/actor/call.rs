@@ -1,7 +1,7 @@
 //! The way from the handle to the thread, and what both of them hold.
 
 use std::sync::mpsc::Sender;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tokio::sync::oneshot;
 
@@ -12,6 +12,7 @@ use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;
 use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
+use crate::mutex::lock;
 use crate::surroundings::Notice;
 
 /// Runs a call, and answers it.
@@ -77,10 +78,6 @@ impl Shared {
     pub(super) fn set_view(&self, view: View) {
         *lock(&self.view) = Arc::new(view);
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The way to the thread, which ends when this is dropped.

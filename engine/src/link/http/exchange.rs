@@ -7,7 +7,7 @@
 //! The pool in `hyper-util` doesn't fit: it repeats only requests that were never written, and it
 //! can't time a request separately from its connection.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt as _, Full, Limited};
@@ -20,6 +20,7 @@ use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
 use super::line;
 use super::timing::{ANSWER_BYTES_MAX, IDLE_CONNECTIONS_MAX, REQUEST_MAX};
+use crate::mutex::lock;
 
 type Sender = SendRequest<Full<Bytes>>;
 
@@ -61,14 +62,11 @@ impl Connections {
 
     /// Lets every idle connection go: the network has changed.
     pub(super) fn forget(&self) {
-        self.idle
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clear();
+        lock(&self.idle).clear();
     }
 
     fn take_idle(&self) -> Option<Sender> {
-        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut idle = lock(&self.idle);
         while let Some(sender) = idle.pop() {
             if sender.is_ready() {
                 return Some(sender);
@@ -78,7 +76,7 @@ impl Connections {
     }
 
     fn keep(&self, sender: Sender) {
-        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut idle = lock(&self.idle);
         if idle.len() < IDLE_CONNECTIONS_MAX && !sender.is_closed() {
             idle.push(sender);
         }

@@ -1,7 +1,7 @@
 //! The way from the handle to the thread, and what both of them hold.
 
 use std::sync::mpsc::Sender;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use tokio::sync::{Semaphore, oneshot};
@@ -10,6 +10,7 @@ use zeroize::Zeroizing;
 use super::Actor;
 use crate::actor::ActorThread;
 use crate::link::LinkFailure;
+use crate::mutex::lock;
 use crate::surroundings::Notice;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::event::{Listeners, WormholesEvents};
@@ -87,10 +88,6 @@ impl Shared {
     pub(super) fn set_view(&self, view: Vec<WormholeInfo>) {
         *lock(&self.view) = Arc::new(view);
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The way to the thread, which ends when this is dropped.
