@@ -15,6 +15,7 @@
 
 mod call;
 mod group;
+mod handle;
 mod runs;
 mod sessions;
 mod start;
@@ -26,7 +27,7 @@ mod tests;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
@@ -37,10 +38,10 @@ use tokio::sync::oneshot;
 pub(crate) use self::call::{ActorHandle, Way};
 use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
+pub(crate) use self::handle::{ActorRef, Control, PATIENCE_MAX};
 use self::runs::Runs;
 use self::sessions::Sessions;
 pub(crate) use self::start::start;
-pub(crate) use self::thread::ActorThread;
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use crate::clock::Clock;
@@ -67,9 +68,6 @@ const TURN_MAX: Duration = Duration::from_millis(10);
 
 /// After how long without a write the store's log is given back.
 const TIDY_AFTER: Duration = Duration::from_secs(5);
-
-/// How long nothing is waited for at most. What changes around the process wakes the thread.
-pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(3_600);
 
 /// How long the group rests after its store failed, at first and at most.
 const REST_FIRST_MS: u64 = 1_000;
@@ -131,11 +129,7 @@ impl Actor {
     fn run(mut self) {
         self.settle(Vec::new());
         let end = loop {
-            let first = match self.wait() {
-                Ok(input) => Some(input),
-                Err(RecvTimeoutError::Timeout) => None,
-                Err(RecvTimeoutError::Disconnected) => break End { closed: None },
-            };
+            let first = self.wait();
             if let Some(end) = self.turn(first) {
                 break end;
             }
@@ -145,23 +139,20 @@ impl Actor {
         self.sessions.end();
         // The store is free before anybody is told that the group is closed.
         drop(self.group);
-        if let Some(closed) = end.closed {
-            // Nobody waits for it any more: that is fine.
-            let _ = closed.send(());
-        }
+        drop(end.closed);
     }
 
     /// Waits for an input. Where none waits already, nobody minds if what followed the last
     /// `send` is synced; the next one finds it done.
-    fn wait(&mut self) -> Result<Input, RecvTimeoutError> {
+    fn wait(&mut self) -> Option<Input> {
         if self.owes_sync {
             if let Ok(input) = self.inputs.try_recv() {
-                return Ok(input);
+                return Some(input);
             }
             self.owes_sync = false;
             self.group.store.sync_log();
         }
-        self.inputs.recv_timeout(self.patience())
+        self.inputs.recv_timeout(self.patience()).ok()
     }
 
     /// Takes an input and those that wait behind it, and settles them together.

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use rand_core::OsRng;
 use tokio::sync::{oneshot, watch};
 
-use super::thread::ActorThread;
+use super::handle::{ActorRef, Control};
 use super::view::View;
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
@@ -166,32 +166,20 @@ impl Way {
     }
 }
 
-/// The way to an actor. The actor ends when this is dropped.
-pub(crate) struct ActorHandle {
-    shared: Arc<Shared>,
-    thread: ActorThread,
-}
+impl Control for Shared {
+    fn stop(&self, closed: Option<oneshot::Sender<()>>) {
+        self.input(closed.map_or(Input::Abandon, Input::Close));
+    }
 
-impl AsRef<ActorThread> for ActorHandle {
-    fn as_ref(&self) -> &ActorThread {
-        &self.thread
+    fn notify(&self, notice: Notice) {
+        self.input(Input::Around(notice));
     }
 }
 
-impl Drop for ActorHandle {
-    fn drop(&mut self) {
-        self.shared.input(Input::Abandon);
-    }
-}
+/// The handle to the actor, which ends when this is dropped.
+pub(crate) type ActorHandle = ActorRef<Shared>;
 
 impl ActorHandle {
-    pub(super) fn new(shared: Arc<Shared>) -> Self {
-        Self {
-            shared,
-            thread: ActorThread::default(),
-        }
-    }
-
     /// Gives the actor any input.
     #[cfg(test)]
     pub(super) fn shared_input(&self, input: Input) {
@@ -361,14 +349,5 @@ impl ActorHandle {
     /// Looks at the clock.
     pub(crate) fn wake(&self) {
         self.shared.input(Input::Wake);
-    }
-
-    /// Closes the group; its store is free on return, and its thread is gone.
-    pub(crate) async fn close(&self) {
-        let (closed, is_closed) = oneshot::channel();
-        self.shared.input(Input::Close(closed));
-        // An error says that it was closed before.
-        drop(is_closed.await);
-        self.thread.ended().await;
     }
 }

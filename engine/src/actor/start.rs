@@ -9,9 +9,9 @@ use tokio::runtime::Handle;
 
 use super::call::{ActorHandle, Input, Shared};
 use super::group::Group;
+use super::handle::Control as _;
 use super::runs::Runs;
 use super::sessions::Sessions;
-use super::thread::ActorThread;
 use super::view::View;
 use super::{Actor, TIDY_AFTER, words_of};
 use crate::core::error::StorageFault;
@@ -19,16 +19,15 @@ use crate::core::event::Event;
 use crate::core::status::{Status, StatusReason};
 use crate::engine::{OpenError, OpenOptions};
 use crate::notices::Notices;
-use crate::surroundings::{self, ClockJumps};
+use crate::surroundings::ClockJumps;
 
 /// Opens the group on a thread of its own and returns the way to it.
 pub(crate) async fn start(options: OpenOptions) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
-    ActorThread::start("sealpost-group", move || {
+    ActorHandle::spawn("sealpost-group", move || {
         let actor = Actor::build(options, runtime, inputs, inputs_of)?;
-        let handle = ActorHandle::new(Arc::clone(&actor.shared));
-        Ok((handle, move || actor.run()))
+        Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
 }
@@ -66,12 +65,7 @@ impl Actor {
         let view = View::of(&group.device, relay.clone());
         let shared = Arc::new(Shared::new(inputs, notices, view));
         let sessions = Sessions::start(&runtime, &shared, 0);
-        let told = Arc::downgrade(&shared);
-        let around = surroundings::watch(Arc::clone(&clock), move |notice| {
-            if let Some(shared) = told.upgrade() {
-                shared.input(Input::Around(notice));
-            }
-        });
+        let around = shared.monitor(&clock);
         Ok(Self {
             inputs: inputs_of,
             shared,

@@ -22,6 +22,9 @@ pub(crate) mod passphrase;
 
 use std::io;
 
+use rand_core::{OsRng, RngCore as _};
+use zeroize::Zeroizing;
+
 pub use item::{GroupKeys, Identity, IdentityId, KeyItem, KeyItemName};
 pub use key_file::{KeyFileStore, PassphraseFileStore};
 pub use keychain::KeychainStore;
@@ -122,4 +125,25 @@ impl From<io::Error> for KeyStoreError {
     fn from(error: io::Error) -> Self {
         Self::Io(error.kind())
     }
+}
+
+/// Loads the key of a database from the item `name`. Without such an item, generates and saves a
+/// key, unless the database `exists` already: then its key is lost, and the result is `None`.
+pub(crate) fn database_key(
+    key_store: &dyn KeyStore,
+    name: &KeyItemName,
+    exists: bool,
+    decode: impl FnOnce(&KeyItem) -> Result<Zeroizing<[u8; 32]>, KeyStoreError>,
+    encode: impl FnOnce(&[u8; 32]) -> KeyItem,
+) -> Result<Option<Zeroizing<[u8; 32]>>, KeyStoreError> {
+    if let Some(item) = key_store.load(name)? {
+        return decode(&item).map(Some);
+    }
+    if exists {
+        return Ok(None);
+    }
+    let mut key = Zeroizing::new([0; 32]);
+    OsRng.fill_bytes(key.as_mut());
+    key_store.save(name, &encode(&key))?;
+    Ok(Some(key))
 }

@@ -23,7 +23,7 @@ mod traffic;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
@@ -92,11 +92,7 @@ impl Actor {
     /// Runs until the links are closed.
     fn run(mut self) {
         let closed = loop {
-            let first = match self.inputs.recv_timeout(self.patience()) {
-                Ok(input) => Some(input),
-                Err(RecvTimeoutError::Timeout) => None,
-                Err(RecvTimeoutError::Disconnected) => break None,
-            };
+            let first = self.inputs.recv_timeout(self.patience()).ok();
             if let Some(end) = self.turn(first) {
                 break end;
             }
@@ -107,10 +103,7 @@ impl Actor {
         self.erasing.clear();
         // The store is free before anybody is told that the links are closed.
         drop(self.store);
-        if let Some(closed) = closed {
-            // Nobody waits for it any more: that is fine.
-            let _ = closed.send(());
-        }
+        drop(closed);
     }
 
     /// How long an input may be waited for.

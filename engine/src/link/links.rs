@@ -22,12 +22,12 @@ use super::event::LinksEvents;
 use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, LinkState, PairingStarted, SentRow};
 use super::name::LinkName;
 use super::relay_url::RelayUrl;
-use super::store::{self, LinkStore};
+use super::store;
 use super::transport::{LinkAddress, LinkTransport};
 use crate::clock::Clock;
 use crate::keys::KeyStore;
 use crate::profile::ProfileId;
-use crate::store::salvage;
+use crate::store::{Store, salvage};
 
 /// What the links of a profile are opened with.
 pub struct LinksOptions {
@@ -64,7 +64,7 @@ impl Links {
     #[must_use]
     pub fn exist(directory: &Path) -> bool {
         // What can't be looked at is there, so that opening it tells.
-        LinkStore::exists(&store::path(directory)).unwrap_or(true)
+        Store::exists(&store::path(directory)).unwrap_or(true)
     }
 
     /// Gives up the links of the profile in `directory`, whose store can't be opened for good:

@@ -44,11 +44,6 @@ pub(super) struct LinkStore {
 }
 
 impl LinkStore {
-    /// Whether there is a store at `path`.
-    pub(super) fn exists(path: &Path) -> Result<bool, StorageFault> {
-        Store::exists(path)
-    }
-
     /// Opens the store at `path`, or makes it.
     pub(super) fn open(path: &Path, key: &[u8; 32]) -> Result<Self, OpenFault> {
         make_file(path)?;

@@ -21,7 +21,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
@@ -87,11 +87,7 @@ impl Actor {
     /// Runs until the wormholes are closed.
     fn run(mut self) {
         let closed = loop {
-            let first = match self.inputs.recv_timeout(self.patience()) {
-                Ok(input) => Some(input),
-                Err(RecvTimeoutError::Timeout) => None,
-                Err(RecvTimeoutError::Disconnected) => break None,
-            };
+            let first = self.inputs.recv_timeout(self.patience()).ok();
             if let Some(end) = self.turn(first) {
                 break end;
             }
@@ -100,10 +96,7 @@ impl Actor {
         self.wormholes.clear();
         // The store is free before anybody is told that the wormholes are closed.
         drop(self.store);
-        if let Some(closed) = closed {
-            // Nobody waits for it any more: that is fine.
-            let _ = closed.send(());
-        }
+        drop(closed);
     }
 
     /// How long an input may be waited for.

@@ -25,7 +25,7 @@ use super::error::{WormholesError, WormholesOpenError};
 use super::event::WormholesEvents;
 use super::info::{WormholeArrived, WormholeInfo};
 use super::name::WormholeName;
-use super::store::{self, WormholeStore};
+use super::store;
 use crate::clock::Clock;
 use crate::core::issue::HandlerError;
 use crate::core::timing::doubled_ms;
@@ -34,6 +34,7 @@ use crate::engine::BoxFuture;
 use crate::keys::KeyStore;
 use crate::link::RelayUrl;
 use crate::profile::ProfileId;
+use crate::store::Store;
 use crate::subscription::Subscription;
 
 /// How long a message waits whose handler failed, at first and at most.
@@ -69,7 +70,7 @@ impl Wormholes {
     #[must_use]
     pub fn exist(directory: &Path) -> bool {
         // What can't be looked at is there, so that opening it tells.
-        WormholeStore::exists(&store::path(directory)).unwrap_or(true)
+        Store::exists(&store::path(directory)).unwrap_or(true)
     }
 
     /// Opens the wormholes of a profile, with an empty store where there is none, and goes on

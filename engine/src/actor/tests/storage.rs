@@ -293,7 +293,7 @@ async fn what_follows_an_offline_send_is_synced_once_nobody_waits() {
     assert!(actor.owes_sync);
     // Nobody waits: not for long, so that the test doesn't either.
     actor.tidy_at = Some(Instant::now());
-    assert!(actor.wait().is_err());
+    assert!(actor.wait().is_none());
     assert!(!actor.owes_sync);
     // The commit of an acknowledgement is near where there is a relay.
     let device = &mut actor.group.device;

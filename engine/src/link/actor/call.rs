@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use tokio::sync::oneshot;
 
 use super::Actor;
-use crate::actor::ActorThread;
+use crate::actor::{ActorRef, Control};
 use crate::core::link::{Answer, RequestId, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
@@ -80,32 +80,20 @@ impl Shared {
     }
 }
 
-/// The way to the thread, which ends when this is dropped.
-pub(in crate::link) struct ActorHandle {
-    shared: Arc<Shared>,
-    thread: ActorThread,
-}
+impl Control for Shared {
+    fn stop(&self, closed: Option<oneshot::Sender<()>>) {
+        self.input(closed.map_or(Input::Abandon, Input::Close));
+    }
 
-impl AsRef<ActorThread> for ActorHandle {
-    fn as_ref(&self) -> &ActorThread {
-        &self.thread
+    fn notify(&self, notice: Notice) {
+        self.input(Input::Around(notice));
     }
 }
 
-impl Drop for ActorHandle {
-    fn drop(&mut self) {
-        self.shared.input(Input::Abandon);
-    }
-}
+/// The handle to the actor, which ends when this is dropped.
+pub(in crate::link) type ActorHandle = ActorRef<Shared>;
 
 impl ActorHandle {
-    pub(super) fn new(shared: Arc<Shared>) -> Self {
-        Self {
-            shared,
-            thread: ActorThread::default(),
-        }
-    }
-
     /// The committed state.
     pub(in crate::link) fn view(&self) -> Arc<View> {
         Arc::clone(&lock(&self.shared.view))
@@ -138,14 +126,5 @@ impl ActorHandle {
             drop(reply.send(run(actor)));
         })));
         answer.await.unwrap_or(Err(LinksError::Closed))
-    }
-
-    /// Closes the links; the store is free on return, and the thread is gone.
-    pub(in crate::link) async fn close(&self) {
-        let (closed, is_closed) = oneshot::channel();
-        self.shared.input(Input::Close(closed));
-        // An error says that they were closed before.
-        drop(is_closed.await);
-        self.thread.ended().await;
     }
 }

@@ -8,7 +8,7 @@ use tokio::sync::{Semaphore, oneshot};
 use zeroize::Zeroizing;
 
 use super::Actor;
-use crate::actor::ActorThread;
+use crate::actor::{ActorRef, Control};
 use crate::link::LinkFailure;
 use crate::mutex::lock;
 use crate::surroundings::Notice;
@@ -90,32 +90,20 @@ impl Shared {
     }
 }
 
-/// The way to the thread, which ends when this is dropped.
-pub(in crate::wormhole) struct ActorHandle {
-    shared: Arc<Shared>,
-    thread: ActorThread,
-}
+impl Control for Shared {
+    fn stop(&self, closed: Option<oneshot::Sender<()>>) {
+        self.input(closed.map_or(Input::Abandon, Input::Close));
+    }
 
-impl AsRef<ActorThread> for ActorHandle {
-    fn as_ref(&self) -> &ActorThread {
-        &self.thread
+    fn notify(&self, notice: Notice) {
+        self.input(Input::Around(notice));
     }
 }
 
-impl Drop for ActorHandle {
-    fn drop(&mut self) {
-        self.shared.input(Input::Abandon);
-    }
-}
+/// The handle to the actor, which ends when this is dropped.
+pub(in crate::wormhole) type ActorHandle = ActorRef<Shared>;
 
 impl ActorHandle {
-    pub(super) fn new(shared: Arc<Shared>) -> Self {
-        Self {
-            shared,
-            thread: ActorThread::default(),
-        }
-    }
-
     /// The committed state.
     pub(in crate::wormhole) fn view(&self) -> Arc<Vec<WormholeInfo>> {
         Arc::clone(&lock(&self.shared.view))
@@ -152,14 +140,5 @@ impl ActorHandle {
             drop(reply.send(run(actor)));
         })));
         answer.await.unwrap_or(Err(WormholesError::Closed))
-    }
-
-    /// Closes the wormholes; the store is free on return, and the thread is gone.
-    pub(in crate::wormhole) async fn close(&self) {
-        let (closed, is_closed) = oneshot::channel();
-        self.shared.input(Input::Close(closed));
-        // An error says that they were closed before.
-        drop(is_closed.await);
-        self.thread.ended().await;
     }
 }

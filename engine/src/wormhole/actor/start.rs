@@ -5,16 +5,14 @@ use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Instant;
 
-use rand_core::{OsRng, RngCore as _};
 use tokio::runtime::Handle;
-use zeroize::Zeroizing;
 
 use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
-use crate::actor::ActorThread;
-use crate::keys::{KeyItem, KeyItemName, KeyStore};
-use crate::profile::ProfileId;
-use crate::surroundings::{self, ClockJumps};
+use crate::actor::Control as _;
+use crate::keys::{KeyItem, KeyItemName, database_key};
+use crate::store::Store;
+use crate::surroundings::ClockJumps;
 use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::store::{self, WormholeStore};
 use crate::wormhole::wormholes::WormholesOptions;
@@ -25,10 +23,9 @@ pub(in crate::wormhole) async fn start(
 ) -> Result<ActorHandle, WormholesOpenError> {
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
-    ActorThread::start("sealpost-wormholes", move || {
+    ActorHandle::spawn("sealpost-wormholes", move || {
         let actor = Actor::open(options, runtime, inputs, inputs_of)?;
-        let handle = ActorHandle::new(Arc::clone(&actor.shared));
-        Ok((handle, move || actor.run()))
+        Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
 }
@@ -41,17 +38,19 @@ impl Actor {
         inputs_of: Receiver<Input>,
     ) -> Result<Self, WormholesOpenError> {
         let path = store::path(&options.directory);
-        let is_there = WormholeStore::exists(&path)?;
-        let key = key(&*options.key_store, &options.profile_id, is_there)?;
+        let profile = &options.profile_id;
+        let key = database_key(
+            &*options.key_store,
+            &KeyItemName::wormholes(profile),
+            Store::exists(&path)?,
+            |item| item.wormholes_key(profile),
+            |key| KeyItem::from_wormholes_key(profile, key),
+        )?;
+        let key = key.ok_or(WormholesOpenError::KeyMissing)?;
         let store = WormholeStore::open(&path, &key)?;
         let now_ms = options.clock.now_ms();
         let shared = Arc::new(Shared::new(inputs));
-        let told = Arc::downgrade(&shared);
-        let around = surroundings::watch(Arc::clone(&options.clock), move |notice| {
-            if let Some(shared) = told.upgrade() {
-                shared.input(Input::Around(notice));
-            }
-        });
+        let around = shared.monitor(&options.clock);
         let mut actor = Self {
             inputs: inputs_of,
             shared,
@@ -73,24 +72,4 @@ impl Actor {
         actor.show();
         Ok(actor)
     }
-}
-
-/// The key of the store. One is made up only where there is no store yet, and it is in the key
-/// store before the store is made.
-fn key(
-    key_store: &dyn KeyStore,
-    profile: &ProfileId,
-    is_there: bool,
-) -> Result<Zeroizing<[u8; 32]>, WormholesOpenError> {
-    let name = KeyItemName::wormholes(profile);
-    if let Some(item) = key_store.load(&name)? {
-        return Ok(item.wormholes_key(profile)?);
-    }
-    if is_there {
-        return Err(WormholesOpenError::KeyMissing);
-    }
-    let mut key = Zeroizing::new([0; 32]);
-    OsRng.fill_bytes(key.as_mut());
-    key_store.save(&name, &KeyItem::from_wormholes_key(profile, &key))?;
-    Ok(key)
 }

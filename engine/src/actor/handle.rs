@@ -1,0 +1,74 @@
+//! The handle to an actor, shared by groups, links and wormholes.
+//!
+//! Each actor adds its own calls in an `impl ActorRef<Shared>`.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::oneshot;
+
+use super::thread::ActorThread;
+use crate::clock::Clock;
+use crate::core::error::StorageFault;
+use crate::surroundings::{self, Notice, Watching};
+
+/// The longest wait for an input. A change of network or clock wakes the thread earlier.
+pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(3_600);
+
+/// The inputs that every actor accepts, through the state that it shares with its handle.
+pub(crate) trait Control: Send + Sync + 'static {
+    /// Asks the actor to end. It drops `closed` once its store is closed; without one, it ends
+    /// without committing the inputs of its current batch.
+    fn stop(&self, closed: Option<oneshot::Sender<()>>);
+
+    /// Reports a change of network or clock.
+    fn notify(&self, notice: Notice);
+
+    /// Forwards changes of network or clock until the result is dropped.
+    fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> Watching {
+        let shared = Arc::downgrade(self);
+        surroundings::watch(Arc::clone(clock), move |notice| {
+            if let Some(shared) = shared.upgrade() {
+                shared.notify(notice);
+            }
+        })
+    }
+}
+
+/// Owns an actor. Dropping it stops the actor and joins its thread.
+pub(crate) struct ActorRef<S: Control> {
+    pub(crate) shared: Arc<S>,
+    thread: ActorThread,
+}
+
+impl<S: Control> ActorRef<S> {
+    /// Calls `open` on a new thread, which then runs the actor that `open` returns.
+    pub(crate) async fn spawn<Run: FnOnce(), Error: From<StorageFault> + Send + 'static>(
+        name: &str,
+        open: impl FnOnce() -> Result<(Arc<S>, Run), Error> + Send + 'static,
+    ) -> Result<Self, Error> {
+        let thread = ActorThread::default();
+        let open = || open().map(|(shared, run)| (Self { shared, thread }, run));
+        ActorThread::start(name, open).await
+    }
+
+    /// Stops the actor. On return its store is closed and its thread is gone.
+    pub(crate) async fn close(&self) {
+        let (closed, is_closed) = oneshot::channel();
+        self.shared.stop(Some(closed));
+        drop(is_closed.await);
+        self.thread.ended().await;
+    }
+}
+
+impl<S: Control> AsRef<ActorThread> for ActorRef<S> {
+    fn as_ref(&self) -> &ActorThread {
+        &self.thread
+    }
+}
+
+impl<S: Control> Drop for ActorRef<S> {
+    fn drop(&mut self) {
+        self.shared.stop(None);
+    }
+}
