@@ -14,21 +14,23 @@
 
 mod apply;
 mod read;
-mod schema;
 #[cfg(test)]
 mod tests;
 
 use std::path::{Path, PathBuf};
 
 use rusqlite::Connection;
-use rusqlite::config::DbConfig;
 
-use crate::core::error::StorageFault;
-use crate::store::encrypted::{configure, connect, make_file, set_config};
-use crate::store::{OpenFault, Store, fault};
+use crate::store::{OpenFault, encrypted};
 
 pub(super) use self::apply::{EndRecord, Of};
 pub(super) use self::read::LinkRecord;
+
+/// Script *n* leads from version *n* to *n* + 1.
+const MIGRATIONS: [&str; 2] = [
+    include_str!("store/schema_1.sql"),
+    include_str!("store/schema_2.sql"),
+];
 
 /// The name of the database in the directory of the profile.
 const FILE: &str = "links.db";
@@ -46,13 +48,7 @@ pub(super) struct LinkStore {
 impl LinkStore {
     /// Opens the store at `path`, or makes it.
     pub(super) fn open(path: &Path, key: &[u8; 32]) -> Result<Self, OpenFault> {
-        make_file(path)?;
-        let mut connection = connect(path, key)?;
-        let found = schema::version(&connection)?;
-        let leave_log = DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
-        set_config(&connection, leave_log, false)?;
-        configure(&connection).map_err(fault)?;
-        schema::migrate(&mut connection, found)?;
+        let connection = encrypted::open_migrated(path, key, &MIGRATIONS)?;
         Ok(Self { connection })
     }
 }
@@ -61,15 +57,6 @@ impl LinkStore {
 impl LinkStore {
     /// Plays a full disk: the file may not grow. `false` ends it.
     pub(super) fn fill_disk(&self, is_full: bool) {
-        // Pages that are free already could still be used.
-        self.connection.execute_batch("VACUUM").unwrap();
-        let pages: i64 = self
-            .connection
-            .pragma_query_value(None, "page_count", |row| row.get(0))
-            .unwrap();
-        let limit = if is_full { pages } else { i64::from(u32::MAX) };
-        self.connection
-            .pragma_update(None, "max_page_count", limit)
-            .unwrap();
+        encrypted::fill_disk(&self.connection, is_full);
     }
 }

@@ -14,7 +14,7 @@ use std::sync::Once;
 use std::time::Duration;
 
 use rusqlite::config::DbConfig;
-use rusqlite::{Connection, OpenFlags, OptionalExtension, Transaction};
+use rusqlite::{Connection, OpenFlags, OptionalExtension, Transaction, TransactionBehavior};
 use zeroize::Zeroizing;
 
 use super::fault::{OpenFault, fault, io_fault};
@@ -40,17 +40,43 @@ pub fn settle_cipher() {
     SETTLED.call_once(|| drop(Connection::open_in_memory()));
 }
 
+/// Opens the database at `path` or creates it, and returns it with the version that it has. A
+/// version below `floor` or beyond `scripts` is refused, and the file is left unchanged.
+pub(crate) fn open(
+    path: &Path,
+    key: &[u8; 32],
+    scripts: &[&str],
+    floor: u32,
+) -> Result<(Connection, u32), OpenFault> {
+    make_file(path)?;
+    let connection = connect(path, key)?;
+    let found = version(&connection, scripts)?;
+    if (1..floor).contains(&found) {
+        return Err(OpenFault::Outdated { found });
+    }
+    set_checkpoint_on_close(&connection, true)?;
+    configure(&connection).map_err(fault)?;
+    Ok((connection, found))
+}
+
+/// Opens or creates a database that needs only its `scripts`, and migrates it.
+pub(crate) fn open_migrated(
+    path: &Path,
+    key: &[u8; 32],
+    scripts: &[&str],
+) -> Result<Connection, OpenFault> {
+    let (mut connection, found) = open(path, key, scripts, 1)?;
+    migrate(&mut connection, scripts, found, |_| Ok(()))?;
+    Ok(connection)
+}
+
 /// Connects to the file under its key, alone, and leaves its log alone when it closes.
 pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFault> {
     settle_cipher();
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(path, flags).map_err(fault)?;
     // Until the version is known to be ours, closing must not touch the file either.
-    set_config(
-        &connection,
-        DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE,
-        true,
-    )?;
+    set_checkpoint_on_close(&connection, false)?;
     // Its own log would go to the standard error of whoever uses this crate.
     connection
         .pragma_update(None, "cipher_log_level", "NONE")
@@ -75,7 +101,7 @@ pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFau
 
 /// Makes an empty file that only its owner may read, where there is none: SQLite would make
 /// it readable for all.
-pub(crate) fn make_file(path: &Path) -> Result<(), OpenFault> {
+fn make_file(path: &Path) -> Result<(), OpenFault> {
     match durable_file::private()
         .write(true)
         .create_new(true)
@@ -106,16 +132,13 @@ pub(crate) fn key_text(key: &[u8; 32]) -> Zeroizing<String> {
     text
 }
 
-/// Sets an option of the connection.
-pub(crate) fn set_config(
+/// Sets whether closing the connection moves the WAL into the file.
+pub(super) fn set_checkpoint_on_close(
     connection: &Connection,
-    what: DbConfig,
-    on: bool,
-) -> Result<(), OpenFault> {
-    connection
-        .set_db_config(what, on)
-        .map(drop)
-        .map_err(|error| fault(error).into())
+    is_on: bool,
+) -> Result<(), StorageFault> {
+    let set = connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, !is_on);
+    set.map(drop).map_err(fault)
 }
 
 /// Makes the connection what the module says, once the file is known to be ours.
@@ -144,7 +167,7 @@ pub(crate) fn number(value: i64) -> Result<u64, StorageFault> {
 
 /// The version of the store in the file, 0 where there is none yet. The first read of the
 /// file: a wrong key and a store that is open elsewhere show here.
-pub(crate) fn stored_version(connection: &Connection) -> Result<u32, StorageFault> {
+fn stored_version(connection: &Connection) -> Result<u32, StorageFault> {
     let tables: i64 = connection
         .query_row("SELECT count(*) FROM sqlite_master", [], |row| row.get(0))
         .map_err(fault)?;
@@ -158,6 +181,33 @@ pub(crate) fn stored_version(connection: &Connection) -> Result<u32, StorageFaul
     found
         .filter(|found| *found > 0)
         .ok_or(StorageFault::Damaged)
+}
+
+/// The version of the store; one that `scripts` don't lead to yet is refused.
+pub(super) fn version(connection: &Connection, scripts: &[&str]) -> Result<u32, OpenFault> {
+    let known = u32::try_from(scripts.len()).unwrap_or(u32::MAX);
+    match stored_version(connection)? {
+        found if found > known => Err(OpenFault::TooNew { found, known }),
+        found => Ok(found),
+    }
+}
+
+/// Migrates a store of version `found` in one transaction, which `finish` completes.
+pub(super) fn migrate(
+    connection: &mut Connection,
+    scripts: &[&str],
+    found: u32,
+    finish: impl FnOnce(&Transaction<'_>) -> Result<(), StorageFault>,
+) -> Result<(), StorageFault> {
+    if usize::try_from(found).is_ok_and(|found| found >= scripts.len()) {
+        return Ok(());
+    }
+    let transaction = connection
+        .transaction_with_behavior(TransactionBehavior::Immediate)
+        .map_err(fault)?;
+    run_scripts(scripts, &transaction, found)?;
+    finish(&transaction)?;
+    transaction.commit().map_err(fault)
 }
 
 /// Runs those of `scripts` that a store of version `found` hasn't seen, and notes the version
@@ -180,6 +230,20 @@ pub(crate) fn run_scripts(
         )
         .map(drop)
         .map_err(fault)
+}
+
+/// Simulates a full disk: the file may not grow. `false` ends it.
+#[cfg(test)]
+pub(crate) fn fill_disk(connection: &Connection, is_full: bool) {
+    // Pages that are free already could still be used.
+    connection.execute_batch("VACUUM").unwrap();
+    let pages: i64 = connection
+        .pragma_query_value(None, "page_count", |row| row.get(0))
+        .unwrap();
+    let limit = if is_full { pages } else { i64::from(u32::MAX) };
+    connection
+        .pragma_update(None, "max_page_count", limit)
+        .unwrap();
 }
 
 /// Panics unless commits and checkpoints flush the drive's cache on macOS.

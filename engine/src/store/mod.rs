@@ -35,7 +35,6 @@ mod wipe;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OptionalExtension, params};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::MemberId;
@@ -45,7 +44,7 @@ pub(crate) use self::apply::Applied;
 pub(crate) use self::backup::{BackupHead, HistoryWriter, NotTaken, TIME_MS_MAX};
 #[cfg(test)]
 use self::encrypted::key_text;
-use self::encrypted::{configure, connect, integer, make_file, number, set_config};
+use self::encrypted::{configure, connect, integer, number};
 pub(crate) use self::fault::{OpenFault, fault, io_fault};
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
@@ -86,18 +85,7 @@ impl Store {
         key: &[u8; 32],
         first: &IdentityId,
     ) -> Result<Self, OpenFault> {
-        make_file(path)?;
-        let connection = connect(path, key)?;
-        let found = schema::version(&connection)?;
-        if schema::plan(found, floor) == schema::Plan::Reset {
-            return Err(OpenFault::Outdated { found });
-        }
-        set_config(
-            &connection,
-            DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE,
-            false,
-        )?;
-        configure(&connection).map_err(fault)?;
+        let (connection, found) = encrypted::open(path, key, &schema::MIGRATIONS, floor)?;
         let mut store = Self {
             connection,
             path: path.to_owned(),
@@ -179,12 +167,7 @@ impl Store {
     /// Plays a store of another version, without looking at what is in it.
     pub(crate) fn set_version(path: &Path, key: &[u8; 32], version: u32) {
         let connection = connect(path, key).unwrap();
-        set_config(
-            &connection,
-            DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE,
-            false,
-        )
-        .unwrap();
+        encrypted::set_checkpoint_on_close(&connection, true).unwrap();
         connection
             .execute("UPDATE store_version SET version = ?1", [version])
             .unwrap();
@@ -192,16 +175,7 @@ impl Store {
 
     /// Plays a full disk: the file may not grow. `false` ends it.
     pub(crate) fn fill_disk(&self, is_full: bool) {
-        // Pages that are free already could still be used.
-        self.connection.execute_batch("VACUUM").unwrap();
-        let pages: i64 = self
-            .connection
-            .pragma_query_value(None, "page_count", |row| row.get(0))
-            .unwrap();
-        let limit = if is_full { pages } else { i64::from(u32::MAX) };
-        self.connection
-            .pragma_update(None, "max_page_count", limit)
-            .unwrap();
+        encrypted::fill_disk(&self.connection, is_full);
     }
 }
 

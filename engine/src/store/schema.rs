@@ -7,13 +7,13 @@
 
 use rusqlite::{Connection, Transaction, TransactionBehavior, params};
 
-use super::encrypted::{self, stored_version};
+use super::encrypted;
 use super::fault::{OpenFault, fault};
 use crate::core::error::StorageFault;
 use crate::core::status::Phase;
 use crate::keys::IdentityId;
 
-const MIGRATIONS: [&str; 8] = [
+pub(super) const MIGRATIONS: [&str; 8] = [
     include_str!("schema_1.sql"),
     include_str!("schema_2.sql"),
     include_str!("schema_3.sql"),
@@ -61,13 +61,7 @@ pub(super) const fn plan(found: u32, floor: u32) -> Plan {
 /// The version of the store, read under its key. The first read of the file: a wrong key
 /// and a store that is open elsewhere show here.
 pub(super) fn version(connection: &Connection) -> Result<u32, OpenFault> {
-    match stored_version(connection)? {
-        found if plan(found, FLOOR) == Plan::Refuse => Err(OpenFault::TooNew {
-            found,
-            known: VERSION,
-        }),
-        found => Ok(found),
-    }
+    encrypted::version(connection, &MIGRATIONS)
 }
 
 /// How many messages of an outbox are moved at once. A body has up to 60 KiB.
@@ -173,28 +167,23 @@ fn migrate_by(
     found: u32,
     first: &IdentityId,
 ) -> Result<(), StorageFault> {
-    if usize::try_from(found).is_ok_and(|found| found >= scripts.len()) {
-        return Ok(());
-    }
-    let transaction = connection
-        .transaction_with_behavior(TransactionBehavior::Immediate)
-        .map_err(fault)?;
-    run_scripts(scripts, &transaction, found, first)?;
-    transaction.commit().map_err(fault)
+    encrypted::migrate(connection, scripts, found, |transaction| {
+        add_device(transaction, found, first)
+    })
 }
 
 /// Makes everything anew in an emptied store.
 pub(super) fn make(transaction: &Transaction<'_>, first: &IdentityId) -> Result<(), StorageFault> {
-    run_scripts(&MIGRATIONS, transaction, 0, first)
+    encrypted::run_scripts(&MIGRATIONS, transaction, 0)?;
+    add_device(transaction, 0, first)
 }
 
-fn run_scripts(
-    scripts: &[&str],
+/// Inserts the row of this device if the store is new, that is if `found` is 0.
+fn add_device(
     transaction: &Transaction<'_>,
     found: u32,
     first: &IdentityId,
 ) -> Result<(), StorageFault> {
-    encrypted::run_scripts(scripts, transaction, found)?;
     if found == 0 {
         let phase = Phase::NotJoined.code();
         transaction

@@ -254,12 +254,7 @@ fn a_newer_store_is_refused_and_not_one_byte_of_it_changes() {
         .connection
         .execute("UPDATE store_version SET version = version + 1", [])
         .unwrap();
-    set_config(
-        &store.connection,
-        DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE,
-        true,
-    )
-    .unwrap();
+    encrypted::set_checkpoint_on_close(&store.connection, false).unwrap();
     drop(store);
     let before = home.bytes();
     assert!(

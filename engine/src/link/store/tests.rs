@@ -9,6 +9,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 use super::apply::{EndRecord, Of};
 use super::*;
+use crate::core::error::StorageFault;
 use crate::core::link::{
     ArrivedRow, EraseRow, Farewell, LinkChange, LinkRow, NewLink, OutboxRow, RowFailure, RowKind,
     Stored,
@@ -270,7 +271,7 @@ fn a_newer_version_is_refused_with_both_named_and_not_one_byte_changes() {
     drop(store);
     let before = folder.bytes();
     let refused = LinkStore::open(&path(folder.folder.path()), &KEY).err();
-    let known = schema::VERSION;
+    let known = u32::try_from(MIGRATIONS.len()).unwrap();
     assert_eq!(refused, Some(OpenFault::TooNew { found: 99, known }));
     assert_eq!(folder.bytes(), before);
 }
@@ -313,5 +314,5 @@ fn a_step_that_can_not_be_written_whole_is_not_written_at_all() {
 #[test]
 fn the_store_uses_full_fsync() {
     let folder = Folder::new();
-    crate::store::encrypted::assert_full_fsync(&folder.open().connection);
+    encrypted::assert_full_fsync(&folder.open().connection);
 }

@@ -9,6 +9,7 @@ use sealpost_protocol::wormhole::{
 use zeroize::Zeroizing;
 
 use super::*;
+use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeMessage, WormholeRow};
 use crate::wormhole::name::WormholeName;
 
@@ -188,7 +189,7 @@ fn a_wrong_key_and_a_newer_version_change_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let path = path(folder.path());
     let (store, _) = filled(&path);
-    let newer = i64::from(schema::VERSION) + 1;
+    let newer = i64::from(u32::try_from(MIGRATIONS.len()).unwrap()) + 1;
     let sql = "UPDATE store_version SET version = ?1";
     store.connection.execute(sql, [newer]).unwrap();
     drop(store);
@@ -222,5 +223,5 @@ fn a_page_of_what_arrived_is_bounded_by_bytes_and_never_empty() {
 fn the_store_uses_full_fsync() {
     let folder = tempfile::tempdir().unwrap();
     let store = WormholeStore::open(&path(folder.path()), &KEY).unwrap();
-    crate::store::encrypted::assert_full_fsync(&store.connection);
+    encrypted::assert_full_fsync(&store.connection);
 }
