@@ -16,6 +16,7 @@
 mod call;
 mod group;
 mod handle;
+pub(crate) mod open;
 mod runs;
 mod sessions;
 mod start;

@@ -11,12 +11,8 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::future::Future;
-use std::path::PathBuf;
-use std::pin::Pin;
 use std::sync::Arc;
 
-use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::{END_TO_END_VERSION, TRANSPORT_VERSION};
@@ -24,10 +20,11 @@ use sealpost_protocol::manifest::ManifestHash;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::token::PairingToken;
 
+pub use crate::BoxFuture;
+pub use crate::actor::open::{OpenError, OpenOptions};
 use crate::actor::{self, ActorHandle, with_sending};
-use crate::clock::Clock;
 use crate::core::device::Device;
-use crate::core::error::{EngineError, StorageFault};
+use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::membership::Cohesion;
@@ -35,9 +32,6 @@ use crate::core::message::Message;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing;
 use crate::history::{PAGE_ROWS_MAX, StoredIssue, StoredMessage, StoredNote};
-use crate::keys::{KeyStore, KeyStoreError};
-use crate::namespace::Namespace;
-use crate::profile::ProfileId;
 use crate::store::Store;
 use crate::subscription::Subscription;
 
@@ -46,9 +40,6 @@ mod own_delivery;
 mod relay_places;
 mod search;
 mod text;
-
-/// A future that a handler returns.
-pub type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// Which versions this program speaks. A package version never implies the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,62 +59,6 @@ pub const fn versions() -> Versions {
         package: env!("CARGO_PKG_VERSION"),
         transport: TRANSPORT_VERSION,
         end_to_end: END_TO_END_VERSION,
-    }
-}
-
-/// What a group is opened with.
-pub struct OpenOptions {
-    /// The directory of the profile: its database stands there.
-    pub directory: PathBuf,
-    /// Which group of the profile.
-    pub namespace: Namespace,
-    /// The profile that the keys belong to.
-    pub profile_id: ProfileId,
-    /// The relay from now on; `None` keeps the one that the group's store names.
-    pub relay: Option<RelayAddress>,
-    /// The name that this device shows to others. Cleaned before use.
-    pub device_name: String,
-    /// Where the keys are.
-    pub key_store: Arc<dyn KeyStore>,
-    /// What time it is.
-    pub clock: Arc<dyn Clock>,
-    /// A lower limit for bodies than the protocol's; a higher one is clamped.
-    pub max_payload_bytes: Option<usize>,
-}
-
-/// Why a group can't be opened. Its data is as it was. The text is safe to log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum OpenError {
-    /// The key store could not be asked, or what it holds is damaged.
-    #[error("the keys can't be read: {0}")]
-    KeyStore(#[from] KeyStoreError),
-    /// The group's store is there and the key store has no keys for it. A fresh identity is
-    /// never made up over an existing store.
-    #[error("the keys of an existing group are missing")]
-    KeysMissing,
-    /// The store can't be used: not readable, full, damaged, or open elsewhere.
-    #[error("the store can't be used: {0}")]
-    Storage(#[from] StorageFault),
-    /// The store was written by a newer version of this program.
-    #[error("the store has version {found}; this version knows {known}")]
-    StoreTooNew {
-        /// The version that was found.
-        found: u32,
-        /// The newest version that this program knows.
-        known: u32,
-    },
-}
-
-impl OpenError {
-    /// A stable name for each kind.
-    #[must_use]
-    pub const fn code(self) -> &'static str {
-        match self {
-            Self::KeyStore(error) => error.code(),
-            Self::KeysMissing => "keysMissing",
-            Self::Storage(_) => "storage",
-            Self::StoreTooNew { .. } => "storeTooNew",
-        }
     }
 }
 

@@ -17,7 +17,7 @@ use crate::history::{Content, PAGE_ROWS_MAX, StoredMessage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
 use crate::namespace::Namespace;
 use crate::profile::{Profile, database_path};
-use crate::store::{OpenFault, Store, salvage};
+use crate::store::{Store, salvage};
 use crate::utc;
 
 /// What could be read of a group.
@@ -53,8 +53,7 @@ impl Export {
         let path = database_path(profile.directory(), namespace);
         let key = keys.database_key();
         let nobody = IdentityId::generate(&mut OsRng);
-        let (store, is_damaged) =
-            salvage::read_out(&path, key, &nobody, scratch, now_ms).map_err(open_error)?;
+        let (store, is_damaged) = salvage::read_out(&path, key, &nobody, scratch, now_ms)?;
         Ok(Self {
             name: store.label()?,
             messages: store.message_count()?,
@@ -206,14 +205,6 @@ fn line(message: &StoredMessage) -> String {
         message.author_name,
         text.join("\n    ")
     )
-}
-
-fn open_error(fault: OpenFault) -> OpenError {
-    match fault {
-        OpenFault::Storage(fault) => fault.into(),
-        OpenFault::TooNew { found, known } => OpenError::StoreTooNew { found, known },
-        OpenFault::Outdated { .. } => crate::core::error::StorageFault::Unavailable.into(),
-    }
 }
 
 #[cfg(test)]

@@ -37,8 +37,11 @@ mod surroundings;
 pub mod utc;
 pub mod wormhole;
 
-pub use engine::{BoxFuture, Engine, OpenError, OpenOptions, Versions, versions};
+pub use engine::{Engine, OpenError, OpenOptions, Versions, versions};
 pub use relay_probe::probe_relay;
 pub use relay_test::test_relay;
 pub use store::encrypted::settle_cipher;
 pub use subscription::Subscription;
+
+/// A future that a handler returns.
+pub type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;

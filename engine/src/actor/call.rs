@@ -9,6 +9,7 @@ use tokio::sync::{oneshot, watch};
 
 use super::handle::{ActorRef, Control};
 use super::view::View;
+use crate::BoxFuture;
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::finding::RelayPlaces;
@@ -16,7 +17,6 @@ use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::Message;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
-use crate::engine::BoxFuture;
 use crate::mutex::lock;
 use crate::notices::Notices;
 use crate::session::Report;

@@ -9,6 +9,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
+use super::open::{OpenError, OpenOptions};
 use crate::core::device::{Device, Settings};
 use crate::core::error::StorageFault;
 use crate::core::finding::RelayPlaces;
@@ -16,7 +17,6 @@ use crate::core::issue::DeliveryIssue;
 use crate::core::run_marker::RunMarker;
 use crate::core::step::{Change, Step};
 use crate::durable_file;
-use crate::engine::{OpenError, OpenOptions};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore, KeyStoreError};
 use crate::profile::{ProfileId, database_path};
 use crate::store::{Applied, FLOOR, OpenFault, Store, salvage};
@@ -301,7 +301,7 @@ impl Opening<'_> {
         let opened = Store::open_above(self.floor, self.path, keys.database_key(), &first);
         let store = opened.map_err(|fault| match fault {
             OpenFault::Outdated { .. } => Unopened::Outdated,
-            fault => open_error(fault).into(),
+            fault => OpenError::from(fault).into(),
         })?;
         let (identity, device) = self.build(&store, keys)?;
         Ok((store, identity, device))
@@ -315,7 +315,7 @@ impl Opening<'_> {
         let is_whole = |store: &Store| self.build(store, keys).is_ok();
         let (key, first) = (keys.database_key(), first_of(keys)?);
         salvage::repair(self.floor, self.path, key, &first, self.now_ms, is_whole)
-            .map_err(open_error)
+            .map_err(OpenError::from)
     }
 
     /// Starts a store that is too old afresh, under another identity: key store, database,
@@ -326,7 +326,7 @@ impl Opening<'_> {
         keys.forget_last_run();
         home.save(keys)?;
         let key = keys.database_key();
-        Store::reset(self.floor, self.path, key, &fresh, self.now_ms).map_err(open_error)?;
+        Store::reset(self.floor, self.path, key, &fresh, self.now_ms).map_err(OpenError::from)?;
         keys.keep_only(&fresh);
         home.save(keys)?;
         Ok(self.open(keys)?)
@@ -415,12 +415,4 @@ fn build(
     let name = DeviceName::clean(name, &secrets.keys().signing);
     let snapshot = store.snapshot(secrets, name)?;
     Device::restore(snapshot, settings, now_ms).map_err(|_| StorageFault::Damaged)
-}
-
-const fn open_error(fault: OpenFault) -> OpenError {
-    match fault {
-        OpenFault::Storage(fault) => OpenError::Storage(fault),
-        OpenFault::Outdated { .. } => OpenError::Storage(StorageFault::Unavailable),
-        OpenFault::TooNew { found, known } => OpenError::StoreTooNew { found, known },
-    }
 }

@@ -10,6 +10,7 @@ use tokio::runtime::Handle;
 use super::call::{ActorHandle, Input, Shared};
 use super::group::Group;
 use super::handle::Control as _;
+use super::open::{OpenError, OpenOptions};
 use super::runs::Runs;
 use super::sessions::Sessions;
 use super::view::View;
@@ -17,7 +18,6 @@ use super::{Actor, TIDY_AFTER, words_of};
 use crate::core::error::StorageFault;
 use crate::core::event::Event;
 use crate::core::status::{Status, StatusReason};
-use crate::engine::{OpenError, OpenOptions};
 use crate::notices::Notices;
 use crate::surroundings::ClockJumps;
 

@@ -34,8 +34,8 @@ use self::socket::{Incoming, Limits, Socket, UpgradeError};
 use self::timing::{FRAME_BYTES_MAX, WATCH_SILENCE_MAX};
 use super::relay_url::RelayUrl;
 use super::transport::{LinkAddress, LinkFailure, LinkTransport, WatchSink};
+use crate::BoxFuture;
 use crate::core::link::{Answer, LinkRequest, WatchClose, WatchEvent};
-use crate::engine::BoxFuture;
 
 const WATCH_LIMITS: Limits = Limits {
     frame_bytes: FRAME_BYTES_MAX,

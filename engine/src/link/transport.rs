@@ -12,9 +12,9 @@ use std::sync::Arc;
 
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 
+use crate::BoxFuture;
 use crate::core::link::{Answer, LinkRequest, WatchEvent};
 use crate::core::status::ConnectFailure;
-use crate::engine::BoxFuture;
 
 /// A mailbox, and what shows its relay that one may use it. Opens no envelope.
 #[derive(Clone, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::socket::{TOO_LARGE, connect};
+use crate::BoxFuture;
 use crate::clock::Clock;
 use crate::core::wormhole::{
     SendError, Start, Wormhole, WormholeEffect, WormholeEnd, WormholeEvent,
 };
-use crate::engine::BoxFuture;
 use crate::link::socket::{Incoming, Socket};
 use crate::link::{LinkFailure, RelayUrl};
 

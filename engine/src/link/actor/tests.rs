@@ -9,12 +9,12 @@ use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, Role};
 use sealpost_testkit::wait::until;
 
 use super::*;
+use crate::BoxFuture;
 use crate::clock::SystemClock;
 use crate::core::error::StorageFault;
 use crate::core::link::{
     Done, LinkChange, LinkRequest, LinkRow, NewLink, PageEnvelope, RelayHeaders,
 };
-use crate::engine::BoxFuture;
 use crate::keys::MemoryStore;
 use crate::link::error::LinksError;
 use crate::link::info::{LinkContent, LinkTrouble};
