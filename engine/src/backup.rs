@@ -22,7 +22,6 @@ mod place;
 mod record;
 mod restore;
 mod seal;
-mod settings;
 mod source;
 #[cfg(test)]
 mod tests;
@@ -38,11 +37,9 @@ use crate::profile::{NotWritable, ProfileError};
 pub use self::make::{Contents, make};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::record::{DeliveryPart, IssuePart, MessagePart, NotePart};
-pub(crate) use self::restore::finish;
 pub use self::restore::{Restored, clear_unfinished, restore};
 pub use self::seal::FORMAT;
-pub(crate) use self::settings::take as take_settings;
-pub use self::settings::{ShellSettings, portable_settings};
+pub use crate::profile::settings::{ShellSettings, portable_settings};
 
 /// The most groups of a backup. A file with more of them, each a database, isn't read on.
 pub const GROUPS_MAX: usize = 100;

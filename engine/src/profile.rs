@@ -15,6 +15,9 @@
 //! - a directory with databases and without a `profile.json` is damaged, not new: a fresh
 //!   profile id would put every key in it out of reach.
 
+pub(crate) mod restore;
+pub(crate) mod settings;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::{self, File, TryLockError};
@@ -25,7 +28,6 @@ use std::sync::{Mutex, MutexGuard};
 use rand_core::{CryptoRng, OsRng, RngCore};
 use serde::{Deserialize, Serialize};
 
-use crate::backup;
 use crate::core::error::StorageFault;
 use crate::durable_file;
 use crate::link::Links;
@@ -265,13 +267,13 @@ impl Profile {
 
     /// Puts in place what a restore made ready.
     pub(crate) fn finish_restore(&self) -> Result<(), ProfileError> {
-        backup::finish(&self.directory, |plan| {
+        restore::finish(&self.directory, |plan| {
             self.change(|record| {
                 let groups = plan.namespaces();
                 if record.device_name.is_none() {
                     record.device_name = plan.device_name;
                 }
-                backup::take_settings(&mut record.settings, plan.settings, &groups);
+                settings::take(&mut record.settings, plan.settings, &groups);
             })
         })
     }

@@ -6,28 +6,23 @@
 //! backup is restored, and whoever opens the profile puts the databases in place first.
 
 use std::fs::{self, File};
-use std::io::{self, BufReader, Read};
+use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 
 use rand_core::{CryptoRng, RngCore};
-use serde::{Deserialize, Serialize};
 
 use super::record::{GroupPart, Kind, ProfilePart, read};
 use super::seal::Opener;
-use super::settings::bounded;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
 use crate::durable_file;
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
 use crate::namespace::Namespace;
-use crate::profile::{Profile, ProfileError, database_path, list_namespaces};
+use crate::profile::restore::{PLAN, Plan, READY};
+use crate::profile::settings::bounded;
+use crate::profile::{Profile, database_path, list_namespaces};
 use crate::store::{HistoryWriter, NotTaken, TIME_MS_MAX};
 
 const UNFINISHED: &str = "restore.new";
-const READY: &str = "restore.ready";
-/// In the folder: what is to become of the profile.
-const PLAN: &str = "plan.json";
-/// Largest plan that is read.
-const PLAN_BYTES_MAX: u64 = 1024 * 1024;
 
 /// What a backup brought.
 #[derive(Clone)]
@@ -38,28 +33,6 @@ pub struct Restored {
     pub counts: Counts,
     /// When the backup was made.
     pub made_at_ms: u64,
-}
-
-/// What is to be changed in `profile.json`.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub(crate) struct Plan {
-    /// Where the profile has no name for this device yet.
-    pub(crate) device_name: Option<String>,
-    /// Where nothing was chosen here yet.
-    pub(crate) settings: ShellSettings,
-    /// The groups that came back.
-    pub(crate) groups: Vec<String>,
-}
-
-impl Plan {
-    /// The places of the groups that came back.
-    pub(crate) fn namespaces(&self) -> Vec<Namespace> {
-        let names = self.groups.iter();
-        names
-            .filter_map(|name| Namespace::parse(name).ok())
-            .collect()
-    }
 }
 
 /// Restores the backup at `path`: each of its groups becomes a new one of the profile, with
@@ -260,51 +233,6 @@ fn outcome(head: &ProfilePart, groups: Vec<Namespace>, messages: u64) -> (Restor
         made_at_ms: head.made_at_ms.min(TIME_MS_MAX),
     };
     (restored, plan)
-}
-
-/// Takes what a restore made ready into the profile in `directory`: first the databases, then
-/// what `change` does with the plan, which may happen twice. Nothing is there for it but after
-/// a restore.
-pub(crate) fn finish(
-    directory: &Path,
-    change: impl FnOnce(Plan) -> Result<(), ProfileError>,
-) -> Result<(), ProfileError> {
-    let ready = directory.join(READY);
-    if !ready.exists() {
-        return Ok(());
-    }
-    let path = ready.join(PLAN);
-    if path.exists() {
-        let plan = read_plan(&path)?;
-        for namespace in list_namespaces(&ready)? {
-            let (from, to) = (
-                database_path(&ready, &namespace),
-                database_path(directory, &namespace),
-            );
-            if to.exists() {
-                // Its name was never used before; whatever that is, it isn't replaced.
-                return Err(ProfileError::Damaged);
-            }
-            fs::rename(from, to)?;
-        }
-        durable_file::sync_directory(directory)?;
-        change(plan)?;
-        // Without the plan everything is in place.
-        durable_file::remove(&path)?;
-    }
-    fs::remove_dir_all(&ready)?;
-    Ok(())
-}
-
-fn read_plan(path: &Path) -> Result<Plan, ProfileError> {
-    let mut bytes = Vec::new();
-    let read = |error: io::Error| ProfileError::Io(error.kind());
-    File::open(path)
-        .map_err(read)?
-        .take(PLAN_BYTES_MAX)
-        .read_to_end(&mut bytes)
-        .map_err(read)?;
-    serde_json::from_slice(&bytes).map_err(|_| ProfileError::Damaged)
 }
 
 impl From<NotTaken> for BackupError {

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
+use super::Profile;
 use crate::namespace::Namespace;
-use crate::profile::Profile;
 
 /// Settings of the shell, by their keys in `profile.json`.
 pub type ShellSettings = BTreeMap<String, Value>;
@@ -39,7 +39,7 @@ pub fn portable_settings(profile: &Profile) -> ShellSettings {
 }
 
 /// What of these settings a backup of this program may have.
-pub(super) fn bounded(settings: impl IntoIterator<Item = (String, Value)>) -> ShellSettings {
+pub(crate) fn bounded(settings: impl IntoIterator<Item = (String, Value)>) -> ShellSettings {
     let mut kept = ShellSettings::new();
     for (key, value) in settings {
         if let (PREFERENCES, Value::Object(fields)) = (key.as_str(), value) {
