@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use rusqlite::{OptionalExtension, Row, params};
+use rusqlite::{Row, params};
 use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::message_id::MessageId;
@@ -14,7 +14,7 @@ use sealpost_protocol::name::{self, DeviceName};
 
 use super::fault::fault;
 use super::history::delivery_state;
-use super::{OpenFault, Store, integer, number};
+use super::{OpenFault, Queries as _, Store, integer, number};
 use crate::backup::{DeliveryPart, IssuePart, MessagePart, NotePart};
 use crate::core::error::StorageFault;
 use crate::core::group_name::GroupName;
@@ -54,11 +54,8 @@ pub(crate) struct BackupHead {
 impl Store {
     /// What the group is called; nothing where that can't be read any more.
     pub(crate) fn label(&self) -> Result<Option<String>, StorageFault> {
-        let label = self
-            .connection
-            .query_row("SELECT label FROM device", [], |row| row.get(0))
-            .optional();
-        Ok(label.map_err(fault)?.flatten())
+        let label = self.connection.optional("SELECT label FROM device", [])?;
+        Ok(label.flatten())
     }
 
     /// Where the history begins and ends.
@@ -169,16 +166,10 @@ impl Store {
         after: u64,
         read: impl Fn(&Row<'_>) -> rusqlite::Result<T>,
     ) -> Result<Vec<(u64, T)>, StorageFault> {
+        let read = |row: &Row<'_>| Ok((unsigned(row, 0)?, read(row)?));
+        let page = params![integer(after), PAGE_ROWS];
         self.connection
-            .prepare_cached(sql)
-            .and_then(|mut statement| {
-                statement
-                    .query_map(params![integer(after), PAGE_ROWS], |row| {
-                        Ok((unsigned(row, 0)?, read(row)?))
-                    })?
-                    .collect()
-            })
-            .map_err(fault)
+            .all(sql, page, |row| read(row).map_err(fault))
     }
 }
 
@@ -305,28 +296,22 @@ impl HistoryWriter {
         }
         self.last = message.position;
         let position = self.last_here.saturating_add(1);
-        let added = self
-            .store
-            .connection
-            .prepare_cached(
-                "INSERT OR IGNORE INTO message (position, id, own, author, author_name, app_id,
+        let added = self.store.connection.run(
+            "INSERT OR IGNORE INTO message (position, id, own, author, author_name, app_id,
                      body, sent_at_ms, stored_at_ms)
                  VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
-            )
-            .and_then(|mut statement| {
-                statement.execute(params![
-                    integer(position),
-                    id.as_bytes(),
-                    message.own,
-                    author.as_str(),
-                    clean_name(&message.author_name, &author),
-                    app_id,
-                    message.body,
-                    moment(message.sent_at_ms),
-                    moment(message.stored_at_ms),
-                ])
-            })
-            .map_err(fault)?;
+            params![
+                integer(position),
+                id.as_bytes(),
+                message.own,
+                author.as_str(),
+                clean_name(&message.author_name, &author),
+                app_id,
+                message.body,
+                moment(message.sent_at_ms),
+                moment(message.stored_at_ms),
+            ],
+        )?;
         if added == 0 {
             // The same message twice.
             return Ok(());
@@ -343,8 +328,7 @@ impl HistoryWriter {
             let resent = id_bytes(resent)?;
             self.store
                 .connection
-                .execute(sql, params![resent, integer(position)])
-                .map_err(fault)?;
+                .run(sql, params![resent, integer(position)])?;
         }
         self.bytes = self.bytes.saturating_add(message.body.len());
         self.count_row()
@@ -390,22 +374,17 @@ impl HistoryWriter {
             return Ok(());
         };
         let issue = tamed(issue);
-        self.store
-            .connection
-            .prepare_cached(
-                "INSERT INTO delivery_issue (at_ms, code, message, version, detail, told)
+        self.store.connection.run(
+            "INSERT INTO delivery_issue (at_ms, code, message, version, detail, told)
                  VALUES (?1, ?2, ?3, ?4, ?5, 1)",
-            )
-            .and_then(|mut statement| {
-                statement.execute(params![
-                    moment(part.at_ms),
-                    issue.code(),
-                    issue.message().map(MessageId::as_bytes),
-                    issue.version(),
-                    issue.detail(),
-                ])
-            })
-            .map_err(fault)?;
+            params![
+                moment(part.at_ms),
+                issue.code(),
+                issue.message().map(MessageId::as_bytes),
+                issue.version(),
+                issue.detail(),
+            ],
+        )?;
         self.count_row()
     }
 
@@ -415,28 +394,23 @@ impl HistoryWriter {
         let issuer = part.issuer.as_deref().map(id_bytes).transpose()?;
         let name = DeviceName::clean(&part.name, &SigningPublic::from_bytes(member));
         let issuer_name = part.issuer_name.as_deref().and_then(name::clean);
-        self.store
-            .connection
-            .prepare_cached(
-                "INSERT INTO membership_note (seen_ms, is_added, member, noise, name, issuer,
+        self.store.connection.run(
+            "INSERT INTO membership_note (seen_ms, is_added, member, noise, name, issuer,
                      issuer_name, version, is_me, by_me)
                  VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
-            )
-            .and_then(|mut statement| {
-                statement.execute(params![
-                    moment(part.seen_ms),
-                    part.is_added,
-                    member,
-                    noise,
-                    name.as_str(),
-                    issuer,
-                    issuer_name,
-                    part.version.map(integer),
-                    part.is_me,
-                    part.by_me,
-                ])
-            })
-            .map_err(fault)?;
+            params![
+                moment(part.seen_ms),
+                part.is_added,
+                member,
+                noise,
+                name.as_str(),
+                issuer,
+                issuer_name,
+                part.version.map(integer),
+                part.is_me,
+                part.by_me,
+            ],
+        )?;
         self.count_row()
     }
 
@@ -451,9 +425,7 @@ impl HistoryWriter {
             .and_then(|_| connection.execute_batch("COMMIT"))
             .map_err(fault)?;
         // All of it is in the one file then, and that is what is synced.
-        let blocked: i64 = connection
-            .query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))
-            .map_err(fault)?;
+        let blocked: i64 = connection.value("PRAGMA wal_checkpoint(TRUNCATE)", [])?;
         if blocked != 0 {
             return Err(StorageFault::Unavailable.into());
         }

@@ -6,8 +6,7 @@ use rusqlite::params;
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
-use super::Store;
-use super::fault::fault;
+use super::{Queries as _, Store};
 use crate::core::error::StorageFault;
 
 /// One member's row.
@@ -24,13 +23,9 @@ impl Store {
         &self,
     ) -> Result<BTreeMap<MemberId, StoredDeviceInfo>, StorageFault> {
         let sql = "SELECT member, body, sent_to FROM device_info";
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
-        let rows = statement
-            .query_map([], |row| row.try_into())
-            .map_err(fault)?;
+        let rows: Vec<(String, Vec<u8>, String)> = self.connection.tuples(sql)?;
         let mut infos = BTreeMap::new();
-        for row in rows {
-            let (member, body, sent_to): (String, Vec<u8>, String) = row.map_err(fault)?;
+        for (member, body, sent_to) in rows {
             if let Some(member) = MemberId::parse(&member)
                 && let Some(ControlMessage::DeviceInfo(info)) = ControlMessage::decode(&body)
             {
@@ -51,9 +46,6 @@ impl Store {
         let sent_to: Vec<&str> = sent_to.iter().map(MemberId::as_str).collect();
         let sql = "INSERT OR REPLACE INTO device_info (member, body, sent_to) VALUES (?1, ?2, ?3)";
         let values = params![member.as_str(), body, sent_to.join(" ")];
-        self.connection
-            .execute(sql, values)
-            .map(drop)
-            .map_err(fault)
+        self.connection.run(sql, values).map(drop)
     }
 }

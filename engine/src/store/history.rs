@@ -1,12 +1,12 @@
 //! The message history: pages of it, one message of it, and what of it was read.
 
-use rusqlite::{OptionalExtension, Row, params};
+use rusqlite::{Row, params};
 use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
-use super::{Store, integer, number};
+use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::core::issue::SendFailure;
 use crate::core::message::{AppMessageId, DeliveryState, MessageHandle};
@@ -43,18 +43,11 @@ impl Store {
 
     /// The message called `id`, under whichever of its ids.
     pub(crate) fn message(&self, id: &MessageId) -> Result<Option<StoredMessage>, StorageFault> {
-        let position: Option<i64> = self
-            .connection
-            .prepare_cached(
-                "SELECT position FROM message WHERE id = ?1
-                 UNION ALL SELECT position FROM resend WHERE id = ?1",
-            )
-            .and_then(|mut statement| {
-                statement
-                    .query_row(params![id.as_bytes()], |row| row.get(0))
-                    .optional()
-            })
-            .map_err(fault)?;
+        let position: Option<i64> = self.connection.optional(
+            "SELECT position FROM message WHERE id = ?1
+             UNION ALL SELECT position FROM resend WHERE id = ?1",
+            [id.as_bytes()],
+        )?;
         let Some(position) = position else {
             return Ok(None);
         };
@@ -76,11 +69,8 @@ impl Store {
 
     /// How many messages there are.
     pub(crate) fn message_count(&self) -> Result<u64, StorageFault> {
-        let count: i64 = self
-            .connection
-            .query_row("SELECT count(*) FROM message", [], |row| row.get(0))
-            .map_err(fault)?;
-        number(count)
+        let sql = "SELECT count(*) FROM message";
+        number(self.connection.value(sql, [])?)
     }
 
     /// The Message ID under which an author's message with this id in its body is kept.
@@ -89,14 +79,11 @@ impl Store {
         author: &MemberId,
         app_id: &AppMessageId,
     ) -> Result<Option<MessageId>, StorageFault> {
-        self.connection
-            .prepare_cached("SELECT id FROM message WHERE author = ?1 AND app_id = ?2")
-            .and_then(|mut statement| {
-                let found = |row: &Row<'_>| row.get(0).map(MessageId::from_bytes);
-                let of = params![author.as_str(), app_id];
-                statement.query_row(of, found).optional()
-            })
-            .map_err(fault)
+        let sql = "SELECT id FROM message WHERE author = ?1 AND app_id = ?2";
+        let id = self
+            .connection
+            .optional(sql, params![author.as_str(), app_id])?;
+        Ok(id.map(MessageId::from_bytes))
     }
 
     /// What of a message has to be known to delete it or to send it once more.
@@ -104,14 +91,9 @@ impl Store {
         &self,
         position: u64,
     ) -> Result<Option<MessageHandle>, StorageFault> {
-        let found = self
-            .connection
-            .prepare_cached("SELECT id, body FROM message WHERE position = ?1")
-            .and_then(|mut statement| {
-                let read = |row: &Row<'_>| Ok((row.get(0)?, row.get(1)?));
-                statement.query_row([integer(position)], read).optional()
-            })
-            .map_err(fault)?;
+        let sql = "SELECT id, body FROM message WHERE position = ?1";
+        let read = |row: &Row<'_>| Ok((row.get(0)?, row.get(1)?));
+        let found = self.connection.first(sql, [integer(position)], read)?;
         let Some((id, body)) = found else {
             return Ok(None);
         };
@@ -133,25 +115,16 @@ impl Store {
 
     /// The Message IDs under which a message was sent once more.
     pub(crate) fn resent_ids(&self, position: u64) -> Result<Vec<MessageId>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare_cached("SELECT id FROM resend WHERE position = ?1")
-            .map_err(fault)?;
-        let mut rows = statement.query([integer(position)]).map_err(fault)?;
-        let mut ids = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            ids.push(MessageId::from_bytes(row.get(0).map_err(fault)?));
-        }
-        Ok(ids)
+        let sql = "SELECT id FROM resend WHERE position = ?1";
+        self.connection.all(sql, [integer(position)], |row| {
+            row.get(0).map(MessageId::from_bytes).map_err(fault)
+        })
     }
 
     /// What was written and not sent; empty if nothing was.
     pub(crate) fn draft(&self) -> Result<String, StorageFault> {
-        let found = self
-            .connection
-            .query_row("SELECT text FROM draft", [], |row| row.get(0))
-            .optional();
-        Ok(found.map_err(fault)?.unwrap_or_default())
+        let text = self.connection.optional("SELECT text FROM draft", [])?;
+        Ok(text.unwrap_or_default())
     }
 
     /// Keeps what was written and not sent.
@@ -169,46 +142,28 @@ impl Store {
 
     /// Everything up to `position` was read.
     pub(crate) fn mark_read(&self, position: u64) -> Result<(), StorageFault> {
-        self.connection
-            .execute(
-                "UPDATE device SET read_position = max(read_position,
-                     min(?1, (SELECT coalesce(max(position), 0) FROM message)))",
-                [integer(position)],
-            )
-            .map(drop)
-            .map_err(fault)
+        let sql = "UPDATE device SET read_position = max(read_position,
+                     min(?1, (SELECT coalesce(max(position), 0) FROM message)))";
+        self.connection.run(sql, [integer(position)]).map(drop)
     }
 
     /// The position up to which everything was read.
     pub(crate) fn read_position(&self) -> Result<u64, StorageFault> {
-        let position: i64 = self
-            .connection
-            .query_row("SELECT read_position FROM device", [], |row| row.get(0))
-            .map_err(fault)?;
-        number(position)
+        let sql = "SELECT read_position FROM device";
+        number(self.connection.value(sql, [])?)
     }
 
     /// How many messages of others were not read.
     pub(crate) fn unread(&self) -> Result<u64, StorageFault> {
-        let unread: i64 = self
-            .connection
-            .query_row(
-                "SELECT count(*) FROM message
-                 WHERE own = 0 AND position > (SELECT read_position FROM device)",
-                [],
-                |row| row.get(0),
-            )
-            .map_err(fault)?;
-        number(unread)
+        let sql = "SELECT count(*) FROM message
+                 WHERE own = 0 AND position > (SELECT read_position FROM device)";
+        number(self.connection.value(sql, [])?)
     }
 
     /// How many copies of messages, control messages among them, wait in the outbox.
     pub(crate) fn outbox_copies(&self) -> Result<u64, StorageFault> {
-        let copies: i64 = self
-            .connection
-            .query_row("SELECT count(*) FROM outbox_entry", [], |row| row.get(0))
-            .map_err(fault)?;
-        number(copies)
+        let sql = "SELECT count(*) FROM outbox_entry";
+        number(self.connection.value(sql, [])?)
     }
 
     fn page(
@@ -218,36 +173,22 @@ impl Store {
         limit: usize,
     ) -> Result<Vec<StoredMessage>, StorageFault> {
         let limit = i64::try_from(limit.min(PAGE_ROWS_MAX)).unwrap_or(i64::MAX);
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
-        let mut rows = statement.query([position, limit]).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
+        self.connection.all(sql, [position, limit], |row| {
             let mut message = read_message(row)?;
             if message.own {
                 message.deliveries = self.deliveries(message.position)?;
             }
-            found.push(message);
-        }
-        Ok(found)
+            Ok(message)
+        })
     }
 
     pub(super) fn deliveries(&self, position: u64) -> Result<Vec<Delivery>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare_cached(
-                "SELECT member, name,
+        let sql = "SELECT member, name,
                      iif(state = 'waiting' AND position <= (SELECT withdrawn_to FROM device),
                          'withdrawn', state),
                      failure, at_ms
-                 FROM delivery WHERE position = ?1 ORDER BY place",
-            )
-            .map_err(fault)?;
-        let mut rows = statement.query([integer(position)]).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read_delivery(row)?);
-        }
-        Ok(found)
+                 FROM delivery WHERE position = ?1 ORDER BY place";
+        self.connection.all(sql, [integer(position)], read_delivery)
     }
 }
 

@@ -1,10 +1,10 @@
 //! The list of delivery issues: kept until dismissed, told to a listener once.
 
-use rusqlite::{Params, Row, Transaction, params};
+use rusqlite::{Row, Transaction, params};
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
-use super::{Store, integer, number};
+use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::core::issue::DeliveryIssue;
 use crate::history::{PAGE_ROWS_MAX, StoredIssue};
@@ -49,7 +49,8 @@ impl Store {
         let limit = i64::try_from(limit.min(PAGE_ROWS_MAX)).unwrap_or(i64::MAX);
         let sql =
             format!("SELECT {COLUMNS} FROM delivery_issue WHERE id < ?1 ORDER BY id DESC LIMIT ?2");
-        self.select(&sql, [integer(before.unwrap_or(u64::MAX)), limit])
+        self.connection
+            .all(&sql, [integer(before.unwrap_or(u64::MAX)), limit], read)
     }
 
     /// Up to a page of issues that no listener was told, oldest first.
@@ -57,54 +58,33 @@ impl Store {
         let sql = format!(
             "SELECT {COLUMNS} FROM delivery_issue WHERE told = 0 ORDER BY id LIMIT {PAGE_ROWS_MAX}"
         );
-        self.select(&sql, [])
+        self.connection.all(&sql, [], read)
     }
 
     /// Marks the issues up to `id` as told.
     pub(crate) fn mark_told(&self, id: u64) -> Result<(), StorageFault> {
-        self.connection
-            .execute(
-                "UPDATE delivery_issue SET told = 1 WHERE told = 0 AND id <= ?1",
-                [integer(id)],
-            )
-            .map(drop)
-            .map_err(fault)
+        let sql = "UPDATE delivery_issue SET told = 1 WHERE told = 0 AND id <= ?1";
+        self.connection.run(sql, [integer(id)]).map(drop)
     }
 
     /// How many issues there are.
     pub(crate) fn issue_count(&self) -> Result<u64, StorageFault> {
-        let count: i64 = self
-            .connection
-            .prepare_cached("SELECT count(*) FROM delivery_issue")
-            .and_then(|mut statement| statement.query_row([], |row| row.get(0)))
-            .map_err(fault)?;
-        number(count)
+        let sql = "SELECT count(*) FROM delivery_issue";
+        number(self.connection.value(sql, [])?)
     }
 
     /// Takes an issue off the list. Returns whether it was there.
     pub(crate) fn remove_issue(&self, id: u64) -> Result<bool, StorageFault> {
+        let sql = "DELETE FROM delivery_issue WHERE id = ?1";
         self.connection
-            .execute("DELETE FROM delivery_issue WHERE id = ?1", [integer(id)])
+            .run(sql, [integer(id)])
             .map(|removed| removed > 0)
-            .map_err(fault)
     }
 
     /// Takes all issues off the list.
     pub(crate) fn remove_all_issues(&self) -> Result<(), StorageFault> {
-        self.connection
-            .execute("DELETE FROM delivery_issue", [])
-            .map(drop)
-            .map_err(fault)
-    }
-
-    fn select(&self, sql: &str, values: impl Params) -> Result<Vec<StoredIssue>, StorageFault> {
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
-        let mut rows = statement.query(values).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read(row)?);
-        }
-        Ok(found)
+        let sql = "DELETE FROM delivery_issue";
+        self.connection.run(sql, []).map(drop)
     }
 }
 

@@ -7,7 +7,7 @@
 //! and by the machine where copies are taken back or grow too old
 //! ([`crate::core::timing::COPIES_REMOVED_AT_ONCE_MAX`]).
 
-use super::{Store, fault};
+use super::{Queries as _, Store};
 use crate::core::error::StorageFault;
 
 impl Store {
@@ -27,12 +27,7 @@ impl Store {
 
     /// Moves the log into the file and leaves it empty. If that fails, it stays as it is.
     pub(crate) fn truncate_log(&self) {
-        let checkpoint = "PRAGMA wal_checkpoint(TRUNCATE)";
-        let done = self.connection.query_row(checkpoint, [], |_| Ok(()));
-        if let Err(error) = done {
-            let fault = fault(error);
-            tracing::debug!(%fault, "the write-ahead log stays for now");
-        }
+        self.connection.truncate_wal();
     }
 }
 

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rusqlite::types::FromSql;
-use rusqlite::{Connection, OptionalExtension, Row, Transaction, params};
+use rusqlite::{Connection, Row, Transaction, params};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 use sealpost_protocol::name::DeviceName;
 
 use super::fault::fault;
-use super::{Store, integer, number};
+use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::core::membership::{
     Attribution, KnownManifest, MembershipChange, MembershipSnapshot, Tomb,
@@ -94,6 +93,9 @@ pub(super) fn write(
 /// others come and go as often as it likes.
 pub(super) const NOTES_MAX: i64 = 10_000;
 
+const NOTE_COLUMNS: &str =
+    "seen_ms, is_added, member, noise, name, issuer, issuer_name, version, is_me, by_me, id";
+
 /// A line of the membership history.
 pub(super) fn note(transaction: &Transaction<'_>, note: &MembershipNote) -> rusqlite::Result<()> {
     let by = note.by.as_ref();
@@ -131,51 +133,30 @@ impl Store {
         limit: usize,
     ) -> Result<Vec<StoredNote>, StorageFault> {
         let limit = limit.min(PAGE_ROWS_MAX);
-        let mut statement = self
-            .connection
-            .prepare_cached(&format!(
-                "SELECT seen_ms, is_added, member, noise, name, issuer, issuer_name, version,
-                     is_me, by_me, id
-                 FROM membership_note WHERE id < ?1 ORDER BY id DESC LIMIT {limit}"
-            ))
-            .map_err(fault)?;
+        let sql = format!(
+            "SELECT {NOTE_COLUMNS} FROM membership_note WHERE id < ?1 ORDER BY id DESC LIMIT {limit}"
+        );
         let before = before.map_or(i64::MAX, integer);
-        let mut rows = statement.query([before]).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read_note(row)?);
-        }
-        Ok(found)
+        self.connection.all(&sql, [before], read_note)
     }
-}
 
-impl Store {
     /// The newest line that says who let somebody in, unless it is older.
     pub(crate) fn last_admission_since(
         &self,
         since_ms: u64,
     ) -> Result<Option<MembershipNote>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare_cached(
-                "SELECT seen_ms, is_added, member, noise, name, issuer, issuer_name, version,
-                     is_me, by_me, id
-                 FROM membership_note
-                 WHERE is_added = 1 AND issuer <> member AND seen_ms >= ?1
-                 ORDER BY id DESC LIMIT 1",
-            )
-            .map_err(fault)?;
-        let mut rows = statement.query([integer(since_ms)]).map_err(fault)?;
-        let row = rows.next().map_err(fault)?;
-        row.map(|row| Ok(read_note(row)?.note)).transpose()
+        let sql = format!(
+            "SELECT {NOTE_COLUMNS} FROM membership_note
+             WHERE is_added = 1 AND issuer <> member AND seen_ms >= ?1 ORDER BY id DESC LIMIT 1"
+        );
+        let mut found = self.connection.all(&sql, [integer(since_ms)], read_note)?;
+        Ok(found.pop().map(|stored| stored.note))
     }
 
     /// Whether the history holds a message of a member.
     pub(crate) fn has_message_of(&self, member: &MemberId) -> Result<bool, StorageFault> {
-        self.connection
-            .prepare_cached("SELECT EXISTS (SELECT 1 FROM message WHERE author = ?1)")
-            .and_then(|mut statement| statement.query_row([member.as_str()], |row| row.get(0)))
-            .map_err(fault)
+        let sql = "SELECT EXISTS (SELECT 1 FROM message WHERE author = ?1)";
+        self.connection.value(sql, [member.as_str()])
     }
 }
 
@@ -227,18 +208,13 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
 
 /// Adds the rows up to the state they stand for.
 pub(super) fn read(connection: &Connection) -> Result<MembershipSnapshot, StorageFault> {
-    let root: Option<[u8; 32]> = connection
-        .query_row("SELECT hash FROM membership_root", [], |row| row.get(0))
-        .optional()
-        .map_err(fault)?;
+    let root = connection.optional("SELECT hash FROM membership_root", [])?;
     let hash_of =
         |(key, hash): ([u8; 32], [u8; 32])| (signing(key), ManifestHash::from_bytes(hash));
-    let hello = rows(connection, "SELECT member, manifest FROM membership_hello")?;
-    let seen = rows(connection, "SELECT member, manifest FROM membership_seen")?;
+    let hello = connection.tuples("SELECT member, manifest FROM membership_hello")?;
+    let seen = connection.tuples("SELECT member, manifest FROM membership_seen")?;
     let mut limbo_since = BTreeMap::new();
-    for (key, since) in
-        rows::<[u8; 32], i64>(connection, "SELECT member, since_ms FROM membership_limbo")?
-    {
+    for (key, since) in connection.tuples("SELECT member, since_ms FROM membership_limbo")? {
         limbo_since.insert(signing(key), number(since)?);
     }
     Ok(MembershipSnapshot {
@@ -259,7 +235,7 @@ fn manifests(
 ) -> Result<BTreeMap<ManifestHash, KnownManifest>, StorageFault> {
     let mut known = BTreeMap::new();
     for (encoded, trusted) in
-        rows::<Vec<u8>, bool>(connection, "SELECT encoded, trusted FROM manifest")?
+        connection.tuples::<(Vec<u8>, bool)>("SELECT encoded, trusted FROM manifest")?
     {
         let manifest = SignedManifest::decode(&encoded).map_err(|_| StorageFault::Damaged)?;
         known.insert(manifest.hash(), KnownManifest { manifest, trusted });
@@ -268,13 +244,7 @@ fn manifests(
 }
 
 fn tombs(connection: &Connection) -> Result<BTreeMap<SigningPublic, Tomb>, StorageFault> {
-    let mut statement = connection
-        .prepare("SELECT member, manifest, since_ms FROM membership_removal")
-        .map_err(fault)?;
-    let found = statement
-        .query_map([], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)))
-        .and_then(Iterator::collect::<rusqlite::Result<Vec<([u8; 32], [u8; 32], i64)>>>)
-        .map_err(fault)?;
+    let found = connection.tuples("SELECT member, manifest, since_ms FROM membership_removal")?;
     let mut tombs: BTreeMap<_, Tomb> = BTreeMap::new();
     for (key, removal, since) in found {
         let since_ms = number(since)?;
@@ -289,13 +259,7 @@ fn tombs(connection: &Connection) -> Result<BTreeMap<SigningPublic, Tomb>, Stora
 }
 
 fn base(connection: &Connection) -> Result<BTreeMap<SigningPublic, Member>, StorageFault> {
-    let mut statement = connection
-        .prepare("SELECT member, noise, name FROM membership_base")
-        .map_err(fault)?;
-    let found = statement
-        .query_map([], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)))
-        .and_then(Iterator::collect::<rusqlite::Result<Vec<([u8; 32], [u8; 32], String)>>>)
-        .map_err(fault)?;
+    let found = connection.tuples("SELECT member, noise, name FROM membership_base")?;
     let member = |(key, noise, name): ([u8; 32], [u8; 32], String)| {
         let keys = DeviceKeys {
             noise: NoisePublic::from_bytes(noise),
@@ -313,24 +277,8 @@ fn base(connection: &Connection) -> Result<BTreeMap<SigningPublic, Member>, Stor
 }
 
 fn keys(connection: &Connection, sql: &str) -> Result<BTreeSet<SigningPublic>, StorageFault> {
-    let mut statement = connection.prepare(sql).map_err(fault)?;
-    let found = statement
-        .query_map([], |row| row.get(0).map(signing))
-        .and_then(Iterator::collect::<rusqlite::Result<_>>)
-        .map_err(fault)?;
-    Ok(found)
-}
-
-fn rows<A: FromSql, B: FromSql>(
-    connection: &Connection,
-    sql: &str,
-) -> Result<Vec<(A, B)>, StorageFault> {
-    let mut statement = connection.prepare(sql).map_err(fault)?;
-    let found = statement
-        .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))
-        .and_then(Iterator::collect::<rusqlite::Result<_>>)
-        .map_err(fault)?;
-    Ok(found)
+    let found = connection.tuples(sql)?;
+    Ok(found.into_iter().map(|(key,)| signing(key)).collect())
 }
 
 fn signing(key: [u8; 32]) -> SigningPublic {

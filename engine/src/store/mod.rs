@@ -21,6 +21,7 @@ mod history;
 mod issues;
 mod log;
 mod membership;
+mod query;
 mod reset;
 mod restore;
 mod runs;
@@ -46,6 +47,7 @@ pub(crate) use self::backup::{BackupHead, HistoryWriter, NotTaken, TIME_MS_MAX};
 use self::encrypted::key_text;
 use self::encrypted::{configure, connect, integer, number};
 pub(crate) use self::fault::{OpenFault, fault, io_fault};
+pub(crate) use self::query::Queries;
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
 use crate::core::error::StorageFault;
@@ -108,28 +110,22 @@ impl Store {
 
     /// Which identity is in use.
     pub(crate) fn identity(&self) -> Result<IdentityId, StorageFault> {
-        self.connection
-            .query_row("SELECT identity FROM device", [], |row| row.get(0))
-            .map(IdentityId::from_bytes)
-            .map_err(fault)
+        let identity = self.connection.value("SELECT identity FROM device", [])?;
+        Ok(IdentityId::from_bytes(identity))
     }
 
     /// The relay of the group.
     pub(crate) fn relay(&self) -> Result<Option<RelayAddress>, StorageFault> {
-        let text: Option<String> = self
-            .connection
-            .query_row("SELECT relay FROM device", [], |row| row.get(0))
-            .map_err(fault)?;
+        let sql = "SELECT relay FROM device";
+        let text: Option<String> = self.connection.value(sql, [])?;
         text.map(|text| RelayAddress::parse(&text).map_err(|_| StorageFault::Damaged))
             .transpose()
     }
 
     /// Where the relay of the group was found, if that isn't at its address.
     pub(crate) fn relay_found(&self) -> Result<Option<RelayAddress>, StorageFault> {
-        let text: Option<String> = self
-            .connection
-            .query_row("SELECT relay_found FROM device", [], |row| row.get(0))
-            .map_err(fault)?;
+        let sql = "SELECT relay_found FROM device";
+        let text: Option<String> = self.connection.value(sql, [])?;
         // One that can't be read is found again, if need be.
         Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
     }

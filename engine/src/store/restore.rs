@@ -1,6 +1,6 @@
 //! Reads back everything that the machine needs to go on.
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::Connection;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::SignedManifest;
@@ -9,7 +9,7 @@ use sealpost_protocol::token::PairingSecret;
 
 use super::apply::{KIND_GROUP_MANIFEST, KIND_PAIR, KIND_REVOKE, KIND_SYNC};
 use super::fault::fault;
-use super::{Store, membership, number};
+use super::{Queries as _, Store, membership, number};
 use crate::core::error::StorageFault;
 use crate::core::group_name::GroupName;
 use crate::core::issue::SendFailure;
@@ -33,9 +33,7 @@ impl Store {
                 |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
             )
             .map_err(fault)?;
-        let was_member = connection
-            .query_row("SELECT was_member FROM device", [], |row| row.get(0))
-            .map_err(fault)?;
+        let was_member = connection.value("SELECT was_member FROM device", [])?;
         let (group_name, gave_name) = group_name(connection)?;
         let phase = Phase::from_code(&phase).ok_or(StorageFault::Damaged)?;
         let membership = match phase {
@@ -79,35 +77,24 @@ fn group_name(connection: &Connection) -> Result<(Option<GroupName>, bool), Stor
 }
 
 fn join(connection: &Connection) -> Result<Option<JoinRecord>, StorageFault> {
-    connection
-        .query_row(
-            "SELECT admitter_noise, admitter_signing, secret, confirmed, refused, refusal
-             FROM pending_join",
-            [],
-            |row| {
-                Ok(JoinRecord {
-                    admitter: device_keys(row.get(0)?, row.get(1)?),
-                    secret: PairingSecret::from_bytes(row.get(2)?),
-                    confirmed: row.get(3)?,
-                    is_refused: row.get(4)?,
-                    refusal: row
-                        .get::<_, Option<u32>>(5)?
-                        .map(RefusalReason::from_number),
-                })
-            },
-        )
-        .optional()
-        .map_err(fault)
+    let sql = "SELECT admitter_noise, admitter_signing, secret, confirmed, refused, refusal
+         FROM pending_join";
+    connection.first(sql, [], |row| {
+        Ok(JoinRecord {
+            admitter: device_keys(row.get(0)?, row.get(1)?),
+            secret: PairingSecret::from_bytes(row.get(2)?),
+            confirmed: row.get(3)?,
+            is_refused: row.get(4)?,
+            refusal: row
+                .get::<_, Option<u32>>(5)?
+                .map(RefusalReason::from_number),
+        })
+    })
 }
 
 fn buffered(connection: &Connection) -> Result<Vec<BufferedManifest>, StorageFault> {
-    let mut statement = connection
-        .prepare("SELECT author, encoded FROM buffered_manifest ORDER BY place")
-        .map_err(fault)?;
-    let found = statement
-        .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))
-        .and_then(Iterator::collect::<rusqlite::Result<Vec<([u8; 32], Vec<u8>)>>>)
-        .map_err(fault)?;
+    let found =
+        connection.tuples("SELECT author, encoded FROM buffered_manifest ORDER BY place")?;
     let manifest = |(author, encoded): ([u8; 32], Vec<u8>)| {
         let manifest = SignedManifest::decode(&encoded).map_err(|_| StorageFault::Damaged)?;
         Ok(BufferedManifest {
@@ -119,28 +106,21 @@ fn buffered(connection: &Connection) -> Result<Vec<BufferedManifest>, StorageFau
 }
 
 fn outbox_messages(connection: &Connection) -> Result<Vec<OutboxMessage>, StorageFault> {
-    let mut statement = connection
-        .prepare(
-            "SELECT sequence, kind, sent_at_ms, first, reported FROM outbox_message ORDER BY 1",
-        )
-        .map_err(fault)?;
-    let mut rows = statement.query([]).map_err(fault)?;
-    let mut found = Vec::new();
-    while let Some(row) = rows.next().map_err(fault)? {
+    let sql = "SELECT sequence, kind, sent_at_ms, first, reported FROM outbox_message ORDER BY 1";
+    connection.all(sql, [], |row| {
         let (kind, sent_at): (u8, i64) = (row.get(1).map_err(fault)?, row.get(2).map_err(fault)?);
         let first: Option<[u8; 32]> = row.get(3).map_err(fault)?;
         let reported: String = row.get(4).map_err(fault)?;
         let reported = reported.split_whitespace().map(SendFailure::from_code);
-        found.push(OutboxMessage {
+        Ok(OutboxMessage {
             sequence: number(row.get(0).map_err(fault)?)?,
             kind: outbox_kind(kind, sent_at)?,
             first: first.map(NoisePublic::from_bytes),
             reported: reported
                 .collect::<Option<_>>()
                 .ok_or(StorageFault::Damaged)?,
-        });
-    }
-    Ok(found)
+        })
+    })
 }
 
 fn outbox_kind(kind: u8, sent_at: i64) -> Result<OutboxKind, StorageFault> {
@@ -156,37 +136,21 @@ fn outbox_kind(kind: u8, sent_at: i64) -> Result<OutboxKind, StorageFault> {
 }
 
 fn outbox_entries(connection: &Connection) -> Result<Vec<OutboxEntry>, StorageFault> {
-    let mut statement = connection
-        .prepare(
-            "SELECT sequence, recipient_noise, recipient_signing FROM outbox_entry ORDER BY 1, 2",
-        )
-        .map_err(fault)?;
-    let found = statement
-        .query_map([], |row| {
-            Ok((row.get(0)?, device_keys(row.get(1)?, row.get(2)?)))
-        })
-        .and_then(Iterator::collect::<rusqlite::Result<Vec<(i64, DeviceKeys)>>>)
-        .map_err(fault)?;
-    let entry = |(sequence, recipient)| {
+    let sql = "SELECT sequence, recipient_noise, recipient_signing FROM outbox_entry ORDER BY 1, 2";
+    let found = connection.tuples(sql)?;
+    let entry = |(sequence, noise, signing)| {
         Ok(OutboxEntry {
             sequence: number(sequence)?,
-            recipient,
+            recipient: device_keys(noise, signing),
         })
     };
     found.into_iter().map(entry).collect()
 }
 
 fn held(connection: &Connection) -> Result<Vec<HeldBlob>, StorageFault> {
-    let mut statement = connection
-        .prepare("SELECT digest, version, place, first_seen_ms FROM held_blob ORDER BY place")
-        .map_err(fault)?;
-    let found = statement
-        .query_map([], |row| {
-            Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?))
-        })
-        .and_then(Iterator::collect::<rusqlite::Result<Vec<([u8; 32], u32, i64, i64)>>>)
-        .map_err(fault)?;
-    found
+    let sql = "SELECT digest, version, place, first_seen_ms FROM held_blob ORDER BY place";
+    connection
+        .tuples(sql)?
         .into_iter()
         .map(|(digest, version, order, first_seen)| {
             let (order, first_seen_ms) = (number(order)?, number(first_seen)?);

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::Store;
-use super::fault::fault;
+use super::{Queries as _, Store};
 use crate::core::error::StorageFault;
 use crate::core::run_marker::RunMarker;
 
@@ -14,25 +13,19 @@ const RUNS_MAX: i64 = 4_096;
 impl Store {
     /// The runs that were made on this store.
     pub(crate) fn runs(&self) -> Result<BTreeSet<RunMarker>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare("SELECT marker FROM run")
-            .map_err(fault)?;
-        let found = statement
-            .query_map([], |row| row.get(0).map(RunMarker::from_bytes))
-            .and_then(Iterator::collect);
-        found.map_err(fault)
+        let rows = self.connection.tuples("SELECT marker FROM run")?;
+        Ok(rows
+            .into_iter()
+            .map(|(marker,)| RunMarker::from_bytes(marker))
+            .collect())
     }
 
     /// Notes a run. Durable on return.
     pub(crate) fn add_run(&self, run: &RunMarker) -> Result<(), StorageFault> {
-        self.connection
-            .execute("INSERT INTO run (marker) VALUES (?1)", [run.as_bytes()])
-            .map_err(fault)?;
+        let sql = "INSERT INTO run (marker) VALUES (?1)";
+        self.connection.run(sql, [run.as_bytes()])?;
         let oldest = self.connection.last_insert_rowid().saturating_sub(RUNS_MAX);
-        self.connection
-            .execute("DELETE FROM run WHERE place <= ?1", [oldest])
-            .map(drop)
-            .map_err(fault)
+        let sql = "DELETE FROM run WHERE place <= ?1";
+        self.connection.run(sql, [oldest]).map(drop)
     }
 }

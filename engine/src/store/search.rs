@@ -15,7 +15,7 @@ use rusqlite::{Row, params};
 
 use super::fault::fault;
 use super::history::{COLUMNS, read_message};
-use super::{Store, integer, number};
+use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::folding::Folded;
 use crate::history::{Content, PAGE_ROWS_MAX, SearchHit, StoredMessage};
@@ -221,18 +221,10 @@ impl Store {
         before: i64,
         limit: usize,
     ) -> Result<Option<Found>, StorageFault> {
-        let indexed: i64 = self
-            .connection
-            .prepare_cached("SELECT coalesce(max(id), 0) FROM search_docsize")
-            .and_then(|mut statement| statement.query_row([], |row| row.get(0)))
-            .map_err(fault)?;
-        let is_any: bool = self
-            .connection
-            .prepare_cached(
-                "SELECT EXISTS (SELECT 1 FROM message WHERE position > ?1 AND position < ?2)",
-            )
-            .and_then(|mut statement| statement.query_row([indexed, before], |row| row.get(0)))
-            .map_err(fault)?;
+        let sql = "SELECT coalesce(max(id), 0) FROM search_docsize";
+        let indexed: i64 = self.connection.value(sql, [])?;
+        let sql = "SELECT EXISTS (SELECT 1 FROM message WHERE position > ?1 AND position < ?2)";
+        let is_any: bool = self.connection.value(sql, [indexed, before])?;
         if !is_any {
             return Ok(None);
         }

@@ -21,7 +21,7 @@ use sealpost_protocol::name::DeviceName;
 
 use super::apply::Applied;
 use super::fault::{fault, io_fault};
-use super::{Store, integer, number};
+use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::core::event::Member;
 use crate::core::message::NewMessage;
@@ -44,24 +44,21 @@ impl Store {
         }
         // First: of a write that fails it isn't known whether it is there.
         self.has_left = true;
-        self.connection
-            .prepare_cached(
-                "INSERT INTO sent (sequence, id, author, name, app_id, at_ms, recipients, body)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
-            )
-            .and_then(|mut statement| {
-                statement.execute(params![
-                    integer(sequence),
-                    row.id.as_bytes(),
-                    author.as_bytes(),
-                    row.author_name.as_str(),
-                    row.app_id,
-                    integer(row.sent_at_ms),
-                    recipients,
-                    row.body,
-                ])
-            })
-            .map_err(fault)?;
+        let sql = "INSERT INTO sent (sequence, id, author, name, app_id, at_ms, recipients, body)
+                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
+        self.connection.run(
+            sql,
+            params![
+                integer(sequence),
+                row.id.as_bytes(),
+                author.as_bytes(),
+                row.author_name.as_str(),
+                row.app_id,
+                integer(row.sent_at_ms),
+                recipients,
+                row.body,
+            ],
+        )?;
         Ok(true)
     }
 
@@ -134,19 +131,9 @@ impl Store {
     }
 
     fn sends_left(&self) -> Result<Vec<(u64, NewMessage)>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare_cached(
-                "SELECT sequence, id, author, name, app_id, at_ms, recipients, body
-                 FROM sent ORDER BY sequence",
-            )
-            .map_err(fault)?;
-        let mut rows = statement.query([]).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read(row)?);
-        }
-        Ok(found)
+        let sql = "SELECT sequence, id, author, name, app_id, at_ms, recipients, body
+                 FROM sent ORDER BY sequence";
+        self.connection.all(sql, [], read)
     }
 
     /// Whether a commit returns only once it is on the disk.

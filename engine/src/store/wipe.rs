@@ -9,7 +9,7 @@
 use rusqlite::{Transaction, params};
 
 use super::fault::fault;
-use super::{Store, membership};
+use super::{Queries as _, Store, membership};
 use crate::core::error::StorageFault;
 use crate::core::message::DeliveryState;
 
@@ -86,13 +86,10 @@ impl Store {
     }
 
     fn outboxes_aside(&self) -> Result<Vec<String>, StorageFault> {
+        let sql = "SELECT name FROM sqlite_master
+             WHERE type = 'table' AND name GLOB 'outbox_message_aside_*' ORDER BY name";
         self.connection
-            .prepare_cached(
-                "SELECT name FROM sqlite_master
-                 WHERE type = 'table' AND name GLOB 'outbox_message_aside_*' ORDER BY name",
-            )
-            .and_then(|mut statement| statement.query_map([], |row| row.get(0))?.collect())
-            .map_err(fault)
+            .all(sql, [], |row| row.get(0).map_err(fault))
     }
 
     /// The copies go with their messages.
@@ -101,11 +98,7 @@ impl Store {
             "DELETE FROM {messages} WHERE sequence IN
                  (SELECT sequence FROM {messages} LIMIT {MESSAGES_AT_ONCE})"
         );
-        let removed = self
-            .connection
-            .prepare_cached(&sql)
-            .and_then(|mut statement| statement.execute([]))
-            .map_err(fault)?;
+        let removed = self.connection.run(&sql, [])?;
         if removed > 0 {
             return Ok(());
         }
@@ -123,29 +116,22 @@ impl Store {
     /// Writes down of the next messages what reading them says already: that they wait no more.
     /// Returns whether that was all.
     pub(super) fn withdraw_step(&self) -> Result<bool, StorageFault> {
-        let marked: bool = self
-            .connection
-            .prepare_cached("SELECT withdrawn_to > 0 FROM device")
-            .and_then(|mut statement| statement.query_row([], |row| row.get(0)))
-            .map_err(fault)?;
+        let sql = "SELECT withdrawn_to > 0 FROM device";
+        let marked: bool = self.connection.value(sql, [])?;
         if !marked {
             return Ok(true);
         }
         let withdrawn = DeliveryState::Withdrawn.code();
-        let changed = self
-            .connection
-            .prepare_cached(
-                "UPDATE delivery SET state = ?1 WHERE (position, member) IN
+        let sql = "UPDATE delivery SET state = ?1 WHERE (position, member) IN
                      (SELECT position, member FROM delivery
                       WHERE state = 'waiting' AND position <= (SELECT withdrawn_to FROM device)
-                      LIMIT ?2)",
-            )
-            .and_then(|mut statement| statement.execute(params![withdrawn, DELIVERIES_AT_ONCE]))
-            .map_err(fault)?;
+                      LIMIT ?2)";
+        let changed = self
+            .connection
+            .run(sql, params![withdrawn, DELIVERIES_AT_ONCE])?;
         if changed == 0 {
-            self.connection
-                .execute("UPDATE device SET withdrawn_to = 0", [])
-                .map_err(fault)?;
+            let sql = "UPDATE device SET withdrawn_to = 0";
+            self.connection.run(sql, [])?;
         }
         Ok(false)
     }

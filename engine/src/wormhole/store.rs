@@ -22,7 +22,7 @@ use rusqlite::Connection;
 
 pub(super) use self::apply::{Batch, Of};
 pub(super) use self::read::{Amount, WormholeRecord};
-use crate::store::{OpenFault, encrypted, fault};
+use crate::store::{OpenFault, encrypted};
 
 #[cfg(doc)]
 use crate::core::wormhole::WormholeChange;
@@ -48,18 +48,6 @@ impl WormholeStore {
     pub(super) fn open(path: &Path, key: &[u8; 32]) -> Result<Self, OpenFault> {
         let connection = encrypted::open_migrated(path, key, &MIGRATIONS)?;
         Ok(Self { connection })
-    }
-
-    /// Moves the log into the file, which is overwritten where rows were deleted, and leaves
-    /// the log empty: nothing of a seed that is gone stays behind. If that fails now, closing
-    /// does it.
-    pub(super) fn truncate_log(&self) {
-        let checkpoint = "PRAGMA wal_checkpoint(TRUNCATE)";
-        let done = self.connection.query_row(checkpoint, [], |_| Ok(()));
-        if let Err(error) = done {
-            let fault = fault(error);
-            tracing::debug!(%fault, "the log of the wormholes stays for now");
-        }
     }
 }
 

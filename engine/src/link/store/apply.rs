@@ -12,7 +12,7 @@ use crate::core::link::{
 };
 use crate::link::name::LinkName;
 use crate::store::encrypted::integer;
-use crate::store::fault;
+use crate::store::{Queries as _, fault};
 
 /// The link that changes are about.
 #[derive(Clone)]
@@ -68,21 +68,9 @@ impl LinkStore {
         let position = writing.position;
         transaction.commit().map_err(fault)?;
         if changes.contains(&LinkChange::Forgotten) {
-            self.truncate_log();
+            self.connection.truncate_wal();
         }
         Ok(position)
-    }
-
-    /// Moves the log into the file, which is overwritten where rows were deleted, and leaves
-    /// the log empty: nothing of a key that is gone stays behind. If that fails now, closing
-    /// does it.
-    pub(in crate::link) fn truncate_log(&self) {
-        let checkpoint = "PRAGMA wal_checkpoint(TRUNCATE)";
-        let done = self.connection.query_row(checkpoint, [], |_| Ok(()));
-        if let Err(error) = done {
-            let fault = fault(error);
-            tracing::debug!(%fault, "the log of the links stays for now");
-        }
     }
 }
 

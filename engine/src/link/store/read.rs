@@ -12,7 +12,7 @@ use crate::core::link::{
 use crate::link::info::{Arrived, LinkContent, LinkProgress, SentRow};
 use crate::link::name::LinkName;
 use crate::store::encrypted::{integer, number};
-use crate::store::fault;
+use crate::store::{Queries as _, fault};
 
 pub(super) const ROLE_A: u8 = 1;
 pub(super) const ROLE_B: u8 = 2;
@@ -41,7 +41,7 @@ type Read<T> = Result<T, StorageFault>;
 impl LinkStore {
     /// Every link, oldest first.
     pub(in crate::link) fn links(&self) -> Read<Vec<LinkRecord>> {
-        self.all(
+        self.connection.all(
             "SELECT position, name, role, relay, peer_name, made_at_ms, key, id, last_received,
                  received_in, floor, is_established, unconfirmed_since_ms, lost_since_ms,
                  last_contact_ms, passed_over, passed_over_ms
@@ -56,13 +56,13 @@ impl LinkStore {
         let Some((key, id)) = link.secret.clone() else {
             return Ok(None);
         };
-        let outbox = self.all(
+        let outbox = self.connection.all(
             "SELECT id, position, collapse, body, queued_ms, sequence, created_ms
              FROM outbox WHERE link = ?1 ORDER BY position",
             [link.position],
             outbox_row,
         )?;
-        let accepted = self.all(
+        let accepted = self.connection.all(
             "SELECT id FROM accepted WHERE link = ?1 ORDER BY position",
             [link.position],
             |row| Ok(PayloadId::from_bytes(row.get(0).map_err(fault)?)),
@@ -84,7 +84,7 @@ impl LinkStore {
         after: u64,
         limit: usize,
     ) -> Read<Vec<Arrived>> {
-        self.all(
+        self.connection.all(
             "SELECT position, id, collapse, body, ts_ms FROM arrived
              WHERE link = ?1 AND position > ?2 ORDER BY position LIMIT ?3",
             params![
@@ -106,9 +106,8 @@ impl LinkStore {
 
     /// How much arrived and wasn't handled.
     pub(in crate::link) fn arrived_count(&self, link: i64) -> Read<u64> {
-        let count = "SELECT count(*) FROM arrived WHERE link = ?1";
-        let count = self.connection.query_row(count, [link], |row| row.get(0));
-        number(count.map_err(fault)?)
+        let sql = "SELECT count(*) FROM arrived WHERE link = ?1";
+        number(self.connection.value(sql, [link])?)
     }
 
     /// Forgets what was handled. Returns whether it was there.
@@ -121,13 +120,13 @@ impl LinkStore {
 
     /// What was sent and isn't acknowledged, and what failed, oldest first.
     pub(in crate::link) fn sent(&self, link: i64) -> Read<Vec<SentRow>> {
-        let rows = self.all(
+        let rows = self.connection.all(
             "SELECT id, position, collapse, body, queued_ms, sequence, created_ms
              FROM outbox WHERE link = ?1 ORDER BY position",
             [link],
             outbox_row,
         )?;
-        let mut sent = self.all(
+        let mut sent = self.connection.all(
             "SELECT id, collapse, body, queued_ms, reason FROM failed WHERE link = ?1
              ORDER BY queued_ms, id",
             [link],
@@ -168,13 +167,13 @@ impl LinkStore {
     /// Forgets what is left of a link.
     pub(in crate::link) fn remove_link(&self, link: i64) -> Read<bool> {
         let is_gone = self.change("DELETE FROM link WHERE position = ?1", [link])?;
-        self.truncate_log();
+        self.connection.truncate_wal();
         Ok(is_gone)
     }
 
     /// The mailboxes that are to be erased, oldest first.
     pub(in crate::link) fn erasing(&self) -> Read<Vec<EraseRecord>> {
-        self.all(
+        self.connection.all(
             "SELECT relay, mailbox, token, queued_ms, bye_direction, bye_sequence, bye_envelope
              FROM erase ORDER BY position",
             [],
@@ -196,27 +195,9 @@ impl LinkStore {
         )
     }
 
+    /// Runs a statement and returns whether it changed a row.
     fn change(&self, sql: &str, with: impl rusqlite::Params) -> Read<bool> {
-        let changed = self
-            .connection
-            .prepare_cached(sql)
-            .and_then(|mut statement| statement.execute(with));
-        changed.map(|rows| rows > 0).map_err(fault)
-    }
-
-    fn all<T>(
-        &self,
-        sql: &str,
-        with: impl rusqlite::Params,
-        read: impl Fn(&Row<'_>) -> Read<T>,
-    ) -> Read<Vec<T>> {
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
-        let mut rows = statement.query(with).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read(row)?);
-        }
-        Ok(found)
+        Ok(self.connection.run(sql, with)? > 0)
     }
 }
 

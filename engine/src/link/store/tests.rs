@@ -16,6 +16,7 @@ use crate::core::link::{
 };
 use crate::link::info::{LinkContent, LinkProgress};
 use crate::link::name::LinkName;
+use crate::store::Queries as _;
 
 const KEY: [u8; 32] = [7; 32];
 /// The link's own key, to be looked for in the file.
@@ -253,7 +254,7 @@ fn key_rows(store: &LinkStore) -> i64 {
 fn nothing_of_a_link_can_be_read_in_the_file() {
     let folder = Folder::new();
     let (store, _) = with_link(&folder);
-    store.truncate_log();
+    store.connection.truncate_wal();
     drop(store);
     let bytes = folder.bytes();
     for secret in [&LINK_KEY[..], b"Desk", b"192.0.2.1", b"CREATE TABLE"] {

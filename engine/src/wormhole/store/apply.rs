@@ -6,7 +6,7 @@ use super::WormholeStore;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeRow};
 use crate::store::encrypted::integer;
-use crate::store::fault;
+use crate::store::{Queries as _, fault};
 use crate::wormhole::name::WormholeName;
 
 /// The wormhole that changes are about.
@@ -55,7 +55,7 @@ impl WormholeStore {
         transaction.commit().map_err(fault)?;
         let mut changes = batches.iter().flat_map(|batch| &batch.changes);
         if changes.any(|change| *change == WormholeChange::Removed) {
-            self.truncate_log();
+            self.connection.truncate_wal();
         }
         Ok(Some(position))
     }

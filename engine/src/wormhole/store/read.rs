@@ -11,7 +11,7 @@ use super::{Of, WormholeStore};
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeEnd, WormholeMessage, WormholeRow, WormholeSnapshot};
 use crate::store::encrypted::{integer, number};
-use crate::store::fault;
+use crate::store::{Queries as _, fault};
 use crate::wormhole::info::WormholeArrived;
 use crate::wormhole::name::WormholeName;
 
@@ -43,7 +43,7 @@ type Read<T> = Result<T, StorageFault>;
 impl WormholeStore {
     /// Every wormhole, oldest first.
     pub(in crate::wormhole) fn wormholes(&self) -> Read<Vec<WormholeRecord>> {
-        self.all(
+        self.connection.all(
             "SELECT position, name, relay, own_name, made_at_ms, peer_name, ended, untaken, missed
              FROM wormhole ORDER BY position",
             [],
@@ -53,7 +53,7 @@ impl WormholeStore {
 
     /// The machines of a wormhole: of its code, of itself, or of both.
     pub(in crate::wormhole) fn mailboxes(&self, wormhole: i64) -> Read<Vec<MailboxRecord>> {
-        let rows = self.all(
+        let rows = self.connection.all(
             "SELECT position, is_lasting, deadline_ms, app, side, pake, nameplate, code, mailbox,
                  key, is_confirmed, is_released, next_seqnum, next_number, echoed, peer, done,
                  expected, heard_ms, ending_since_ms, end, sent_below
@@ -63,7 +63,7 @@ impl WormholeStore {
         )?;
         let mut records = Vec::new();
         for (position, is_lasting, deadline_ms, row) in rows {
-            let outbox = self.all(
+            let outbox = self.connection.all(
                 "SELECT seqnum, phase, body FROM outbox WHERE mailbox = ?1 ORDER BY seqnum",
                 [position],
                 message,
@@ -119,7 +119,7 @@ impl WormholeStore {
 
     /// Forgets what was handled, up to a number. Returns how much that was.
     pub(in crate::wormhole) fn handled(&self, wormhole: i64, through: u64) -> Read<usize> {
-        self.change(
+        self.connection.run(
             "DELETE FROM arrived WHERE wormhole = ?1 AND number <= ?2",
             params![wormhole, integer(through)],
         )
@@ -127,7 +127,7 @@ impl WormholeStore {
 
     /// So many are still to be said to be lost.
     pub(in crate::wormhole) fn set_missed(&self, wormhole: i64, missed: u64) -> Read<usize> {
-        self.change(
+        self.connection.run(
             "UPDATE wormhole SET missed = ?2 WHERE position = ?1",
             params![wormhole, integer(missed)],
         )
@@ -135,7 +135,7 @@ impl WormholeStore {
 
     /// The relay of a wormhole is reached under another address.
     pub(in crate::wormhole) fn move_to(&self, wormhole: i64, relay: &str) -> Read<usize> {
-        self.change(
+        self.connection.run(
             "UPDATE wormhole SET relay = ?2 WHERE position = ?1",
             params![wormhole, relay],
         )
@@ -143,31 +143,10 @@ impl WormholeStore {
 
     /// Forgets a wormhole, with everything.
     pub(in crate::wormhole) fn remove(&self, wormhole: i64) -> Read<usize> {
-        let removed = self.change("DELETE FROM wormhole WHERE position = ?1", [wormhole])?;
-        self.truncate_log();
+        let sql = "DELETE FROM wormhole WHERE position = ?1";
+        let removed = self.connection.run(sql, [wormhole])?;
+        self.connection.truncate_wal();
         Ok(removed)
-    }
-
-    fn change(&self, sql: &str, with: impl rusqlite::Params) -> Read<usize> {
-        self.connection
-            .prepare_cached(sql)
-            .and_then(|mut statement| statement.execute(with))
-            .map_err(fault)
-    }
-
-    fn all<T>(
-        &self,
-        sql: &str,
-        with: impl rusqlite::Params,
-        read: impl Fn(&Row<'_>) -> Read<T>,
-    ) -> Read<Vec<T>> {
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
-        let mut rows = statement.query(with).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read(row)?);
-        }
-        Ok(found)
     }
 }
 

@@ -11,6 +11,7 @@ use zeroize::Zeroizing;
 use super::*;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeMessage, WormholeRow};
+use crate::store::Queries as _;
 use crate::wormhole::name::WormholeName;
 
 const KEY: [u8; 32] = [7; 32];
@@ -173,7 +174,7 @@ fn nothing_can_be_read_in_the_file_and_of_what_is_over_nothing_stays() {
     let folder = tempfile::tempdir().unwrap();
     let path = path(folder.path());
     let (store, of) = filled(&path);
-    store.truncate_log();
+    store.connection.truncate_wal();
     let file = std::fs::read(&path).unwrap();
     for secret in [&SEED[..], b"text 1", b"Bert", b"127.0.0.1"] {
         assert!(!file.windows(secret.len()).any(|bytes| bytes == secret));
