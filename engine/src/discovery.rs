@@ -13,7 +13,6 @@ mod ear;
 mod finder;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -158,11 +157,7 @@ impl Drop for Wish {
     }
 }
 
-impl fmt::Debug for Wish {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Wish")
-    }
-}
+redacted_debug!(Wish);
 
 /// Ends the ear with its last owner.
 #[derive(Default)]
@@ -287,11 +282,7 @@ impl Discovery {
     }
 }
 
-impl fmt::Debug for Discovery {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Discovery")
-    }
-}
+redacted_debug!(Discovery);
 
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,6 @@
 //! - a handler or listener may call the engine without a deadlock.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::sync::Arc;
 
 use sealpost_protocol::control_message::RefusalReason;
@@ -74,11 +73,7 @@ pub struct LeavingWarning {
     pub until_ms: u64,
 }
 
-impl fmt::Debug for LeavingWarning {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("LeavingWarning(..)")
-    }
-}
+redacted_debug!(LeavingWarning(..));
 
 /// One group on this device. Cheap to clone; clones share the group.
 ///
@@ -679,8 +674,4 @@ impl Engine {
     }
 }
 
-impl fmt::Debug for Engine {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Engine")
-    }
-}
+redacted_debug!(Engine);

@@ -3,7 +3,6 @@
 //! Owns the value types of the queries. The rows themselves are the store's; what becomes a
 //! row is the core's decision.
 
-use std::fmt;
 use std::ops::Range;
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
@@ -32,11 +31,7 @@ pub struct SearchHit {
     pub places: Vec<Range<usize>>,
 }
 
-impl fmt::Debug for SearchHit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("SearchHit(..)")
-    }
-}
+redacted_debug!(SearchHit(..));
 
 /// One message of a group's history.
 #[derive(Clone, PartialEq, Eq)]
@@ -233,20 +228,8 @@ pub struct StoredIssue {
     pub issue: DeliveryIssue,
 }
 
-impl fmt::Debug for StoredMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("StoredMessage(..)")
-    }
-}
+redacted_debug!(StoredMessage(..));
 
-impl fmt::Debug for Content {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Content(..)")
-    }
-}
+redacted_debug!(Content(..));
 
-impl fmt::Debug for Delivery {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Delivery(..)")
-    }
-}
+redacted_debug!(Delivery(..));

@@ -11,6 +11,9 @@
 //!
 //! Never logs a name, a key, an address, an id that lasts, or a text, at any level.
 
+#[macro_use]
+mod redact;
+
 mod actor;
 pub mod backup;
 pub mod clock;

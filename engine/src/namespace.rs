@@ -4,8 +4,6 @@
 //! by this program, carries nothing of the group it stands for, and is safe as part of a
 //! file name on every platform.
 
-use std::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 
 /// Longest namespace, in bytes.
@@ -69,11 +67,7 @@ impl Namespace {
     }
 }
 
-impl fmt::Debug for Namespace {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Namespace")
-    }
-}
+redacted_debug!(Namespace);
 
 #[cfg(test)]
 mod tests {

@@ -19,7 +19,6 @@ pub(crate) mod restore;
 pub(crate) mod settings;
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Seek, Write};
 use std::path::{Path, PathBuf};
@@ -84,11 +83,7 @@ impl ProfileId {
     }
 }
 
-impl fmt::Debug for ProfileId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ProfileId")
-    }
-}
+redacted_debug!(ProfileId);
 
 /// Which key store a profile uses. The person chose it; nothing falls back by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -406,11 +401,7 @@ impl Profile {
     }
 }
 
-impl fmt::Debug for Profile {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Profile")
-    }
-}
+redacted_debug!(Profile);
 
 /// The file of the database of `namespace` in the profile directory `directory`.
 #[must_use]

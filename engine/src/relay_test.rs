@@ -23,7 +23,6 @@ mod program;
 mod web;
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -152,11 +151,7 @@ impl RelayExam {
     }
 }
 
-impl fmt::Debug for RelayExam {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("RelayExam")
-    }
-}
+redacted_debug!(RelayExam);
 
 /// Tests a relay and tells each step as it begins and ends. Dropping the future ends it.
 ///

@@ -1,7 +1,5 @@
 //! The handle that ends a registration.
 
-use std::fmt;
-
 /// A registered handler or listener. Dropping it changes nothing; [`Self::cancel`] ends it.
 pub struct Subscription(Box<dyn FnOnce() + Send + Sync>);
 
@@ -17,8 +15,4 @@ impl Subscription {
     }
 }
 
-impl fmt::Debug for Subscription {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Subscription")
-    }
-}
+redacted_debug!(Subscription);

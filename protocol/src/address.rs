@@ -7,7 +7,6 @@
 //! at its end, an IPv4 or an IPv6 address in its usual form, without brackets; one of a single
 //! link (`fe80::1%eth0`) may name the interface on which it counts; neither port is zero.
 
-use core::fmt;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use thiserror::Error;
@@ -159,11 +158,7 @@ impl RelayAddress {
     }
 }
 
-impl fmt::Debug for RelayAddress {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("RelayAddress")
-    }
-}
+redacted_debug!(RelayAddress);
 
 /// Which part of an address is wrong.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

@@ -7,8 +7,6 @@
 //!
 //! Invariants: no port is zero; the key isn't of low order; the name is cleaned.
 
-use core::fmt;
-
 use thiserror::Error;
 
 use crate::key::NoisePublic;
@@ -219,11 +217,7 @@ impl Announcement {
     }
 }
 
-impl fmt::Debug for Announcement {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Announcement")
-    }
-}
+redacted_debug!(Announcement);
 
 /// The ports that are announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -132,13 +132,7 @@ impl AppMessage {
     }
 }
 
-impl fmt::Debug for AppMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("AppMessage")
-            .field("kind", &self.kind)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(AppMessage { kind });
 
 impl fmt::Debug for AppMessageKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -223,13 +223,7 @@ impl OpenedEnvelope {
     }
 }
 
-impl fmt::Debug for OpenedEnvelope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("OpenedEnvelope")
-            .field("tag", &self.tag)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(OpenedEnvelope { tag });
 
 /// Why an Envelope of the current version can't be opened.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

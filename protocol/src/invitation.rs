@@ -11,8 +11,6 @@
 
 mod extraction;
 
-use core::fmt;
-
 use thiserror::Error;
 use unicode_properties::{GeneralCategory, UnicodeGeneralCategory as _};
 use zeroize::Zeroizing;
@@ -80,11 +78,7 @@ impl Invitation {
     }
 }
 
-impl fmt::Debug for Invitation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Invitation")
-    }
-}
+redacted_debug!(Invitation);
 
 /// Which part of an invitation is wrong.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

@@ -6,8 +6,6 @@
 //! Invariants: a secret is wiped when dropped; `Debug` prints a fixed word; comparing secrets
 //! takes constant time.
 
-use core::fmt;
-
 use ed25519_dalek::{Signer as _, SigningKey, VerifyingKey};
 use rand_core::{CryptoRng, RngCore};
 use x25519_dalek::{PublicKey, StaticSecret};
@@ -67,11 +65,7 @@ macro_rules! public_key {
             }
         }
 
-        impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        }
+        redacted_debug!($name);
     };
 }
 
@@ -212,11 +206,7 @@ impl MemberId {
     }
 }
 
-impl fmt::Debug for MemberId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("MemberId")
-    }
-}
+redacted_debug!(MemberId);
 
 /// Both private keys of a device.
 #[derive(Clone, Debug, PartialEq, Eq)]

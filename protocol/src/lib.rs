@@ -56,6 +56,9 @@
     )
 )]
 
+#[macro_use]
+mod redact;
+
 mod base64url;
 mod field_reader;
 mod secret;

@@ -3,8 +3,6 @@
 //! Owns its derivation and its text. Both inputs come from inside the ciphertext, so a relay
 //! can't choose them. Apps compare the text and never take it apart. Specification section 3.6.
 
-use core::fmt;
-
 use sha2::{Digest as _, Sha256};
 
 use crate::key::SigningPublic;
@@ -53,11 +51,7 @@ impl MessageId {
     }
 }
 
-impl fmt::Debug for MessageId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("MessageId")
-    }
-}
+redacted_debug!(MessageId);
 
 #[cfg(test)]
 mod tests {

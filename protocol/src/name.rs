@@ -11,8 +11,6 @@
 
 mod words;
 
-use core::fmt;
-
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_properties::{GeneralCategory, GeneralCategoryGroup, UnicodeGeneralCategory as _};
 use unicode_security::confusable_detection::skeleton;
@@ -64,11 +62,7 @@ impl DeviceName {
     }
 }
 
-impl fmt::Debug for DeviceName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("DeviceName")
-    }
-}
+redacted_debug!(DeviceName);
 
 /// Cleans a label of any kind under the rules of a name; `None` where nothing visible is left.
 #[must_use]

@@ -103,17 +103,9 @@ impl PairBody {
     }
 }
 
-impl core::fmt::Debug for Proof {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        f.write_str("Proof")
-    }
-}
+redacted_debug!(Proof);
 
-impl core::fmt::Debug for WireName {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        f.write_str("WireName")
-    }
-}
+redacted_debug!(WireName);
 
 /// Why bytes aren't the body of a `Pair`.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

@@ -6,8 +6,6 @@
 
 pub(crate) mod list;
 
-use core::fmt;
-
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
@@ -42,11 +40,7 @@ impl PairingWords {
     }
 }
 
-impl fmt::Debug for PairingWords {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PairingWords")
-    }
-}
+redacted_debug!(PairingWords);
 
 /// Derives the words of one pairing. Takes about a fifth of a second and 64 MiB.
 ///

@@ -46,11 +46,7 @@ macro_rules! secret_bytes {
 
         impl Eq for $name {}
 
-        impl ::core::fmt::Debug for $name {
-            fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        }
+        redacted_debug!($name);
     };
 }
 

@@ -7,8 +7,6 @@
 //! Invariants: the keys of a token are usable ones; the secret is wiped when dropped; neither
 //! type prints anything of itself.
 
-use core::fmt;
-
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 use zeroize::Zeroizing;
@@ -124,11 +122,7 @@ impl PairingToken {
     }
 }
 
-impl fmt::Debug for PairingToken {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PairingToken")
-    }
-}
+redacted_debug!(PairingToken);
 
 /// Why a text isn't a pairing token.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

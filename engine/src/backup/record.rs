@@ -5,7 +5,6 @@
 //! messages, its issues, its membership history; the end, which counts the groups. Whether
 //! what a field says can be used is checked where it goes into a store.
 
-use std::fmt;
 use std::io::{Read, Write};
 
 use prost::Message as _;
@@ -164,17 +163,15 @@ pub(super) struct EndPart {
     pub(super) groups: u64,
 }
 
-macro_rules! hide {
-    ($($part:ident)*) => {
-        $(impl fmt::Debug for $part {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(concat!(stringify!($part), "(..)"))
-            }
-        })*
-    };
-}
-
-hide!(Record Kind ProfilePart GroupPart MessagePart DeliveryPart IssuePart NotePart EndPart);
+redacted_debug!(Record(..));
+redacted_debug!(Kind(..));
+redacted_debug!(ProfilePart(..));
+redacted_debug!(GroupPart(..));
+redacted_debug!(MessagePart(..));
+redacted_debug!(DeliveryPart(..));
+redacted_debug!(IssuePart(..));
+redacted_debug!(NotePart(..));
+redacted_debug!(EndPart(..));
 
 /// Writes a record.
 pub(super) fn write<W: Write>(to: &mut Sealer<W>, kind: Kind) -> Result<(), BackupError> {

@@ -17,7 +17,6 @@
 //! Spec: 3 to 8 and appendix B; the wipe and its order: 5.6, 5.7.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
@@ -116,13 +115,7 @@ pub enum RestoreError {
     JoinMissing,
 }
 
-impl fmt::Debug for Device {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Device")
-            .field("phase", &self.phase)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Device { phase });
 
 /// Input.
 impl Device {

@@ -3,8 +3,6 @@
 //! Owns the event values and the values that events and queries share: members, join
 //! requests, the state of pairing. Events are told only after the commit they follow from.
 
-use std::fmt;
-
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::manifest;
 use sealpost_protocol::message_id::MessageId;
@@ -143,13 +141,7 @@ pub struct JoinRequest {
     pub looks_like: Option<DeviceName>,
 }
 
-impl fmt::Debug for JoinRequest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("JoinRequest")
-            .field("id", &self.id)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(JoinRequest { id });
 
 /// What pairing looks like at the moment.
 #[derive(Clone, Debug, Default)]
@@ -231,13 +223,7 @@ impl JoinProgress {
     }
 }
 
-impl fmt::Debug for PairingJoin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PairingJoin")
-            .field("confirmed", &self.confirmed)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(PairingJoin { confirmed });
 
 #[cfg(test)]
 mod tests {

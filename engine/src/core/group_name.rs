@@ -6,8 +6,6 @@
 //!
 //! Amendment 15; the bytes: `docs/wire/app-message.md`.
 
-use std::fmt;
-
 use sealpost_protocol::name;
 
 use super::timing::{GROUP_NAME_BYTES_MAX, GROUP_NAME_VERSION_MAX};
@@ -50,11 +48,7 @@ impl GroupName {
     }
 }
 
-impl fmt::Debug for GroupName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("GroupName(..)")
-    }
-}
+redacted_debug!(GroupName(..));
 
 #[cfg(test)]
 mod tests {

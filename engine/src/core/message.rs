@@ -2,8 +2,6 @@
 //!
 //! Owns the value types only. Bodies never appear in `Debug` output.
 
-use std::fmt;
-
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -27,11 +25,7 @@ pub struct Message {
     pub body: Vec<u8>,
 }
 
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Message(..)")
-    }
-}
+redacted_debug!(Message(..));
 
 /// A new row of the message history. The store gives it its position.
 #[derive(Clone, PartialEq, Eq)]
@@ -58,11 +52,7 @@ pub struct NewMessage {
     pub recipients: Vec<Member>,
 }
 
-impl fmt::Debug for NewMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("NewMessage(..)")
-    }
-}
+redacted_debug!(NewMessage(..));
 
 /// What of a message in the history has to be known to delete it or to send it once more.
 #[derive(Clone, PartialEq, Eq)]
@@ -79,11 +69,7 @@ pub struct MessageHandle {
     pub has_left: bool,
 }
 
-impl fmt::Debug for MessageHandle {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("MessageHandle(..)")
-    }
-}
+redacted_debug!(MessageHandle(..));
 
 /// How far an own message got on its way to one recipient. Says only what is known:
 /// nothing tells a sender that a message was received.

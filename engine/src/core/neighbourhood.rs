@@ -10,7 +10,6 @@
 //! that no other key can take, and the one that is called as a relay calls itself always has one.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use sealpost_protocol::address::RelayAddress;
@@ -36,11 +35,7 @@ pub struct FoundRelay {
     pub addresses: Vec<RelayAddress>,
 }
 
-impl fmt::Debug for FoundRelay {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("FoundRelay")
-    }
-}
+redacted_debug!(FoundRelay);
 
 /// An address that was announced, with the interface on which an IPv6 address of one link was
 /// heard.
@@ -59,11 +54,7 @@ pub(crate) struct AnnouncedService {
     pub(crate) addresses: Vec<RelayAddress>,
 }
 
-impl fmt::Debug for AnnouncedService {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("AnnouncedService")
-    }
-}
+redacted_debug!(AnnouncedService);
 
 /// A service that was heard.
 struct Service {

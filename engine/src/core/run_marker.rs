@@ -8,7 +8,6 @@
 //! Never acts on a copy: which of two is to go on, only a person can say.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use rand_core::{CryptoRng, RngCore};
 
@@ -56,11 +55,7 @@ impl RunMarker {
     }
 }
 
-impl fmt::Debug for RunMarker {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("RunMarker")
-    }
-}
+redacted_debug!(RunMarker);
 
 /// What the machine knows of runs of its own.
 #[derive(Default)]

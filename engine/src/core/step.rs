@@ -13,8 +13,6 @@
 //!   Only a run of the handler may start ahead of it ([`super::device::Device::run_ahead`]).
 //! - A change that names an unknown row (already removed) does nothing.
 
-use std::fmt;
-
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
@@ -217,46 +215,13 @@ pub enum Change {
     IdentityReplaced(DeviceSecrets),
 }
 
-impl Change {
-    /// What kind of write it is, without what it writes.
-    const fn name(&self) -> &'static str {
-        match self {
-            Self::PhaseSaved(..) => "PhaseSaved",
-            Self::SequenceSaved(..) => "SequenceSaved",
-            Self::JoinSaved(..) => "JoinSaved",
-            Self::JoinRemoved => "JoinRemoved",
-            Self::ManifestBuffered(..) => "ManifestBuffered",
-            Self::BufferedManifestsRemoved => "BufferedManifestsRemoved",
-            Self::OutboxMessageAdded(..) => "OutboxMessageAdded",
-            Self::OutboxEntryAdded(..) => "OutboxEntryAdded",
-            Self::OutboxEntryRemoved { .. } => "OutboxEntryRemoved",
-            Self::OutboxMessageRemoved { .. } => "OutboxMessageRemoved",
-            Self::OutboxFailureReported { .. } => "OutboxFailureReported",
-            Self::MessageHandled { .. } => "MessageHandled",
-            Self::HandledPurged { .. } => "HandledPurged",
-            Self::MessageStored(..) => "MessageStored",
-            Self::MessageDeleted { .. } => "MessageDeleted",
-            Self::MessageResent { .. } => "MessageResent",
-            Self::DeliveryChanged { .. } => "DeliveryChanged",
-            Self::GroupNamed { .. } => "GroupNamed",
-            Self::LeaveWanted(_) => "LeaveWanted",
-            Self::SeenSaved(_) => "SeenSaved",
-            Self::IssueAdded { .. } => "IssueAdded",
-            Self::HeldBlobAdded(..) => "HeldBlobAdded",
-            Self::HeldBlobRemoved { .. } => "HeldBlobRemoved",
-            Self::Membership(..) => "Membership",
-            Self::MembershipNoted(..) => "MembershipNoted",
-            Self::GroupWiped => "GroupWiped",
-            Self::IdentityReplaced(..) => "IdentityReplaced",
-        }
-    }
-}
-
-impl fmt::Debug for Change {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
+redacted_debug!(
+    Change: PhaseSaved, SequenceSaved, JoinSaved, JoinRemoved, ManifestBuffered,
+    BufferedManifestsRemoved, OutboxMessageAdded, OutboxEntryAdded, OutboxEntryRemoved,
+    OutboxMessageRemoved, OutboxFailureReported, MessageHandled, HandledPurged, MessageStored,
+    MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
+    HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced
+);
 
 /// What to do once the changes are durable.
 #[derive(Debug)]
@@ -327,13 +292,7 @@ pub struct Push {
     pub envelope: Vec<u8>,
 }
 
-impl fmt::Debug for Push {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Push")
-            .field("id", &self.id)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Push { id });
 
 /// How a push ended. Every push gets exactly one outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -409,13 +368,7 @@ pub struct Snapshot {
     pub membership: Option<MembershipSnapshot>,
 }
 
-impl fmt::Debug for Snapshot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Snapshot")
-            .field("phase", &self.phase)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Snapshot { phase });
 
 impl Snapshot {
     /// The snapshot of a namespace that was just created.
@@ -517,11 +470,7 @@ pub enum OutboxKind {
 #[derive(Clone, PartialEq, Eq)]
 pub struct OutboxBody(pub Vec<u8>);
 
-impl fmt::Debug for OutboxBody {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("OutboxBody(..)")
-    }
-}
+redacted_debug!(OutboxBody(..));
 
 /// One copy of a message for one recipient. Its key is (sequence, recipient's noise key).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -598,11 +547,7 @@ pub struct StoredContent {
     pub body: Vec<u8>,
 }
 
-impl fmt::Debug for StoredContent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("StoredContent(..)")
-    }
-}
+redacted_debug!(StoredContent(..));
 
 /// The store couldn't be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

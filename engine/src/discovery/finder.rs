@@ -29,11 +29,7 @@ pub struct FoundAgain {
     pub places: RelayPlaces,
 }
 
-impl std::fmt::Debug for FoundAgain {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("FoundAgain")
-    }
-}
+redacted_debug!(FoundAgain);
 
 /// The search for one group's relay; ends when it is dropped or the group is closed.
 ///
@@ -48,11 +44,7 @@ impl Drop for Finder {
     }
 }
 
-impl std::fmt::Debug for Finder {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Finder")
-    }
-}
+redacted_debug!(Finder);
 
 impl Finder {
     /// Begins to watch over the relay of `engine`. `told` is called for every move, after it is

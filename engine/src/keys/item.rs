@@ -13,8 +13,6 @@
 //! `[32]` · signing seed `[32]`) per identity; that of a relay is its secret `[32]`, that of the
 //! links and that of the wormholes their database key `[32]`.
 
-use std::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 use sealpost_protocol::key::{DeviceSecrets, NoiseSecret, SigningSecret};
 use zeroize::Zeroizing;
@@ -88,11 +86,7 @@ impl KeyItemName {
     }
 }
 
-impl fmt::Debug for KeyItemName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("KeyItemName")
-    }
-}
+redacted_debug!(KeyItemName);
 
 /// The secret bytes of one item, erased from memory when dropped.
 #[derive(Clone, PartialEq, Eq)]
@@ -207,11 +201,7 @@ impl KeyItem {
     }
 }
 
-impl fmt::Debug for KeyItem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("KeyItem")
-    }
-}
+redacted_debug!(KeyItem);
 
 /// Names one identity of a group, so that its database can say which one is in use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -239,11 +229,7 @@ impl IdentityId {
     }
 }
 
-impl fmt::Debug for IdentityId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("IdentityId")
-    }
-}
+redacted_debug!(IdentityId);
 
 /// The private keys of one device in one group, with the id the database knows them by.
 pub struct Identity {
@@ -264,11 +250,7 @@ impl Identity {
     }
 }
 
-impl fmt::Debug for Identity {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Identity")
-    }
-}
+redacted_debug!(Identity);
 
 /// Everything secret that one group needs at its start.
 ///
@@ -405,11 +387,7 @@ impl GroupKeys {
     }
 }
 
-impl fmt::Debug for GroupKeys {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("GroupKeys")
-    }
-}
+redacted_debug!(GroupKeys);
 
 fn take_identity(payload: &mut &[u8]) -> Result<Identity, KeyStoreError> {
     let id = IdentityId(*take::<16>(payload)?);

@@ -17,7 +17,6 @@ pub(crate) mod socket;
 mod tests;
 mod timing;
 
-use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -56,11 +55,7 @@ impl HttpTransport {
     }
 }
 
-impl fmt::Debug for HttpTransport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("HttpTransport")
-    }
-}
+redacted_debug!(HttpTransport);
 
 impl LinkTransport for HttpTransport {
     fn perform(

@@ -157,11 +157,7 @@ impl PairingUrl {
     }
 }
 
-impl fmt::Debug for PairingUrl {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PairingUrl")
-    }
-}
+redacted_debug!(PairingUrl);
 
 /// A pairing that this device began.
 #[derive(Clone, Debug)]
@@ -242,14 +238,7 @@ pub enum LinkContent {
     },
 }
 
-impl fmt::Debug for LinkContent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Message => "Message",
-            Self::State { .. } => "State",
-        })
-    }
-}
+redacted_debug!(LinkContent: Message, State);
 
 /// Something that arrived and waits to be handled.
 #[derive(Clone, PartialEq, Eq)]

@@ -10,7 +10,6 @@
 //! - after [`Links::close`] every call fails with [`LinksError::Closed`];
 //! - no call waits for the network.
 
-use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -332,8 +331,4 @@ impl Links {
     }
 }
 
-impl fmt::Debug for Links {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Links")
-    }
-}
+redacted_debug!(Links);

@@ -3,8 +3,6 @@
 //! Random, never sent and nothing to do with the link's key or id, so that it may stand in a
 //! command line or in an event.
 
-use std::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 
 /// Characters of a name.
@@ -43,11 +41,7 @@ impl LinkName {
     }
 }
 
-impl fmt::Debug for LinkName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("LinkName")
-    }
-}
+redacted_debug!(LinkName);
 
 #[cfg(test)]
 mod tests {

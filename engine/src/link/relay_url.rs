@@ -3,8 +3,6 @@
 //! Owns its text: `http://` or `https://`, a host, perhaps a port and a path that a reverse
 //! proxy takes off again. Anything else in it is refused with the part named. Never connects.
 
-use std::fmt;
-
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::limit::WEB_PORT;
 
@@ -189,11 +187,7 @@ impl RelayUrl {
     }
 }
 
-impl fmt::Debug for RelayUrl {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("RelayUrl")
-    }
-}
+redacted_debug!(RelayUrl);
 
 fn strip_scheme(text: &str) -> Option<(bool, &str)> {
     let (scheme, rest) = text.split_once("://")?;

@@ -7,7 +7,6 @@
 //!
 //! Invariant: dropping what [`LinkTransport::watch`] returned ends the watch.
 
-use std::fmt;
 use std::sync::Arc;
 
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
@@ -25,11 +24,7 @@ pub struct LinkAddress {
     pub token: LinkToken,
 }
 
-impl fmt::Debug for LinkAddress {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("LinkAddress")
-    }
-}
+redacted_debug!(LinkAddress);
 
 /// Why a relay gave no answer. The text is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

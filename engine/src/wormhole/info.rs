@@ -1,7 +1,5 @@
 //! How lasting wormholes show: where each stands, and what arrived.
 
-use std::fmt;
-
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 
@@ -108,10 +106,4 @@ pub struct WormholeArrived {
     pub arrived_at_ms: u64,
 }
 
-impl fmt::Debug for WormholeArrived {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("WormholeArrived")
-            .field("number", &self.number)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(WormholeArrived { number });

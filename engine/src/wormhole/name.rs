@@ -1,7 +1,5 @@
 //! What a lasting wormhole is called on this device alone.
 
-use std::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 
 use crate::link::LinkName;
@@ -30,8 +28,4 @@ impl WormholeName {
     }
 }
 
-impl fmt::Debug for WormholeName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("WormholeName")
-    }
-}
+redacted_debug!(WormholeName);

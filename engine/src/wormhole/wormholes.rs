@@ -11,7 +11,6 @@
 //! - after [`Wormholes::close`] every call fails with [`WormholesError::Closed`];
 //! - no call waits for the network.
 
-use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -339,8 +338,4 @@ impl Wormholes {
     }
 }
 
-impl fmt::Debug for Wormholes {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Wormholes")
-    }
-}
+redacted_debug!(Wormholes);

@@ -1,7 +1,5 @@
 //! Both handshakes, each state its own type.
 
-use core::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 use snow::HandshakeState;
 use subtle::ConstantTimeEq as _;
@@ -241,24 +239,11 @@ impl ExpectReceiveFinish {
     }
 }
 
-/// Prints the name of a state and nothing in it.
-macro_rules! opaque_debug {
-    ($($name:ident),*) => {
-        $(impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        })*
-    };
-}
-
-opaque_debug!(
-    ExpectPushHello,
-    ExpectPushReply,
-    ExpectReceiveFinish,
-    ExpectReceiveHello,
-    ExpectReceiveReply
-);
+redacted_debug!(ExpectPushHello);
+redacted_debug!(ExpectPushReply);
+redacted_debug!(ExpectReceiveFinish);
+redacted_debug!(ExpectReceiveHello);
+redacted_debug!(ExpectReceiveReply);
 
 fn check_key(key: &NoisePublic) -> Result<(), HandshakeError> {
     if key.is_low_order() {

@@ -1,6 +1,5 @@
 //! Frames in and out of a finished channel, one cipher for each direction.
 
-use core::fmt;
 use std::sync::Arc;
 
 use snow::{HandshakeState, StatelessTransportState};
@@ -133,23 +132,11 @@ impl Opener {
     }
 }
 
-impl fmt::Debug for Channel {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Channel")
-    }
-}
+redacted_debug!(Channel);
 
-impl fmt::Debug for Sealer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Sealer")
-    }
-}
+redacted_debug!(Sealer);
 
-impl fmt::Debug for Opener {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Opener")
-    }
-}
+redacted_debug!(Opener);
 
 /// Why a frame can't be sealed or a message can't be opened.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

@@ -1,7 +1,5 @@
 //! The outer Envelope: what a relay could read, were it to look.
 
-use core::fmt;
-
 use prost::Message as _;
 use thiserror::Error;
 
@@ -66,11 +64,7 @@ impl SealedEnvelope {
     }
 }
 
-impl fmt::Debug for SealedEnvelope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("SealedEnvelope")
-    }
-}
+redacted_debug!(SealedEnvelope);
 
 /// Why bytes aren't an Envelope.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

@@ -11,7 +11,6 @@
 //! never prints itself. Fields that aren't known are passed over, in any order; of a field that
 //! stands twice the code is refused.
 
-use core::fmt;
 use core::fmt::Write as _;
 
 use thiserror::Error;
@@ -199,11 +198,7 @@ impl PairingCode {
     }
 }
 
-impl fmt::Debug for PairingCode {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PairingCode")
-    }
-}
+redacted_debug!(PairingCode);
 
 /// The fields of a fragment that are known.
 #[derive(Default)]

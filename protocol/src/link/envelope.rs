@@ -49,11 +49,7 @@ pub struct OpenedLinkEnvelope {
     pub payload: Vec<u8>,
 }
 
-impl fmt::Debug for OpenedLinkEnvelope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("OpenedLinkEnvelope")
-    }
-}
+redacted_debug!(OpenedLinkEnvelope);
 
 /// Why nothing was sealed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

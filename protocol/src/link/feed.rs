@@ -6,8 +6,6 @@
 //!
 //! A group is named by its local namespace on the desktop; that name means nothing anywhere else.
 
-use core::fmt;
-
 use serde::{Deserialize, Serialize};
 
 /// The collapse key of [`FromDesktop::Groups`].
@@ -215,17 +213,6 @@ pub enum DeliveryState {
     Other,
 }
 
-/// Implements that a value prints its type and nothing else.
-macro_rules! prints_its_name {
-    ($name:ident) => {
-        impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        }
-    };
-}
-
 /// Implements a body's bytes, and that it prints its type and nothing else.
 macro_rules! body {
     ($name:ident) => {
@@ -243,15 +230,15 @@ macro_rules! body {
             }
         }
 
-        prints_its_name!($name);
+        redacted_debug!($name);
     };
 }
 
 body!(FromDesktop);
 body!(FromPhone);
-prints_its_name!(Group);
-prints_its_name!(Message);
-prints_its_name!(Delivery);
+redacted_debug!(Group);
+redacted_debug!(Message);
+redacted_debug!(Delivery);
 
 #[cfg(test)]
 mod tests {

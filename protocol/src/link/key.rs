@@ -6,8 +6,6 @@
 //! Invariants: secrets are wiped when dropped; nothing of this module prints itself; separate
 //! keys per direction, so that an envelope that the relay reflects doesn't open.
 
-use core::fmt;
-
 use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};
 use sha2::{Digest as _, Sha256};
@@ -57,11 +55,7 @@ macro_rules! id_bytes {
             }
         }
 
-        impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        }
+        redacted_debug!($name);
     };
 }
 
@@ -267,11 +261,7 @@ impl LinkKeys {
     }
 }
 
-impl fmt::Debug for LinkKeys {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("LinkKeys")
-    }
-}
+redacted_debug!(LinkKeys);
 
 /// `X(label, n)` of the specification: the id follows the label and its own length.
 fn expand(hkdf: &Hkdf<Sha256>, label: &[u8], id: &LinkId, out: &mut [u8]) {

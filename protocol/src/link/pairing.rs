@@ -5,8 +5,6 @@
 //! are passed over. Names are as they came: whoever shows one cleans it
 //! ([`crate::name::clean`]). Section 8.3, amendment 18.
 
-use core::fmt;
-
 use serde::{Deserialize, Serialize};
 
 use super::payload::PayloadId;
@@ -84,18 +82,10 @@ fn json(wire: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(wire).unwrap_or_default()
 }
 
-/// Implements that a message prints its own name and nothing else.
-macro_rules! prints_its_name {
-    ($($name:ident),*) => {
-        $(impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str(stringify!($name))
-            }
-        })*
-    };
-}
-
-prints_its_name!(Hello, Challenge, Reveal, Welcome);
+redacted_debug!(Hello);
+redacted_debug!(Challenge);
+redacted_debug!(Reveal);
+redacted_debug!(Welcome);
 
 impl Hello {
     /// The body as bytes.

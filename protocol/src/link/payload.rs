@@ -4,8 +4,6 @@
 //! into a body. A header field that isn't known is passed over, a kind that isn't known is
 //! [`Kind::Unknown`]: it is accepted and does nothing.
 
-use core::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -121,13 +119,7 @@ pub struct Header {
     pub collapse: Option<String>,
 }
 
-impl fmt::Debug for Header {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Header")
-            .field("kind", &self.kind)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Header { kind });
 
 /// Everything that one envelope carries.
 #[derive(Clone, PartialEq, Eq)]
@@ -138,13 +130,7 @@ pub struct Payload {
     pub body: Vec<u8>,
 }
 
-impl fmt::Debug for Payload {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Payload")
-            .field("header", &self.header)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Payload { header });
 
 /// Why a payload has no bytes, or bytes are no payload.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]

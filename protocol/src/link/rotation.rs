@@ -10,8 +10,6 @@
 //! Invariants: an exchange that everybody could compute gives nothing; secrets are wiped; the
 //! old key alone, or the exchange alone, gives neither the new key nor the digits.
 
-use core::fmt;
-
 use hkdf::Hkdf;
 use hmac::{Hmac, Mac as _};
 use rand_core::{CryptoRng, RngCore};
@@ -91,11 +89,7 @@ impl ExchangePublic {
     }
 }
 
-impl fmt::Debug for ExchangePublic {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ExchangePublic")
-    }
-}
+redacted_debug!(ExchangePublic);
 
 /// A hash that binds B to its public key.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -123,11 +117,7 @@ impl Commitment {
     }
 }
 
-impl fmt::Debug for Commitment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Commitment")
-    }
-}
+redacted_debug!(Commitment);
 
 /// The six digits that both screens show.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -141,11 +131,7 @@ impl Digits {
     }
 }
 
-impl fmt::Debug for Digits {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Digits")
-    }
-}
+redacted_debug!(Digits);
 
 /// What both devices have in common after the exchange.
 #[derive(Clone)]
@@ -258,11 +244,7 @@ impl Rotation {
     }
 }
 
-impl fmt::Debug for Rotation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Rotation")
-    }
-}
+redacted_debug!(Rotation);
 
 fn agree(secret: &ExchangeSecret, public: &ExchangePublic) -> Option<Zeroizing<[u8; KEY_BYTES]>> {
     secret.0.agree(&NoisePublic::from_bytes(public.0))

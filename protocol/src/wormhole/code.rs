@@ -12,8 +12,6 @@ mod near;
 mod tests;
 mod words;
 
-use core::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 use thiserror::Error;
 use unicode_normalization::UnicodeNormalization as _;
@@ -46,11 +44,7 @@ impl Nameplate {
     }
 }
 
-impl fmt::Debug for Nameplate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Nameplate")
-    }
-}
+redacted_debug!(Nameplate);
 
 /// A code: whoever has it first, besides the one who made it, is the other side.
 #[derive(Clone, PartialEq, Eq)]
@@ -218,11 +212,7 @@ impl WormholeCode {
     }
 }
 
-impl fmt::Debug for WormholeCode {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("WormholeCode")
-    }
-}
+redacted_debug!(WormholeCode);
 
 /// Whether a text is meant as a typed code, and not as an invitation or its token.
 #[must_use]

@@ -88,11 +88,7 @@ impl WormholeMailbox {
     }
 }
 
-impl fmt::Debug for WormholeMailbox {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("WormholeMailbox")
-    }
-}
+redacted_debug!(WormholeMailbox);
 
 /// What a client sends.
 #[derive(Clone, PartialEq, Eq)]
@@ -225,15 +221,11 @@ pub struct Welcome {
     pub numbers: bool,
 }
 
-impl fmt::Debug for Welcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Welcome")
-            .field("wants_permission", &self.wants_permission)
-            .field("deletes", &self.deletes)
-            .field("numbers", &self.numbers)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(Welcome {
+    wants_permission,
+    deletes,
+    numbers
+});
 
 /// Why a server refuses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -278,14 +270,7 @@ pub struct MailboxMessage {
     pub seqnum: Option<u64>,
 }
 
-impl fmt::Debug for MailboxMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("MailboxMessage")
-            .field("phase", &self.phase)
-            .field("seqnum", &self.seqnum)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(MailboxMessage { phase, seqnum });
 
 /// What a server sends.
 #[derive(Clone, Debug, PartialEq, Eq)]

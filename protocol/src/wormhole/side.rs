@@ -1,7 +1,5 @@
 //! Which of the two sides of a mailbox wrote a message.
 
-use core::fmt;
-
 use rand_core::{CryptoRng, RngCore};
 
 use crate::limit::WORMHOLE_STRING_BYTES_MAX;
@@ -37,11 +35,7 @@ impl Side {
     }
 }
 
-impl fmt::Debug for Side {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Side")
-    }
-}
+redacted_debug!(Side);
 
 #[cfg(test)]
 mod tests {

@@ -130,8 +130,4 @@ impl Erasure {
     }
 }
 
-impl std::fmt::Debug for Erasure {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Erasure")
-    }
-}
+redacted_debug!(Erasure);

@@ -12,8 +12,6 @@
 //!   than the transport's limits is [`Answer::NoAnswer`]. The machine asks one thing at a time.
 //! - A change that names an unknown row does nothing.
 
-use std::fmt;
-
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkToken, MailboxId, Role};
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -88,31 +86,10 @@ pub enum LinkChange {
     },
 }
 
-impl LinkChange {
-    /// What kind of write it is, without what it writes.
-    const fn name(&self) -> &'static str {
-        match self {
-            Self::RowSaved(_) => "RowSaved",
-            Self::OutboxAdded(_) => "OutboxAdded",
-            Self::OutboxStored { .. } => "OutboxStored",
-            Self::OutboxRebased { .. } => "OutboxRebased",
-            Self::OutboxRemoved { .. } => "OutboxRemoved",
-            Self::Arrived(_) => "Arrived",
-            Self::Accepted { .. } => "Accepted",
-            Self::AcceptedForgotten { .. } => "AcceptedForgotten",
-            Self::LinkAdded(_) => "LinkAdded",
-            Self::Forgotten => "Forgotten",
-            Self::EraseQueued(_) => "EraseQueued",
-            Self::EraseRemoved { .. } => "EraseRemoved",
-        }
-    }
-}
-
-impl fmt::Debug for LinkChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
+redacted_debug!(
+    LinkChange: RowSaved, OutboxAdded, OutboxStored, OutboxRebased, OutboxRemoved, Arrived,
+    Accepted, AcceptedForgotten, LinkAdded, Forgotten, EraseQueued, EraseRemoved
+);
 
 /// What is durable of a link besides its key and its tables (specification 6.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -166,13 +143,7 @@ pub struct OutboxRow {
     pub stored: Option<Stored>,
 }
 
-impl fmt::Debug for OutboxRow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("OutboxRow")
-            .field("position", &self.position)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(OutboxRow { position });
 
 /// What the app sends over a link.
 #[derive(Clone, PartialEq, Eq)]
@@ -186,14 +157,7 @@ pub enum RowKind {
     },
 }
 
-impl fmt::Debug for RowKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Msg => "Msg",
-            Self::State { .. } => "State",
-        })
-    }
-}
+redacted_debug!(RowKind: Msg, State);
 
 /// A message or state for the app.
 #[derive(Clone, PartialEq, Eq)]
@@ -210,11 +174,7 @@ pub struct ArrivedRow {
     pub arrived_ms: u64,
 }
 
-impl fmt::Debug for ArrivedRow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ArrivedRow")
-    }
-}
+redacted_debug!(ArrivedRow);
 
 /// A link that a pairing made.
 #[derive(Clone, PartialEq, Eq)]
@@ -235,11 +195,7 @@ pub struct NewLink {
     pub outbox: Vec<OutboxRow>,
 }
 
-impl fmt::Debug for NewLink {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("NewLink")
-    }
-}
+redacted_debug!(NewLink);
 
 /// A mailbox that is to be erased, and what it takes; nothing of it opens an envelope.
 #[derive(Clone, PartialEq, Eq)]
@@ -254,11 +210,7 @@ pub struct EraseRow {
     pub bye: Option<Farewell>,
 }
 
-impl fmt::Debug for EraseRow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("EraseRow")
-    }
-}
+redacted_debug!(EraseRow);
 
 /// A sealed `bye`.
 #[derive(Clone, PartialEq, Eq)]
@@ -271,11 +223,7 @@ pub struct Farewell {
     pub envelope: Vec<u8>,
 }
 
-impl fmt::Debug for Farewell {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Farewell")
-    }
-}
+redacted_debug!(Farewell);
 
 /// What to do once the changes are durable.
 #[derive(Debug)]
@@ -336,18 +284,7 @@ pub enum LinkRequest {
     Erase,
 }
 
-impl fmt::Debug for LinkRequest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Claim => "Claim",
-            Self::Head(_) => "Head",
-            Self::Page { .. } => "Page",
-            Self::Put { .. } => "Put",
-            Self::Prune { .. } => "Prune",
-            Self::Erase => "Erase",
-        })
-    }
-}
+redacted_debug!(LinkRequest: Claim, Head, Page, Put, Prune, Erase);
 
 /// How a request ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -400,11 +337,7 @@ pub struct PageEnvelope {
     pub envelope: Vec<u8>,
 }
 
-impl fmt::Debug for PageEnvelope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PageEnvelope")
-    }
-}
+redacted_debug!(PageEnvelope);
 
 /// A status other than 2xx.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -580,8 +513,4 @@ pub struct LinkSnapshot {
     pub accepted: Vec<PayloadId>,
 }
 
-impl fmt::Debug for LinkSnapshot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("LinkSnapshot")
-    }
-}
+redacted_debug!(LinkSnapshot);

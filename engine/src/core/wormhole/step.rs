@@ -69,15 +69,7 @@ pub struct WormholeRow {
     pub end: Option<WormholeEnd>,
 }
 
-impl fmt::Debug for WormholeRow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("WormholeRow")
-            .field("app", &self.app)
-            .field("expected", &self.expected)
-            .field("end", &self.end)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(WormholeRow { app, expected, end });
 
 /// An own message whose echo hasn't come.
 #[derive(Clone, PartialEq, Eq)]
@@ -90,14 +82,7 @@ pub struct WormholeMessage {
     pub body: Vec<u8>,
 }
 
-impl fmt::Debug for WormholeMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("WormholeMessage")
-            .field("seqnum", &self.seqnum)
-            .field("phase", &self.phase)
-            .finish_non_exhaustive()
-    }
-}
+redacted_debug!(WormholeMessage { seqnum, phase });
 
 /// Everything a machine needs to go on after a restart.
 #[derive(Clone, Debug)]
@@ -157,21 +142,9 @@ pub enum WormholeChange {
     Removed,
 }
 
-impl fmt::Debug for WormholeChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Saved(_) => "Saved",
-            Self::Queued(_) => "Queued",
-            Self::Echoed { .. } => "Echoed",
-            Self::Retired { .. } => "Retired",
-            Self::Untaken { .. } => "Untaken",
-            Self::Missed { .. } => "Missed",
-            Self::PeerNamed(_) => "PeerNamed",
-            Self::Arrived { .. } => "Arrived",
-            Self::Removed => "Removed",
-        })
-    }
-}
+redacted_debug!(
+    WormholeChange: Saved, Queued, Echoed, Retired, Untaken, Missed, PeerNamed, Arrived, Removed
+);
 
 /// What to do once the changes are durable.
 #[derive(Debug, PartialEq, Eq)]

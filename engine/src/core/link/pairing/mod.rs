@@ -504,8 +504,4 @@ impl LinkPairing {
     }
 }
 
-impl std::fmt::Debug for LinkPairing {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("LinkPairing")
-    }
-}
+redacted_debug!(LinkPairing);
