@@ -45,27 +45,13 @@ const fn single(first: u8, middle: u8, last: u8) -> [u8; KEY_BYTES] {
 /// Implements what both public key types share.
 macro_rules! public_key {
     ($name:ident) => {
-        impl $name {
-            /// Takes 32 bytes as they are; whether they make a usable key is asked separately.
-            #[must_use]
-            pub const fn from_bytes(bytes: [u8; KEY_BYTES]) -> Self {
-                Self(bytes)
-            }
-
-            /// The 32 bytes of the key.
-            #[must_use]
-            pub const fn as_bytes(&self) -> &[u8; KEY_BYTES] {
-                &self.0
-            }
-        }
+        opaque_bytes!($name, KEY_BYTES);
 
         impl From<[u8; KEY_BYTES]> for $name {
             fn from(bytes: [u8; KEY_BYTES]) -> Self {
                 Self(bytes)
             }
         }
-
-        redacted_debug!($name);
     };
 }
 

@@ -58,6 +58,8 @@
 
 #[macro_use]
 mod redact;
+#[macro_use]
+mod opaque_bytes;
 
 mod base64url;
 mod field_reader;

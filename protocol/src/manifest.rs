@@ -26,41 +26,18 @@ use crate::name::DeviceName;
 const SIGNING_INPUT_BYTES_MAX: usize =
     256 + GROUP_MEMBERS_MAX * (2 * KEY_BYTES + 1 + NAME_BYTES_MAX);
 
-/// Implements a 32-byte identifier that prints nothing of itself.
-macro_rules! opaque_id {
-    ($(#[$doc:meta])* $name:ident) => {
-        $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub struct $name([u8; HASH_BYTES]);
+/// Identifies a group; 32 random bytes, drawn by the device that created it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct GroupId([u8; HASH_BYTES]);
 
-        impl $name {
-            /// Takes 32 bytes.
-            #[must_use]
-            pub const fn from_bytes(bytes: [u8; HASH_BYTES]) -> Self {
-                Self(bytes)
-            }
+opaque_bytes!(GroupId, HASH_BYTES);
 
-            /// The 32 bytes.
-            #[must_use]
-            pub const fn as_bytes(&self) -> &[u8; HASH_BYTES] {
-                &self.0
-            }
-        }
+/// Identifies a manifest by everything but its signature. On equal versions the lower
+/// hash wins, so the order of this type matters.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ManifestHash([u8; HASH_BYTES]);
 
-        redacted_debug!($name);
-    };
-}
-
-opaque_id! {
-    /// Identifies a group; 32 random bytes, drawn by the device that created it.
-    GroupId
-}
-
-opaque_id! {
-    /// Identifies a manifest by everything but its signature. On equal versions the lower
-    /// hash wins, so the order of this type matters.
-    ManifestHash
-}
+opaque_bytes!(ManifestHash, HASH_BYTES);
 
 impl GroupId {
     /// Draws the id of a new group.

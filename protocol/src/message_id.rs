@@ -26,18 +26,6 @@ impl MessageId {
         Self(hash.finalize().into())
     }
 
-    /// Takes a stored hash.
-    #[must_use]
-    pub const fn from_bytes(bytes: [u8; HASH_BYTES]) -> Self {
-        Self(bytes)
-    }
-
-    /// The hash, for storing.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; HASH_BYTES] {
-        &self.0
-    }
-
     /// The id as 48 characters of text.
     #[must_use]
     pub fn to_text(&self) -> String {
@@ -51,7 +39,7 @@ impl MessageId {
     }
 }
 
-redacted_debug!(MessageId);
+opaque_bytes!(MessageId, HASH_BYTES);
 
 #[cfg(test)]
 mod tests {

@@ -38,34 +38,11 @@ impl LinkKey {
     }
 }
 
-/// Implements what ids of 16 bytes share: made at random, compared, never printed.
-macro_rules! id_bytes {
-    ($name:ident) => {
-        impl $name {
-            /// Takes 16 bytes as they are.
-            #[must_use]
-            pub const fn from_bytes(bytes: [u8; LINK_ID_BYTES]) -> Self {
-                Self(bytes)
-            }
-
-            /// The 16 bytes.
-            #[must_use]
-            pub const fn as_bytes(&self) -> &[u8; LINK_ID_BYTES] {
-                &self.0
-            }
-        }
-
-        redacted_debug!($name);
-    };
-}
-
-pub(super) use id_bytes;
-
 /// Names a link to its two devices; nobody else learns it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId([u8; LINK_ID_BYTES]);
 
-id_bytes!(LinkId);
+opaque_bytes!(LinkId, LINK_ID_BYTES);
 
 impl LinkId {
     /// Draws a new id.
@@ -93,7 +70,7 @@ impl LinkId {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MailboxId([u8; LINK_ID_BYTES]);
 
-id_bytes!(MailboxId);
+opaque_bytes!(MailboxId, LINK_ID_BYTES);
 
 impl MailboxId {
     /// The id as 32 lower-case hex digits, as in a path.

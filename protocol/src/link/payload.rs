@@ -8,7 +8,6 @@ use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::key::id_bytes;
 use crate::base64url;
 use crate::field_reader::FieldReader;
 use crate::limit::{
@@ -20,7 +19,7 @@ use crate::limit::{
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PayloadId([u8; LINK_ID_BYTES]);
 
-id_bytes!(PayloadId);
+opaque_bytes!(PayloadId, LINK_ID_BYTES);
 
 impl PayloadId {
     /// Draws a new id.

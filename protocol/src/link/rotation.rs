@@ -59,18 +59,6 @@ impl ExchangeSecret {
 pub struct ExchangePublic([u8; KEY_BYTES]);
 
 impl ExchangePublic {
-    /// Takes 32 bytes as they are; whether they make a usable key shows in the exchange.
-    #[must_use]
-    pub const fn from_bytes(bytes: [u8; KEY_BYTES]) -> Self {
-        Self(bytes)
-    }
-
-    /// The 32 bytes.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; KEY_BYTES] {
-        &self.0
-    }
-
     /// What binds its owner to it before it is shown.
     #[must_use]
     pub fn commitment(&self) -> Commitment {
@@ -89,25 +77,13 @@ impl ExchangePublic {
     }
 }
 
-redacted_debug!(ExchangePublic);
+opaque_bytes!(ExchangePublic, KEY_BYTES);
 
 /// A hash that binds B to its public key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Commitment([u8; HASH_BYTES]);
 
 impl Commitment {
-    /// Takes a stored one.
-    #[must_use]
-    pub const fn from_bytes(bytes: [u8; HASH_BYTES]) -> Self {
-        Self(bytes)
-    }
-
-    /// The 32 bytes.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; HASH_BYTES] {
-        &self.0
-    }
-
     pub(super) fn to_text(self) -> String {
         base64url::encode(&self.0)
     }
@@ -117,7 +93,7 @@ impl Commitment {
     }
 }
 
-redacted_debug!(Commitment);
+opaque_bytes!(Commitment, HASH_BYTES);
 
 /// The six digits that both screens show.
 #[derive(Clone, Copy, PartialEq, Eq)]
