@@ -39,7 +39,7 @@ use tokio::sync::oneshot;
 pub(crate) use self::call::{ActorHandle, Way};
 use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
-pub(crate) use self::handle::{ActorRef, Control, PATIENCE_MAX};
+pub(crate) use self::handle::{ActorRef, Control, timeout_until};
 use self::runs::Runs;
 use self::sessions::Sessions;
 pub(crate) use self::start::start;
@@ -673,16 +673,12 @@ impl Actor {
             Some(rest) if rest.lasts(now_ms) => Some(rest.until_ms),
             _ => self.group.device.next_wakeup(),
         };
-        // Never zero: a clock that stands still must not make this thread spin.
-        let wait = due.map(|due| Duration::from_millis(due.saturating_sub(now_ms).max(1)));
+        let wait = timeout_until(due, now_ms, Duration::from_millis(1));
         let tidy = self.tidy_at.map(|due| {
             due.saturating_duration_since(Instant::now())
                 .max(HANDLER_PATIENCE)
         });
-        [wait, tidy]
-            .into_iter()
-            .flatten()
-            .fold(PATIENCE_MAX, Duration::min)
+        tidy.map_or(wait, |tidy| tidy.min(wait))
     }
 }
 

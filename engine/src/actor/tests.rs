@@ -8,6 +8,7 @@ use std::sync::mpsc;
 
 use sealpost_testkit::wait::{TIMEOUT, until};
 
+use super::handle::PATIENCE_MAX;
 use super::*;
 use crate::clock::SteppedClock;
 use crate::core::issue::Unreadable;

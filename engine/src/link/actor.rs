@@ -40,10 +40,10 @@ use self::traffic::{Traffic, Ways};
 use super::name::LinkName;
 use super::store::LinkStore;
 use super::transport::{LinkFailure, LinkTransport};
-use crate::actor::{PATIENCE_MAX, Rest};
+use crate::actor::{Rest, timeout_until};
 use crate::clock::Clock;
 use crate::core::link::pairing::LinkPairing;
-use crate::core::link::{Answer, ClockJump, RequestId, WatchClose, WatchEvent};
+use crate::core::link::{Answer, ClockJump, Link, RequestId, WatchClose, WatchEvent};
 use crate::core::uplink::NetworkChange;
 use crate::surroundings::{ClockJumps, Watching};
 
@@ -114,10 +114,7 @@ impl Actor {
         let erasing = self.erasing.iter().filter_map(Erasing::next_timer);
         let rest = self.rest.map(|rest| rest.until_ms);
         let next = links.chain(pairings).chain(erasing).chain(rest).min();
-        next.map_or(PATIENCE_MAX, |due_ms| {
-            let wait = Duration::from_millis(due_ms.saturating_sub(now_ms));
-            wait.clamp(TIMER_MIN, PATIENCE_MAX)
-        })
+        timeout_until(next, now_ms, TIMER_MIN)
     }
 
     /// Takes an input and those that wait behind it, and what is due. Returns who closes the
@@ -248,13 +245,20 @@ impl Actor {
         }
     }
 
-    fn feed_watch(&mut self, name: &LinkName, direction: Direction, event: WatchEvent) {
-        let now_ms = self.now_ms;
+    /// Gives a link's machine an input, if it has a machine, and commits the result.
+    fn feed_link(&mut self, name: &LinkName, feed: impl FnOnce(&mut Link)) {
         let entry = self.links.get_mut(name);
         if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
-            link.handle_watch(direction, event, now_ms, &mut OsRng);
+            feed(link);
             self.settle_or_rest(name);
         }
+    }
+
+    fn feed_watch(&mut self, name: &LinkName, direction: Direction, event: WatchEvent) {
+        let now_ms = self.now_ms;
+        self.feed_link(name, |link| {
+            link.handle_watch(direction, event, now_ms, &mut OsRng)
+        });
     }
 
     fn set_here(&mut self, transport: Option<Arc<dyn LinkTransport>>) {
@@ -309,11 +313,7 @@ impl Actor {
     fn hurry_those(&mut self, is_meant: impl Fn(Option<&str>) -> bool) {
         let now_ms = self.now_ms;
         for name in self.names_where(|entry| is_meant(entry.relay())) {
-            let entry = self.links.get_mut(&name);
-            if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
-                link.handle_online(now_ms, &mut OsRng);
-                self.settle_or_rest(&name);
-            }
+            self.feed_link(&name, |link| link.handle_online(now_ms, &mut OsRng));
         }
         let pairings = self.pairings.iter();
         let meant = pairings.filter(|(_, entry)| is_meant(entry.of.relay.as_deref()));
@@ -328,11 +328,9 @@ impl Actor {
         self.is_watching = is_watching;
         let now_ms = self.now_ms;
         for name in self.names_where(|_| true) {
-            let entry = self.links.get_mut(&name);
-            if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
-                link.set_visible(is_watching, now_ms, &mut OsRng);
-                self.settle_or_rest(&name);
-            }
+            self.feed_link(&name, |link| {
+                link.set_visible(is_watching, now_ms, &mut OsRng)
+            });
         }
     }
 
@@ -340,11 +338,7 @@ impl Actor {
         let now_ms = self.now_ms;
         let is_due = |entry: &Entry| entry.next_timer().is_some_and(|due| due <= now_ms);
         for name in self.names_where(is_due) {
-            let entry = self.links.get_mut(&name);
-            if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
-                link.handle_timer(now_ms, &mut OsRng);
-                self.settle_or_rest(&name);
-            }
+            self.feed_link(&name, |link| link.handle_timer(now_ms, &mut OsRng));
         }
         let pairings = self.pairings.iter();
         let due = pairings.filter(|(_, entry)| entry.next_timer().is_some_and(|due| due <= now_ms));

@@ -35,9 +35,10 @@ pub(super) use self::start::start;
 use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
-use crate::actor::{PATIENCE_MAX, Rest};
+use crate::actor::{Rest, timeout_until};
 use crate::clock::Clock;
 use crate::core::uplink::NetworkChange;
+use crate::core::wormhole::Wormhole;
 use crate::link::LinkFailure;
 use crate::surroundings::{ClockJumps, Watching};
 
@@ -105,10 +106,7 @@ impl Actor {
         let timers = self.wormholes.values().filter_map(Entry::next_timer);
         let rest = self.rest.map(|rest| rest.until_ms);
         let next = timers.chain(rest).min();
-        next.map_or(PATIENCE_MAX, |due_ms| {
-            let wait = Duration::from_millis(due_ms.saturating_sub(now_ms));
-            wait.clamp(TIMER_MIN, PATIENCE_MAX)
-        })
+        timeout_until(next, now_ms, TIMER_MIN)
     }
 
     /// Takes an input and those that wait behind it, and what is due, and commits all of it.
@@ -201,11 +199,16 @@ impl Actor {
 
     /// Everything is tried at once.
     fn hurry(&mut self) {
+        self.retry_all(Wormhole::handle_online);
+    }
+
+    /// Ends the backoff and gives every machine the same input.
+    fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut OsRng)) {
         let now_ms = self.now_ms();
         self.rest = None;
         for entry in self.wormholes.values_mut() {
             for machine in entry.machines_mut() {
-                machine.wormhole.handle_online(now_ms, &mut OsRng);
+                feed(&mut machine.wormhole, now_ms, &mut OsRng);
             }
             entry.is_fed = true;
         }
@@ -223,14 +226,7 @@ impl Actor {
 
     /// Nobody can tell whether a connection lives: each is opened anew.
     fn renew(&mut self) {
-        let now_ms = self.now_ms();
-        self.rest = None;
-        for entry in self.wormholes.values_mut() {
-            for machine in entry.machines_mut() {
-                machine.wormhole.handle_clock_jump(now_ms, &mut OsRng);
-            }
-            entry.is_fed = true;
-        }
+        self.retry_all(Wormhole::handle_clock_jump);
     }
 
     fn look_at_timers(&mut self) {

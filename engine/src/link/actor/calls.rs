@@ -279,7 +279,7 @@ impl Actor {
         position.ok_or(LinksError::StillPairing)
     }
 
-    fn changed(&self, name: &LinkName) {
+    pub(super) fn changed(&self, name: &LinkName) {
         self.shared
             .listeners
             .tell(&LinksEvent::Changed(name.clone()));

@@ -60,38 +60,29 @@ impl Actor {
     /// Tries those that are meant at once.
     pub(super) fn hurry_erasing(&mut self, is_meant: impl Fn(&Erasing) -> bool) {
         let now_ms = self.now_ms;
-        for place in 0..self.erasing.len() {
-            if let Some(erasing) = self.erasing.get_mut(place)
-                && is_meant(erasing)
-            {
-                erasing.erasure.handle_timer(now_ms, true);
-                self.settle_erasing(place);
-            }
-        }
+        self.feed_erasing(is_meant, |erasure| erasure.handle_timer(now_ms, true));
         self.end_erasing();
     }
 
     /// The clock was set.
     pub(super) fn rebase_erasing(&mut self, jump: ClockJump) {
-        for place in 0..self.erasing.len() {
-            if let Some(erasing) = self.erasing.get_mut(place) {
-                erasing.erasure.handle_clock_jump(jump);
-                self.settle_erasing(place);
-            }
-        }
+        self.feed_erasing(|_| true, |erasure| erasure.handle_clock_jump(jump));
     }
 
     /// Looks at the timers.
     pub(super) fn look_at_erasing(&mut self, now_ms: u64) {
+        let is_due = |erasing: &Erasing| erasing.next_timer().is_some_and(|due| due <= now_ms);
+        self.feed_erasing(is_due, |erasure| erasure.handle_timer(now_ms, false));
+        self.end_erasing();
+    }
+
+    fn feed_erasing(&mut self, is_meant: impl Fn(&Erasing) -> bool, feed: impl Fn(&mut Erasure)) {
         for place in 0..self.erasing.len() {
-            if let Some(erasing) = self.erasing.get_mut(place)
-                && erasing.next_timer().is_some_and(|due| due <= now_ms)
-            {
-                erasing.erasure.handle_timer(now_ms, false);
+            if let Some(erasing) = self.erasing.get_mut(place).filter(|one| is_meant(one)) {
+                feed(&mut erasing.erasure);
                 self.settle_erasing(place);
             }
         }
-        self.end_erasing();
     }
 
     fn settle_erasing(&mut self, place: usize) {

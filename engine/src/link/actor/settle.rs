@@ -68,12 +68,10 @@ impl Actor {
     /// Lets a machine begin.
     fn start_link(&mut self, name: &LinkName) {
         let (now_ms, is_watching) = (self.now_ms, self.is_watching);
-        let entry = self.links.get_mut(name);
-        if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
+        self.feed_link(name, |link| {
             link.set_visible(is_watching, now_ms, &mut OsRng);
             link.start(now_ms, &mut OsRng);
-            self.settle_or_rest(name);
-        }
+        });
     }
 
     /// A pairing has made this link.
@@ -236,10 +234,7 @@ impl Actor {
         }
         self.rest = Some(Rest::after(self.failures, self.now_ms));
         self.failures = self.failures.saturating_add(1);
-        self.shared
-            .listeners
-            .tell(&LinksEvent::Changed(name.clone()));
-        self.show();
+        self.changed(name);
     }
 
     /// Builds those machines anew whose rest is over.
