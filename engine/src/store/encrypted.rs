@@ -51,12 +51,17 @@ pub(crate) fn open(
     make_file(path)?;
     let connection = connect(path, key)?;
     let found = version(&connection, scripts)?;
-    if (1..floor).contains(&found) {
+    if is_outdated(found, floor) {
         return Err(OpenFault::Outdated { found });
     }
     set_checkpoint_on_close(&connection, true)?;
     configure(&connection).map_err(fault)?;
     Ok((connection, found))
+}
+
+/// Whether a store of version `found` is too old to migrate. An empty file has version 0.
+pub(super) const fn is_outdated(found: u32, floor: u32) -> bool {
+    found != 0 && found < floor
 }
 
 /// Opens or creates a database that needs only its `scripts`, and migrates it.

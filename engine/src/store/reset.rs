@@ -8,6 +8,7 @@ use std::path::Path;
 
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior};
 
+use super::encrypted::is_outdated;
 use super::fault::{OpenFault, fault};
 use super::{Store, configure, connect, issues, schema};
 use crate::core::error::StorageFault;
@@ -26,7 +27,7 @@ impl Store {
     ) -> Result<(), OpenFault> {
         let mut connection = connect(path, key)?;
         let found = schema::version(&connection)?;
-        if schema::plan(found, floor) != schema::Plan::Reset {
+        if !is_outdated(found, floor) {
             return Err(StorageFault::Unavailable.into());
         }
         tracing::warn!(found, floor, "a store is too old and starts afresh");

@@ -20,6 +20,7 @@ use std::path::{Path, PathBuf};
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
 
+use super::encrypted::is_outdated;
 use super::fault::{OpenFault, fault, io_fault};
 use super::{FLOOR, Store, connect, schema};
 use crate::core::error::StorageFault;
@@ -301,7 +302,7 @@ impl<'a> Source<'a> {
     /// is what was damaged, the rest may not be.
     fn check_version(&mut self, floor: u32) -> Result<(), OpenFault> {
         match schema::version(&self.connection) {
-            Ok(found) if schema::plan(found, floor) == schema::Plan::Reset => {
+            Ok(found) if is_outdated(found, floor) => {
                 Err(OpenFault::Outdated { found })
             }
             Err(too_new @ OpenFault::TooNew { .. }) => Err(too_new),

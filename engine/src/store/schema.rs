@@ -25,38 +25,12 @@ pub(super) const MIGRATIONS: [&str; 8] = [
 ];
 
 /// The Store Version that this program writes.
-#[expect(clippy::cast_possible_truncation, reason = "one script per version")]
+#[cfg(test)]
 pub(super) const VERSION: u32 = MIGRATIONS.len() as u32;
 
 /// The oldest version that is migrated. It moves only with a release that resets what is
 /// older, and says so.
 pub(crate) const FLOOR: u32 = 1;
-
-/// What is to become of a store that was opened under its key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Plan {
-    /// There is nothing in it yet.
-    Make,
-    /// It is of the present version.
-    Keep,
-    /// It is brought to the present version.
-    Migrate,
-    /// It is emptied: what it holds can't be understood any more.
-    Reset,
-    /// It is left alone: a newer program wrote it.
-    Refuse,
-}
-
-/// The plan for a store of version `found` where `floor` is the oldest that is migrated.
-pub(super) const fn plan(found: u32, floor: u32) -> Plan {
-    match found {
-        0 => Plan::Make,
-        found if found > VERSION => Plan::Refuse,
-        found if found < floor => Plan::Reset,
-        VERSION => Plan::Keep,
-        _ => Plan::Migrate,
-    }
-}
 
 /// The version of the store, read under its key. The first read of the file: a wrong key
 /// and a store that is open elsewhere show here.
@@ -234,20 +208,28 @@ mod tests {
 
     #[test]
     fn what_becomes_of_a_store_depends_on_its_version_and_the_floor() {
-        assert_eq!(plan(0, FLOOR), Plan::Make);
-        assert_eq!(plan(0, VERSION), Plan::Make, "nothing is lost there");
+        use encrypted::is_outdated;
         for floor in FLOOR..=VERSION {
-            for found in 1..VERSION {
-                let expected = if found < floor {
-                    Plan::Reset
-                } else {
-                    Plan::Migrate
-                };
-                assert_eq!(plan(found, floor), expected, "{found} under {floor}");
+            assert!(!is_outdated(0, floor), "nothing is lost there");
+            for found in 1..=VERSION {
+                assert_eq!(
+                    is_outdated(found, floor),
+                    found < floor,
+                    "{found} under {floor}"
+                );
             }
-            assert_eq!(plan(VERSION, floor), Plan::Keep);
-            assert_eq!(plan(VERSION + 1, floor), Plan::Refuse);
-            assert_eq!(plan(u32::MAX, floor), Plan::Refuse);
+        }
+        let connection = store_of(MIGRATIONS.len());
+        assert_eq!(version(&connection), Ok(VERSION));
+        for found in [VERSION + 1, u32::MAX] {
+            connection
+                .execute("UPDATE store_version SET version = ?1", [found])
+                .unwrap();
+            let known = VERSION;
+            assert_eq!(
+                version(&connection),
+                Err(OpenFault::TooNew { found, known })
+            );
         }
     }
 
