@@ -55,9 +55,9 @@ use crate::core::status::Connection;
 use crate::core::step::{Change, Effect, HandlerRun, Step, WordsRequest};
 use crate::core::timing::doubled_ms;
 use crate::core::uplink::NetworkChange;
+use crate::network_monitor::{ClockJumps, Notice, Watching};
 use crate::session::Report;
 use crate::store::Applied;
-use crate::surroundings::{ClockJumps, Notice, Watching};
 
 /// How many inputs may share one commit.
 const INPUTS_AT_ONCE_MAX: usize = 64;

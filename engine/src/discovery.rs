@@ -9,7 +9,7 @@
 //! unless the relay's own address is one of a local network, or the relay is silent, or a person
 //! looks at the list.
 
-mod ear;
+mod browser;
 mod finder;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -205,8 +205,8 @@ impl Discovery {
         let (most, looks) = watch::channel(Most::NOTHING);
         let (wanted, keys) = watch::channel(BTreeSet::new());
         let quiet = Duration::from_millis(QUIET_AFTER_MS);
-        let wishes = ear::Wishes { looks, keys };
-        let task = tokio::spawn(ear::listen(wishes, heard, quiet));
+        let wishes = browser::Wishes { looks, keys };
+        let task = tokio::spawn(browser::listen(wishes, heard, quiet));
         Self::of(heard_of, (most, wanted), OpenEar(Some(task.abort_handle())))
     }
 

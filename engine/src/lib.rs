@@ -29,6 +29,7 @@ pub mod link;
 mod listeners;
 mod mutex;
 pub mod namespace;
+mod network_monitor;
 mod notices;
 pub mod profile;
 mod relay_probe;
@@ -36,7 +37,6 @@ pub mod relay_test;
 mod session;
 mod store;
 pub mod subscription;
-mod surroundings;
 pub mod utc;
 pub mod wormhole;
 

@@ -18,13 +18,13 @@ use crate::core::message::Message;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
 use crate::mutex::lock;
+use crate::network_monitor::Notice;
 use crate::notices::Notices;
 use crate::session::Report;
 use crate::session::backoff::Failures;
 use crate::session::push::PushFailure;
 use crate::store::Store;
 use crate::subscription::Subscription;
-use crate::surroundings::Notice;
 
 /// The one message handler.
 pub(crate) type MessageHandler =

@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 use super::thread::ActorThread;
 use crate::clock::Clock;
 use crate::core::error::StorageFault;
-use crate::surroundings::{self, Notice, Watching};
+use crate::network_monitor::{self, Notice, Watching};
 
 /// The longest wait for an input. A change of network or clock wakes the thread earlier.
 pub(super) const PATIENCE_MAX: Duration = Duration::from_secs(3_600);
@@ -34,7 +34,7 @@ pub(crate) trait Control: Send + Sync + 'static {
     /// Forwards changes of network or clock until the result is dropped.
     fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> Watching {
         let shared = Arc::downgrade(self);
-        surroundings::watch(Arc::clone(clock), move |notice| {
+        network_monitor::watch(Arc::clone(clock), move |notice| {
             if let Some(shared) = shared.upgrade() {
                 shared.notify(notice);
             }

@@ -18,8 +18,8 @@ use super::{Actor, TIDY_AFTER, words_of};
 use crate::core::error::StorageFault;
 use crate::core::event::Event;
 use crate::core::status::{Status, StatusReason};
+use crate::network_monitor::ClockJumps;
 use crate::notices::Notices;
-use crate::surroundings::ClockJumps;
 
 /// Opens the group on a thread of its own and returns the way to it.
 pub(crate) async fn start(options: OpenOptions) -> Result<ActorHandle, OpenError> {

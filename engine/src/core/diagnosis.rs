@@ -10,16 +10,16 @@
 
 mod cause;
 mod clock;
-mod mend;
 mod network;
 mod port;
+mod remedy;
 mod witnesses;
 
 pub use self::cause::{Cause, ClockOf, Door, MendedAt, Program};
 pub use self::clock::{CLOCK_OFF_MS, ClockFacts};
-pub use self::mend::{Mend, mends};
 pub use self::network::{InterfaceLook, Neighbour, NetworkFacts, Place, System};
 pub use self::port::{PortFact, most_telling};
+pub use self::remedy::{Mend, mends};
 pub use self::witnesses::ClockWitnesses;
 
 use self::cause::of_port;

@@ -19,8 +19,8 @@ use crate::core::neighbourhood::AnnouncedService;
 use crate::core::status::Connection;
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::engine::Engine;
+use crate::network_monitor::{self, Watching, fact};
 use crate::relay_probe::probe_doors;
-use crate::surroundings::{self, Watching, fact};
 
 /// A relay that was found again.
 #[derive(Clone, PartialEq, Eq)]
@@ -56,7 +56,7 @@ impl Finder {
         told: impl Fn(FoundAgain) + Send + Sync + 'static,
     ) -> Self {
         let (noticed, changes) = watch::channel(());
-        let around = surroundings::watch(Arc::clone(&clock), move |notice| {
+        let around = network_monitor::watch(Arc::clone(&clock), move |notice| {
             if notice.network.is_some() {
                 noticed.send_replace(());
             }

@@ -12,10 +12,10 @@
 
 mod call;
 mod calls;
+mod commit;
 mod entry;
 mod erasing;
 mod pairing;
-mod settle;
 mod start;
 #[cfg(test)]
 mod tests;
@@ -45,7 +45,7 @@ use crate::clock::Clock;
 use crate::core::link::pairing::LinkPairing;
 use crate::core::link::{Answer, ClockJump, Link, RequestId, WatchClose, WatchEvent};
 use crate::core::uplink::NetworkChange;
-use crate::surroundings::{ClockJumps, Watching};
+use crate::network_monitor::{ClockJumps, Watching};
 
 /// How many inputs are taken before the timers are looked at.
 const INPUTS_AT_ONCE_MAX: usize = 64;

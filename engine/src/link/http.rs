@@ -5,12 +5,12 @@
 //!
 //! - [`exchange`]: one request, and the connections between requests;
 //! - [`socket`]: the WebSocket client;
-//! - [`line`]: from an address to a connection.
+//! - [`connection`]: from an address to a connection.
 //!
 //! Invariant: neither token nor mailbox reach a log, and the token stands in a header only.
 
+pub(crate) mod connection;
 mod exchange;
-pub(crate) mod line;
 mod reading;
 pub(crate) mod socket;
 #[cfg(test)]

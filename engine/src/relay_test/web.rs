@@ -9,7 +9,7 @@ use super::{Program, RelayExam, RelayStepFailure};
 use crate::core::diagnosis::PortFact;
 use crate::core::status::ConnectFailure;
 use crate::core::timing::RELAY_TEST_WEB_MS;
-use crate::link::{LinkFailure, RelayUrl, line};
+use crate::link::{LinkFailure, RelayUrl, connection};
 use crate::utc;
 
 /// How many bytes of an answer are looked at: its head, and more.
@@ -55,7 +55,7 @@ pub(super) async fn ask(exam: RelayExam) -> WebLook {
 
 /// Asks for what no door has, which every web server answers.
 async fn get(url: &RelayUrl) -> Result<Vec<u8>, LinkFailure> {
-    let mut stream = line::open(url).await?.stream;
+    let mut stream = connection::open(url).await?.stream;
     let (path, host) = (url.path(), url.authority());
     let question = format!("GET {path}/ HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
     let written = stream.write_all(question.as_bytes()).await;

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use super::timing::{DIAL_ADDRESSES_MAX, LOOK_AT_WAY, LOOK_AT_WAY_ANYHOW, Timing};
 use crate::core::dialling::Attempts;
 use crate::core::status::ConnectFailure;
-use crate::surroundings;
+use crate::network_monitor;
 
 /// A connection that was dialled.
 pub(crate) struct Line {
@@ -84,7 +84,7 @@ pub(crate) async fn moved(way: Option<Way>) {
     let Some(way) = way else {
         return std::future::pending().await;
     };
-    let mut unrest = surroundings::unrest();
+    let mut unrest = network_monitor::unrest();
     // Never at once: a network that goes to and fro must not be called all the time.
     sleep(LOOK_AT_WAY).await;
     while !way.has_moved() {

@@ -19,7 +19,6 @@ pub(crate) mod encrypted;
 mod fault;
 mod history;
 mod issues;
-mod log;
 mod membership;
 mod query;
 mod reset;
@@ -31,6 +30,7 @@ mod search;
 mod sent;
 #[cfg(test)]
 mod tests;
+mod wal;
 mod wipe;
 
 use std::fs;

@@ -302,9 +302,7 @@ impl<'a> Source<'a> {
     /// is what was damaged, the rest may not be.
     fn check_version(&mut self, floor: u32) -> Result<(), OpenFault> {
         match schema::version(&self.connection) {
-            Ok(found) if is_outdated(found, floor) => {
-                Err(OpenFault::Outdated { found })
-            }
+            Ok(found) if is_outdated(found, floor) => Err(OpenFault::Outdated { found }),
             Err(too_new @ OpenFault::TooNew { .. }) => Err(too_new),
             Ok(_) => Ok(()),
             Err(_) => self.open_anew(),

@@ -12,9 +12,9 @@
 
 mod call;
 mod calls;
+mod commit;
+mod connection;
 mod entry;
-mod line;
-mod settle;
 mod start;
 #[cfg(test)]
 mod tests;
@@ -40,7 +40,7 @@ use crate::clock::Clock;
 use crate::core::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
 use crate::link::LinkFailure;
-use crate::surroundings::{ClockJumps, Watching};
+use crate::network_monitor::{ClockJumps, Watching};
 
 /// How many inputs may share one commit.
 const INPUTS_AT_ONCE_MAX: usize = 512;

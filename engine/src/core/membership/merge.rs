@@ -19,7 +19,7 @@ use super::bound::{
     CLOSINGS_PER_DAY_MAX, DAY_MS, DRAINED_STEP_MS, MERGE_DELAY_MS, MERGES_PER_FIRING_MAX,
     QUESTIONS_PER_DAY_MAX,
 };
-use super::limbo::LimboStep;
+use super::unconfirmed::LimboStep;
 
 /// The volatile state of the merge timer.
 #[derive(Clone, Debug)]

@@ -54,7 +54,7 @@
 //! | 3.4 issue | `issue` |
 //! | 3.5 receive, hello | `receive`, `anchor` |
 //! | 3.6 merge timer | `merge` |
-//! | 3.6 keys in limbo | `limbo` |
+//! | 3.6 keys in limbo | `unconfirmed` |
 //! | 3.8 bounds, compaction | `bound`, `compaction` |
 //! | 4 what can't be repaired | `cohesion` |
 
@@ -71,10 +71,10 @@ mod compaction;
 mod history;
 mod issue;
 mod known;
-mod limbo;
 mod merge;
 mod receive;
 mod roll;
+mod unconfirmed;
 mod view;
 
 pub use anchor::{has_room_before_anchor, is_anchor};

@@ -13,7 +13,7 @@ use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;
 use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
 use crate::mutex::lock;
-use crate::surroundings::Notice;
+use crate::network_monitor::Notice;
 
 /// Runs a call, and answers it.
 pub(super) type Call = Box<dyn FnOnce(&mut Actor) + Send>;

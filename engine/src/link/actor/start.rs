@@ -15,8 +15,8 @@ use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::link::error::LinksOpenError;
 use crate::link::links::LinksOptions;
 use crate::link::store::{self, LinkStore};
+use crate::network_monitor::ClockJumps;
 use crate::store::Store;
-use crate::surroundings::ClockJumps;
 
 /// Opens the links on a thread of their own and returns the way to it.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {

@@ -18,7 +18,7 @@ use tokio::time::timeout;
 
 use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
-use super::line;
+use super::connection;
 use super::timing::{ANSWER_BYTES_MAX, IDLE_CONNECTIONS_MAX, REQUEST_MAX};
 use crate::mutex::lock;
 
@@ -83,7 +83,7 @@ impl Connections {
     }
 
     async fn connect(&self) -> Result<Sender, LinkFailure> {
-        let line = line::open(&self.url).await?;
+        let line = connection::open(&self.url).await?;
         let (sender, connection) = handshake(TokioIo::new(line.stream))
             .await
             .map_err(|_| LinkFailure::Lost)?;

@@ -15,7 +15,7 @@ use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 
 use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
-use super::line::{self, Stream};
+use super::connection::{self, Stream};
 use super::timing::{GOODBYE_MAX, REQUEST_MAX};
 use crate::session::dial::{Way, moved};
 
@@ -67,7 +67,7 @@ impl Socket {
         authorization: Option<HeaderValue>,
         limits: Limits,
     ) -> Result<Self, UpgradeError> {
-        let line = line::open(url).await?;
+        let line = connection::open(url).await?;
         let scheme = if url.is_tls() { "wss" } else { "ws" };
         let mut request = format!("{scheme}://{}{}{path}", url.authority(), url.path())
             .into_client_request()

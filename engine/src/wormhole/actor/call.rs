@@ -11,7 +11,7 @@ use super::Actor;
 use crate::actor::{ActorRef, Control};
 use crate::link::LinkFailure;
 use crate::mutex::lock;
-use crate::surroundings::Notice;
+use crate::network_monitor::Notice;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::event::{Listeners, WormholesEvents};
 use crate::wormhole::info::WormholeInfo;

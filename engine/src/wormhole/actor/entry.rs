@@ -2,7 +2,7 @@
 
 use rand_core::OsRng;
 
-use super::line::Line;
+use super::connection::Line;
 use super::{ARRIVED_BYTES_MAX, ARRIVED_ROWS_MAX};
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{Wormhole, WormholeEnd};

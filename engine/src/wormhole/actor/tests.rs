@@ -194,7 +194,7 @@ fn arrive(actor: &mut Actor, name: &WormholeName, numbers: std::ops::Range<u64>,
         .store
         .apply(&entry.of, std::slice::from_ref(&batch), None, 0);
     entry.of.position = applied.unwrap();
-    settle::note_changes(entry, &[batch]);
+    commit::note_changes(entry, &[batch]);
     entry.bound_arrived(0);
 }
 

@@ -7,8 +7,8 @@ use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
 use super::Actor;
+use super::connection::Line;
 use super::entry::{Entry, Machine};
-use super::line::Line;
 use crate::actor::Rest;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::Actor;
 use super::call::{Input, Shared, room_of};
 use crate::link::RelayUrl;
-use crate::link::line::GOODBYE_MAX;
+use crate::link::connection::GOODBYE_MAX;
 use crate::link::socket::{Incoming, Socket};
 use crate::wormhole::socket::{TOO_LARGE, connect};
 

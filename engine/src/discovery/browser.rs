@@ -17,7 +17,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
 use super::{Heard, Look, Most};
 use crate::core::neighbourhood::{AnnouncedAddress, Neighbourhood};
-use crate::surroundings::{self, fact};
+use crate::network_monitor::{self, fact};
 
 /// How soon the thread looks at the interfaces once they changed, in seconds, and how long it
 /// is given for that. Otherwise it doesn't: this process looks at them anyway.
@@ -132,7 +132,7 @@ impl Ear {
 
 /// Has the thread look at the interfaces whenever something changed around this process.
 async fn follow(daemon: ServiceDaemon) {
-    let mut unrest = surroundings::unrest();
+    let mut unrest = network_monitor::unrest();
     while unrest.changed().await.is_ok() {
         // A thread that is gone looks at nothing, and what it says ends then, too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));
