@@ -2,7 +2,7 @@
 //!
 //! Owns the order of things. Inputs come through one channel; what belongs together is given
 //! to the machine (`core::device`), drained into one step, committed in one transaction, and
-//! only then answered and carried out. Holds no rule of delivery, pairing or membership.
+//! only then answered and its effects run. Holds no rule of delivery, pairing or membership.
 //!
 //! Invariants:
 //! - nothing is pushed, acknowledged, answered or told before the commit it follows from;
@@ -36,7 +36,7 @@ use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-pub(crate) use self::call::{ActorHandle, Way};
+pub(crate) use self::call::{ActorHandle, RelayRoute};
 use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
 pub(crate) use self::handle::{ActorRef, Control, timeout_until};
@@ -64,15 +64,15 @@ const INPUTS_AT_ONCE_MAX: usize = 64;
 
 /// How long a run of the handler that was started ahead of the commit is waited for, and how
 /// long an input may wait for others to share its commit.
-const HANDLER_PATIENCE: Duration = Duration::from_millis(1);
+const HANDLER_TIMEOUT: Duration = Duration::from_millis(1);
 const TURN_MAX: Duration = Duration::from_millis(10);
 
-/// After how long without a write the store's log is given back.
+/// After how long without a write the store's WAL is given back.
 const TIDY_AFTER: Duration = Duration::from_secs(5);
 
-/// How long the group rests after its store failed, at first and at most.
-const REST_FIRST_MS: u64 = 1_000;
-const REST_MAX_MS: u64 = 60_000;
+/// How long the group backs off after its store failed, at first and at most.
+const BACKOFF_FIRST_MS: u64 = 1_000;
+const BACKOFF_MAX_MS: u64 = 60_000;
 
 /// How long after a failed computation of pairing words the next one begins.
 const WORDS_PAUSE: Duration = Duration::from_secs(2);
@@ -98,17 +98,17 @@ struct Actor {
     /// Counts the machines that were built and the identities they had; reports for an earlier
     /// one are dropped.
     generation: u64,
-    /// After the store failed: until when the group rests, and how often in a row it failed.
+    /// After the store failed: until when the group backs off, and how often in a row it failed.
     /// Kept until something was really written, so that a disk that stays full is met at
     /// growing intervals.
-    rest: Option<Rest>,
+    backoff: Option<Backoff>,
     jumps: ClockJumps,
-    _around: Watching,
+    _monitor: Watching,
     /// Whether a run of the handler was started ahead of the next commit.
     is_ahead: bool,
     /// Whether something was written without a sync, and no acknowledgement's commit is near.
     owes_sync: bool,
-    /// When the log of the store is given back, unless something is written before.
+    /// When the WAL of the store is given back, unless something is written before.
     tidy_at: Option<Instant>,
     /// Words that nobody computes yet.
     words: VecDeque<WordsRequest>,
@@ -120,7 +120,7 @@ struct Actor {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Rest {
+pub(crate) struct Backoff {
     pub(crate) until_ms: u64,
     pub(crate) failures: u32,
 }
@@ -128,7 +128,7 @@ pub(crate) struct Rest {
 impl Actor {
     /// Runs until the group is closed.
     fn run(mut self) {
-        self.settle(Vec::new());
+        self.commit(Vec::new());
         let end = loop {
             let first = self.wait();
             if let Some(end) = self.turn(first) {
@@ -151,14 +151,14 @@ impl Actor {
                 return Some(input);
             }
             self.owes_sync = false;
-            self.group.store.sync_log();
+            self.group.store.sync_wal();
         }
-        self.inputs.recv_timeout(self.patience()).ok()
+        self.inputs.recv_timeout(self.input_timeout()).ok()
     }
 
-    /// Takes an input and those that wait behind it, and settles them together.
+    /// Takes an input and those that wait behind it, and commits them together.
     fn turn(&mut self, first: Option<Input>) -> Option<End> {
-        if !self.rests() {
+        if !self.is_backing_off() {
             self.revive();
         }
         self.look_at_clock(Instant::now());
@@ -170,7 +170,7 @@ impl Actor {
             match input {
                 Input::Abandon => return Some(End { closed: None }),
                 Input::Close(closed) => {
-                    self.settle(answers);
+                    self.commit(answers);
                     return Some(End {
                         closed: Some(closed),
                     });
@@ -178,31 +178,32 @@ impl Actor {
                 // These see what is committed, and so all that was called before them.
                 Input::Query(query) => {
                     self.revive();
-                    self.settle(std::mem::take(&mut answers));
+                    self.commit(std::mem::take(&mut answers));
                     self.ask(query);
                 }
                 Input::StoredCall(call) => {
                     self.revive();
-                    // Even while the group rests: what the machine knows has to be in the store.
+                    // Even while the group backs off: what the machine knows has to be in the
+                    // store.
                     answers.push(Box::new(drop));
-                    self.settle(std::mem::take(&mut answers));
+                    self.commit(std::mem::take(&mut answers));
                     answers.extend(self.feed_stored(call));
                 }
                 Input::SetRelay(relay, answer) => {
                     self.revive();
-                    self.settle(std::mem::take(&mut answers));
+                    self.commit(std::mem::take(&mut answers));
                     answer(self.set_relay(relay));
                 }
                 Input::MoveRelay { from, to, answer } => {
                     self.revive();
-                    self.settle(std::mem::take(&mut answers));
+                    self.commit(std::mem::take(&mut answers));
                     let is_meant = self.relay.as_ref() == Some(&from);
                     let moved = is_meant.then(|| self.set_relay(to)).transpose();
                     // Who looked for it may be gone by now.
                     let _ = answer.send(moved.map(|moved| moved.is_some()));
                 }
-                Input::IssueListener => self.tell_issues(),
-                Input::Around(notice) => self.take_notice(notice),
+                Input::IssueListener => self.report_issues(),
+                Input::Network(notice) => self.take_notice(notice),
                 input => answers.extend(self.feed(input)),
             }
             taken += 1;
@@ -220,7 +221,7 @@ impl Actor {
         {
             self.group.device.handle_wakeup(now_ms, &mut OsRng);
         }
-        self.settle(answers);
+        self.commit(answers);
         self.tidy();
         None
     }
@@ -250,13 +251,13 @@ impl Actor {
         if !may_wait || !(self.run_ahead() || self.is_ahead) {
             return None;
         }
-        self.inputs.recv_timeout(HANDLER_PATIENCE).ok()
+        self.inputs.recv_timeout(HANDLER_TIMEOUT).ok()
     }
 
     /// Starts the handler on the next message before what was handled is committed: one
     /// commit per message would make a full inbox as slow as the disk.
     fn run_ahead(&mut self) -> bool {
-        if self.stale.is_some() || self.rests() {
+        if self.stale.is_some() || self.is_backing_off() {
             return false;
         }
         let (group, now_ms) = (&mut self.group, self.clock.now_ms());
@@ -281,7 +282,7 @@ impl Actor {
     }
 
     /// Once nothing was written for a while, does step by step what waited for that, and gives
-    /// the log of the store back, so that a group in the tray neither holds space nor writes.
+    /// the WAL of the store back, so that a group in the tray neither holds space nor writes.
     fn tidy(&mut self) {
         if self.tidy_at.is_none_or(|due| due > Instant::now()) {
             return;
@@ -290,7 +291,7 @@ impl Actor {
         let is_done = self.group.store.tidy_step().unwrap_or(true);
         self.tidy_at = (!is_done).then(Instant::now);
         if is_done {
-            self.group.store.truncate_log();
+            self.group.store.truncate_wal();
         }
     }
 
@@ -388,8 +389,8 @@ impl Actor {
         }
     }
 
-    /// Drains the machine, commits, answers and carries out.
-    fn settle(&mut self, mut answers: Vec<Answer>) {
+    /// Drains the machine, commits, answers and runs the effects.
+    fn commit(&mut self, mut answers: Vec<Answer>) {
         self.is_ahead = false;
         if let Some(fault) = self.stale {
             answers
@@ -398,12 +399,12 @@ impl Actor {
             return;
         }
         let now_ms = self.clock.now_ms();
-        if answers.is_empty() && self.rests() {
+        if answers.is_empty() && self.is_backing_off() {
             return;
         }
         if !answers.is_empty()
             && let Some(step) = self.group.device.drain_sends()
-            && !self.settle_sends(step, std::mem::take(&mut answers))
+            && !self.commit_sends(step, std::mem::take(&mut answers))
         {
             return;
         }
@@ -426,7 +427,7 @@ impl Actor {
                     self.start_sessions().retire();
                 }
                 self.aim();
-                self.carry_out(step, &applied);
+                self.run_effects(step, &applied);
             }
             Err(fault) => {
                 for answer in answers {
@@ -439,7 +440,7 @@ impl Actor {
 
     /// Answers what was sent as soon as it is durable, before anything is sealed. Returns
     /// whether the machine goes on.
-    fn settle_sends(&mut self, step: Step, mut answers: Vec<Answer>) -> bool {
+    fn commit_sends(&mut self, step: Step, mut answers: Vec<Answer>) -> bool {
         // Else the commit of its acknowledgement would come right after and sync it along.
         let is_offline = self.group.device.connection() != Connection::Connected;
         let store = &mut self.group.store;
@@ -461,7 +462,7 @@ impl Actor {
         match committed {
             Ok(applied) => {
                 self.note_write(&applied);
-                self.carry_out(step, &applied);
+                self.run_effects(step, &applied);
                 true
             }
             Err(fault) => {
@@ -473,7 +474,7 @@ impl Actor {
 
     fn note_write(&mut self, applied: &Applied) {
         if applied.has_written {
-            self.rest = None;
+            self.backoff = None;
             self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
         }
     }
@@ -500,19 +501,19 @@ impl Actor {
         }
     }
 
-    fn carry_out(&mut self, step: Step, applied: &Applied) {
+    fn run_effects(&mut self, step: Step, applied: &Applied) {
         let written: Vec<DeliveryIssue> =
             step.changes.into_iter().filter_map(written_issue).collect();
         let mut has_stored_issue = false;
         for effect in step.effects {
             match effect {
-                Effect::Tell(event) => self.shared.notices.tell(event),
+                Effect::Tell(event) => self.shared.notices.emit(event),
                 Effect::Raise(issue) if written.contains(&issue) => has_stored_issue = true,
                 Effect::Raise(issue) => self.shared.notices.raise(issue),
                 Effect::TellMessageStored(id) => {
                     let found = applied.stored.iter().find(|(stored, _)| *stored == id);
                     if let Some(&(_, position)) = found {
-                        self.shared.notices.tell(Event::MessageStored { position });
+                        self.shared.notices.emit(Event::MessageStored { position });
                     }
                 }
                 Effect::RestartSession(session) => self.sessions.restart(session),
@@ -528,14 +529,14 @@ impl Actor {
             }
         }
         if has_stored_issue {
-            self.tell_issues();
+            self.report_issues();
         }
     }
 
     /// Tells the listeners of issues what no listener was told.
-    fn tell_issues(&self) {
+    fn report_issues(&self) {
         while self.shared.notices.has_issue_listener() {
-            let Ok(issues) = self.group.store.untold_issues() else {
+            let Ok(issues) = self.group.store.unreported_issues() else {
                 return;
             };
             let Some(last) = issues.last().map(|issue| issue.id) else {
@@ -545,7 +546,7 @@ impl Actor {
                 self.shared.notices.raise(stored.issue);
             }
             // If it fails they are told again, which is better than not at all.
-            if self.group.store.mark_told(last).is_err() {
+            if self.group.store.mark_reported(last).is_err() {
                 return;
             }
         }
@@ -603,9 +604,9 @@ impl Actor {
         Ok(())
     }
 
-    /// Builds a new machine from the store, and rests before it may do anything.
+    /// Builds a new machine from the store, and backs off before it may do anything.
     fn rebuild(&mut self, fault: StorageFault) {
-        self.take_rest();
+        self.back_off();
         tracing::warn!(%fault, "a step could not be written; starting over from the store");
         if fault == StorageFault::Damaged {
             self.group.want_repair();
@@ -641,59 +642,59 @@ impl Actor {
                 // The sessions are gone, and so may be an open window: no step says so.
                 let connection = self.group.device.connection();
                 let notices = &self.shared.notices;
-                notices.tell(Event::ConnectionChanged(connection));
-                notices.tell(Event::PairingChanged);
+                notices.emit(Event::ConnectionChanged(connection));
+                notices.emit(Event::PairingChanged);
                 // A store that was repaired says so.
-                self.tell_issues();
+                self.report_issues();
             }
             Err(fault) => {
                 self.stale = Some(fault);
-                if !self.rests() {
-                    self.take_rest();
+                if !self.is_backing_off() {
+                    self.back_off();
                 }
             }
         }
     }
 
-    /// Begins a rest that is longer than the one before.
-    fn take_rest(&mut self) {
-        let failures = self.rest.map_or(0, |rest| rest.failures);
-        self.rest = Some(Rest::after(failures, self.clock.now_ms()));
+    /// Begins a backoff that is longer than the one before.
+    fn back_off(&mut self) {
+        let failures = self.backoff.map_or(0, |backoff| backoff.failures);
+        self.backoff = Some(Backoff::after(failures, self.clock.now_ms()));
     }
 
-    fn rests(&self) -> bool {
+    fn is_backing_off(&self) -> bool {
         let now_ms = self.clock.now_ms();
-        self.rest.is_some_and(|rest| rest.lasts(now_ms))
+        self.backoff.is_some_and(|backoff| backoff.lasts(now_ms))
     }
 
     /// How long to wait for an input.
-    fn patience(&self) -> Duration {
+    fn input_timeout(&self) -> Duration {
         let now_ms = self.clock.now_ms();
-        let due = match self.rest {
-            Some(rest) if rest.lasts(now_ms) => Some(rest.until_ms),
+        let due = match self.backoff {
+            Some(backoff) if backoff.lasts(now_ms) => Some(backoff.until_ms),
             _ => self.group.device.next_wakeup(),
         };
         let wait = timeout_until(due, now_ms, Duration::from_millis(1));
         let tidy = self.tidy_at.map(|due| {
             due.saturating_duration_since(Instant::now())
-                .max(HANDLER_PATIENCE)
+                .max(HANDLER_TIMEOUT)
         });
         tidy.map_or(wait, |tidy| tidy.min(wait))
     }
 }
 
-impl Rest {
+impl Backoff {
     /// The backoff that starts at `now_ms`, after `failures` earlier ones in a row.
     pub(crate) fn after(failures: u32, now_ms: u64) -> Self {
         Self {
-            until_ms: now_ms.saturating_add(doubled_ms(REST_FIRST_MS, failures, REST_MAX_MS)),
+            until_ms: now_ms.saturating_add(doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)),
             failures: failures.saturating_add(1),
         }
     }
 
     /// Whether it isn't over. A clock that was set back must not make it longer.
     pub(crate) const fn lasts(self, now_ms: u64) -> bool {
-        now_ms < self.until_ms && self.until_ms - now_ms <= REST_MAX_MS
+        now_ms < self.until_ms && self.until_ms - now_ms <= BACKOFF_MAX_MS
     }
 }
 

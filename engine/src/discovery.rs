@@ -1,6 +1,6 @@
 //! Relays on the local network: hearing them, and finding one again that went silent.
 //!
-//! Owns the ear ([`Discovery`]) and the search that stands on it ([`Finder`]). The rules are in
+//! Owns the browser ([`Discovery`]) and the search that stands on it ([`Finder`]). The rules are in
 //! [`crate::core::neighbourhood`] and [`crate::core::finding`]. Never connects to an address
 //! that nobody announced, never sends anything to a relay that hasn't proven its key, and never
 //! logs an address, a key or a name. Product decision 7.
@@ -37,19 +37,19 @@ pub fn is_switched_off() -> bool {
     std::env::var_os(SWITCH).is_some_and(|value| value == "off")
 }
 
-/// What is heard of relays on the local network. Clones share one ear, which closes with the
+/// What is heard of relays on the local network. Clones share one browser, which closes with the
 /// last of them.
 ///
-/// The ear does what is wished most: it asks at once whenever somebody begins to want an answer,
-/// and now and then for as long as what is looked for isn't there; while somebody only wants to
-/// hear, it asks at growing intervals, and relays that come or move say so by themselves;
+/// The browser does what is wished most: it asks at once whenever somebody begins to want an
+/// answer, and now and then for as long as what is looked for isn't there; while somebody only
+/// wants to hear, it asks at growing intervals, and relays that come or move say so by themselves;
 /// otherwise it is closed.
 #[derive(Clone)]
 pub struct Discovery {
     heard: watch::Receiver<Heard>,
     wishes: Arc<Wishes>,
     _wish: Option<Arc<Wish>>,
-    _ear: Arc<OpenEar>,
+    _browser: Arc<BrowserTask>,
 }
 
 /// What was heard by now.
@@ -64,7 +64,7 @@ struct Heard {
     is_blocked: bool,
 }
 
-/// What everybody together wants of the ear.
+/// What everybody together wants of the browser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Most {
     look: Look,
@@ -80,7 +80,7 @@ impl Most {
     };
 }
 
-/// What everybody wants of the ear.
+/// What everybody wants of the browser.
 struct Wishes {
     list: Mutex<Vec<Wished>>,
     most: watch::Sender<Most>,
@@ -159,11 +159,11 @@ impl Drop for Wish {
 
 redacted_debug!(Wish);
 
-/// Ends the ear with its last owner.
+/// Ends the browser with its last owner.
 #[derive(Default)]
-struct OpenEar(Option<AbortHandle>);
+struct BrowserTask(Option<AbortHandle>);
 
-impl Drop for OpenEar {
+impl Drop for BrowserTask {
     fn drop(&mut self) {
         if let Some(task) = &self.0 {
             task.abort();
@@ -171,11 +171,11 @@ impl Drop for OpenEar {
     }
 }
 
-/// Through which an ear is told what is wished most, and which keys are looked for.
-type Told = (watch::Sender<Most>, watch::Sender<BTreeSet<NoisePublic>>);
+/// Through which a browser is told what is wished most, and which keys are looked for.
+type WishSenders = (watch::Sender<Most>, watch::Sender<BTreeSet<NoisePublic>>);
 
-/// Where there is no ear.
-fn told_nobody() -> Told {
+/// Where there is no browser.
+fn detached_senders() -> WishSenders {
     let (most, _) = watch::channel(Most::NOTHING);
     let (keys, _) = watch::channel(BTreeSet::new());
     (most, keys)
@@ -207,7 +207,11 @@ impl Discovery {
         let quiet = Duration::from_millis(QUIET_AFTER_MS);
         let wishes = browser::Wishes { looks, keys };
         let task = tokio::spawn(browser::listen(wishes, heard, quiet));
-        Self::of(heard_of, (most, wanted), OpenEar(Some(task.abort_handle())))
+        Self::of(
+            heard_of,
+            (most, wanted),
+            BrowserTask(Some(task.abort_handle())),
+        )
     }
 
     /// One that hears nothing and says so.
@@ -218,20 +222,24 @@ impl Discovery {
             is_blocked: true,
             ..Heard::default()
         };
-        Self::of(watch::channel(silence).1, told_nobody(), OpenEar::default())
+        Self::of(
+            watch::channel(silence).1,
+            detached_senders(),
+            BrowserTask::default(),
+        )
     }
 
-    fn of(heard: watch::Receiver<Heard>, (most, keys): Told, ear: OpenEar) -> Self {
+    fn of(heard: watch::Receiver<Heard>, (most, keys): WishSenders, browser: BrowserTask) -> Self {
         let list = Mutex::default();
         Self {
             heard,
             wishes: Arc::new(Wishes { list, most, keys }),
             _wish: None,
-            _ear: Arc::new(ear),
+            _browser: Arc::new(browser),
         }
     }
 
-    /// Wants something of the ear, until the answer is dropped.
+    /// Wants something of the browser, until the answer is dropped.
     #[must_use]
     pub fn wish(&self, look: Look) -> Wish {
         let mut number = 0;

@@ -69,14 +69,14 @@ impl<E> Events<E> {
 /// would ever tell them to look again.
 pub(crate) struct Listeners<E> {
     queues: Mutex<Vec<Weak<Queue<E>>>>,
-    told: Mutex<Vec<E>>,
+    pending: Mutex<Vec<E>>,
 }
 
 impl<E> Default for Listeners<E> {
     fn default() -> Self {
         Self {
             queues: Mutex::default(),
-            told: Mutex::default(),
+            pending: Mutex::default(),
         }
     }
 }
@@ -89,18 +89,18 @@ impl<E: Clone + PartialEq> Listeners<E> {
         Events { queue }
     }
 
-    /// Tells everybody, with the next [`Self::publish`].
-    pub(crate) fn tell(&self, event: &E) {
-        let mut told = lock(&self.told);
-        if !told.contains(event) {
-            told.push(event.clone());
+    /// Queues an event for every listener, until the next [`Self::publish`].
+    pub(crate) fn emit(&self, event: &E) {
+        let mut pending = lock(&self.pending);
+        if !pending.contains(event) {
+            pending.push(event.clone());
         }
     }
 
-    /// What was told can be seen now.
+    /// Delivers the queued events.
     pub(crate) fn publish(&self) {
-        let told = std::mem::take(&mut *lock(&self.told));
-        for event in told {
+        let pending = std::mem::take(&mut *lock(&self.pending));
+        for event in pending {
             self.each(|state| {
                 if !state.waiting.contains(&event) {
                     state.waiting.push_back(event.clone());
@@ -141,7 +141,7 @@ mod tests {
         let (mut one, gone) = (listeners.listen(), listeners.listen());
         drop(gone);
         for event in ["changed", "arrived", "changed", "changed"] {
-            listeners.tell(&event);
+            listeners.emit(&event);
         }
         assert!(
             one.queue.lock().waiting.is_empty(),
@@ -149,7 +149,7 @@ mod tests {
         );
         listeners.publish();
         assert_eq!(one.next().await, Some("changed"));
-        listeners.tell(&"changed");
+        listeners.emit(&"changed");
         listeners.close();
         assert_eq!(one.next().await, Some("arrived"));
         assert_eq!(one.next().await, Some("changed"));

@@ -17,7 +17,7 @@ use sealpost_protocol::interface::InterfaceFact;
 use tokio::sync::watch;
 
 use crate::clock::Clock;
-use crate::core::uplink::{NetworkChange, Unrest, Uplink, Uplinks};
+use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
 use crate::mutex::lock;
 
 /// How often it is looked.
@@ -33,7 +33,7 @@ const STEP_MIN: Duration = Duration::from_secs(1);
 /// A look that comes so much too late means that this process stood still.
 const STILL_MIN: Duration = Duration::from_secs(20);
 
-/// Where nobody is (RFC 5737, RFC 3849): only asked which way would be taken.
+/// Where nobody is (RFC 5737, RFC 3849): only asked which route would be taken.
 const ELSEWHERE: [SocketAddr; 2] = [
     SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)), 9),
     SocketAddr::new(
@@ -42,7 +42,7 @@ const ELSEWHERE: [SocketAddr; 2] = [
     ),
 ];
 
-/// What is different around a process.
+/// A change of network or clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Notice {
     /// What follows for connections.
@@ -52,25 +52,29 @@ pub(crate) struct Notice {
 /// Somebody who is told, until this is dropped.
 pub(crate) struct Watching(u64);
 
-/// Tells `tell` from now on, from the thread that looks: whenever the network changed, or
+/// Tells `notify` from now on, from the thread that looks: whenever the network changed, or
 /// `clock` did something else than go on.
-pub(crate) fn watch(clock: Arc<dyn Clock>, tell: impl Fn(Notice) + Send + 'static) -> Watching {
+pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'static) -> Watching {
     let mut state = state();
     let number = state.count;
     state.count = state.count.saturating_add(1);
     let jumps = ClockJumps::of(STEP_MIN, Instant::now(), clock.now_ms());
-    let tell = Box::new(tell);
-    let watcher = Watcher { clock, jumps, tell };
+    let notify = Box::new(notify);
+    let watcher = Watcher {
+        clock,
+        jumps,
+        notify,
+    };
     state.watchers.insert(number, watcher);
     start(&mut state);
     Watching(number)
 }
 
-/// Changes for as long as a connection may have to go another way now.
-pub(crate) fn unrest() -> watch::Receiver<u64> {
-    let unrest = UNREST.subscribe();
+/// Changes for as long as a connection may have to take another route now.
+pub(crate) fn route_changes() -> watch::Receiver<u64> {
+    let route_changes = ROUTE_CHANGES.subscribe();
     start(&mut state());
-    unrest
+    route_changes
 }
 
 impl Drop for Watching {
@@ -82,7 +86,7 @@ impl Drop for Watching {
 struct Watcher {
     clock: Arc<dyn Clock>,
     jumps: ClockJumps,
-    tell: Box<dyn Fn(Notice) + Send>,
+    notify: Box<dyn Fn(Notice) + Send>,
 }
 
 #[derive(Default)]
@@ -93,7 +97,7 @@ struct State {
 }
 
 static STATE: LazyLock<Mutex<State>> = LazyLock::new(Mutex::default);
-static UNREST: LazyLock<watch::Sender<u64>> = LazyLock::new(|| watch::channel(0).0);
+static ROUTE_CHANGES: LazyLock<watch::Sender<u64>> = LazyLock::new(|| watch::channel(0).0);
 
 fn state() -> MutexGuard<'static, State> {
     lock(&STATE)
@@ -113,7 +117,7 @@ fn run() {
     let began = Instant::now();
     let first = look();
     let mut uplinks = Uplinks::new(first.uplinks);
-    let mut unrest = Unrest::new(first.ways);
+    let mut route_changes = RouteChanges::new(first.routes);
     let mut looked = began;
     loop {
         thread::sleep(LOOK_EVERY);
@@ -129,24 +133,24 @@ fn run() {
         if let Some(change) = network {
             tracing::debug!(?change, "the network changed");
         }
-        if unrest.handle_look(seen.ways) {
-            UNREST.send_modify(|count| *count = count.wrapping_add(1));
+        if route_changes.handle_look(seen.routes) {
+            ROUTE_CHANGES.send_modify(|count| *count = count.wrapping_add(1));
         }
         let mut state = state();
-        if state.watchers.is_empty() && UNREST.receiver_count() == 0 {
+        if state.watchers.is_empty() && ROUTE_CHANGES.receiver_count() == 0 {
             state.is_looking = false;
             return;
         }
-        state.tell(Notice { network }, now);
+        state.notify(Notice { network }, now);
     }
 }
 
 impl State {
-    fn tell(&mut self, notice: Notice, now: Instant) {
+    fn notify(&mut self, notice: Notice, now: Instant) {
         for watcher in self.watchers.values_mut() {
             let has_stepped = watcher.jumps.has_jumped(now, watcher.clock.now_ms());
             if notice.network.is_some() || has_stepped {
-                (watcher.tell)(notice);
+                (watcher.notify)(notice);
             }
         }
     }
@@ -157,20 +161,20 @@ struct Look {
     /// too. Bridges of containers and the like come and go without any connection being worse
     /// for it.
     uplinks: BTreeSet<Uplink>,
-    /// Everything that a connection may go by, with the way that leads elsewhere.
-    ways: BTreeSet<Uplink>,
+    /// Everything that a connection may go by, with the route that leads elsewhere.
+    routes: BTreeSet<Uplink>,
 }
 
 fn look() -> Look {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
     let up = interfaces.iter().filter(|one| one.is_oper_up());
     let name = |one: &if_addrs::Interface| (one.name.clone(), one.ip());
-    let mut ways: BTreeSet<Uplink> = up.map(name).collect();
+    let mut routes: BTreeSet<Uplink> = up.map(name).collect();
     let elsewhere = ELSEWHERE.into_iter().filter_map(source);
-    ways.extend(elsewhere.map(|source| (String::new(), source)));
+    routes.extend(elsewhere.map(|source| (String::new(), source)));
     let is_uplink = |one: &&if_addrs::Interface| fact(one).is_uplink();
     let uplinks = interfaces.iter().filter(is_uplink).map(name).collect();
-    Look { uplinks, ways }
+    Look { uplinks, routes }
 }
 
 /// The address of this computer from which the system would go somewhere. Nothing is sent.
@@ -250,8 +254,15 @@ mod tests {
         let (told, notices) = channel();
         let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(clock);
         let jumps = ClockJumps::of(STEP_MIN, now, clock.now_ms());
-        let tell = Box::new(move |notice| told.send(notice).unwrap());
-        let watchers = BTreeMap::from([(0, Watcher { clock, jumps, tell })]);
+        let notify = Box::new(move |notice| told.send(notice).unwrap());
+        let watchers = BTreeMap::from([(
+            0,
+            Watcher {
+                clock,
+                jumps,
+                notify,
+            },
+        )]);
         let state = State {
             watchers,
             ..State::default()
@@ -267,7 +278,7 @@ mod tests {
         let look = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
             *now += LOOK_EVERY;
             clock.advance(clock_ms);
-            state.tell(notice, *now);
+            state.notify(notice, *now);
         };
         for drift_ms in [2_990, 3_000, 3_010].repeat(1_000) {
             look(&mut state, drift_ms, Notice::default(), &mut now);

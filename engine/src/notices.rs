@@ -70,8 +70,8 @@ impl Notices {
         Ok(notices)
     }
 
-    /// Tells an event.
-    pub(crate) fn tell(&self, event: Event) {
+    /// Emits an event.
+    pub(crate) fn emit(&self, event: Event) {
         self.shared.lock().add_event(event);
         self.shared.changed.notify_one();
     }
@@ -214,11 +214,11 @@ impl State {
 
     /// The next call of listeners, if anything may be told yet.
     fn take(&mut self) -> Option<Box<dyn FnOnce()>> {
-        let may_tell = |notice: &Notice| match notice {
+        let may_emit = |notice: &Notice| match notice {
             Notice::Event(_) => self.had_event_listener,
             Notice::Issue(_) => true,
         };
-        let place = self.queue.iter().position(may_tell)?;
+        let place = self.queue.iter().position(may_emit)?;
         match self.queue.remove(place)? {
             Notice::Event(event) => {
                 if let Event::MessageChanged { id } = &event {
@@ -226,13 +226,13 @@ impl State {
                 }
                 let listeners: Vec<_> = self.event_listeners.values().cloned().collect();
                 Some(Box::new(move || {
-                    listeners.iter().for_each(|tell| tell(event.clone()))
+                    listeners.iter().for_each(|emit| emit(event.clone()))
                 }))
             }
             Notice::Issue(issue) => {
                 let listeners: Vec<_> = self.issue_listeners.values().cloned().collect();
                 Some(Box::new(move || {
-                    listeners.iter().for_each(|tell| tell(issue.clone()))
+                    listeners.iter().for_each(|emit| emit(issue.clone()))
                 }))
             }
         }
@@ -258,11 +258,11 @@ mod tests {
     #[test]
     fn early_events_wait_for_the_first_listener_and_states_only_as_their_latest() {
         let notices = Notices::start().unwrap();
-        notices.tell(status(Status::PendingJoin));
-        notices.tell(Event::ConnectionChanged(Connection::Connecting));
-        notices.tell(Event::MessageStored { position: 1 });
-        notices.tell(status(Status::Member));
-        notices.tell(Event::ConnectionChanged(Connection::Connected));
+        notices.emit(status(Status::PendingJoin));
+        notices.emit(Event::ConnectionChanged(Connection::Connecting));
+        notices.emit(Event::MessageStored { position: 1 });
+        notices.emit(status(Status::Member));
+        notices.emit(Event::ConnectionChanged(Connection::Connected));
         let (told, tells) = mpsc::channel();
         let _subscription = notices.listen(move |event| told.send(event).unwrap());
         let next = || tells.recv_timeout(TIMEOUT).unwrap();
@@ -284,7 +284,7 @@ mod tests {
             next(),
             Event::ConnectionChanged(Connection::Connected)
         ));
-        notices.tell(Event::MessageStored { position: 2 });
+        notices.emit(Event::MessageStored { position: 2 });
         assert!(matches!(next(), Event::MessageStored { position: 2 }));
         notices.close();
         assert!(
@@ -299,9 +299,9 @@ mod tests {
         let (told, tells) = mpsc::channel();
         let broken = notices.listen(|_| panic!("on purpose"));
         drop(notices.listen(move |event| told.send(event).unwrap()));
-        notices.tell(status(Status::Member));
+        notices.emit(status(Status::Member));
         broken.cancel();
-        notices.tell(status(Status::Leaving));
+        notices.emit(status(Status::Leaving));
         let mut seen = std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok());
         assert!(seen.any(|event| matches!(
             event,
@@ -326,12 +326,12 @@ mod tests {
             }
         });
         let id = |number| MessageId::from_bytes([number; 32]);
-        notices.tell(Event::MessageChanged { id: id(0) });
+        notices.emit(Event::MessageChanged { id: id(0) });
         assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), id(0));
         // It is busy with that one, while seven steps of two others are told, and one more
         // of its own: that isn't what it reads now, so it is told again.
         for number in [1, 2, 1, 1, 2, 0, 2, 1] {
-            notices.tell(Event::MessageChanged { id: id(number) });
+            notices.emit(Event::MessageChanged { id: id(number) });
         }
         notices.close();
         drop(go_on);
@@ -342,7 +342,7 @@ mod tests {
     #[test]
     fn issues_do_not_wait_behind_events_that_nobody_listens_to() {
         let notices = Notices::start().unwrap();
-        notices.tell(status(Status::Member));
+        notices.emit(status(Status::Member));
         assert!(!notices.has_issue_listener());
         let (told, tells) = mpsc::channel();
         let _subscription = notices.listen_to_issues(move |issue| told.send(issue).unwrap());

@@ -25,7 +25,7 @@ pub async fn probe_relay(address: &RelayAddress) -> Connection {
 /// Like [`probe_relay`], for an address that is remembered without anybody having read it: the
 /// right relay has to answer at both of its ports. One that closes without a byte may be full,
 /// and is told as [`ConnectFailure::Unavailable`].
-pub(crate) async fn probe_doors(address: &RelayAddress) -> Connection {
+pub(crate) async fn probe_endpoints(address: &RelayAddress) -> Connection {
     within(async {
         ask_receive(address).await.map_err(HandshakeFault::fault)?;
         ask_push(address).await.map_err(HandshakeFault::fault)
@@ -148,11 +148,11 @@ mod tests {
         let receive = serve(relay_answer(secret.clone())).await;
         let push = serve_after(PUSH_HELLO_BYTES, pushed(secret.clone())).await;
         let both = RelayAddress::new(secret.public(), "127.0.0.1", receive, push).unwrap();
-        assert_eq!(probe_doors(&both).await, Connection::Connected);
+        assert_eq!(probe_endpoints(&both).await, Connection::Connected);
         let receive = serve(relay_answer(secret.clone())).await;
         let other = serve(relay_answer(secret.clone())).await;
         let one = RelayAddress::new(secret.public(), "127.0.0.1", receive, other).unwrap();
-        assert_ne!(probe_doors(&one).await, Connection::Connected);
+        assert_ne!(probe_endpoints(&one).await, Connection::Connected);
     }
 
     #[tokio::test]
@@ -162,7 +162,7 @@ mod tests {
         let push = serve_after(PUSH_HELLO_BYTES, |_| Vec::new()).await;
         for (receive, push) in [(serve(|_| Vec::new()).await, 1), (receive, push)] {
             let full = RelayAddress::new(secret.public(), "127.0.0.1", receive, push).unwrap();
-            let answer = probe_doors(&full).await;
+            let answer = probe_endpoints(&full).await;
             assert_eq!(answer, failed(ConnectFailure::Unavailable));
         }
     }

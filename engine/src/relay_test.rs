@@ -160,14 +160,14 @@ redacted_debug!(RelayExam);
 /// The first step that failed, and why.
 pub async fn test_relay(
     exam: &RelayExam,
-    told: impl FnMut(RelayStepReport) + Send,
+    on_report: impl FnMut(RelayStepReport) + Send,
 ) -> Result<(), Diagnosis> {
     let step_max = Duration::from_millis(RELAY_TEST_STEP_MS);
-    RelayTest::new(exam, step_max, told).run().await
+    RelayTest::new(exam, step_max, on_report).run().await
 }
 
 /// How long a connection that says nothing is good for: relays end one after ten seconds.
-const LINE_FRESH: Duration = Duration::from_secs(4);
+const CONNECTION_FRESH: Duration = Duration::from_secs(4);
 
 /// A session over a socket.
 type Session = Open<OwnedReadHalf, OwnedWriteHalf>;
@@ -178,20 +178,20 @@ struct RelayTest<'a, F> {
     device: DeviceSecrets,
     timing: Timing,
     step_max: Duration,
-    told: F,
+    on_report: F,
     facts: Facts,
     passed: BTreeSet<RelayStep>,
     first: Option<Diagnosis>,
 }
 
 impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
-    fn new(exam: &'a RelayExam, step_max: Duration, told: F) -> Self {
+    fn new(exam: &'a RelayExam, step_max: Duration, on_report: F) -> Self {
         Self {
             exam,
             device: DeviceSecrets::generate(&mut OsRng),
             timing: Timing::default(),
             step_max,
-            told,
+            on_report,
             facts: Facts::default(),
             passed: BTreeSet::new(),
             first: None,
@@ -227,7 +227,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         match clocks.failure() {
             Some(failure) => self.end(RelayStep::Clock, begun.elapsed(), Err(failure)),
             None if clocks.has_witness() => self.end(RelayStep::Clock, begun.elapsed(), Ok(())),
-            None => self.tell(RelayStep::Clock, RelayStepState::Skipped),
+            None => self.emit(RelayStep::Clock, RelayStepState::Skipped),
         }
         look
     }
@@ -342,12 +342,12 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     async fn blob(
         &mut self,
         addresses: &[SocketAddr],
-        line: Option<(TcpStream, Instant)>,
+        connection: Option<(TcpStream, Instant)>,
         session: Option<Session>,
     ) {
         let envelope = self.envelope();
         if self.may_begin(RelayStep::Push) {
-            self.push(addresses, line, &envelope).await;
+            self.push(addresses, connection, &envelope).await;
         }
         if self.may_begin(RelayStep::Receive) {
             let received =
@@ -360,14 +360,14 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     async fn push(
         &mut self,
         addresses: &[SocketAddr],
-        line: Option<(TcpStream, Instant)>,
+        connection: Option<(TcpStream, Instant)>,
         envelope: &[u8],
     ) {
         let (timing, relay) = (self.timing, &self.exam.relay);
         let begun = self.begin(RelayStep::Push);
         let opened = async {
-            let stream = match line {
-                Some((stream, at)) if at.elapsed() < LINE_FRESH => stream,
+            let stream = match connection {
+                Some((stream, at)) if at.elapsed() < CONNECTION_FRESH => stream,
                 _ => reach(&timing, at_port(addresses, relay.push_port())).await?,
             };
             let (reader, writer) = stream.into_split();
@@ -399,7 +399,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                 self.step(RelayStep::Own, delivered).await;
             }
             Some(_) => {}
-            None => self.tell(RelayStep::Own, RelayStepState::Skipped),
+            None => self.emit(RelayStep::Own, RelayStepState::Skipped),
         }
     }
 
@@ -413,7 +413,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                 self.begin(RelayStep::Web);
                 self.end(RelayStep::Web, web.took, Err(failure));
             }
-            Some(_) => self.tell(RelayStep::Web, RelayStepState::Skipped),
+            Some(_) => self.emit(RelayStep::Web, RelayStepState::Skipped),
             None => {
                 self.begin(RelayStep::Web);
                 self.end(RelayStep::Web, web.took, Ok(()));
@@ -425,17 +425,17 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     fn may_begin(&mut self, step: RelayStep) -> bool {
         let may = step.needs().iter().all(|need| self.passed.contains(need));
         if !may {
-            self.tell(step, RelayStepState::Skipped);
+            self.emit(step, RelayStepState::Skipped);
         }
         may
     }
 
-    fn tell(&mut self, step: RelayStep, state: RelayStepState) {
-        (self.told)(RelayStepReport { step, state });
+    fn emit(&mut self, step: RelayStep, state: RelayStepState) {
+        (self.on_report)(RelayStepReport { step, state });
     }
 
     fn begin(&mut self, step: RelayStep) -> Instant {
-        self.tell(step, RelayStepState::Running);
+        self.emit(step, RelayStepState::Running);
         Instant::now()
     }
 
@@ -453,7 +453,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         match ended {
             Ok(result) => {
                 self.passed.insert(step);
-                self.tell(step, RelayStepState::Passed { took });
+                self.emit(step, RelayStepState::Passed { took });
                 Some(result)
             }
             Err(failure) => {
@@ -469,7 +469,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                     failure,
                     cause,
                 };
-                self.tell(step, state);
+                self.emit(step, state);
                 None
             }
         }
@@ -536,7 +536,7 @@ async fn push(
         recipient: device.noise.public(),
         envelope,
     };
-    say(&mut open, &frame).await?;
+    send_frame(&mut open, &frame).await?;
     let record = open.records.next().await?;
     let plain = open.opener.open(&record);
     let plain = plain.map_err(|_| ConnectFailure::SomethingElse)?;
@@ -561,8 +561,8 @@ async fn receive_back(mut session: Session, envelope: &[u8]) -> Result<(), Relay
                 envelope: delivered,
             }) if delivered == envelope && !acknowledged => {
                 acknowledged = true;
-                say(&mut session, &Frame::DeliverAck { blob_id }).await?;
-                say(&mut session, &Frame::Heartbeat).await?;
+                send_frame(&mut session, &Frame::DeliverAck { blob_id }).await?;
+                send_frame(&mut session, &Frame::Heartbeat).await?;
             }
             Ok(Frame::Heartbeat) if acknowledged => return Ok(()),
             Ok(Frame::Error(refusal)) => return Err(RelayStepFailure::Refused(refusal)),
@@ -571,7 +571,7 @@ async fn receive_back(mut session: Session, envelope: &[u8]) -> Result<(), Relay
     }
 }
 
-async fn say(open: &mut Session, frame: &Frame<'_>) -> Result<(), RelayStepFailure> {
+async fn send_frame(open: &mut Session, frame: &Frame<'_>) -> Result<(), RelayStepFailure> {
     let record = open.sealer.seal(frame).map_err(|_| ConnectFailure::Lost)?;
     let written = open.writer.write_all(&record).await;
     written.map_err(|_| ConnectFailure::Lost.into())

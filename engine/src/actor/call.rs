@@ -83,8 +83,8 @@ pub(super) enum Input {
     Reconnect,
     /// Look at the clock.
     Wake,
-    /// Something is different around the process.
-    Around(Notice),
+    /// The network or the clock changed.
+    Network(Notice),
     /// Close the group.
     Close(oneshot::Sender<()>),
     /// Nobody holds the group any more.
@@ -96,7 +96,7 @@ pub(crate) struct Shared {
     inputs: Sender<Input>,
     view: Mutex<Arc<View>>,
     /// What of the view the search for the relay follows.
-    way: watch::Sender<Way>,
+    route: watch::Sender<RelayRoute>,
     handler: Mutex<Option<MessageHandler>>,
     is_closed: AtomicBool,
     pub(super) notices: Notices,
@@ -109,7 +109,7 @@ impl Shared {
     pub(super) fn new(inputs: Sender<Input>, notices: Notices, view: View) -> Self {
         Self {
             inputs,
-            way: watch::channel(Way::of(&view)).0,
+            route: watch::channel(RelayRoute::of(&view)).0,
             view: Mutex::new(Arc::new(view)),
             handler: Mutex::new(None),
             is_closed: AtomicBool::new(false),
@@ -129,10 +129,10 @@ impl Shared {
     }
 
     pub(super) fn set_view(&self, view: View) {
-        let way = Way::of(&view);
-        self.way.send_if_modified(|now| {
-            let is_other = *now != way;
-            *now = way;
+        let route = RelayRoute::of(&view);
+        self.route.send_if_modified(|now| {
+            let is_other = *now != route;
+            *now = route;
             is_other
         });
         *lock(&self.view) = Arc::new(view);
@@ -152,12 +152,12 @@ impl Shared {
 
 /// Where a group's relay is, and how it is reached.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Way {
+pub(crate) struct RelayRoute {
     pub(crate) places: Option<RelayPlaces>,
     pub(crate) connection: Connection,
 }
 
-impl Way {
+impl RelayRoute {
     fn of(view: &View) -> Self {
         Self {
             places: view.relay.clone(),
@@ -172,7 +172,7 @@ impl Control for Shared {
     }
 
     fn notify(&self, notice: Notice) {
-        self.input(Input::Around(notice));
+        self.input(Input::Network(notice));
     }
 }
 
@@ -192,8 +192,8 @@ impl ActorHandle {
     }
 
     /// Where the relay is and how it is reached, and what becomes of both.
-    pub(crate) fn ways(&self) -> watch::Receiver<Way> {
-        self.shared.way.subscribe()
+    pub(crate) fn routes(&self) -> watch::Receiver<RelayRoute> {
+        self.shared.route.subscribe()
     }
 
     /// Events and their listeners.

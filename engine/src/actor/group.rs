@@ -171,7 +171,7 @@ impl Group {
     }
 
     /// The relay of the group: the one given now, or the one that the store names.
-    pub(super) fn settle_relay(
+    pub(super) fn resolve_relay(
         &self,
         given: Option<RelayAddress>,
     ) -> Result<Option<RelayPlaces>, StorageFault> {

@@ -13,13 +13,13 @@ use crate::core::error::StorageFault;
 use crate::network_monitor::{self, Notice, Watching};
 
 /// The longest wait for an input. A change of network or clock wakes the thread earlier.
-pub(super) const PATIENCE_MAX: Duration = Duration::from_secs(3_600);
+pub(super) const INPUT_TIMEOUT_MAX: Duration = Duration::from_secs(3_600);
 
 /// How long to wait for an input before the timer at `due_ms`. It is at least `min`, so that a
 /// timer that stays due can't make the thread spin.
 pub(crate) fn timeout_until(due_ms: Option<u64>, now_ms: u64, min: Duration) -> Duration {
     let wait_ms = due_ms.map_or(u64::MAX, |due_ms| due_ms.saturating_sub(now_ms));
-    Duration::from_millis(wait_ms).clamp(min, PATIENCE_MAX)
+    Duration::from_millis(wait_ms).clamp(min, INPUT_TIMEOUT_MAX)
 }
 
 /// The inputs that every actor accepts, through the state that it shares with its handle.

@@ -15,7 +15,7 @@ use crate::core::status::ConnectFailure;
 use crate::core::step::{Push, SessionId};
 use crate::session::dial::Dialler;
 use crate::session::push::Pusher;
-use crate::session::receive::{ReceiveOrder, Receiver};
+use crate::session::receive::{ReceiveCommand, Receiver};
 use crate::session::timing::Timing;
 use crate::session::{QueuePlace, ReceiveGoal, Reporter, Route};
 
@@ -23,7 +23,7 @@ use crate::session::{QueuePlace, ReceiveGoal, Reporter, Route};
 /// that they never share a connection and nothing of one reaches the other.
 pub(super) struct Sessions {
     goals: watch::Sender<ReceiveGoal>,
-    orders: UnboundedSender<ReceiveOrder>,
+    commands: UnboundedSender<ReceiveCommand>,
     relays: watch::Sender<Option<RelayAddress>>,
     pushes: UnboundedSender<Push>,
     hurry: Arc<Notify>,
@@ -48,13 +48,13 @@ impl Sessions {
         let report: Reporter =
             Arc::new(move |report| reporter.input(Input::Session { generation, report }));
         let (goals, goals_of) = watch::channel(ReceiveGoal::Idle(None));
-        let (orders, orders_of) = unbounded_channel();
+        let (commands, orders_of) = unbounded_channel();
         let (relays, relays_of) = watch::channel(None);
         let (pushes, pushes_of) = unbounded_channel();
         let hurry = Arc::new(Notify::new());
         let receiver = Receiver {
             goals: goals_of,
-            orders: orders_of,
+            commands: orders_of,
             hurry: Arc::clone(&hurry),
             failures: shared.receive_failures.clone(),
             report: Arc::clone(&report),
@@ -75,7 +75,7 @@ impl Sessions {
         let places = VecDeque::new();
         Self {
             goals,
-            orders,
+            commands,
             relays,
             pushes,
             hurry,
@@ -128,11 +128,13 @@ impl Sessions {
     // A session that is gone takes no orders; that is what the core expects.
 
     pub(super) fn acknowledge(&self, session: SessionId, blob: u64) {
-        let _ = self.orders.send(ReceiveOrder::Acknowledge(session, blob));
+        let _ = self
+            .commands
+            .send(ReceiveCommand::Acknowledge(session, blob));
     }
 
     pub(super) fn restart(&self, session: SessionId) {
-        let _ = self.orders.send(ReceiveOrder::Restart(session));
+        let _ = self.commands.send(ReceiveCommand::Restart(session));
     }
 
     pub(super) fn push(&self, push: Push) {

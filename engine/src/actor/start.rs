@@ -21,7 +21,7 @@ use crate::core::status::{Status, StatusReason};
 use crate::network_monitor::ClockJumps;
 use crate::notices::Notices;
 
-/// Opens the group on a thread of its own and returns the way to it.
+/// Opens the group on a thread of its own and returns its handle.
 pub(crate) async fn start(options: OpenOptions) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
@@ -53,11 +53,11 @@ impl Actor {
         inputs_of: Receiver<Input>,
     ) -> Result<Self, OpenError> {
         let clock = options.clock;
-        let relay = group.settle_relay(options.relay)?;
+        let relay = group.resolve_relay(options.relay)?;
         let notices = Notices::start().map_err(|_| StorageFault::Unavailable)?;
         let opened_ms = clock.now_ms();
         if group.is_reset {
-            notices.tell(Event::StatusChanged {
+            notices.emit(Event::StatusChanged {
                 status: Status::NotJoined,
                 reason: Some(StatusReason::StoreReset),
             });
@@ -65,7 +65,7 @@ impl Actor {
         let view = View::of(&group.device, relay.clone());
         let shared = Arc::new(Shared::new(inputs, notices, view));
         let sessions = Sessions::start(&runtime, &shared, 0);
-        let around = shared.monitor(&clock);
+        let monitor = shared.monitor(&clock);
         Ok(Self {
             inputs: inputs_of,
             shared,
@@ -76,9 +76,9 @@ impl Actor {
             sessions,
             runs: Runs::default(),
             generation: 0,
-            rest: None,
+            backoff: None,
             jumps: ClockJumps::new(Instant::now(), opened_ms),
-            _around: around,
+            _monitor: monitor,
             is_ahead: false,
             owes_sync: false,
             tidy_at: Instant::now().checked_add(TIDY_AFTER),

@@ -8,7 +8,7 @@ use std::sync::mpsc;
 
 use sealpost_testkit::wait::{TIMEOUT, until};
 
-use super::handle::PATIENCE_MAX;
+use super::handle::INPUT_TIMEOUT_MAX;
 use super::*;
 use crate::clock::SteppedClock;
 use crate::core::issue::Unreadable;
@@ -296,7 +296,10 @@ async fn issues_from_before_the_first_listener_are_told_to_it_even_after_a_resta
     assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), malformed);
     actor.shared_input(bad_frame());
     assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), malformed);
-    let untold = actor.query(|store, _| store.untold_issues()).await.unwrap();
+    let untold = actor
+        .query(|store, _| store.unreported_issues())
+        .await
+        .unwrap();
     assert!(untold.is_empty());
     assert_eq!(
         actor
@@ -393,7 +396,7 @@ async fn the_clock_is_asked_when_the_actor_is_woken() {
 fn still_actor(home: &Home) -> Actor {
     let (inputs, inputs_of) = mpsc::channel();
     let mut actor = Actor::build(options(home), Handle::current(), inputs, inputs_of).unwrap();
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     // These tests are not about what waits for a quiet moment.
     actor.tidy_at = None;
     actor
@@ -415,17 +418,17 @@ async fn a_store_that_can_not_be_read_is_asked_at_growing_intervals_and_for_a_ca
     actor.group.store.hide_tables(true);
     actor.rebuild(StorageFault::Unavailable);
     for pause_s in [1, 2, 4, 8] {
-        let rest = actor.rest;
+        let backoff = actor.backoff;
         let pause = Duration::from_secs(pause_s);
-        assert_eq!(actor.patience(), pause.min(PATIENCE_MAX));
+        assert_eq!(actor.input_timeout(), pause.min(INPUT_TIMEOUT_MAX));
         for _ in 0..3 {
             assert!(actor.turn(None).is_none());
         }
         assert!(actor.stale.is_some());
-        assert_eq!(actor.rest, rest, "nothing is tried meanwhile");
+        assert_eq!(actor.backoff, backoff, "nothing is tried meanwhile");
         home.clock.advance(pause_s * 1_000);
         actor.turn(None);
-        assert_ne!(actor.rest, rest);
+        assert_ne!(actor.backoff, backoff);
     }
     let (call, answer) = naming_call("refused");
     actor.turn(Some(call));
@@ -435,7 +438,7 @@ async fn a_store_that_can_not_be_read_is_asked_at_growing_intervals_and_for_a_ca
     let (call, answer) = naming_call("taken");
     actor.turn(Some(call));
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
-    assert_eq!((actor.rest, actor.stale), (None, None));
+    assert_eq!((actor.backoff, actor.stale), (None, None));
 }
 
 #[tokio::test]
@@ -444,21 +447,30 @@ async fn only_a_step_that_wrote_something_ends_the_row_of_failures() {
     let mut actor = still_actor(&home);
     for failures in 1..4 {
         actor.rebuild(StorageFault::Full);
-        assert_eq!(actor.rest.map(|rest| rest.failures), Some(failures));
-        home.clock.advance(REST_MAX_MS);
+        assert_eq!(
+            actor.backoff.map(|backoff| backoff.failures),
+            Some(failures)
+        );
+        home.clock.advance(BACKOFF_MAX_MS);
         // A sweep that finds nothing, and an empty step.
         for _ in 0..2 {
             actor.turn(None);
         }
         assert!(actor.stale.is_none());
-        assert!(!actor.rests());
-        assert_eq!(actor.rest.map(|rest| rest.failures), Some(failures));
-        assert!(actor.patience() > Duration::from_secs(1), "no spinning");
+        assert!(!actor.is_backing_off());
+        assert_eq!(
+            actor.backoff.map(|backoff| backoff.failures),
+            Some(failures)
+        );
+        assert!(
+            actor.input_timeout() > Duration::from_secs(1),
+            "no spinning"
+        );
     }
     let (call, answer) = naming_call("written");
     actor.turn(Some(call));
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
-    assert_eq!(actor.rest, None);
+    assert_eq!(actor.backoff, None);
 }
 
 #[tokio::test]
@@ -476,7 +488,7 @@ async fn a_rebuilt_machine_keeps_the_open_window_and_says_what_changed() {
         .handle_start_pairing(now_ms, &mut OsRng)
         .unwrap();
     actor.group.device.handle_connection(Connection::Connected);
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     let before = window(&actor);
     assert!(before.is_some());
     let (told, tells) = mpsc::channel();
@@ -503,7 +515,7 @@ async fn what_the_sessions_of_an_old_identity_say_is_not_of_the_new_one() {
     let (before, old) = (actor.group.device.keys(), actor.generation);
     actor.group.device.handle_destroy(NOW_MS).unwrap();
     actor.group.device.handle_forget().unwrap();
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     assert_ne!(actor.group.device.keys(), before);
     actor.turn(Some(Input::Session {
         generation: old,
@@ -536,7 +548,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     let token = sealpost_protocol::token::PairingToken::new(other, secret.clone());
     let device = &mut actor.group.device;
     device.handle_join(&token, NOW_MS).unwrap();
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     // Of no use to anybody: never computed.
     let effects = (7..12).map(|number| {
         Effect::ComputeWords(WordsRequest {
@@ -550,7 +562,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
         changes: Vec::new(),
         effects: effects.collect(),
     };
-    actor.carry_out(step, &Applied::default());
+    actor.run_effects(step, &Applied::default());
     let has_words = |actor: &Actor| {
         let join = actor.group.device.pairing().join;
         join.is_some_and(|join| join.words.is_some())
@@ -665,7 +677,7 @@ async fn what_was_answered_is_there_although_the_rest_could_not_be_written() {
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert!(actor.stale.is_some());
     actor.group.store.hide_tables(false);
-    home.clock.advance(REST_MAX_MS);
+    home.clock.advance(BACKOFF_MAX_MS);
     actor.turn(None);
     assert_eq!(actor.stale, None);
     let rows = actor.group.store.messages_after(0, 9).unwrap();

@@ -68,9 +68,9 @@ pub struct Device {
     /// Whether the device ever was in a group here.
     was_member: bool,
     /// The status that the app was told last.
-    told: Status,
+    reported_status: Status,
     /// How far the join was when that was last told.
-    told_progress: Option<JoinProgress>,
+    reported_progress: Option<JoinProgress>,
     last_sequence: u64,
     connection: Connection,
     has_handler: bool,
@@ -157,8 +157,8 @@ impl Device {
             body_bytes_max: limit.min(BODY_BYTES_MAX),
             phase: snapshot.phase,
             was_member: snapshot.was_member || snapshot.phase.has_group(),
-            told: snapshot.phase.status(),
-            told_progress: None,
+            reported_status: snapshot.phase.status(),
+            reported_progress: None,
             last_sequence: snapshot.last_sequence,
             connection: Connection::Disconnected(None),
             has_handler: false,
@@ -183,9 +183,9 @@ impl Device {
             bodies: BTreeMap::new(),
             step: Step::default(),
         };
-        device.told_progress = device.pairing.join_record().map(|_| device.join_progress());
+        device.reported_progress = device.pairing.join_record().map(|_| device.join_progress());
         device.want_join_words();
-        device.carry_out_membership(None, now_ms);
+        device.run_membership_effects(None, now_ms);
         Ok(device)
     }
 
@@ -376,13 +376,13 @@ impl Device {
         self.withdraw_some();
         self.finish_ending(rng);
         // Only now: an end that is over within the step is told as one change.
-        self.tell_status(None);
+        self.emit_status(None);
         self.push_ready(now_ms, rng, lookup);
         self.push_marker(now_ms, rng);
         self.push_refusals(now_ms, rng);
-        self.tell_join_progress();
+        self.emit_join_progress();
         for id in self.outbox.take_changed() {
-            self.tell(Event::MessageChanged { id });
+            self.emit(Event::MessageChanged { id });
         }
         self.outbox.end_step();
         self.inbox.forget_recorded();
@@ -558,7 +558,7 @@ impl Device {
 
 /// What all parts of the machine share.
 impl Device {
-    fn tell(&mut self, event: Event) {
+    fn emit(&mut self, event: Event) {
         self.step.effects.push(Effect::Tell(event));
     }
 
@@ -567,15 +567,15 @@ impl Device {
         self.was_member |= phase.has_group();
         self.step.changes.push(Change::PhaseSaved(phase));
         if !matches!(phase, Phase::Ending(_)) {
-            self.tell_status(reason);
+            self.emit_status(reason);
         }
     }
 
-    fn tell_status(&mut self, reason: Option<StatusReason>) {
+    fn emit_status(&mut self, reason: Option<StatusReason>) {
         let status = self.phase.status();
-        if self.told != status || reason.is_some() {
-            self.told = status;
-            self.tell(Event::StatusChanged { status, reason });
+        if self.reported_status != status || reason.is_some() {
+            self.reported_status = status;
+            self.emit(Event::StatusChanged { status, reason });
         }
     }
 
@@ -620,7 +620,7 @@ impl Device {
     fn set_connection(&mut self, connection: Connection) {
         if self.connection != connection {
             self.connection = connection;
-            self.tell(Event::ConnectionChanged(connection));
+            self.emit(Event::ConnectionChanged(connection));
         }
     }
 

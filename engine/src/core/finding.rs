@@ -11,14 +11,14 @@
 //! another network (10.8.0.5) when this computer is back there, through a VPN say.
 //!
 //! Whoever announces without end decides where to, within the bounds of [`near`], and never how
-//! often: services take turns, an address that failed rests, and so does the whole search after
+//! often: services take turns, an address that failed backs off, and so does the whole search after
 //! any of them.
 //!
 //! Invariants:
 //! - nothing is used before the relay proved its key there;
 //! - while the present address answers, no other one is used;
 //! - one address is tried at a time, and one that failed only after a growing pause, whether it
-//!   is announced anew or not; announced ones together rest, too;
+//!   is announced anew or not; announced ones together back off, too;
 //! - an address that nobody gave or announced is never tried;
 //! - one that names an interface of this computer is given to nobody, and gives way to one that
 //!   doesn't as soon as the relay proves its key there.
@@ -108,7 +108,7 @@ enum Reach {
 
 /// The relay seems to be reached, but announces itself elsewhere only.
 #[derive(Clone, PartialEq, Eq)]
-enum Doubt {
+enum LivenessProbe {
     No,
     /// It is to be asked at its present address, or where others can reach it.
     Due,
@@ -137,11 +137,11 @@ pub(crate) struct Finding {
     announced: Vec<AnnouncedService>,
     failed: BTreeMap<RelayAddress, Failed>,
     /// Announced addresses, all of them together.
-    rest: Failed,
+    backoff: Failed,
     trying: Option<RelayAddress>,
-    doubt: Doubt,
-    /// No doubt begins before.
-    doubt_again_ms: u64,
+    probe: LivenessProbe,
+    /// No liveness probe begins before.
+    probe_again_ms: u64,
     /// When the network changed, while that may be why the relay isn't reached.
     changed_ms: Option<u64>,
 }
@@ -182,10 +182,10 @@ impl Finding {
             reach: Reach::Unknown,
             announced: Vec::new(),
             failed: BTreeMap::new(),
-            rest: Failed::default(),
+            backoff: Failed::default(),
             trying: None,
-            doubt: Doubt::No,
-            doubt_again_ms: 0,
+            probe: LivenessProbe::No,
+            probe_again_ms: 0,
             changed_ms: None,
         }
     }
@@ -199,7 +199,7 @@ impl Finding {
         if self.places.given.public_key() == places.given.public_key() {
             self.places = places;
             self.reach = Reach::Unknown;
-            self.doubt = Doubt::No;
+            self.probe = LivenessProbe::No;
         } else {
             *self = Self::new(places);
         }
@@ -211,7 +211,7 @@ impl Finding {
             Connection::Connected => {
                 self.reach = Reach::Reached;
                 self.failed.clear();
-                self.rest.times = 0;
+                self.backoff.times = 0;
                 self.changed_ms = None;
                 return;
             }
@@ -231,8 +231,11 @@ impl Finding {
             Connection::Connecting => {}
         }
         // Whoever dials the present address finds out what was asked there.
-        if matches!(self.doubt, Doubt::Asked { .. } | Doubt::Held(_)) {
-            self.doubt = Doubt::Due;
+        if matches!(
+            self.probe,
+            LivenessProbe::Asked { .. } | LivenessProbe::Held(_)
+        ) {
+            self.probe = LivenessProbe::Due;
         }
     }
 
@@ -242,10 +245,13 @@ impl Finding {
         self.changed_ms = Some(now_ms);
         self.failed.clear();
         if self.trying.take().is_some() {
-            self.rest_after_trial(now_ms);
+            self.back_off(now_ms);
         }
-        if matches!(self.doubt, Doubt::Asked { .. } | Doubt::Held(_)) {
-            self.doubt = Doubt::Due;
+        if matches!(
+            self.probe,
+            LivenessProbe::Asked { .. } | LivenessProbe::Held(_)
+        ) {
+            self.probe = LivenessProbe::Due;
         }
     }
 
@@ -272,20 +278,23 @@ impl Finding {
             return;
         }
         let current = self.places.current();
-        let is_doubtful = is_of_one_network(current) && !now.is_empty() && !now.contains(current);
+        let needs_probe = is_of_one_network(current) && !now.is_empty() && !now.contains(current);
         // IPv4 and IPv6 addresses come in separate packets. Hearing one kind first is no sign of
         // a move, and checking it would delay the check of a real one by a minute.
         let is_ipv4 = |address: &RelayAddress| address.ip().is_some_and(|ip| ip.is_ipv4());
         let is_replaced =
             known.contains(current) || now.iter().any(|other| is_ipv4(other) == is_ipv4(current));
         let is_outgrown = self.is_outgrown();
-        match &self.doubt {
+        match &self.probe {
             // Whoever announces anew without end doesn't keep those from their turns.
-            Doubt::Held(_) if is_outgrown => {}
-            _ if is_outgrown => self.doubt = Doubt::Due,
-            _ if !is_doubtful => self.doubt = Doubt::No,
-            Doubt::No if is_replaced => self.doubt = Doubt::Due,
-            Doubt::No | Doubt::Due | Doubt::Asked { .. } | Doubt::Held(_) => {}
+            LivenessProbe::Held(_) if is_outgrown => {}
+            _ if is_outgrown => self.probe = LivenessProbe::Due,
+            _ if !needs_probe => self.probe = LivenessProbe::No,
+            LivenessProbe::No if is_replaced => self.probe = LivenessProbe::Due,
+            LivenessProbe::No
+            | LivenessProbe::Due
+            | LivenessProbe::Asked { .. }
+            | LivenessProbe::Held(_) => {}
         }
     }
 
@@ -298,13 +307,13 @@ impl Finding {
             return None;
         }
         let is_given = address == self.places.given;
-        let is_held = matches!(self.doubt, Doubt::Held(_));
+        let is_held = matches!(self.probe, LivenessProbe::Held(_));
         if answer != Connection::Connected {
             self.remember_failed(address, now_ms);
             if !is_given || is_held {
-                self.rest_after_trial(now_ms);
+                self.back_off(now_ms);
             }
-            self.end_vain_doubt();
+            self.end_exhausted_probe();
             return None;
         }
         if self.reach == Reach::Reached && !is_held {
@@ -315,8 +324,8 @@ impl Finding {
         self.places = places.clone();
         self.reach = Reach::Unknown;
         self.failed.clear();
-        self.rest.times = 0;
-        self.doubt = Doubt::No;
+        self.backoff.times = 0;
+        self.probe = LivenessProbe::No;
         self.changed_ms = None;
         Some(places)
     }
@@ -332,27 +341,27 @@ impl Finding {
 
     /// What the relay said at its present address, where a session with it is up.
     fn handle_asked(&mut self, answer: Connection, now_ms: u64) {
-        let Doubt::Asked { times, again_ms } = self.doubt else {
+        let LivenessProbe::Asked { times, again_ms } = self.probe else {
             return;
         };
         // One that is full, or speaks another version, is there.
         let is_silent =
             matches!(answer, Connection::Disconnected(Some(failure)) if is_silence(failure));
         let times = times.saturating_add(1);
-        self.doubt = if !is_silent {
-            Doubt::No
+        self.probe = if !is_silent {
+            LivenessProbe::No
         } else if times < FINDING_DOUBTS {
-            Doubt::Asked { times, again_ms }
+            LivenessProbe::Asked { times, again_ms }
         } else {
-            Doubt::Held(self.elsewhere(|_| true, now_ms))
+            LivenessProbe::Held(self.elsewhere(|_| true, now_ms))
         };
-        self.end_vain_doubt();
+        self.end_exhausted_probe();
     }
 
     /// Nobody proved anything elsewhere, and the session is still up.
-    fn end_vain_doubt(&mut self) {
-        if matches!(&self.doubt, Doubt::Held(left) if left.is_empty()) {
-            self.doubt = Doubt::No;
+    fn end_exhausted_probe(&mut self) {
+        if matches!(&self.probe, LivenessProbe::Held(left) if left.is_empty()) {
+            self.probe = LivenessProbe::No;
         }
     }
 
@@ -368,9 +377,9 @@ impl Finding {
         }
     }
 
-    fn rest_after_trial(&mut self, now_ms: u64) {
+    fn back_off(&mut self, now_ms: u64) {
         let (first, max) = (FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS);
-        self.rest.handle_failed(first, max, now_ms);
+        self.backoff.handle_failed(first, max, now_ms);
     }
 
     /// The address to try now, if there is one and none is being tried.
@@ -382,21 +391,21 @@ impl Finding {
         let Plan::Try(address) = self.plan(now_ms) else {
             return None;
         };
-        match &mut self.doubt {
-            doubt @ Doubt::Due if self.reach == Reach::Reached => {
+        match &mut self.probe {
+            probe @ LivenessProbe::Due if self.reach == Reach::Reached => {
                 let again_ms = now_ms.saturating_add(FINDING_DOUBTS_APART_MS);
-                *doubt = Doubt::Asked { times: 0, again_ms };
+                *probe = LivenessProbe::Asked { times: 0, again_ms };
             }
             // From one beginning to the next: silence takes its time by itself.
-            Doubt::Asked { again_ms, .. } => {
+            LivenessProbe::Asked { again_ms, .. } => {
                 *again_ms = now_ms.saturating_add(FINDING_DOUBTS_APART_MS);
             }
-            Doubt::Held(left) => left.retain(|other| *other != address),
+            LivenessProbe::Held(left) => left.retain(|other| *other != address),
             _ => {}
         }
         if address == *self.places.current() {
             // From the last question: the computer may have slept since the first.
-            self.doubt_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
+            self.probe_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
         }
         let has_address = |service: &AnnouncedService| service.addresses.contains(&address);
         if let Some(place) = self.announced.iter().position(has_address) {
@@ -411,11 +420,11 @@ impl Finding {
     /// An address that only this computer can use is left for one that others can use, however
     /// well it works: it need not be silent before those are tried.
     fn begin_to_give_way(&mut self, now_ms: u64) {
-        let is_due = self.doubt == Doubt::Due && self.doubt_due_ms(now_ms) <= now_ms;
+        let is_due = self.probe == LivenessProbe::Due && self.probe_due_ms(now_ms) <= now_ms;
         if is_due && self.reach == Reach::Reached && self.is_outgrown() {
-            self.doubt_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
-            self.doubt = Doubt::Held(self.elsewhere(|address| !address.has_zone(), now_ms));
-            self.end_vain_doubt();
+            self.probe_again_ms = now_ms.saturating_add(FINDING_DOUBT_AGAIN_MS);
+            self.probe = LivenessProbe::Held(self.elsewhere(|address| !address.has_zone(), now_ms));
+            self.end_exhausted_probe();
         }
     }
 
@@ -429,23 +438,23 @@ impl Finding {
 
     fn plan(&self, now_ms: u64) -> Plan {
         if self.reach == Reach::Reached {
-            self.plan_of_doubt(now_ms)
+            self.plan_probe(now_ms)
         } else {
             self.plan_of_search(now_ms)
         }
     }
 
-    fn plan_of_doubt(&self, now_ms: u64) -> Plan {
+    fn plan_probe(&self, now_ms: u64) -> Plan {
         let current = self.places.current();
-        let (due, address) = match &self.doubt {
-            Doubt::No => return Plan::Wait(None),
-            Doubt::Due => (self.doubt_due_ms(now_ms), current),
-            Doubt::Asked { again_ms, .. } => {
+        let (due, address) = match &self.probe {
+            LivenessProbe::No => return Plan::Wait(None),
+            LivenessProbe::Due => (self.probe_due_ms(now_ms), current),
+            LivenessProbe::Asked { again_ms, .. } => {
                 let due = due_ms(*again_ms, FINDING_DOUBTS_APART_MS, now_ms);
                 (due, current)
             }
-            Doubt::Held(left) => match left.front() {
-                Some(first) => (self.rest_until(now_ms), first),
+            LivenessProbe::Held(left) => match left.front() {
+                Some(first) => (self.backoff_until(now_ms), first),
                 None => return Plan::Wait(None),
             },
         };
@@ -471,7 +480,7 @@ impl Finding {
             later(due);
         }
         if let Some(begins) = searching {
-            let begins = begins.max(self.rest_until(now_ms));
+            let begins = begins.max(self.backoff_until(now_ms));
             for service in &self.announced {
                 // Those that failed less often first, and else the most likely one.
                 let times = |address: &&RelayAddress| {
@@ -533,12 +542,12 @@ impl Finding {
         self.changed_ms.filter(lasts)
     }
 
-    fn doubt_due_ms(&self, now_ms: u64) -> u64 {
-        due_ms(self.doubt_again_ms, FINDING_DOUBT_AGAIN_MS, now_ms)
+    fn probe_due_ms(&self, now_ms: u64) -> u64 {
+        due_ms(self.probe_again_ms, FINDING_DOUBT_AGAIN_MS, now_ms)
     }
 
-    fn rest_until(&self, now_ms: u64) -> u64 {
-        self.rest.due_ms(FINDING_ANY_PAUSE_MAX_MS, now_ms)
+    fn backoff_until(&self, now_ms: u64) -> u64 {
+        self.backoff.due_ms(FINDING_ANY_PAUSE_MAX_MS, now_ms)
     }
 
     fn again_ms(&self, address: &RelayAddress, now_ms: u64) -> u64 {
@@ -557,7 +566,8 @@ impl Finding {
         has_zone(self.places.current()) && !self.announced_addresses().all(has_zone)
     }
 
-    /// Where else the relay is tried after a doubt, as far as it is meant and hasn't just failed.
+    /// Where else the relay is tried after a liveness probe, as far as it is meant and hasn't just
+    /// failed.
     fn elsewhere(
         &self,
         is_meant: impl Fn(&RelayAddress) -> bool,

@@ -373,9 +373,9 @@ impl Inbox {
     pub(super) fn next_wakeup(&self) -> Option<u64> {
         let running = self.running.as_ref()?;
         if self.is_in_the_way() {
-            let patience_ms = timing::RUN_IN_THE_WAY_MS;
+            let timeout_ms = timing::RUN_IN_THE_WAY_MS;
             let since_ms = running.in_the_way_since_ms;
-            return Some(since_ms.map_or(0, |since_ms| since_ms.saturating_add(patience_ms)));
+            return Some(since_ms.map_or(0, |since_ms| since_ms.saturating_add(timeout_ms)));
         }
         running.retry_at_ms
     }

@@ -253,7 +253,7 @@ impl Outbox {
                 }
                 let state = DeliveryState::OnRelay { at_ms: now_ms };
                 if is_waiting {
-                    self.settle(&recipient, sequence, state, step);
+                    self.remove_copy(&recipient, sequence, state, step);
                 } else if let Some(message) = flight.message {
                     // Withdrawn too late: it is there all the same.
                     self.note_delivery(&recipient, message, state, step);
@@ -307,7 +307,7 @@ impl Outbox {
         };
         let id = queued.id;
         let is_new = queued.reported.insert(failure);
-        self.settle(recipient, sequence, DeliveryState::Failed(failure), step);
+        self.remove_copy(recipient, sequence, DeliveryState::Failed(failure), step);
         if !is_new {
             return;
         }
@@ -446,7 +446,7 @@ impl Outbox {
             let holding = lanes.filter(|(_, lane)| lane.sync.contains(&sequence));
             let recipients: Vec<NoisePublic> = holding.map(|(noise, _)| *noise).collect();
             for recipient in recipients {
-                self.settle(&recipient, sequence, DeliveryState::Withdrawn, step);
+                self.remove_copy(&recipient, sequence, DeliveryState::Withdrawn, step);
             }
         }
         for id in ids {
@@ -523,7 +523,7 @@ impl Outbox {
     }
 
     /// Removes a copy, and its message with the last one.
-    fn settle(
+    fn remove_copy(
         &mut self,
         recipient: &NoisePublic,
         sequence: u64,
@@ -590,7 +590,7 @@ impl Outbox {
     fn withdraw(&mut self, copies: Vec<(NoisePublic, u64)>, step: &mut Step) {
         for (recipient, sequence) in copies {
             // One in flight may be on the relay already; its answer corrects that.
-            self.settle(&recipient, sequence, DeliveryState::Withdrawn, step);
+            self.remove_copy(&recipient, sequence, DeliveryState::Withdrawn, step);
         }
     }
 

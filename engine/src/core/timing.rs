@@ -105,10 +105,10 @@ pub const FINDING_DOUBTS: u32 = 3;
 /// See [`FINDING_DOUBTS`].
 pub const FINDING_DOUBTS_APART_MS: u64 = 1_500;
 
-/// How long after the last question of one doubt the next doubt may begin.
+/// How long after the last question of one liveness probe the next liveness probe may begin.
 pub const FINDING_DOUBT_AGAIN_MS: u64 = 60_000;
 
-/// How many addresses are tried after a doubt that held.
+/// How many addresses are tried after a liveness probe that held.
 pub const FINDING_DOUBT_TRIALS_MAX: usize = 8;
 
 /// How long after a change of the network a session may take before the address that was given

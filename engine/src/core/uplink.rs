@@ -33,7 +33,7 @@ pub(crate) struct Uplinks {
     seen: BTreeSet<Uplink>,
     has_lost: bool,
     due: Option<NetworkChange>,
-    told_ms: Option<u64>,
+    reported_ms: Option<u64>,
 }
 
 impl Uplinks {
@@ -43,7 +43,7 @@ impl Uplinks {
             seen,
             has_lost: false,
             due: None,
-            told_ms: None,
+            reported_ms: None,
         }
     }
 
@@ -68,28 +68,28 @@ impl Uplinks {
         } else if has_gained {
             self.due = self.due.max(Some(NetworkChange::Hurry));
         }
-        let is_early = |told_ms: u64| at_ms.saturating_sub(told_ms) < CHANGES_APART_MS;
-        if self.seen.is_empty() || self.told_ms.is_some_and(is_early) {
+        let is_early = |reported_ms: u64| at_ms.saturating_sub(reported_ms) < CHANGES_APART_MS;
+        if self.seen.is_empty() || self.reported_ms.is_some_and(is_early) {
             return None;
         }
         let due = self.due.take()?;
-        self.told_ms = Some(at_ms);
+        self.reported_ms = Some(at_ms);
         Some(due)
     }
 }
 
-/// For how many looks after a change the ways of connections are looked at: a route follows its
+/// For how many looks after a change the routes of connections are looked at: a route follows its
 /// address.
 const LOOKS_AFTER_CHANGE: u8 = 3;
 
-/// Says when a connection may have to go another way, by what it may go by.
+/// Says when a connection may have to take another route, by what it may go by.
 #[derive(Debug)]
-pub(crate) struct Unrest {
+pub(crate) struct RouteChanges {
     seen: BTreeSet<Uplink>,
     looks: u8,
 }
 
-impl Unrest {
+impl RouteChanges {
     /// Begins with these.
     pub(crate) const fn new(seen: BTreeSet<Uplink>) -> Self {
         Self { seen, looks: 0 }
@@ -188,8 +188,8 @@ mod tests {
 
     #[test]
     fn ways_are_looked_at_after_a_change_and_not_while_nothing_changes() {
-        let mut unrest = Unrest::new(uplinks(&["a"]));
-        let mut look = |names: &[&str]| unrest.handle_look(uplinks(names));
+        let mut route_changes = RouteChanges::new(uplinks(&["a"]));
+        let mut look = |names: &[&str]| route_changes.handle_look(uplinks(names));
         assert!((0..100).all(|_| !look(&["a"])));
         let looks = [&["a", "bb"][..]; 5].map(&mut look);
         assert_eq!(looks, [true, true, true, false, false]);

@@ -1,4 +1,4 @@
-//! The ear: one thread of `mdns-sd` that hears the local network, and the task that turns what
+//! The browser: one thread of `mdns-sd` that hears the local network, and the task that turns what
 //! it says into a list.
 //!
 //! Owns which interfaces are heard on: those of the rule that announcing follows, too.
@@ -25,7 +25,8 @@ const INTERFACES_SOON_S: u32 = 1;
 const INTERFACES_NEVER_S: u32 = 0;
 const INTERFACES_LOOK: Duration = Duration::from_secs(2);
 
-/// After how long it is looked again whether anything can be heard, while somebody asks in vain.
+/// After how long it is looked again whether anything can be heard, while somebody asks and finds
+/// nothing.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 
 /// After how long everybody is asked anew while somebody asks for what isn't there: the thread
@@ -35,10 +36,10 @@ const ASK_AGAIN: Duration = Duration::from_secs(60);
 /// Whoever begins to ask so soon after another one is answered together with it.
 const ASKED_TOGETHER: Duration = Duration::from_secs(1);
 
-/// After how long an ear that broke off is opened again.
+/// After how long a browser that broke off is opened again.
 const AGAIN: Duration = Duration::from_secs(10);
 
-/// What is wished of an ear.
+/// What is wished of a browser.
 pub(super) struct Wishes {
     /// What is wished most.
     pub(super) looks: watch::Receiver<Most>,
@@ -57,9 +58,12 @@ pub(super) async fn listen(mut wishes: Wishes, heard: watch::Sender<Heard>, quie
             }
             continue;
         }
-        match Ear::open() {
-            Some(ear) => {
-                if hear(ear, &mut wishes, &heard, quiet_after).await.is_err() {
+        match Browser::open() {
+            Some(browser) => {
+                if hear(browser, &mut wishes, &heard, quiet_after)
+                    .await
+                    .is_err()
+                {
                     return;
                 }
             }
@@ -89,14 +93,14 @@ trait Source {
 }
 
 /// The thread, which ends with this value.
-struct Ear {
+struct Browser {
     daemon: ServiceDaemon,
     service: String,
     events: Receiver<ServiceEvent>,
     following: AbortHandle,
 }
 
-impl Drop for Ear {
+impl Drop for Browser {
     fn drop(&mut self) {
         self.following.abort();
         // A thread that is gone already is what is wanted.
@@ -104,7 +108,7 @@ impl Drop for Ear {
     }
 }
 
-impl Ear {
+impl Browser {
     fn open() -> Option<Self> {
         let daemon = ServiceDaemon::new().ok()?;
         let service = format!("{SERVICE}.local.");
@@ -132,8 +136,8 @@ impl Ear {
 
 /// Has the thread look at the interfaces whenever something changed around this process.
 async fn follow(daemon: ServiceDaemon) {
-    let mut unrest = network_monitor::unrest();
-    while unrest.changed().await.is_ok() {
+    let mut route_changes = network_monitor::route_changes();
+    while route_changes.changed().await.is_ok() {
         // A thread that is gone looks at nothing, and what it says ends then, too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));
         sleep(INTERFACES_LOOK).await;
@@ -141,7 +145,7 @@ async fn follow(daemon: ServiceDaemon) {
     }
 }
 
-impl Source for Ear {
+impl Source for Browser {
     async fn next(&mut self) -> Option<ServiceEvent> {
         self.events.recv_async().await.ok()
     }
@@ -187,27 +191,27 @@ async fn hear(
     let mut look_again = interval(LOOK_AGAIN);
     look_again.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        let is_vain = hearing.look == Look::Ask && heard.borrow().found.is_empty();
+        let found_nothing = hearing.look == Look::Ask && heard.borrow().found.is_empty();
         let ask_again = hearing.ask_again(&heard.borrow(), &keys.borrow());
         tokio::select! {
             event = hearing.source.next() => {
                 let Some(event) = event else { return Ok(()) };
                 take(&mut hearing.list, event);
-                tell(heard, &hearing.list);
+                publish(heard, &hearing.list);
             }
             () = until(hearing.quiet_at) => hearing.handle_quiet(heard),
             () = until(ask_again) => {
                 // What was said of the silence stays said.
                 let Some(()) = hearing.ask() else { return Ok(()) };
-                tell(heard, &hearing.list);
+                publish(heard, &hearing.list);
             }
-            _ = look_again.tick(), if is_vain => hearing.handle_look_again(heard),
+            _ = look_again.tick(), if found_nothing => hearing.handle_look_again(heard),
             Ok(()) = keys.changed() => {
                 let wanted = keys.borrow_and_update().clone();
                 if hearing.list.handle_wanted(wanted) {
                     let Some(()) = hearing.ask() else { return Ok(()) };
                 }
-                tell(heard, &hearing.list);
+                publish(heard, &hearing.list);
             }
             changed = looks.changed() => {
                 changed.map_err(|_| Gone)?;
@@ -217,7 +221,7 @@ async fn hear(
                 }
                 if hearing.look == Look::Ask && !hearing.has_just_asked() {
                     let Some(()) = hearing.ask() else { return Ok(()) };
-                    tell(heard, &hearing.list);
+                    publish(heard, &hearing.list);
                 }
                 hearing.begin_anew(heard);
             }
@@ -263,7 +267,7 @@ impl<S: Source> Hearing<S> {
     fn handle_quiet(&mut self, heard: &watch::Sender<Heard>) {
         self.quiet_at = None;
         self.list.forget_unheard();
-        tell(heard, &self.list);
+        publish(heard, &self.list);
         if self.look == Look::Ask {
             let is_blocked = !self.source.has_network();
             heard.send_if_modified(|heard| grow_quiet(heard, is_blocked));
@@ -302,7 +306,7 @@ impl<S: Source> Hearing<S> {
     }
 }
 
-fn tell(heard: &watch::Sender<Heard>, list: &Neighbourhood) {
+fn publish(heard: &watch::Sender<Heard>, list: &Neighbourhood) {
     let (found, wanted) = (list.found(), list.wanted());
     heard.send_if_modified(|heard| {
         let is_other = heard.wanted != wanted;

@@ -12,7 +12,7 @@ use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
 use super::{Discovery, Wish};
-use crate::actor::Way;
+use crate::actor::RelayRoute;
 use crate::clock::Clock;
 use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near};
 use crate::core::neighbourhood::AnnouncedService;
@@ -20,7 +20,7 @@ use crate::core::status::Connection;
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::engine::Engine;
 use crate::network_monitor::{self, Watching, fact};
-use crate::relay_probe::probe_doors;
+use crate::relay_probe::probe_endpoints;
 
 /// A relay that was found again.
 #[derive(Clone, PartialEq, Eq)]
@@ -47,30 +47,30 @@ impl Drop for Finder {
 redacted_debug!(Finder);
 
 impl Finder {
-    /// Begins to watch over the relay of `engine`. `told` is called for every move, after it is
+    /// Begins to watch over the relay of `engine`. `on_move` is called for every move, after it is
     /// durable. Has to be called inside a tokio runtime.
     pub fn begin(
         engine: Engine,
         discovery: Discovery,
         clock: Arc<dyn Clock>,
-        told: impl Fn(FoundAgain) + Send + Sync + 'static,
+        on_move: impl Fn(FoundAgain) + Send + Sync + 'static,
     ) -> Self {
         let (noticed, changes) = watch::channel(());
-        let around = network_monitor::watch(Arc::clone(&clock), move |notice| {
+        let monitor = network_monitor::watch(Arc::clone(&clock), move |notice| {
             if notice.network.is_some() {
                 noticed.send_replace(());
             }
         });
         let search = Search {
-            ways: engine.actor().ways(),
-            told_way: None,
+            routes: engine.actor().routes(),
+            reported_route: None,
             changes,
-            _around: around,
+            _monitor: monitor,
             engine,
             wish: discovery.wish(Look::Away),
             discovery,
             clock,
-            told: Box::new(told),
+            on_move: Box::new(on_move),
         };
         Self {
             task: tokio::spawn(search.run()).abort_handle(),
@@ -80,15 +80,15 @@ impl Finder {
 
 struct Search {
     engine: Engine,
-    ways: watch::Receiver<Way>,
-    told_way: Option<Way>,
+    routes: watch::Receiver<RelayRoute>,
+    reported_route: Option<RelayRoute>,
     /// The network changed.
     changes: watch::Receiver<()>,
-    _around: Watching,
+    _monitor: Watching,
     discovery: Discovery,
     clock: Arc<dyn Clock>,
     wish: Wish,
-    told: Box<dyn Fn(FoundAgain) + Send + Sync>,
+    on_move: Box<dyn Fn(FoundAgain) + Send + Sync>,
 }
 
 impl Search {
@@ -101,7 +101,7 @@ impl Search {
         finding.handle_network_change(self.clock.now_ms());
         loop {
             let now_ms = self.clock.now_ms();
-            self.take_way(&mut finding, now_ms);
+            self.take_route(&mut finding, now_ms);
             self.wish.look_for(*finding.places().given.public_key());
             finding.handle_announced(self.announced(finding.places()));
             self.wish.set(finding.look(now_ms));
@@ -120,7 +120,7 @@ impl Search {
                 }
             };
             tokio::select! {
-                changed = self.ways.changed() => if changed.is_err() { return },
+                changed = self.routes.changed() => if changed.is_err() { return },
                 Ok(()) = self.changes.changed() => {
                     finding.handle_network_change(self.clock.now_ms());
                 }
@@ -131,15 +131,15 @@ impl Search {
     }
 
     /// Takes over how the relay is reached now.
-    fn take_way(&mut self, finding: &mut Finding, now_ms: u64) {
-        let way = self.ways.borrow_and_update().clone();
-        if let Some(places) = &way.places {
+    fn take_route(&mut self, finding: &mut Finding, now_ms: u64) {
+        let route = self.routes.borrow_and_update().clone();
+        if let Some(places) = &route.places {
             finding.handle_places(places.clone());
         }
         // Only what is new: a session that seems to be up is no answer of the relay.
-        if self.told_way.as_ref() != Some(&way) {
-            finding.handle_connection(way.connection, now_ms);
-            self.told_way = Some(way);
+        if self.reported_route.as_ref() != Some(&route) {
+            finding.handle_connection(route.connection, now_ms);
+            self.reported_route = Some(route);
         }
     }
 
@@ -154,7 +154,7 @@ impl Search {
             return finding.handle_network_change(now_ms);
         };
         // The session may have come up meanwhile, or somebody chose another relay.
-        self.take_way(finding, now_ms);
+        self.take_route(finding, now_ms);
         let from = finding.places().clone();
         if let Some(places) = finding.handle_tried(answer, now_ms) {
             self.remember(from, places).await;
@@ -163,7 +163,11 @@ impl Search {
 
     /// Waits until the group has a relay.
     async fn first_places(&mut self) -> Option<RelayPlaces> {
-        let known = self.ways.wait_for(|way| way.places.is_some()).await.ok()?;
+        let known = self
+            .routes
+            .wait_for(|route| route.places.is_some())
+            .await
+            .ok()?;
         known.places.clone()
     }
 
@@ -187,7 +191,7 @@ impl Search {
         let moved = self.engine.move_relay(from, places.clone()).await;
         if moved == Ok(true) {
             tracing::debug!("the relay was found again");
-            (self.told)(FoundAgain { places });
+            (self.on_move)(FoundAgain { places });
         }
     }
 }
@@ -199,11 +203,11 @@ async fn probe(
     address: &RelayAddress,
     current: Option<RelayAddress>,
 ) -> Connection {
-    let answer = probe_doors(address).await;
+    let answer = probe_endpoints(address).await;
     if let (Connection::Connected, Some(current)) = (answer, current) {
         let recheck = timeout(
             Duration::from_millis(FINDING_RECHECK_MS),
-            probe_doors(&current),
+            probe_endpoints(&current),
         );
         if recheck.await == Ok(Connection::Connected) {
             engine.reconnect();

@@ -120,7 +120,7 @@ impl Stage {
         let handled = engine.on_message(|_| Box::pin(async { Ok(()) }));
         handled.map(drop).unwrap();
         let (heard, heard_of) = watch::channel(Heard::default());
-        let discovery = Discovery::of(heard_of, told_nobody(), OpenEar::default());
+        let discovery = Discovery::of(heard_of, detached_senders(), BrowserTask::default());
         let (clock, told) = (TestClock::running(), Arc::<Mutex<Vec<_>>>::default());
         let telling = Arc::clone(&told);
         let searching: Arc<dyn Clock> = Arc::<TestClock>::clone(&clock);
@@ -374,7 +374,7 @@ async fn the_ear_is_told_whose_announcements_count_as_long_as_somebody_looks() {
     let (most, _looks) = watch::channel(Most::NOTHING);
     let (wanted, keys) = watch::channel(BTreeSet::new());
     let (_heard, heard_of) = watch::channel(Heard::default());
-    let discovery = Discovery::of(heard_of, (most, wanted), OpenEar::default());
+    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
     let keys_of = |numbers: &[u8]| -> BTreeSet<NoisePublic> {
         let key = |number: &u8| NoisePublic::from_bytes([*number; 32]);
         numbers.iter().map(key).collect()
@@ -417,7 +417,7 @@ async fn the_ear_does_what_is_wished_most_and_closes_with_the_last_wish() {
     let (most, looks) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
     let (wanted, _keys) = watch::channel(BTreeSet::new());
-    let discovery = Discovery::of(heard_of, (most, wanted), OpenEar::default());
+    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
     let looks = || looks.borrow().look;
     let (first, second) = (discovery.wish(Look::Listen), discovery.wish(Look::Away));
     assert_eq!(looks(), Look::Listen);
@@ -438,7 +438,7 @@ async fn whoever_begins_to_ask_wakes_the_ear_though_others_ask() {
     let (most, mut woken) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
     let (wanted, _keys) = watch::channel(BTreeSet::new());
-    let discovery = Discovery::of(heard_of, (most, wanted), OpenEar::default());
+    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
     let mut is_woken = || {
         let is_woken = woken.has_changed().unwrap();
         woken.mark_unchanged();

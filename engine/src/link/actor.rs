@@ -1,7 +1,7 @@
 //! The one thread that owns the links of a profile: their store, their key and their machines.
 //!
 //! Owns the order of things. Inputs come through one channel; what a machine makes of one is
-//! drained into a step, committed in one transaction, and only then answered and carried out.
+//! drained into a step, committed in one transaction, and only then answered and its effects run.
 //! Holds no rule of delivery or pairing.
 //!
 //! Invariants:
@@ -36,11 +36,11 @@ use self::entry::Entry;
 use self::erasing::Erasing;
 use self::pairing::PairingEntry;
 pub(super) use self::start::start;
-use self::traffic::{Traffic, Ways};
+use self::traffic::{Traffic, Transports};
 use super::name::LinkName;
 use super::store::LinkStore;
 use super::transport::{LinkFailure, LinkTransport};
-use crate::actor::{Rest, timeout_until};
+use crate::actor::{Backoff, timeout_until};
 use crate::clock::Clock;
 use crate::core::link::pairing::LinkPairing;
 use crate::core::link::{Answer, ClockJump, Link, RequestId, WatchClose, WatchEvent};
@@ -63,21 +63,21 @@ pub(super) struct Actor {
     shared: Arc<Shared>,
     clock: Arc<dyn Clock>,
     store: LinkStore,
-    ways: Ways,
+    transports: Transports,
     links: BTreeMap<LinkName, Entry>,
     /// Those that are being paired. A link that a pairing made has the same name.
     pairings: BTreeMap<LinkName, PairingEntry>,
     erasing: Vec<Erasing>,
     is_watching: bool,
     /// After the store failed: until when machines aren't built anew.
-    rest: Option<Rest>,
+    backoff: Option<Backoff>,
     /// How often in a row the store failed.
     failures: u32,
     jumps: ClockJumps,
     /// The last reading of the clock, which was looked at for a jump. Machines get no other: the
     /// clock may be set between any two readings, and what it makes old is given up.
     now_ms: u64,
-    _around: Watching,
+    _monitor: Watching,
 }
 
 /// Whose number a report carries.
@@ -92,7 +92,7 @@ impl Actor {
     /// Runs until the links are closed.
     fn run(mut self) {
         let closed = loop {
-            let first = self.inputs.recv_timeout(self.patience()).ok();
+            let first = self.inputs.recv_timeout(self.input_timeout()).ok();
             if let Some(end) = self.turn(first) {
                 break end;
             }
@@ -107,13 +107,13 @@ impl Actor {
     }
 
     /// How long an input may be waited for.
-    fn patience(&self) -> Duration {
+    fn input_timeout(&self) -> Duration {
         let now_ms = self.clock.now_ms();
         let links = self.links.values().filter_map(Entry::next_timer);
         let pairings = self.pairings.values().filter_map(PairingEntry::next_timer);
         let erasing = self.erasing.iter().filter_map(Erasing::next_timer);
-        let rest = self.rest.map(|rest| rest.until_ms);
-        let next = links.chain(pairings).chain(erasing).chain(rest).min();
+        let backoff = self.backoff.map(|backoff| backoff.until_ms);
+        let next = links.chain(pairings).chain(erasing).chain(backoff).min();
         timeout_until(next, now_ms, TIMER_MIN)
     }
 
@@ -163,7 +163,7 @@ impl Actor {
         match input {
             Input::Call(call) => {
                 // Somebody who asks is worth a try at any time.
-                self.rest = None;
+                self.backoff = None;
                 self.revive();
                 call(self);
             }
@@ -174,7 +174,7 @@ impl Actor {
             }
             Input::Here(transport) => self.set_here(transport),
             Input::Hurry => self.hurry(),
-            Input::Around(notice) => match notice.network {
+            Input::Network(notice) => match notice.network {
                 Some(NetworkChange::Renew) => self.renew(),
                 Some(NetworkChange::Hurry) => self.hurry(),
                 None => {}
@@ -199,7 +199,7 @@ impl Actor {
                 if let Some(link) = entry.machine.link() {
                     link.handle_answer(id, answer, now_ms, &mut OsRng);
                 }
-                self.settle_or_rest(&name);
+                self.commit_or_back_off(&name);
             }
             Whose::Pairing(name) => self.answer_pairing(&name, (id, answer), failure),
             Whose::Erasing(place) => self.take_erased(place, id, answer),
@@ -250,7 +250,7 @@ impl Actor {
         let entry = self.links.get_mut(name);
         if let Some(link) = entry.and_then(|entry| entry.machine.link()) {
             feed(link);
-            self.settle_or_rest(name);
+            self.commit_or_back_off(name);
         }
     }
 
@@ -263,7 +263,7 @@ impl Actor {
 
     fn set_here(&mut self, transport: Option<Arc<dyn LinkTransport>>) {
         let is_on = transport.is_some();
-        self.ways.set_here(transport);
+        self.transports.set_here(transport);
         if is_on {
             self.hurry_those(|relay| relay.is_none());
             return;
@@ -297,15 +297,15 @@ impl Actor {
 
     /// Nobody can tell whether what is open over the network lives: all of it is opened anew.
     fn renew(&mut self) {
-        self.ways.give_up();
+        self.transports.give_up();
         self.lose_watches(WatchClose::Other, |relay| relay.is_some());
         self.hurry();
     }
 
     /// Everything that waits is tried at once, over new connections.
     fn hurry(&mut self) {
-        self.ways.renew();
-        self.rest = None;
+        self.transports.renew();
+        self.backoff = None;
         self.hurry_those(|_| true);
     }
 

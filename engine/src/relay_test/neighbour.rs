@@ -45,7 +45,7 @@ mod linux {
     /// The attribute that is the neighbour's address.
     const ADDRESS: u16 = 1;
     /// How long the kernel may take, which answers at once.
-    const PATIENCE: Duration = Duration::from_millis(500);
+    const READ_TIMEOUT: Duration = Duration::from_millis(500);
     /// The most that is read of a table.
     const TABLE_BYTES_MAX: usize = 1 << 20;
 
@@ -53,7 +53,7 @@ mod linux {
     pub(super) fn table(target: IpAddr) -> Option<Vec<u8>> {
         let socket =
             Socket::new(Domain::from(NETLINK), Type::DGRAM, Some(Protocol::from(0))).ok()?;
-        socket.set_read_timeout(Some(PATIENCE)).ok()?;
+        socket.set_read_timeout(Some(READ_TIMEOUT)).ok()?;
         socket.send(&question(target)).ok()?;
         let mut table = Vec::new();
         let mut chunk = vec![0; 32 * 1_024];

@@ -40,7 +40,7 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
     if addresses.is_empty() {
         return PortsLook {
             look_up_took,
-            network: look_around(None),
+            network: inspect_network(None),
             ..PortsLook::default()
         };
     }
@@ -53,7 +53,7 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
     } else {
         receive.address
     };
-    let network = look_around(judged);
+    let network = inspect_network(judged);
     PortsLook {
         addresses,
         look_up_took,
@@ -92,8 +92,8 @@ async fn connect(addresses: Vec<SocketAddr>) -> Connected {
             match tried {
                 Ok((address, Ok(stream))) => return Some((address, stream)),
                 Ok((address, Err(error))) => {
-                    let has_way = source_to(address).is_some();
-                    let fact = of_error(&error, address, System::here(), has_way);
+                    let has_route = source_to(address).is_some();
+                    let fact = of_error(&error, address, System::here(), has_route);
                     let known = facts.iter_mut().filter(|known| known.0 == address);
                     known.for_each(|known| known.1 = fact);
                 }
@@ -125,17 +125,17 @@ async fn connect(addresses: Vec<SocketAddr>) -> Connected {
     }
 }
 
-/// What an error of connecting to `address` says; `has_way` where the system knows a way there.
-fn of_error(error: &io::Error, address: IpAddr, system: System, has_way: bool) -> PortFact {
+/// What an error of connecting to `address` says; `has_route` where the system knows a way there.
+fn of_error(error: &io::Error, address: IpAddr, system: System, has_route: bool) -> PortFact {
     match error.kind() {
         io::ErrorKind::ConnectionRefused | io::ErrorKind::ConnectionReset => PortFact::Refused,
         io::ErrorKind::HostUnreachable => PortFact::Unreachable,
         // There is a way, and somebody on it answered so.
-        io::ErrorKind::NetworkUnreachable if has_way => PortFact::Unreachable,
+        io::ErrorKind::NetworkUnreachable if has_route => PortFact::Unreachable,
         io::ErrorKind::NetworkUnreachable
         | io::ErrorKind::NetworkDown
         | io::ErrorKind::AddrNotAvailable => PortFact::NoWay,
-        io::ErrorKind::PermissionDenied if is_turned_away(error, address, system, has_way) => {
+        io::ErrorKind::PermissionDenied if is_turned_away(error, address, system, has_route) => {
             PortFact::Unreachable
         }
         io::ErrorKind::PermissionDenied => PortFact::Forbidden,
@@ -146,10 +146,10 @@ fn of_error(error: &io::Error, address: IpAddr, system: System, has_way: bool) -
 
 /// Whether what the system calls a missing right is the answer of a firewall elsewhere: Linux
 /// says so of IPv6, in which "administratively prohibited" is another answer than "unreachable".
-fn is_turned_away(error: &io::Error, address: IpAddr, system: System, has_way: bool) -> bool {
+fn is_turned_away(error: &io::Error, address: IpAddr, system: System, has_route: bool) -> bool {
     const NO_ACCESS: i32 = 13;
     system == System::Linux
-        && has_way
+        && has_route
         && address.is_ipv6()
         && error.raw_os_error() == Some(NO_ACCESS)
 }
@@ -166,7 +166,7 @@ fn is_host_down(error: &io::Error, system: System) -> bool {
 }
 
 /// The network around this computer, as seen on the way to an address. Nothing is sent.
-fn look_around(target: Option<IpAddr>) -> NetworkFacts {
+fn inspect_network(target: Option<IpAddr>) -> NetworkFacts {
     let Ok(interfaces) = if_addrs::get_if_addrs() else {
         return NetworkFacts::default();
     };
@@ -215,7 +215,8 @@ mod tests {
         use PortFact::{Forbidden, NoWay, Refused, Silent, Unreachable};
         let four: IpAddr = [192, 168, 1, 7].into();
         let (linux, mac, windows) = (System::Linux, System::Mac, System::Windows);
-        let of_kind = |kind: io::ErrorKind, has_way| of_error(&kind.into(), four, linux, has_way);
+        let of_kind =
+            |kind: io::ErrorKind, has_route| of_error(&kind.into(), four, linux, has_route);
         for (kind, with_way, without) in [
             (io::ErrorKind::ConnectionRefused, Refused, Refused),
             (io::ErrorKind::ConnectionReset, Refused, Refused),
@@ -244,7 +245,7 @@ mod tests {
         let (no_access, not_permitted) = (13, 1);
         let four: IpAddr = [192, 168, 1, 7].into();
         let six: IpAddr = Ipv6Addr::LOCALHOST.into();
-        for (number, address, has_way, fact) in [
+        for (number, address, has_route, fact) in [
             (no_access, six, true, Unreachable),
             // A route that prohibits.
             (no_access, six, false, Forbidden),
@@ -252,8 +253,8 @@ mod tests {
             (not_permitted, six, true, Forbidden),
         ] {
             let error = io::Error::from_raw_os_error(number);
-            let found = of_error(&error, address, System::Linux, has_way);
-            assert_eq!(found, fact, "{number} {address} {has_way}");
+            let found = of_error(&error, address, System::Linux, has_route);
+            assert_eq!(found, fact, "{number} {address} {has_route}");
         }
     }
 }

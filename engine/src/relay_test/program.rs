@@ -61,7 +61,8 @@ pub(super) async fn identify(
         relay.receive_port()
     };
     let addresses = at_port(addresses, port);
-    if let Some(program) = other_door(timing, addresses.clone(), door, relay.public_key()).await {
+    if let Some(program) = other_endpoint(timing, addresses.clone(), door, relay.public_key()).await
+    {
         return program;
     }
     let mut has_closed = false;
@@ -84,7 +85,7 @@ pub(super) async fn identify(
 }
 
 /// Whether it is a relay at its other port, where `door` was to be.
-async fn other_door(
+async fn other_endpoint(
     timing: &Timing,
     addresses: Vec<SocketAddr>,
     door: Door,
@@ -105,13 +106,13 @@ async fn other_door(
             Err(_) => None,
         }
     };
-    timeout(patience(), asked).await.ok().flatten()
+    timeout(probe_timeout(), asked).await.ok().flatten()
 }
 
 /// Whether it is the push port of the relay with this key.
 pub(super) async fn is_push_port(timing: &Timing, stream: TcpStream, relay: &NoisePublic) -> bool {
     let (reader, writer) = stream.into_split();
-    let opened = timeout(patience(), open_push(timing, relay, reader, writer)).await;
+    let opened = timeout(probe_timeout(), open_push(timing, relay, reader, writer)).await;
     opened.is_ok_and(|opened| opened.is_ok())
 }
 
@@ -147,9 +148,11 @@ async fn ask(timing: &Timing, addresses: Vec<SocketAddr>, hello: &[u8]) -> Said 
             Said::Bytes(bytes)
         }
     };
-    timeout(patience(), answer).await.unwrap_or(Said::Nothing)
+    timeout(probe_timeout(), answer)
+        .await
+        .unwrap_or(Said::Nothing)
 }
 
-const fn patience() -> Duration {
+const fn probe_timeout() -> Duration {
     Duration::from_millis(RELAY_TEST_PROGRAM_MS)
 }

@@ -2,7 +2,7 @@
 //!
 //! Looks the host up, tries all its addresses by the schedule of `core::dialling`, and takes the
 //! first that answers. Tells apart a name that isn't found, a computer
-//! that refuses, and silence. Notices when the way to the other side has changed.
+//! that refuses, and silence. Notices when the route to the other side has changed.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -13,44 +13,44 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::timing::{DIAL_ADDRESSES_MAX, LOOK_AT_WAY, LOOK_AT_WAY_ANYHOW, Timing};
+use super::timing::{DIAL_ADDRESSES_MAX, ROUTE_CHECK_FIRST, ROUTE_CHECK_INTERVAL, Timing};
 use crate::core::dialling::Attempts;
 use crate::core::status::ConnectFailure;
 use crate::network_monitor;
 
 /// A connection that was dialled.
-pub(crate) struct Line {
+pub(crate) struct RawConnection {
     pub(crate) reader: Box<dyn AsyncRead + Send + Unpin>,
     pub(crate) writer: Box<dyn AsyncWrite + Send + Unpin>,
-    pub(crate) way: Option<Way>,
+    pub(crate) ip_route: Option<IpRoute>,
 }
 
-impl Line {
+impl RawConnection {
     fn new(stream: TcpStream) -> Self {
-        let way = Way::of(&stream);
+        let ip_route = IpRoute::of(&stream);
         let (reader, writer) = stream.into_split();
         Self {
             reader: Box::new(reader),
             writer: Box::new(writer),
-            way,
+            ip_route,
         }
     }
 }
 
 /// From which address of this computer a connection goes to which one of the other.
 #[derive(Clone, Copy)]
-pub(crate) struct Way {
+pub(crate) struct IpRoute {
     from: SocketAddr,
     to: SocketAddr,
 }
 
-impl Way {
-    /// The way of a connection; `None` where the system would choose another one even now, so
+impl IpRoute {
+    /// The route of a connection; `None` where the system would choose another one even now, so
     /// that a change of it couldn't be told.
     pub(crate) fn of(stream: &TcpStream) -> Option<Self> {
         let (from, to) = (stream.local_addr().ok()?, stream.peer_addr().ok()?);
-        let way = Self { from, to };
-        (!way.has_moved()).then_some(way)
+        let ip_route = Self { from, to };
+        (!ip_route.has_moved()).then_some(ip_route)
     }
 
     /// One that the system wouldn't take.
@@ -80,17 +80,17 @@ impl Way {
 }
 
 /// Ends once the network has changed under a session.
-pub(crate) async fn moved(way: Option<Way>) {
-    let Some(way) = way else {
+pub(crate) async fn moved(ip_route: Option<IpRoute>) {
+    let Some(ip_route) = ip_route else {
         return std::future::pending().await;
     };
-    let mut unrest = network_monitor::unrest();
+    let mut route_changes = network_monitor::route_changes();
     // Never at once: a network that goes to and fro must not be called all the time.
-    sleep(LOOK_AT_WAY).await;
-    while !way.has_moved() {
+    sleep(ROUTE_CHECK_FIRST).await;
+    while !ip_route.has_moved() {
         tokio::select! {
-            _ = unrest.changed() => {}
-            () = sleep(LOOK_AT_WAY_ANYHOW) => {}
+            _ = route_changes.changed() => {}
+            () = sleep(ROUTE_CHECK_INTERVAL) => {}
         }
     }
     tracing::debug!("the network changed");
@@ -103,7 +103,7 @@ pub(crate) enum Dialler {
     Network,
     /// A test.
     #[cfg(test)]
-    Played(std::sync::Arc<dyn Fn() -> Result<Line, ConnectFailure> + Send + Sync>),
+    Played(std::sync::Arc<dyn Fn() -> Result<RawConnection, ConnectFailure> + Send + Sync>),
 }
 
 impl Dialler {
@@ -113,9 +113,9 @@ impl Dialler {
         timing: &Timing,
         host: &str,
         port: u16,
-    ) -> Result<Line, ConnectFailure> {
+    ) -> Result<RawConnection, ConnectFailure> {
         match self {
-            Self::Network => dial(timing, host, port).await.map(Line::new),
+            Self::Network => dial(timing, host, port).await.map(RawConnection::new),
             #[cfg(test)]
             Self::Played(play) => play(),
         }
@@ -283,15 +283,15 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let to = listener.local_addr().unwrap();
         let stream = TcpStream::connect(to).await.unwrap();
-        let way = Way::of(&stream).unwrap();
-        assert!(!way.has_moved());
+        let ip_route = IpRoute::of(&stream).unwrap();
+        assert!(!ip_route.has_moved());
         let from = SocketAddr::from(([127, 0, 0, 2], 1));
-        assert!(Way { from, ..way }.has_moved());
+        assert!(IpRoute { from, ..ip_route }.has_moved());
         // One that chose its address itself is never said to have moved.
         let socket = tokio::net::TcpSocket::new_v4().unwrap();
         socket.bind((([127, 0, 0, 2]), 0).into()).unwrap();
         let bound = socket.connect(to).await.unwrap();
-        assert!(Way::of(&bound).is_none());
+        assert!(IpRoute::of(&bound).is_none());
     }
 
     #[tokio::test]

@@ -72,7 +72,7 @@ where
     within(timing, async {
         let (expect, hello) = channel::push_start(relay, &mut OsRng)?;
         let mut exchange = Exchange { reader, writer };
-        let (message, rest) = exchange.say(&hello, PUSH_REPLY_BYTES).await?;
+        let (message, rest) = exchange.round_trip(&hello, PUSH_REPLY_BYTES).await?;
         let channel = expect.handle_reply(&message).map_err(|error| match error {
             // A relay with another key can't make an answer that opens.
             HandshakeError::Decryption => ConnectFailure::WrongKey.into(),
@@ -116,7 +116,7 @@ where
 {
     let (expect, hello) = channel::receive_start(device, relay, &mut OsRng)?;
     let mut exchange = Exchange { reader, writer };
-    let (message, rest) = exchange.say(&hello, RECEIVE_REPLY_BYTES).await?;
+    let (message, rest) = exchange.round_trip(&hello, RECEIVE_REPLY_BYTES).await?;
     Ok(Greeted {
         exchange,
         expect,
@@ -180,7 +180,7 @@ struct Exchange<R, W> {
 
 impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
     /// Sends a message and reads the answer of `expected` bytes, and what came after it.
-    async fn say(
+    async fn round_trip(
         &mut self,
         hello: &[u8],
         expected: usize,

@@ -13,7 +13,7 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::dial::{Dialler, Line, Way, moved};
+use super::dial::{Dialler, IpRoute, RawConnection, moved};
 use super::handshake::{HandshakeFault, Open, open_push, probe};
 use super::timing::Timing;
 use super::{Report, Reporter, SessionFault};
@@ -80,16 +80,16 @@ impl Pusher {
                 Some(relay) => tokio::select! {
                     open = connect(&self.dialler, &self.timing, &relay) => open,
                     changed = self.relays.changed() => match changed {
-                        // Another way is to be tried now.
+                        // Another route is to be tried now.
                         Ok(()) => continue,
                         Err(_) => return,
                     },
                 },
             };
             match open {
-                Ok((open, way)) => {
+                Ok((open, ip_route)) => {
                     self.failure.set(None);
-                    let stop = self.converse(open, way, &mut queue).await;
+                    let stop = self.converse(open, ip_route, &mut queue).await;
                     tracing::debug!(?stop, "push session ended");
                     if let Stop::Broken(failure) = stop {
                         self.fail(&mut queue, failure.into());
@@ -122,7 +122,7 @@ impl Pusher {
     async fn converse<R, W>(
         &mut self,
         open: Open<R, W>,
-        way: Option<Way>,
+        ip_route: Option<IpRoute>,
         queue: &mut VecDeque<Push>,
     ) -> Stop
     where
@@ -136,7 +136,7 @@ impl Pusher {
             biased;
             stop = self.exchange(open, queue, &mut unanswered) => stop,
             _ = relays.changed() => Stop::Moved,
-            () = moved(way) => Stop::Moved,
+            () = moved(ip_route) => Stop::Moved,
         };
         for push in unanswered {
             (self.report)(Report::Pushed(push, PushOutcome::Unanswered));
@@ -250,19 +250,19 @@ async fn connect(
 ) -> Result<
     (
         Open<impl AsyncRead + Unpin + use<>, impl AsyncWrite + Unpin + use<>>,
-        Option<Way>,
+        Option<IpRoute>,
     ),
     SessionFault,
 > {
-    let Line {
+    let RawConnection {
         reader,
         writer,
-        way,
+        ip_route,
     } = dialler
         .dial(timing, relay.host(), relay.push_port())
         .await?;
     match open_push(timing, relay.public_key(), reader, writer).await {
-        Ok(open) => Ok((open, way)),
+        Ok(open) => Ok((open, ip_route)),
         Err(HandshakeFault::Silent) => Err(explain_silence(dialler, timing, relay).await),
         Err(HandshakeFault::Known(fault)) => Err(fault),
     }
@@ -272,7 +272,7 @@ async fn connect(
 /// receive port can, and so tells a wrong key from a relay that takes nobody at the moment.
 async fn explain_silence(dialler: &Dialler, timing: &Timing, relay: &RelayAddress) -> SessionFault {
     let (host, port) = (relay.host(), relay.receive_port());
-    let Ok(Line { reader, writer, .. }) = dialler.dial(timing, host, port).await else {
+    let Ok(RawConnection { reader, writer, .. }) = dialler.dial(timing, host, port).await else {
         return ConnectFailure::Unavailable.into();
     };
     match probe(timing, relay.public_key(), reader, writer).await {

@@ -12,7 +12,7 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
 
 use super::backoff::{Backoff, Failures};
-use super::dial::{Dialler, Line, Way, moved};
+use super::dial::{Dialler, IpRoute, RawConnection, moved};
 use super::handshake::{Open, open_receive};
 use super::record::RecordReader;
 use super::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing};
@@ -25,7 +25,7 @@ const ACKS_AT_ONCE_MAX: usize = 64;
 
 /// What the actor asks of the running session.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum ReceiveOrder {
+pub(crate) enum ReceiveCommand {
     /// Acknowledge a blob; nothing if that session is gone.
     Acknowledge(SessionId, u64),
     /// End that session and open another after the usual delay.
@@ -35,7 +35,7 @@ pub(crate) enum ReceiveOrder {
 /// Keeps a Receive Session as long as the goal says so.
 pub(crate) struct Receiver {
     pub(crate) goals: watch::Receiver<ReceiveGoal>,
-    pub(crate) orders: UnboundedReceiver<ReceiveOrder>,
+    pub(crate) commands: UnboundedReceiver<ReceiveCommand>,
     /// Notified to connect now instead of after the delay.
     pub(crate) hurry: Arc<Notify>,
     pub(crate) failures: Failures,
@@ -55,7 +55,7 @@ impl Receiver {
             let route = match goal {
                 ReceiveGoal::Connect(route) => route,
                 ReceiveGoal::Idle(reason) => {
-                    self.tell(Connection::Disconnected(reason));
+                    self.emit(Connection::Disconnected(reason));
                     // Without a reason nothing was decided yet.
                     if reason.is_some() {
                         backoff.reset();
@@ -68,7 +68,7 @@ impl Receiver {
                 }
             };
             if !last.is_some_and(stands) {
-                self.tell(Connection::Connecting);
+                self.emit(Connection::Connecting);
             }
             sessions += 1;
             let Some(end) = self.keep(&route, SessionId(sessions)).await else {
@@ -78,7 +78,7 @@ impl Receiver {
                 continue;
             };
             let fault = end.fault;
-            if end.lived >= self.timing.settled {
+            if end.lived >= self.timing.stable_after {
                 backoff.reset();
             }
             last = Some(fault);
@@ -103,11 +103,11 @@ impl Receiver {
             opened = connect(&self.dialler, &timing, route) => opened,
             _ = goals.changed() => return None,
         };
-        let (open, way) = match opened {
+        let (open, ip_route) = match opened {
             Ok(opened) => opened,
             Err(fault) => {
                 tracing::debug!(?fault, "no receive session");
-                self.tell(fault.connection());
+                self.emit(fault.connection());
                 return Some(End {
                     fault,
                     lived: Duration::ZERO,
@@ -120,9 +120,11 @@ impl Receiver {
         let ended = tokio::select! {
             // What is to be acknowledged by now is written before the session ends.
             biased;
-            fault = converse(&timing, open, session, &mut self.orders, &self.report) => Some(fault),
+            fault = converse(&timing, open, session, &mut self.commands, &self.report) => {
+                Some(fault)
+            }
             _ = goals.changed() => None,
-            () = moved(way) => None,
+            () = moved(ip_route) => None,
         };
         tracing::debug!(session = session.0, ?ended, "receive session ended");
         let connection = ended.map_or(Connection::Connecting, SessionFault::connection);
@@ -133,17 +135,17 @@ impl Receiver {
         })
     }
 
-    /// Waits for the next goal, and drops orders for sessions that are gone.
+    /// Waits for the next goal, and drops commands for sessions that are gone.
     async fn wait_for_goal(&mut self) -> Result<(), Gone> {
         loop {
             tokio::select! {
                 changed = self.goals.changed() => return changed.map_err(|_| Gone),
-                order = self.orders.recv() => { order.ok_or(Gone)?; }
+                command = self.commands.recv() => { command.ok_or(Gone)?; }
             }
         }
     }
 
-    fn tell(&self, connection: Connection) {
+    fn emit(&self, connection: Connection) {
         (self.report)(Report::Connection(connection));
     }
 }
@@ -173,15 +175,15 @@ async fn connect(
 ) -> Result<
     (
         Open<impl AsyncRead + Unpin + use<>, impl AsyncWrite + Unpin + use<>>,
-        Option<Way>,
+        Option<IpRoute>,
     ),
     SessionFault,
 > {
     let (host, port) = (route.relay.host(), route.relay.receive_port());
-    let Line {
+    let RawConnection {
         reader,
         writer,
-        way,
+        ip_route,
     } = dialler.dial(timing, host, port).await?;
     let opened = open_receive(
         timing,
@@ -192,7 +194,7 @@ async fn connect(
     )
     .await;
     let open = opened.map_err(super::handshake::HandshakeFault::fault)?;
-    Ok((open, way))
+    Ok((open, ip_route))
 }
 
 /// Reads and writes, neither waiting for the other, until one of them can't go on.
@@ -200,7 +202,7 @@ pub(crate) async fn converse<R, W>(
     timing: &Timing,
     open: Open<R, W>,
     session: SessionId,
-    orders: &mut UnboundedReceiver<ReceiveOrder>,
+    commands: &mut UnboundedReceiver<ReceiveCommand>,
     report: &Reporter,
 ) -> SessionFault
 where
@@ -215,7 +217,7 @@ where
     } = open;
     let failure = tokio::select! {
         failure = read_frames(timing, records, opener, session, report) => failure,
-        failure = write_frames(timing, writer, sealer, session, orders) => failure,
+        failure = write_frames(timing, writer, sealer, session, commands) => failure,
     };
     failure.into()
 }
@@ -277,7 +279,7 @@ async fn write_frames<W: AsyncWrite + Unpin>(
     mut writer: W,
     mut sealer: Sealer,
     session: SessionId,
-    orders: &mut UnboundedReceiver<ReceiveOrder>,
+    commands: &mut UnboundedReceiver<ReceiveCommand>,
 ) -> ConnectFailure {
     let mut heartbeat = interval_at(Instant::now() + timing.heartbeat, timing.heartbeat);
     heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -289,20 +291,20 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                 Ok(record) => bytes.extend(record),
                 Err(_) => return ConnectFailure::Lost,
             },
-            count = orders.recv_many(&mut waiting, ACKS_AT_ONCE_MAX) => {
+            count = commands.recv_many(&mut waiting, ACKS_AT_ONCE_MAX) => {
                 if count == 0 {
                     return ConnectFailure::Lost;
                 }
-                for order in waiting.drain(..) {
-                    match order {
-                        ReceiveOrder::Acknowledge(of, blob_id) if of == session => {
+                for command in waiting.drain(..) {
+                    match command {
+                        ReceiveCommand::Acknowledge(of, blob_id) if of == session => {
                             match sealer.seal(&Frame::DeliverAck { blob_id }) {
                                 Ok(record) => bytes.extend(record),
                                 Err(_) => return ConnectFailure::Lost,
                             }
                         }
-                        ReceiveOrder::Restart(of) if of == session => return ConnectFailure::Lost,
-                        ReceiveOrder::Acknowledge(..) | ReceiveOrder::Restart(_) => {}
+                        ReceiveCommand::Restart(of) if of == session => return ConnectFailure::Lost,
+                        ReceiveCommand::Acknowledge(..) | ReceiveCommand::Restart(_) => {}
                     }
                 }
             }

@@ -24,11 +24,11 @@ pub(crate) const QUEUE_BYTES_MAX: usize = 8 * 1024 * 1024;
 pub(crate) const PROBE_MAX: Duration = Duration::from_secs(5);
 
 /// After how long a session looks for the first time whether the network has changed under it.
-/// Later it does so whenever something changed around the process.
-pub(crate) const LOOK_AT_WAY: Duration = Duration::from_secs(5);
+/// Later it does so whenever the network monitor reports a change.
+pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);
 
 /// How often it does so whatever was noticed: a route may change by itself.
-pub(crate) const LOOK_AT_WAY_ANYHOW: Duration = Duration::from_secs(60);
+pub(crate) const ROUTE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The delays of the sessions: a value, so that a test can make them short.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +52,7 @@ pub(crate) struct Timing {
     /// or another version at that address.
     pub(crate) reconnect_hopeless_max: Duration,
     /// A session that lived this long makes the next delay the first again.
-    pub(crate) settled: Duration,
+    pub(crate) stable_after: Duration,
     /// No push is started in a Push Session older than this; the relay ends it soon.
     pub(crate) push_start: Duration,
     /// The end of a Push Session, on both sides.
@@ -73,7 +73,7 @@ impl Default for Timing {
             reconnect_first: Duration::from_secs(1),
             reconnect_max: Duration::from_secs(30),
             reconnect_hopeless_max: Duration::from_secs(300),
-            settled: Duration::from_secs(60),
+            stable_after: Duration::from_secs(60),
             push_start: Duration::from_secs(20),
             push_session: Duration::from_millis(PUSH_SESSION_MS),
             push_linger: Duration::from_secs(1),

@@ -22,7 +22,7 @@ use crate::core::error::StorageFault;
 use crate::durable_file;
 
 /// How long an opener waits for another one to let go of the file.
-const PATIENCE: Duration = Duration::from_millis(if cfg!(test) { 20 } else { 5_000 });
+const BUSY_TIMEOUT: Duration = Duration::from_millis(if cfg!(test) { 20 } else { 5_000 });
 
 /// How many statements stay prepared: about as many as there are.
 const STATEMENTS_KEPT: usize = 64;
@@ -36,8 +36,8 @@ const WAL_BYTES_MAX: i64 = 4 * 1024 * 1024;
 /// Every store of this crate does this before it opens. A program that has something else that
 /// uses SQLite, such as a relay, calls it before that.
 pub fn settle_cipher() {
-    static SETTLED: Once = Once::new();
-    SETTLED.call_once(|| drop(Connection::open_in_memory()));
+    static INITIALIZED: Once = Once::new();
+    INITIALIZED.call_once(|| drop(Connection::open_in_memory()));
 }
 
 /// Opens the database at `path` or creates it, and returns it with the version that it has. A
@@ -75,7 +75,7 @@ pub(crate) fn open_migrated(
     Ok(connection)
 }
 
-/// Connects to the file under its key, alone, and leaves its log alone when it closes.
+/// Connects to the file under its key, alone, and leaves its WAL alone when it closes.
 pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFault> {
     settle_cipher();
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
@@ -89,7 +89,7 @@ pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFau
     connection
         .key(None::<&str>, key_text(key).as_bytes(), false)
         .map_err(fault)?;
-    connection.busy_timeout(PATIENCE).map_err(fault)?;
+    connection.busy_timeout(BUSY_TIMEOUT).map_err(fault)?;
     connection
         .pragma_update(None, "locking_mode", "EXCLUSIVE")
         .map_err(fault)?;

@@ -54,7 +54,7 @@ impl Store {
     }
 
     /// Up to a page of issues that no listener was told, oldest first.
-    pub(crate) fn untold_issues(&self) -> Result<Vec<StoredIssue>, StorageFault> {
+    pub(crate) fn unreported_issues(&self) -> Result<Vec<StoredIssue>, StorageFault> {
         let sql = format!(
             "SELECT {COLUMNS} FROM delivery_issue WHERE told = 0 ORDER BY id LIMIT {PAGE_ROWS_MAX}"
         );
@@ -62,7 +62,7 @@ impl Store {
     }
 
     /// Marks the issues up to `id` as told.
-    pub(crate) fn mark_told(&self, id: u64) -> Result<(), StorageFault> {
+    pub(crate) fn mark_reported(&self, id: u64) -> Result<(), StorageFault> {
         let sql = "UPDATE delivery_issue SET told = 1 WHERE told = 0 AND id <= ?1";
         self.connection.run(sql, [integer(id)]).map(drop)
     }

@@ -7,7 +7,7 @@
 //! a store of another version than it knows: that one is refused or reset as it stands.
 //!
 //! Putting the new store in place takes two steps, and between them the damaged file stands
-//! without the log that belongs to it. The mark says so from before the first until after the
+//! without the WAL that belongs to it. The mark says so from before the first until after the
 //! second; whoever opens the store calls [`finish`] first.
 //!
 //! A page that fails its check breaks SQLCipher's connection for good, so that each failure
@@ -74,25 +74,25 @@ pub(crate) fn repair(
     } else {
         outcome = finish(path).map_err(OpenFault::from);
     }
-    // Reading left an empty log beside the kept file, where it had none.
-    let log = beside(&kept, "-wal");
-    if fs::metadata(&log).is_ok_and(|found| found.len() == 0) {
-        drop(remove_file(&log));
+    // Reading left an empty WAL beside the kept file, where it had none.
+    let wal = beside(&kept, "-wal");
+    if fs::metadata(&wal).is_ok_and(|found| found.len() == 0) {
+        drop(remove_file(&wal));
     }
     outcome
 }
 
 /// Says that the new store only has to be put in place: all of it is in its file.
 fn make_ready(path: &Path) -> io::Result<()> {
-    let log = beside(&beside(path, FRESH), "-wal");
-    if fs::metadata(&log).is_ok_and(|found| found.len() > 0) {
+    let wal = beside(&beside(path, FRESH), "-wal");
+    if fs::metadata(&wal).is_ok_and(|found| found.len() > 0) {
         return Err(io::Error::other("the new store has a log"));
     }
     durable_file::replace(&beside(path, MARK), READY)
 }
 
 /// Puts a repaired store in place, where a stop or a fault has kept it from there. Until that
-/// is done the store must not be opened: the file may be the damaged one, without its log.
+/// is done the store must not be opened: the file may be the damaged one, without its WAL.
 pub(crate) fn finish(path: &Path) -> Result<(), StorageFault> {
     let mark = beside(path, MARK);
     let finished = match fs::read(&mark) {
@@ -475,7 +475,7 @@ fn beside(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-/// Copies a database with the log that belongs to it.
+/// Copies a database with the WAL that belongs to it.
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
     remove(to)?;
     for suffix in ["", "-wal"] {
@@ -489,12 +489,12 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Puts the new database in place. The old log goes first: it would be played into any file
+/// Puts the new database in place. The old WAL goes first: it would be played into any file
 /// of that name.
 fn put(fresh: &Path, path: &Path) -> io::Result<()> {
-    for log in ["-wal", "-shm"] {
-        remove_file(&beside(fresh, log))?;
-        durable_file::remove(&beside(path, log))?;
+    for wal in ["-wal", "-shm"] {
+        remove_file(&beside(fresh, wal))?;
+        durable_file::remove(&beside(path, wal))?;
     }
     durable_file::rename(fresh, path)
 }

@@ -2,7 +2,7 @@
 //! right after.
 //!
 //! Owns the table `sent`. A message touches nine pages of the database, and each is encrypted
-//! and authenticated before the log is synced; its caller waits for one page and the sync. The
+//! and authenticated before the WAL is synced; its caller waits for one page and the sync. The
 //! rest is written after the answer and needs no sync of its own: a crash in between, of the
 //! program or of the computer, leaves the row, and the next start writes the rest from it.
 //!
@@ -63,7 +63,7 @@ impl Store {
     }
 
     /// Writes the rows of a `send` that was begun, unsynced: the next commit pays for it, which
-    /// is soon where a relay answers, or [`Self::sync_log`].
+    /// is soon where a relay answers, or [`Self::sync_wal`].
     pub(crate) fn finish_send(&mut self, changes: &[Change]) -> Result<Applied, StorageFault> {
         let sequence = only_send(changes).map(|(sequence, _)| integer(sequence));
         self.sync_commits(false)?;
@@ -81,8 +81,8 @@ impl Store {
 
     /// Syncs what was written without it, so that the next `send` doesn't wait for these pages.
     /// Nothing rests on it.
-    pub(crate) fn sync_log(&self) {
-        if let Err(error) = durable_file::sync(&log_of(&self.path)) {
+    pub(crate) fn sync_wal(&self) {
+        if let Err(error) = durable_file::sync(&wal_path(&self.path)) {
             let fault = io_fault(&error);
             tracing::debug!(%fault, "the log is synced with the next commit");
         }
@@ -145,7 +145,7 @@ impl Store {
     }
 }
 
-fn log_of(path: &Path) -> PathBuf {
+fn wal_path(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push("-wal");
     name.into()

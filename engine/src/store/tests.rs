@@ -525,10 +525,10 @@ fn issues_are_kept_until_told_and_listed_until_dismissed() {
     store.apply(&SendFailure::ALL.map(issue), None).unwrap();
     drop(store);
     let store = home.open();
-    let untold = store.untold_issues().unwrap();
+    let untold = store.unreported_issues().unwrap();
     assert_eq!(untold.len(), 3);
-    store.mark_told(untold[1].id).unwrap();
-    assert_eq!(store.untold_issues().unwrap(), untold[2..]);
+    store.mark_reported(untold[1].id).unwrap();
+    assert_eq!(store.unreported_issues().unwrap(), untold[2..]);
     let listed = store.issues(None, 2).unwrap();
     assert_eq!(listed[0], untold[2], "newest first");
     store.remove_issue(untold[2].id).unwrap();

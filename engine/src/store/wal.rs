@@ -25,8 +25,8 @@ impl Store {
         failed.map_or(Ok(true), Err)
     }
 
-    /// Moves the log into the file and leaves it empty. If that fails, it stays as it is.
-    pub(crate) fn truncate_log(&self) {
+    /// Moves the WAL into the file and leaves it empty. If that fails, it stays as it is.
+    pub(crate) fn truncate_wal(&self) {
         self.connection.truncate_wal();
     }
 }
@@ -69,7 +69,7 @@ mod tests {
         let path = folder.path().join("group.db");
         let first = IdentityId::from_bytes([1; 16]);
         let mut store = Store::open(&path, &KEY, &first).unwrap();
-        // One that would hold the log if it could begin.
+        // One that would hold the WAL if it could begin.
         let reader = rusqlite::Connection::open(&path).unwrap();
         let key = super::super::key_text(&KEY);
         reader.key(None::<&str>, key.as_bytes(), false).unwrap();
@@ -83,7 +83,7 @@ mod tests {
         write(&mut store, 3_000);
         let busy = log_bytes(&path);
         assert!(busy > 0 && busy <= LOG_BYTES_MAX, "{busy}");
-        store.truncate_log();
+        store.truncate_wal();
         assert_eq!(log_bytes(&path), 0);
         // What only looks writes nothing.
         store.unread().unwrap();
@@ -100,7 +100,7 @@ mod tests {
         let first = IdentityId::from_bytes([1; 16]);
         fs::write(&path, b"").unwrap();
         let mut old = connect(&path, &KEY).unwrap();
-        // As large as the log may be; a transaction for all of it would be twice that.
+        // As large as the WAL may be; a transaction for all of it would be twice that.
         schema::fill_earlier_outbox(&mut old, &first, MESSAGES, 60_000);
         configure(&old).unwrap();
         schema::begin_migration(&mut old, &first);

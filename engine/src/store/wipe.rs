@@ -4,7 +4,7 @@
 //! messages that waited are marked by one number. That commits in a moment, all or nothing;
 //! what was set aside is deleted in steps afterwards, while nothing else goes on, and after a
 //! restart too. One transaction for all of it would be as large as the outbox, and so would
-//! the log.
+//! the WAL.
 
 use rusqlite::{Transaction, params};
 

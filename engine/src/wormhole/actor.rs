@@ -2,7 +2,7 @@
 //!
 //! Owns the order of things. Inputs come through one channel; those that wait are fed to the
 //! machines together, and what each machine makes of them is drained into a step, committed in
-//! one transaction, and only then answered and carried out. Holds no rule of a wormhole.
+//! one transaction, and only then answered and its effects run. Holds no rule of a wormhole.
 //!
 //! Invariants:
 //! - nothing is sent, acknowledged, answered or told before the commit that it follows from;
@@ -35,7 +35,7 @@ pub(super) use self::start::start;
 use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
-use crate::actor::{Rest, timeout_until};
+use crate::actor::{Backoff, timeout_until};
 use crate::clock::Clock;
 use crate::core::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
@@ -70,11 +70,11 @@ pub(super) struct Actor {
     /// Sends that are answered with the next commit.
     sends: Vec<Sent>,
     /// After the store failed: until when machines aren't built anew.
-    rest: Option<Rest>,
+    backoff: Option<Backoff>,
     /// How often in a row the store failed.
     failures: u32,
     jumps: ClockJumps,
-    _around: Watching,
+    _monitor: Watching,
 }
 
 /// A send that waits for its commit.
@@ -88,7 +88,7 @@ impl Actor {
     /// Runs until the wormholes are closed.
     fn run(mut self) {
         let closed = loop {
-            let first = self.inputs.recv_timeout(self.patience()).ok();
+            let first = self.inputs.recv_timeout(self.input_timeout()).ok();
             if let Some(end) = self.turn(first) {
                 break end;
             }
@@ -101,11 +101,11 @@ impl Actor {
     }
 
     /// How long an input may be waited for.
-    fn patience(&self) -> Duration {
+    fn input_timeout(&self) -> Duration {
         let now_ms = self.now_ms();
         let timers = self.wormholes.values().filter_map(Entry::next_timer);
-        let rest = self.rest.map(|rest| rest.until_ms);
-        let next = timers.chain(rest).min();
+        let backoff = self.backoff.map(|backoff| backoff.until_ms);
+        let next = timers.chain(backoff).min();
         timeout_until(next, now_ms, TIMER_MIN)
     }
 
@@ -118,7 +118,7 @@ impl Actor {
         while let Some(input) = next {
             match input {
                 Input::Close(closed) => {
-                    self.settle_all();
+                    self.commit_all();
                     return Some(Some(closed));
                 }
                 Input::Abandon => return Some(None),
@@ -130,7 +130,7 @@ impl Actor {
         }
         self.revive();
         self.look_at_timers();
-        self.settle_all();
+        self.commit_all();
         None
     }
 
@@ -138,12 +138,12 @@ impl Actor {
         match input {
             Input::Call(call) => {
                 // Somebody who asks is worth a try at any time.
-                self.rest = None;
+                self.backoff = None;
                 self.revive();
                 // What was fed before is committed before: a call's failure is its own.
-                self.settle_all();
+                self.commit_all();
                 call(self);
-                self.settle_all();
+                self.commit_all();
             }
             Input::Send { name, body, answer } => match self.feed_send(&name, &body) {
                 Ok(number) => self.sends.push(Sent {
@@ -165,7 +165,7 @@ impl Actor {
             }
             Input::Lost { run, failure } => self.lost(run, failure),
             Input::Hurry => self.hurry(),
-            Input::Around(notice) => match notice.network {
+            Input::Network(notice) => match notice.network {
                 Some(NetworkChange::Renew) => self.renew(),
                 Some(NetworkChange::Hurry) => self.hurry(),
                 None => {}
@@ -191,7 +191,7 @@ impl Actor {
             tracing::debug!(code = failure.code(), "no mailbox server");
         }
         self.feed(run, |machine, now_ms| {
-            machine.line = None;
+            machine.connection = None;
             machine.failure = failure;
             machine.wormhole.handle_lost(now_ms, &mut OsRng);
         });
@@ -205,7 +205,7 @@ impl Actor {
     /// Ends the backoff and gives every machine the same input.
     fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut OsRng)) {
         let now_ms = self.now_ms();
-        self.rest = None;
+        self.backoff = None;
         for entry in self.wormholes.values_mut() {
             for machine in entry.machines_mut() {
                 feed(&mut machine.wormhole, now_ms, &mut OsRng);

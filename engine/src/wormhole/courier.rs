@@ -93,7 +93,7 @@ impl Courier {
             Start::Code(code) => Some(code.clone()),
             Start::Allocate | Start::Seed(_) => None,
         };
-        let (told, standing) = watch::channel(Standing {
+        let (standing_sender, standing) = watch::channel(Standing {
             stage: Stage::Reaching,
             since_ms: now_ms,
             code,
@@ -106,7 +106,7 @@ impl Courier {
             hand_over: HandOver::new(role, deadline_ms),
             meeting: Some(Meeting::begin(url, app, start, life_ms, Arc::clone(&clock))),
             clock,
-            told,
+            standing_sender,
         };
         Self {
             calls,
@@ -156,7 +156,7 @@ struct Course {
     hand_over: HandOver,
     meeting: Option<Meeting>,
     clock: Arc<dyn Clock>,
-    told: watch::Sender<Standing>,
+    standing_sender: watch::Sender<Standing>,
 }
 
 /// What woke the task.
@@ -178,8 +178,8 @@ impl Course {
                 () = sleep(nap) => Woken::Late,
             };
             let actions = self.wake(woken);
-            self.carry_out(actions).await;
-            self.tell();
+            self.run_effects(actions).await;
+            self.emit();
             if matches!(self.hand_over.stage(), Stage::Over(_))
                 && let Some(meeting) = self.meeting.take()
             {
@@ -206,7 +206,7 @@ impl Course {
             }
             Woken::Happened(Some(MeetingEvent::Said(event))) => {
                 if let WormholeEvent::Code(code) = &event {
-                    self.told.send_if_modified(|standing| {
+                    self.standing_sender.send_if_modified(|standing| {
                         standing.code = Some(code.clone());
                         false
                     });
@@ -219,14 +219,14 @@ impl Course {
     }
 
     fn note_trouble(&self, trouble: Option<LinkFailure>) {
-        self.told.send_if_modified(|standing| {
+        self.standing_sender.send_if_modified(|standing| {
             let is_news = standing.trouble != trouble;
             standing.trouble = trouble;
             is_news
         });
     }
 
-    async fn carry_out(&mut self, actions: Vec<Action>) {
+    async fn run_effects(&mut self, actions: Vec<Action>) {
         let mut actions = std::collections::VecDeque::from(actions);
         while let Some(action) = actions.pop_front() {
             let Some(meeting) = &self.meeting else {
@@ -244,10 +244,10 @@ impl Course {
     }
 
     /// Tells how it stands, if that is news.
-    fn tell(&self) {
+    fn emit(&self) {
         let stage = self.hand_over.stage();
         let now_ms = self.clock.now_ms();
-        self.told.send_if_modified(|standing| {
+        self.standing_sender.send_if_modified(|standing| {
             if standing.stage == stage {
                 return false;
             }

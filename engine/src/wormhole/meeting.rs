@@ -142,7 +142,7 @@ impl Host {
     async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call>) {
         let mut is_held = true;
         self.machine.handle_timer(self.clock.now_ms(), &mut OsRng);
-        self.settle().await;
+        self.run_effects().await;
         while !self.machine.is_over() {
             let nap = self.nap();
             let woken = tokio::select! {
@@ -153,7 +153,7 @@ impl Host {
             };
             is_held &= !matches!(woken, Woken::Called(None));
             self.wake(woken);
-            self.settle().await;
+            self.run_effects().await;
         }
         if let Some(socket) = self.socket.take() {
             socket.close().await;
@@ -218,8 +218,8 @@ impl Host {
         }
     }
 
-    /// Carries out what the machine asks for. There is nothing to commit.
-    async fn settle(&mut self) {
+    /// Runs the effects that the machine asks for. There is nothing to commit.
+    async fn run_effects(&mut self) {
         for effect in self.machine.drain().effects {
             match effect {
                 WormholeEffect::Connect => {

@@ -37,8 +37,8 @@ use crate::store::Store;
 use crate::subscription::Subscription;
 
 /// How long a message waits whose handler failed, at first and at most.
-const HANDLER_REST_FIRST_MS: u64 = 1_000;
-const HANDLER_REST_MAX_MS: u64 = 60_000;
+const HANDLER_BACKOFF_FIRST_MS: u64 = 1_000;
+const HANDLER_BACKOFF_MAX_MS: u64 = 60_000;
 
 /// How many messages are read at once for a handler.
 const HANDLED_AT_ONCE_MAX: usize = 64;
@@ -268,7 +268,7 @@ impl Wormholes {
                 Err(WormholesError::Storage(_)) => {}
                 Err(_) => return,
             }
-            let delay_ms = doubled_ms(HANDLER_REST_FIRST_MS, failures, HANDLER_REST_MAX_MS);
+            let delay_ms = doubled_ms(HANDLER_BACKOFF_FIRST_MS, failures, HANDLER_BACKOFF_MAX_MS);
             sleep(Duration::from_millis(delay_ms)).await;
             failures = failures.saturating_add(1);
         }

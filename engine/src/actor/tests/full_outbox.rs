@@ -1,4 +1,4 @@
-//! What takes a full outbox away does so in steps: the group goes on in between, and the log of
+//! What takes a full outbox away does so in steps: the group goes on in between, and the WAL of
 //! its store stays small.
 
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
@@ -72,7 +72,7 @@ fn full_actor_of(home: &Home, devices: usize, sent_at_ms: fn(u64) -> u64) -> Act
     let device = Device::restore(snapshot, Settings::default(), NOW_MS);
     actor.group.device = device.unwrap();
     actor.turn(None);
-    actor.group.store.truncate_log();
+    actor.group.store.truncate_wal();
     actor
 }
 

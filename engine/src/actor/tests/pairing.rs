@@ -30,10 +30,10 @@ fn asked_actor(home: &Home) -> Actor {
     device.handle_handler_set(true);
     device.handle_session_started(SessionId(1));
     device.handle_deliver(SessionId(1), 1, envelope);
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     let target = WordsTarget::Request(JoinRequestId(1));
     actor.group.device.handle_words(target, words());
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     actor
 }
 
@@ -54,16 +54,16 @@ async fn an_acceptance_that_can_not_be_written_leaves_the_window_as_it_was() {
         .unwrap();
     // Enough rows to need another page.
     (0..200).for_each(|_| device.handle_bad_frame(now_ms));
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     assert!(requests(&actor).unwrap() == before);
     assert!(actor.group.device.members().is_empty());
     actor.group.store.fill_disk(false);
-    actor.rest = None;
+    actor.backoff = None;
     let device = &mut actor.group.device;
     device
         .handle_accept(before.1[0].id, now_ms, &mut OsRng)
         .unwrap();
-    actor.settle(Vec::new());
+    actor.commit(Vec::new());
     assert!(requests(&actor).is_none());
     assert_eq!(actor.group.device.members().len(), 1);
     actor.rebuild(StorageFault::Full);

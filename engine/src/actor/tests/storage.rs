@@ -239,7 +239,7 @@ async fn a_reset_that_is_cut_short_is_done_at_the_next_start() {
     home.save_keys(&keys);
     Store::reset(FLOOR, &home.database(), keys.database_key(), &fresh, NOW_MS).unwrap();
     let group = open_above_floor(&home).unwrap();
-    let untold = group.store.untold_issues().unwrap();
+    let untold = group.store.unreported_issues().unwrap();
     assert_eq!(untold[0].issue, DeliveryIssue::StoreReset);
     assert_eq!(group.device.keys(), secrets.keys());
     assert!(!group.device.is_group_of_one(), "nobody can say that");

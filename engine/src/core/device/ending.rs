@@ -88,7 +88,7 @@ impl Device {
     fn wipe(&mut self, ending: Ending, rng: &mut impl CryptoRngCore) {
         self.forget_group();
         self.set_phase(Phase::NotJoined, Some(ending.reason()));
-        self.tell(Event::MembersChanged(Vec::new()));
+        self.emit(Event::MembersChanged(Vec::new()));
         self.replace_identity(rng);
     }
 

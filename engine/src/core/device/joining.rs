@@ -39,7 +39,7 @@ impl Device {
             }
         }
         let token = self.pairing.open(self.keys, now_ms, rng);
-        self.tell(Event::PairingChanged);
+        self.emit(Event::PairingChanged);
         Ok(token)
     }
 
@@ -68,22 +68,22 @@ impl Device {
             Phase::PendingJoin | Phase::Ending(_) => return Err(EngineError::PairingClosed),
         }
         self.pairing.close_accepted(keys);
-        self.tell(Event::PairingChanged);
-        self.tell_group_name(&[keys], now_ms);
+        self.emit(Event::PairingChanged);
+        self.send_group_name(&[keys], now_ms);
         Ok(())
     }
 
     /// Dismisses a request; the device may not ask again in this window.
     pub fn handle_dismiss(&mut self, request: JoinRequestId) {
         if self.pairing.dismiss(request) {
-            self.tell(Event::PairingChanged);
+            self.emit(Event::PairingChanged);
         }
     }
 
     /// Closes the window and spends its secret.
     pub fn handle_cancel_pairing(&mut self) {
         if self.pairing.close(Spent::Closed) {
-            self.tell(Event::PairingChanged);
+            self.emit(Event::PairingChanged);
         }
     }
 
@@ -97,13 +97,13 @@ impl Device {
                     look_alike(membership, own, keys, name)
                 });
                 if let Some(request) = shown {
-                    self.tell(Event::JoinRequested(request));
-                    self.tell(Event::PairingChanged);
+                    self.emit(Event::JoinRequested(request));
+                    self.emit(Event::PairingChanged);
                 }
             }
             WordsTarget::Join(number) => {
                 if self.pairing.set_join_words(number, words) {
-                    self.tell(Event::PairingChanged);
+                    self.emit(Event::PairingChanged);
                 }
             }
         }
@@ -136,7 +136,7 @@ impl Device {
         self.membership = Some(membership);
         self.keep_group_name();
         self.set_phase(Phase::Member, Some(StatusReason::Created));
-        self.carry_out_membership(Some(keys.noise), now_ms);
+        self.run_membership_effects(Some(keys.noise), now_ms);
         Ok(())
     }
 
@@ -152,7 +152,7 @@ impl Device {
         membership
             .issue_admission(keys, name, &self.secrets.signing, now_ms)
             .map_err(|error| Self::refusal_of(&error))?;
-        self.carry_out_membership(Some(keys.noise), now_ms);
+        self.run_membership_effects(Some(keys.noise), now_ms);
         Ok(())
     }
 
@@ -205,7 +205,7 @@ impl Device {
         self.take_sequence(sequence);
         self.queue(sequence, OutboxKind::Pair, None, body, &[admitter]);
         self.want_join_words();
-        self.tell(Event::PairingChanged);
+        self.emit(Event::PairingChanged);
         Ok(())
     }
 
@@ -220,7 +220,7 @@ impl Device {
             self.forget_group();
             self.set_phase(Phase::NotJoined, None);
             self.replace_identity(rng);
-            self.tell(Event::PairingChanged);
+            self.emit(Event::PairingChanged);
         }
     }
 
@@ -235,7 +235,7 @@ impl Device {
         } else {
             self.step.changes.push(Change::JoinSaved(record));
         }
-        self.tell(Event::PairingChanged);
+        self.emit(Event::PairingChanged);
     }
 
     /// The person said that the words differ: cancels the join, or leaves the group that it
@@ -320,11 +320,11 @@ impl Device {
     }
 
     /// Tells that the join has come further, or has been thrown back.
-    pub(super) fn tell_join_progress(&mut self) {
+    pub(super) fn emit_join_progress(&mut self) {
         let progress = self.pairing.join_record().map(|_| self.join_progress());
-        if self.told_progress != progress {
-            self.told_progress = progress;
-            self.tell(Event::PairingChanged);
+        if self.reported_progress != progress {
+            self.reported_progress = progress;
+            self.emit(Event::PairingChanged);
         }
     }
 
@@ -343,7 +343,7 @@ impl Device {
             self.step.changes.push(Change::JoinRemoved);
         }
         if was_open || was_joining {
-            self.tell(Event::PairingChanged);
+            self.emit(Event::PairingChanged);
         }
     }
 
@@ -358,8 +358,8 @@ impl Device {
             self.step.changes.push(Change::JoinRemoved);
         }
         self.set_phase(Phase::Member, Some(StatusReason::Joined));
-        self.carry_out_membership(None, now_ms);
-        self.tell(Event::PairingChanged);
+        self.run_membership_effects(None, now_ms);
+        self.emit(Event::PairingChanged);
     }
 
     /// Forgets the unfinished join with everything that belongs to it.

@@ -42,7 +42,7 @@ impl Device {
         membership
             .issue_removal(&key, &self.secrets.signing, now_ms)
             .map_err(|error| Self::refusal_of(&error))?;
-        self.carry_out_membership(None, now_ms);
+        self.run_membership_effects(None, now_ms);
         Ok(())
     }
 
@@ -74,7 +74,7 @@ impl Device {
         }
         // Alone, the outbox is empty and the wipe follows in the same step.
         self.begin_ending(Ending::Left);
-        self.carry_out_membership(None, now_ms);
+        self.run_membership_effects(None, now_ms);
         Ok(())
     }
 
@@ -106,7 +106,7 @@ impl Device {
                 .handle_manifest(author, manifest, now_ms)
                 .map_err(|_| DeliveryIssue::Unauthorized)?;
         }
-        self.carry_out_membership(None, now_ms);
+        self.run_membership_effects(None, now_ms);
         self.retry_leave(now_ms);
         Ok(())
     }
@@ -126,14 +126,14 @@ impl Device {
         if is_due || is_drained != self.was_drained {
             self.was_drained = is_drained;
             membership.handle_timer(now_ms, is_drained, &self.secrets.signing, rng);
-            self.carry_out_membership(None, now_ms);
+            self.run_membership_effects(None, now_ms);
             self.retry_leave(now_ms);
         }
     }
 
     /// Writes what the rule changed and does what it asks for. `first` hears of its
     /// admission before anybody else does (spec 4.6).
-    pub(super) fn carry_out_membership(&mut self, first: Option<NoisePublic>, now_ms: u64) {
+    pub(super) fn run_membership_effects(&mut self, first: Option<NoisePublic>, now_ms: u64) {
         let Some(membership) = &mut self.membership else {
             return;
         };
@@ -153,7 +153,7 @@ impl Device {
                     by,
                     seen_ms,
                 } => {
-                    if self.has_to_tell_name(&member, by.as_ref()) {
+                    if self.must_send_name(&member, by.as_ref()) {
                         unnamed.push(member.keys);
                     }
                     self.note(true, member, by, seen_ms);
@@ -168,7 +168,7 @@ impl Device {
                     let reason = match reason {
                         AdmissionDropReason::GroupFull => AdmissionDropped::GroupFull,
                     };
-                    self.tell(Event::AdmissionDropped { name, reason });
+                    self.emit(Event::AdmissionDropped { name, reason });
                 }
             }
         }
@@ -183,7 +183,7 @@ impl Device {
                 now_ms,
             );
         }
-        self.tell_group_name(&unnamed, now_ms);
+        self.send_group_name(&unnamed, now_ms);
         if is_removed && self.phase == Phase::Member {
             let ending = self.membership.as_ref().map_or(Ending::Removed, ending_of);
             self.begin_ending(ending);
@@ -205,7 +205,7 @@ impl Device {
 
     /// The members changed: nothing more is sent to those that were removed.
     fn follow_view(&mut self) {
-        self.tell(Event::MembersChanged(self.members()));
+        self.emit(Event::MembersChanged(self.members()));
         self.withdraws = true;
     }
 

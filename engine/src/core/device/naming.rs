@@ -36,7 +36,7 @@ impl Device {
         self.next_sequence(now_ms)?;
         self.set_group_name(name, true);
         let others: Vec<DeviceKeys> = self.members().iter().map(|other| other.keys).collect();
-        self.tell_group_name(&others, now_ms);
+        self.send_group_name(&others, now_ms);
         Ok(())
     }
 
@@ -64,7 +64,7 @@ impl Device {
     }
 
     /// Tells members what the group is called here.
-    pub(super) fn tell_group_name(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
+    pub(super) fn send_group_name(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
         let Some(name) = self.group_name.clone().filter(|name| name.version > 0) else {
             return;
         };
@@ -88,7 +88,7 @@ impl Device {
 
     /// Whether a newcomer may not hear the group's name from whoever let it in: that one may
     /// not have heard of it yet.
-    pub(super) fn has_to_tell_name(&self, newcomer: &Member, by: Option<&Attribution>) -> bool {
+    pub(super) fn must_send_name(&self, newcomer: &Member, by: Option<&Attribution>) -> bool {
         let me = self.keys.signing;
         self.gave_name && newcomer.keys.signing != me && by.is_none_or(|by| by.issuer != me)
     }
@@ -102,7 +102,7 @@ impl Device {
         self.group_name = Some(name);
         self.gave_name = is_mine;
         if is_news {
-            self.tell(Event::GroupRenamed);
+            self.emit(Event::GroupRenamed);
         }
     }
 }

@@ -240,7 +240,7 @@ impl Device {
             }
             Asked::Known => acknowledge(at, &mut self.step),
             Asked::Stale { name, spent } => {
-                self.tell(Event::StaleRequest { name, spent });
+                self.emit(Event::StaleRequest { name, spent });
                 reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
             }
             Asked::Refused => reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step),

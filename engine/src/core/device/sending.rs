@@ -142,7 +142,7 @@ impl Device {
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
         self.queue(sequence, kind, None, message.body, &keys);
         for id in message.ids {
-            self.tell(Event::MessageChanged { id });
+            self.emit(Event::MessageChanged { id });
         }
         Ok(id)
     }
@@ -156,7 +156,7 @@ impl Device {
             self.outbox.cancel(&message.ids, &mut self.step);
         }
         for id in message.ids {
-            self.tell(Event::MessageChanged { id });
+            self.emit(Event::MessageChanged { id });
         }
     }
 

@@ -35,7 +35,7 @@ impl PortFact {
     }
 
     /// How much it says, where the addresses of one host fail in several ways.
-    const fn says(self) -> u8 {
+    const fn informativeness(self) -> u8 {
         match self {
             Self::Untried => 0,
             // The other family often has no way at all.
@@ -67,7 +67,7 @@ pub fn most_telling(
     interfaces: &[InterfaceLook<'_>],
 ) -> Option<(IpAddr, PortFact)> {
     let nearness = |address: IpAddr| Reverse(place(interfaces, address));
-    let telling = |one: &&(IpAddr, PortFact)| (one.1.says(), nearness(one.0));
+    let rank = |one: &&(IpAddr, PortFact)| (one.1.informativeness(), nearness(one.0));
     // Of several equal ones the last is taken, and the first is the one the system prefers.
-    tried.iter().rev().max_by_key(telling).copied()
+    tried.iter().rev().max_by_key(rank).copied()
 }

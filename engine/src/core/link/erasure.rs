@@ -13,7 +13,7 @@ use super::timing;
 /// One erasure under way.
 pub struct Erasure {
     row: EraseRow,
-    has_said_bye: bool,
+    has_sent_bye: bool,
     asked: Option<RequestId>,
     last_request: u64,
     retry: Retry,
@@ -27,7 +27,7 @@ impl Erasure {
     #[must_use]
     pub fn start(row: EraseRow, now_ms: u64) -> Self {
         let mut erasure = Self {
-            has_said_bye: row.bye.is_none(),
+            has_sent_bye: row.bye.is_none(),
             row,
             asked: None,
             last_request: 0,
@@ -61,8 +61,8 @@ impl Erasure {
             // Nothing is left to erase, or it isn't this link's to erase.
             Verdict::NoMailbox | Verdict::WrongToken | Verdict::Unauthorized => self.end(),
             // The bye is a courtesy: whatever else became of it, the erase is next.
-            _ if !self.has_said_bye => {
-                self.has_said_bye = true;
+            _ if !self.has_sent_bye => {
+                self.has_sent_bye = true;
                 self.retry.reset();
             }
             _ => self.end(),
@@ -100,7 +100,7 @@ impl Erasure {
         let id = RequestId(self.last_request);
         self.asked = Some(id);
         let request = match &self.row.bye {
-            Some(bye) if !self.has_said_bye => LinkRequest::Put {
+            Some(bye) if !self.has_sent_bye => LinkRequest::Put {
                 direction: bye.direction,
                 sequence: bye.sequence,
                 envelope: bye.envelope.clone(),

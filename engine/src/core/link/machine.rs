@@ -222,7 +222,7 @@ impl Link {
         self.unblock();
         self.sending.paused_until_ms = None;
         self.wants_fetch = true;
-        self.doubt_relay();
+        self.request_head();
     }
 
     /// A time that [`Link::next_timer`] named has come.
@@ -240,7 +240,7 @@ impl Link {
         }
         if self.is_reclaim_due(now_ms) {
             self.needs_claim = true;
-            self.doubt_relay();
+            self.request_head();
         }
         if self
             .sending
@@ -379,7 +379,7 @@ impl Link {
 
     fn back_off(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRngCore) {
         self.retry.fail(timing::BACKOFF_MAX_MS, now_ms, rng);
-        self.doubt_relay();
+        self.request_head();
         self.give_up(asked);
     }
 
@@ -404,7 +404,7 @@ impl Link {
         self.sending.pending = None;
         self.fetch = None;
         self.wants_fetch = true;
-        self.doubt_relay();
+        self.request_head();
         self.misses = self.misses.saturating_add(1);
         if self.misses > 1 {
             self.retry.fail(timing::BACKOFF_MAX_MS, now_ms, rng);
@@ -440,7 +440,7 @@ impl Link {
     }
 
     /// The relay may have less than it had: looks before anything is sent.
-    pub(super) const fn doubt_relay(&mut self) {
+    pub(super) const fn request_head(&mut self) {
         self.wants_head = true;
     }
 

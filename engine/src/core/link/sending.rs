@@ -297,12 +297,12 @@ impl Link {
         self.sending.taken = 0;
         self.sending.is_jump_asked = false;
         self.sending.paused_until_ms = None;
-        self.settle(&pending, stored);
+        self.record_stored(&pending, stored);
         self.note_collected(headers);
         self.is_turn_of_sending = false;
     }
 
-    fn settle(&mut self, pending: &Pending, stored: Stored) {
+    fn record_stored(&mut self, pending: &Pending, stored: Stored) {
         match pending.owner {
             Owner::Row(id) => {
                 self.outbox.mark_stored(&id, stored, &mut self.step);

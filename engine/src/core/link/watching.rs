@@ -125,7 +125,7 @@ impl Link {
         if !matches!(close, WatchClose::Replaced | WatchClose::OverLimit) {
             // The relay may have gone and come back with less than it had. The page's status
             // tells, too, what a refused upgrade doesn't.
-            self.doubt_relay();
+            self.request_head();
             self.wants_fetch |= direction == self.role.reads();
         }
     }
@@ -143,7 +143,7 @@ impl Link {
                 watch.silent_ms = None;
                 self.step.effects.push(LinkEffect::CloseWatch(direction));
                 if is_silent {
-                    self.doubt_relay();
+                    self.request_head();
                 }
             }
             let watch = self.watch_mut(direction);

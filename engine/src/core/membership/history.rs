@@ -9,19 +9,19 @@ use super::{AdmissionDropReason, Attribution, Membership, MembershipEffect};
 
 impl Membership {
     /// Tells the difference between two standings.
-    pub(super) fn tell_history(&mut self, before: &Standing, was_removed: bool, now_ms: u64) {
+    pub(super) fn report_history(&mut self, before: &Standing, was_removed: bool, now_ms: u64) {
         if before.view == self.standing.view && was_removed == self.is_removed() {
             return;
         }
-        self.tell_removed(before, now_ms);
-        self.tell_added(before, now_ms);
+        self.report_removed(before, now_ms);
+        self.report_added(before, now_ms);
         self.effects.push(MembershipEffect::ViewChanged);
         if self.is_removed() && !was_removed && !self.leaves {
             self.effects.push(MembershipEffect::Removed);
         }
     }
 
-    fn tell_added(&mut self, before: &Standing, now_ms: u64) {
+    fn report_added(&mut self, before: &Standing, now_ms: u64) {
         let view = self.standing.view.values();
         let added: Vec<_> = view
             .filter(|member| !before.view.contains_key(&member.keys.signing))
@@ -34,7 +34,7 @@ impl Membership {
         self.effects.extend(added);
     }
 
-    fn tell_removed(&mut self, before: &Standing, now_ms: u64) {
+    fn report_removed(&mut self, before: &Standing, now_ms: u64) {
         let gone = before.view.values();
         let gone: Vec<_> = gone
             .filter(|member| !self.standing.view.contains_key(&member.keys.signing))
@@ -42,7 +42,7 @@ impl Membership {
         for member in gone {
             let by = self.remover(&member.keys.signing);
             if self.made_room(&member.keys.signing) {
-                self.tell_dropped_admission(member);
+                self.report_dropped_admission(member);
             }
             self.effects.push(MembershipEffect::MemberRemoved {
                 member: member.clone(),
@@ -71,7 +71,7 @@ impl Membership {
     }
 
     /// A member that had to go because the group was too big is news to its admitter.
-    fn tell_dropped_admission(&mut self, member: &Member) {
+    fn report_dropped_admission(&mut self, member: &Member) {
         let is_mine = self
             .admissions(&member.keys.signing)
             .any(|(_, manifest)| *manifest.issuer() == self.me.signing);

@@ -384,7 +384,7 @@ impl Membership {
             manifest,
             trusted: false,
         });
-        self.settle(now_ms);
+        self.refresh(now_ms);
     }
 
     /// Whether a manifest lists exactly the members, as they are recorded.

@@ -19,7 +19,7 @@ use super::bound::{
     CLOSINGS_PER_DAY_MAX, DAY_MS, DRAINED_STEP_MS, MERGE_DELAY_MS, MERGES_PER_FIRING_MAX,
     QUESTIONS_PER_DAY_MAX,
 };
-use super::unconfirmed::LimboStep;
+use super::unconfirmed::UnconfirmedStep;
 
 /// The volatile state of the merge timer.
 #[derive(Clone, Debug)]
@@ -70,7 +70,7 @@ enum Merge {
         parent: SignedManifest,
     },
     /// Do something about keys that have been in limbo for long.
-    Limbo(LimboStep),
+    Unconfirmed(UnconfirmedStep),
     /// State the view.
     Restate,
 }
@@ -114,7 +114,7 @@ impl Membership {
         match self.timer.delay {
             Delay::Wanted => Some(self.timer.now_ms),
             Delay::Running { left_ms, since_ms } => Some(since_ms.saturating_add(left_ms)),
-            Delay::Idle | Delay::Paused { .. } => self.next_limbo_step(),
+            Delay::Idle | Delay::Paused { .. } => self.next_unconfirmed_step(),
         }
     }
 
@@ -164,7 +164,7 @@ impl Membership {
                     members.retain(|key, _| !dropped.contains(key));
                     self.issue_merge(Some(parent), members, secret, now_ms)
                 }
-                Some(Merge::Limbo(step)) => self.take_limbo_step(step, secret, now_ms),
+                Some(Merge::Unconfirmed(step)) => self.take_unconfirmed_step(step, secret, now_ms),
                 Some(Merge::Restate) => self.issue_merge(None, self.view().clone(), secret, now_ms),
                 None => return,
             };
@@ -184,9 +184,9 @@ impl Membership {
         }
         let current = self.current();
         let is_stated = self.view().contains_key(current.issuer()) && self.states_view(current);
-        let closing = self.closing(now_ms).map(Merge::Limbo);
+        let closing = self.closing(now_ms).map(Merge::Unconfirmed);
         let restating = (!is_stated).then_some(Merge::Restate);
-        let asking = || self.asking(now_ms).map(Merge::Limbo);
+        let asking = || self.asking(now_ms).map(Merge::Unconfirmed);
         closing.or(restating).or_else(asking)
     }
 

@@ -138,7 +138,7 @@ impl Membership {
         let root = Manifest::new(group_id, 1, None, vec![me, first])?.sign(secret);
         let mut membership = Self::rooted(my_keys, root.clone());
         membership.send(first_keys, root);
-        membership.settle(now_ms);
+        membership.refresh(now_ms);
         Ok(membership)
     }
 
@@ -154,7 +154,7 @@ impl Membership {
     ) -> Self {
         let mut membership = Self::rooted(me, anchor);
         membership.take_buffered(buffered);
-        membership.settle(now_ms);
+        membership.refresh(now_ms);
         membership
     }
 
@@ -172,7 +172,7 @@ impl Membership {
         let mut membership = Self::bare(me, root, known);
         let (standing, _) = view::compute(&membership.known, &me.signing);
         membership.standing = standing;
-        membership.settle(now_ms);
+        membership.refresh(now_ms);
         Ok(membership)
     }
 
@@ -289,7 +289,7 @@ impl Membership {
     }
 
     /// Brings everything that follows from the rows up to date; after every change of them.
-    fn settle(&mut self, now_ms: u64) {
+    fn refresh(&mut self, now_ms: u64) {
         let before = std::mem::take(&mut self.standing);
         let was_removed = self.is_removed();
         self.recompute(now_ms);
@@ -297,8 +297,8 @@ impl Membership {
         if self.compact() {
             self.recompute(now_ms);
         }
-        self.follow_limbo(now_ms);
-        self.tell_history(&before, was_removed, now_ms);
+        self.track_unconfirmed(now_ms);
+        self.report_history(&before, was_removed, now_ms);
         self.greet_newcomers(&before);
         self.follow_merge_need(now_ms);
     }

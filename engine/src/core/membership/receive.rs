@@ -49,7 +49,7 @@ impl Membership {
             let hash = manifest.hash();
             let is_news = self.take(author, manifest);
             if is_news {
-                self.settle(now_ms);
+                self.refresh(now_ms);
             } else {
                 // Who sent a known manifest can still matter: it may greet, or end a wait.
                 let before = self.standing.clone();

@@ -28,7 +28,7 @@ use super::bound::{
 use super::{IssueError, Leave, Membership, MembershipChange, MembershipEffect};
 
 /// What to do about keys that have been in limbo for long.
-pub(super) enum LimboStep {
+pub(super) enum UnconfirmedStep {
     /// Remove those that a manifest lists with a merge on it.
     Close { parent: SignedManifest },
     /// Ask these whether they live.
@@ -37,7 +37,7 @@ pub(super) enum LimboStep {
 
 impl Membership {
     /// Keeps since when each key is in limbo.
-    pub(super) fn follow_limbo(&mut self, now_ms: u64) {
+    pub(super) fn track_unconfirmed(&mut self, now_ms: u64) {
         let limbo = &self.standing.limbo;
         let known = &self.known.limbo_since;
         let ended: Vec<_> = known
@@ -64,7 +64,7 @@ impl Membership {
     /// What has to be closed now.
     ///
     /// A removed device that invents puppets could otherwise cause a merge for each.
-    pub(super) fn closing(&self, now_ms: u64) -> Option<LimboStep> {
+    pub(super) fn closing(&self, now_ms: u64) -> Option<UnconfirmedStep> {
         let closed = self.timer.closings.recent(now_ms);
         let room = CLOSINGS_PER_DAY_MAX.saturating_sub(closed);
         let due: BTreeSet<_> = self
@@ -76,14 +76,16 @@ impl Membership {
         // One parent may list more than a day's worth, and a merge can't close a part of them:
         // it would list the rest. It is then closed on a day of its own.
         let mut fitting =
-            parents.filter(|parent| closed == 0 || self.limbo_in(parent).count() <= room);
-        fitting.next().map(|parent| LimboStep::Close { parent })
+            parents.filter(|parent| closed == 0 || self.unconfirmed_in(parent).count() <= room);
+        fitting
+            .next()
+            .map(|parent| UnconfirmedStep::Close { parent })
     }
 
     /// The limbo keys that are to be asked.
     ///
     /// Each question is many blobs, and a removed device may invent as many keys as it likes.
-    pub(super) fn asking(&self, now_ms: u64) -> Option<LimboStep> {
+    pub(super) fn asking(&self, now_ms: u64) -> Option<UnconfirmedStep> {
         let room = QUESTIONS_PER_DAY_MAX.saturating_sub(self.timer.questions.recent(now_ms));
         let asked: Vec<_> = self
             .unasked()
@@ -91,22 +93,22 @@ impl Membership {
             .filter_map(|(key, _)| Some(self.last_record(&key)?.keys))
             .take(room)
             .collect();
-        (!asked.is_empty()).then_some(LimboStep::Ask { asked })
+        (!asked.is_empty()).then_some(UnconfirmedStep::Ask { asked })
     }
 
-    pub(super) fn take_limbo_step(
+    pub(super) fn take_unconfirmed_step(
         &mut self,
-        step: LimboStep,
+        step: UnconfirmedStep,
         secret: &SigningSecret,
         now_ms: u64,
     ) -> Result<(), IssueError> {
         match step {
-            LimboStep::Close { parent } => {
-                let closed = self.limbo_in(&parent).count();
+            UnconfirmedStep::Close { parent } => {
+                let closed = self.unconfirmed_in(&parent).count();
                 self.issue_merge(Some(parent), self.view().clone(), secret, now_ms)?;
                 self.timer.closings.remember(closed, now_ms);
             }
-            LimboStep::Ask { asked } => {
+            UnconfirmedStep::Ask { asked } => {
                 self.timer.questions.remember(asked.len(), now_ms);
                 self.ask(asked);
             }
@@ -196,18 +198,18 @@ impl Membership {
     /// One that sent nothing may be admitted by something that is on its way for as long as its
     /// author is offline: no time would be long enough.
     fn closable(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
-        let heard = self.limbo_after(CLOSE_AFTER_MS);
+        let heard = self.unconfirmed_after(CLOSE_AFTER_MS);
         heard.filter(|(key, _)| self.letters_of(key).next().is_some())
     }
 
     /// The limbo keys that this device never wrote to, and when it does.
     fn unasked(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
-        let limbo = self.limbo_after(ASK_AFTER_MS);
+        let limbo = self.unconfirmed_after(ASK_AFTER_MS);
         limbo.filter(|(key, _)| !self.known.hello_sent.contains(key))
     }
 
     /// The other keys in limbo, and when they will have been there for so long.
-    fn limbo_after(&self, wait_ms: u64) -> impl Iterator<Item = (SigningPublic, u64)> {
+    fn unconfirmed_after(&self, wait_ms: u64) -> impl Iterator<Item = (SigningPublic, u64)> {
         let wait_ms = wait_ms.saturating_add(self.spread_ms());
         let limbo = self.known.limbo_since.iter();
         let others = limbo.filter(|(key, _)| **key != self.me.signing);
@@ -247,11 +249,14 @@ impl Membership {
         self.letters_of(key)
             .chain(self.accepted_descending())
             .filter(|manifest| manifest.lists(&self.me.signing) && manifest.lists(key))
-            .find(|manifest| self.limbo_in(manifest).all(|limbo| due.contains(&limbo)))
+            .find(|manifest| {
+                self.unconfirmed_in(manifest)
+                    .all(|limbo| due.contains(&limbo))
+            })
             .cloned()
     }
 
-    pub(super) fn limbo_in(
+    pub(super) fn unconfirmed_in(
         &self,
         manifest: &SignedManifest,
     ) -> impl Iterator<Item = SigningPublic> {
@@ -260,7 +265,7 @@ impl Membership {
     }
 
     /// When something is to be done about a limbo key next, after the time told last.
-    pub(super) fn next_limbo_step(&self) -> Option<u64> {
+    pub(super) fn next_unconfirmed_step(&self) -> Option<u64> {
         let now_ms = self.timer.now_ms;
         if !self.is_listed() {
             return self.next_give_up_look().filter(|due_ms| *due_ms > now_ms);

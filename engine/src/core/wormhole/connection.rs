@@ -16,7 +16,7 @@ use super::step::{WormholeChange, WormholeEffect, WormholeEnd};
 use super::timing;
 
 /// Where the connection stands.
-pub(super) enum Line {
+pub(super) enum ConnectionState {
     /// There is none; the next is opened at this time.
     Down {
         /// When.
@@ -60,7 +60,7 @@ impl Wormhole {
         if self.is_over {
             return;
         }
-        self.line = Line::Up(Box::new(Connection {
+        self.state = ConnectionState::Up(Box::new(Connection {
             heard_ms: now_ms,
             pinged_ms: now_ms,
             ..Connection::default()
@@ -76,7 +76,8 @@ impl Wormhole {
             return self.finish();
         }
         let is_ending = self.row.end.is_some() && !self.row.is_lasting;
-        let has_closed = matches!(&self.line, Line::Up(connection) if connection.has_closed);
+        let has_closed =
+            matches!(&self.state, ConnectionState::Up(connection) if connection.has_closed);
         // Each is an attempt, also where it came to no connection: it is the server that doesn't
         // answer.
         if is_ending || has_closed {
@@ -93,7 +94,7 @@ impl Wormhole {
             .delay_ms
             .saturating_add(half)
             .min(timing::RECONNECT_MAX_MS);
-        self.line = Line::Down { at_ms };
+        self.state = ConnectionState::Down { at_ms };
     }
 
     /// The server has closed the connection because a frame was longer than it takes. A lasting
@@ -120,8 +121,8 @@ impl Wormhole {
     }
 
     pub(super) fn connection(&mut self) -> Option<&mut Connection> {
-        match &mut self.line {
-            Line::Up(connection) => Some(connection),
+        match &mut self.state {
+            ConnectionState::Up(connection) => Some(connection),
             _ => None,
         }
     }
@@ -160,11 +161,11 @@ impl Wormhole {
     }
 
     /// When the connection has to be looked at.
-    pub(super) fn next_line_timer(&self) -> Option<u64> {
-        match &self.line {
-            Line::Down { at_ms } => Some(*at_ms),
-            Line::Opening => None,
-            Line::Up(connection) => {
+    pub(super) fn next_connection_timer(&self) -> Option<u64> {
+        match &self.state {
+            ConnectionState::Down { at_ms } => Some(*at_ms),
+            ConnectionState::Opening => None,
+            ConnectionState::Up(connection) => {
                 let silent_ms = connection.heard_ms.saturating_add(timing::SILENCE_MS);
                 let ping_ms = connection
                     .pinged_ms
@@ -175,15 +176,15 @@ impl Wormhole {
     }
 
     /// Opens, pings or gives up a connection whose time it is.
-    pub(super) fn look_at_line(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn check_connection(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let has_nothing_to_leave = self.has_nothing_to_leave();
-        match &mut self.line {
-            Line::Down { .. } if has_nothing_to_leave => self.finish(),
-            Line::Down { at_ms } if *at_ms <= now_ms => {
-                self.line = Line::Opening;
+        match &mut self.state {
+            ConnectionState::Down { .. } if has_nothing_to_leave => self.finish(),
+            ConnectionState::Down { at_ms } if *at_ms <= now_ms => {
+                self.state = ConnectionState::Opening;
                 self.step.effects.push(WormholeEffect::Connect);
             }
-            Line::Up(connection) => {
+            ConnectionState::Up(connection) => {
                 if connection.heard_ms.saturating_add(timing::SILENCE_MS) <= now_ms {
                     return self.reconnect(now_ms, rng);
                 }
@@ -215,7 +216,7 @@ impl Wormhole {
 
     /// Says what can be said now.
     pub(super) fn pump(&mut self) {
-        let Line::Up(connection) = &self.line else {
+        let ConnectionState::Up(connection) = &self.state else {
             return;
         };
         if connection.welcome.is_none() || self.is_over || connection.has_closed {
@@ -280,8 +281,8 @@ impl Wormhole {
     /// shown at once that it has one.
     fn send_outbox(&mut self) {
         let is_wrong = self.row.end == Some(WormholeEnd::WrongCode);
-        let may_say_more = self.row.is_released || self.row.nameplate.is_none() || is_wrong;
-        let Line::Up(connection) = &mut self.line else {
+        let may_send_more = self.row.is_released || self.row.nameplate.is_none() || is_wrong;
+        let ConnectionState::Up(connection) = &mut self.state else {
             return;
         };
         let numbers = connection.welcome.as_ref().is_some_and(|w| w.numbers);
@@ -290,7 +291,7 @@ impl Wormhole {
             return;
         }
         for message in self.outbox.to_send(connection.next_sent) {
-            if !may_say_more && message.phase != Phase::Pake {
+            if !may_send_more && message.phase != Phase::Pake {
                 return;
             }
             let seqnum = message.seqnum;
@@ -345,6 +346,6 @@ impl Wormhole {
         self.is_row_changed = false;
         self.step.changes.push(WormholeChange::Removed);
         self.step.effects.push(WormholeEffect::Disconnect);
-        self.line = Line::Opening;
+        self.state = ConnectionState::Opening;
     }
 }

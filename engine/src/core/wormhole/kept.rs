@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::wormhole::Phase;
 
-use super::connection::Line;
+use super::connection::ConnectionState;
 use super::machine::Wormhole;
 use super::step::{WormholeChange, WormholeEffect, WormholeEvent, WormholeMessage};
 use super::timing;
@@ -139,12 +139,12 @@ impl Wormhole {
     /// Whether own messages are kept behind their echo.
     pub(super) fn keeps_own(&mut self) -> bool {
         let is_lasting = self.row.is_lasting;
-        let welcome = self.connection().and_then(|line| line.welcome.as_ref());
+        let welcome = self.connection().and_then(|open| open.welcome.as_ref());
         is_lasting && welcome.is_some_and(|welcome| welcome.numbers)
     }
 
     /// The mailbox says what it knows: the highest own number, and how far the peer is.
-    pub(super) fn settle_kept(&mut self, own: Option<u64>, taken: Option<u64>, now_ms: u64) {
+    pub(super) fn reconcile_kept(&mut self, own: Option<u64>, taken: Option<u64>, now_ms: u64) {
         let (before, unstored_before) = (self.outbox.len(), self.outbox.unstored);
         if let Some(through) = taken {
             self.retire_kept(through);
@@ -172,7 +172,7 @@ impl Wormhole {
         };
         self.step.changes.push(WormholeChange::Retired { through });
         if let Phase::Number(number) = last.phase {
-            self.tell(WormholeEvent::Taken { number });
+            self.emit(WormholeEvent::Taken { number });
         }
     }
 
@@ -224,7 +224,8 @@ impl Wormhole {
     }
 
     fn is_compared(&self) -> bool {
-        matches!(&self.line, Line::Up(line) if line.is_compared && self.row.end.is_none())
+        matches!(&self.state, ConnectionState::Up(open) if open.is_compared)
+            && self.row.end.is_none()
     }
 
     /// Opens the mailbox again, over a new connection: the only way to be told.
@@ -233,6 +234,6 @@ impl Wormhole {
         self.held.clear();
         self.outbox.stored_since_look = 0;
         self.step.effects.push(WormholeEffect::Disconnect);
-        self.line = Line::Down { at_ms: now_ms };
+        self.state = ConnectionState::Down { at_ms: now_ms };
     }
 }

@@ -10,7 +10,7 @@ use sealpost_protocol::wormhole::frame::{ClientFrame, Refusal};
 use sealpost_protocol::wormhole::{Lasting, Phase};
 
 use super::SendError;
-use super::connection::Line;
+use super::connection::ConnectionState;
 use super::machine::Wormhole;
 use super::step::{WormholeEffect, WormholeEnd};
 use super::timing;
@@ -69,7 +69,7 @@ impl Wormhole {
     ///
     /// See [`SendError`].
     pub fn greet(&mut self, name: &str, rng: &mut impl CryptoRngCore) -> Result<(), SendError> {
-        self.say(&Lasting::hello(name), rng).map(drop)
+        self.enqueue(&Lasting::hello(name), rng).map(drop)
     }
 
     /// Ends a lasting wormhole on both sides: the peer is told, and this side leaves once it
@@ -86,7 +86,7 @@ impl Wormhole {
         if self.row.ending_since_ms.is_some() {
             return Ok(());
         }
-        self.say_whatever_waits(&Lasting::end(), rng)?;
+        self.enqueue_unbounded(&Lasting::end(), rng)?;
         self.row.ending_since_ms = Some(now_ms);
         self.is_row_changed = true;
         self.handle_online(now_ms, rng);
@@ -152,7 +152,7 @@ impl Wormhole {
     /// Whether the mailbox is open and compared: what is sent goes at once.
     #[must_use]
     pub const fn is_open(&self) -> bool {
-        matches!(&self.line, Line::Up(line) if line.has_opened)
+        matches!(&self.state, ConnectionState::Up(open) if open.has_opened)
     }
 
     /// What can't get better by itself: nothing is said any more.
@@ -160,7 +160,7 @@ impl Wormhole {
         self.is_over = true;
         self.held.clear();
         self.step.effects.push(WormholeEffect::Disconnect);
-        self.line = Line::Opening;
+        self.state = ConnectionState::Opening;
     }
 
     /// Tries a lasting wormhole again that has stopped.
@@ -171,7 +171,7 @@ impl Wormhole {
         self.row.end = None;
         self.is_over = false;
         self.is_row_changed = true;
-        self.line = Line::Down { at_ms: now_ms };
+        self.state = ConnectionState::Down { at_ms: now_ms };
         self.handle_timer(now_ms, rng);
     }
 
@@ -217,7 +217,7 @@ impl Wormhole {
         let (Some(side), Some(seqnum)) = (self.row.peer.clone(), self.row.done) else {
             return;
         };
-        let welcome = self.connection().and_then(|line| line.welcome.as_ref());
+        let welcome = self.connection().and_then(|open| open.welcome.as_ref());
         if !welcome.is_some_and(|welcome| welcome.numbers) {
             return;
         }

@@ -10,7 +10,7 @@ use sealpost_protocol::wormhole::{
     Application, Lasting, Nameplate, PakeSecret, Phase, Side, WormholeCode, body,
 };
 
-use super::connection::Line;
+use super::connection::ConnectionState;
 use super::kept::Kept;
 use super::lasting::WormholeTrouble;
 use super::receiving::Held;
@@ -25,7 +25,7 @@ pub struct Wormhole {
     pub(super) row: WormholeRow,
     pub(super) outbox: Kept,
     pub(super) held: Held,
-    pub(super) line: Line,
+    pub(super) state: ConnectionState,
     pub(super) delay_ms: u64,
     pub(super) close_attempts: u32,
     /// How often in a row the server refused what a lasting wormhole said.
@@ -116,7 +116,7 @@ impl Wormhole {
             row: snapshot.row,
             outbox: Kept::new(snapshot.outbox),
             held: Held::default(),
-            line: Line::Down { at_ms: now_ms },
+            state: ConnectionState::Down { at_ms: now_ms },
             delay_ms: timing::RECONNECT_FIRST_MS,
             close_attempts: 0,
             refusals: 0,
@@ -178,7 +178,7 @@ impl Wormhole {
         if self.row.code.is_none() {
             let code = WormholeCode::generate(nameplate, rng);
             self.take_code(code.clone());
-            self.tell(WormholeEvent::Code(code));
+            self.emit(WormholeEvent::Code(code));
         }
     }
 
@@ -215,7 +215,7 @@ impl Wormhole {
             self.end(WormholeEnd::TimedOut);
         }
         self.look_at_end(now_ms);
-        self.look_at_line(now_ms, rng);
+        self.check_connection(now_ms, rng);
         self.look_when_late(now_ms);
         self.pump();
     }
@@ -236,7 +236,7 @@ impl Wormhole {
 
     /// The network is back: a connection is opened at once.
     pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        if let Line::Down { at_ms } = &mut self.line {
+        if let ConnectionState::Down { at_ms } = &mut self.state {
             *at_ms = now_ms;
         }
         self.handle_timer(now_ms, rng);
@@ -256,13 +256,13 @@ impl Wormhole {
             return Err(SendError::Ended);
         }
         if self.row.is_lasting {
-            self.say(&Lasting::message(plaintext), rng)
+            self.enqueue(&Lasting::message(plaintext), rng)
         } else {
-            self.say(plaintext, rng)
+            self.enqueue(plaintext, rng)
         }
     }
 
-    pub(super) fn say(
+    pub(super) fn enqueue(
         &mut self,
         plaintext: &[u8],
         rng: &mut impl CryptoRngCore,
@@ -270,10 +270,10 @@ impl Wormhole {
         if self.row.end.is_none() && self.outbox.is_full(self.row.is_lasting) {
             return Err(SendError::Full);
         }
-        self.say_whatever_waits(plaintext, rng)
+        self.enqueue_unbounded(plaintext, rng)
     }
 
-    pub(super) fn say_whatever_waits(
+    pub(super) fn enqueue_unbounded(
         &mut self,
         plaintext: &[u8],
         rng: &mut impl CryptoRngCore,
@@ -322,7 +322,7 @@ impl Wormhole {
         self.row.end = Some(end);
         self.is_row_changed = true;
         self.held.clear();
-        self.tell(WormholeEvent::Ended(end));
+        self.emit(WormholeEvent::Ended(end));
         if self.row.is_lasting && end.is_stop() {
             self.stop();
         }
@@ -350,7 +350,7 @@ impl Wormhole {
             .deadline_ms
             .filter(|_| !self.is_made() && self.row.end.is_none());
         let timers = [
-            self.next_line_timer(),
+            self.next_connection_timer(),
             self.next_look(),
             self.next_end(),
             deadline_ms,

@@ -14,7 +14,7 @@ use sealpost_protocol::label;
 use sealpost_protocol::wormhole::frame::{ClientFrame, MailboxMessage};
 use sealpost_protocol::wormhole::{Lasting, Phase, Side, body};
 
-use super::connection::Line;
+use super::connection::ConnectionState;
 use super::machine::Wormhole;
 use super::step::{WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent};
 use super::timing;
@@ -175,7 +175,7 @@ impl Wormhole {
         self.row.echoed = self.row.echoed.max(Some(seqnum));
         (self.refusals, self.trouble) = (0, None);
         if let Phase::Number(number) = phase {
-            self.tell(WormholeEvent::Stored { number });
+            self.emit(WormholeEvent::Stored { number });
         }
     }
 
@@ -255,7 +255,7 @@ impl Wormhole {
         self.row.key = Some(key);
         self.row.expected = Phase::Version;
         self.queue(Phase::Version, sealed);
-        self.tell(WormholeEvent::PeerFound);
+        self.emit(WormholeEvent::PeerFound);
         Ok(())
     }
 
@@ -266,7 +266,7 @@ impl Wormhole {
         }
         self.row.is_confirmed = true;
         self.row.expected = Phase::Number(0);
-        self.tell(WormholeEvent::Confirmed);
+        self.emit(WormholeEvent::Confirmed);
         Ok(())
     }
 
@@ -285,7 +285,7 @@ impl Wormhole {
             Lasting::Hello(name) => {
                 let named = WormholeChange::PeerNamed(name.clone());
                 self.step.changes.push(named);
-                self.tell(WormholeEvent::PeerNamed(name));
+                self.emit(WormholeEvent::PeerNamed(name));
             }
             Lasting::End => self.ended_by_peer(),
             Lasting::Other => {}
@@ -298,7 +298,7 @@ impl Wormhole {
             number,
             plaintext: plaintext.clone(),
         });
-        self.tell(WormholeEvent::Arrived { number, plaintext });
+        self.emit(WormholeEvent::Arrived { number, plaintext });
     }
 
     fn unseal(&self, message: &MailboxMessage) -> Option<zeroize::Zeroizing<Vec<u8>>> {
@@ -364,7 +364,7 @@ impl Wormhole {
         }
         if self.keeps_own() {
             let taken = acked.get(&self.row.side).copied();
-            self.settle_kept(own, taken, now_ms);
+            self.reconcile_kept(own, taken, now_ms);
         }
         if own < self.row.echoed {
             if !self.row.is_lasting {
@@ -373,13 +373,13 @@ impl Wormhole {
             }
             self.row.echoed = own;
             self.is_row_changed = true;
-            self.tell(WormholeEvent::Forgotten);
+            self.emit(WormholeEvent::Forgotten);
         }
     }
 
     /// Something is held: whether anything fills the gap is known with the next `pong`.
     fn probe_gap(&mut self) {
-        let is_probing = self.connection().is_none_or(|line| line.probe.is_some());
+        let is_probing = self.connection().is_none_or(|open| open.probe.is_some());
         if is_probing || !self.row.is_lasting {
             return;
         }
@@ -392,7 +392,7 @@ impl Wormhole {
     /// A server that neither counts nor forgets single messages has sent all of them, and none
     /// of this side's: it has forgotten the mailbox.
     fn is_forgotten(&self, number: Option<u64>) -> bool {
-        let Line::Up(connection) = &self.line else {
+        let ConnectionState::Up(connection) = &self.state else {
             return false;
         };
         let mut welcome = connection.welcome.iter();
@@ -451,7 +451,7 @@ impl Wormhole {
             _ => 0,
         };
         self.step.changes.push(WormholeChange::Missed { count });
-        self.tell(WormholeEvent::Missed { count });
+        self.emit(WormholeEvent::Missed { count });
         if let Some(seqnum) = seqnum {
             self.row.done = seqnum.checked_sub(1);
         }
@@ -459,7 +459,7 @@ impl Wormhole {
         self.is_row_changed = true;
     }
 
-    pub(super) fn tell(&mut self, event: WormholeEvent) {
+    pub(super) fn emit(&mut self, event: WormholeEvent) {
         self.step.effects.push(WormholeEffect::Tell(event));
     }
 

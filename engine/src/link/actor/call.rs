@@ -1,4 +1,4 @@
-//! The way from the handle to the thread, and what both of them hold.
+//! The channel from the handle to the thread, and what both of them hold.
 
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
@@ -36,8 +36,8 @@ pub(super) enum Input {
     Here(Option<Arc<dyn LinkTransport>>),
     /// Try now.
     Hurry,
-    /// Something is different around the process.
-    Around(Notice),
+    /// The network or the clock changed.
+    Network(Notice),
     /// Whether somebody looks.
     Watching(bool),
     /// Close.
@@ -86,7 +86,7 @@ impl Control for Shared {
     }
 
     fn notify(&self, notice: Notice) {
-        self.input(Input::Around(notice));
+        self.input(Input::Network(notice));
     }
 }
 

@@ -83,9 +83,9 @@ impl Actor {
             relay,
             made_at_ms: self.now_ms,
         };
-        let entry = PairingEntry::new(of, (role, self.ways.count()), machine, url);
+        let entry = PairingEntry::new(of, (role, self.transports.count()), machine, url);
         self.pairings.insert(name.clone(), entry);
-        if let Err(error) = self.settle_pairing(&name) {
+        if let Err(error) = self.commit_pairing(&name) {
             // Whoever asked for it is told.
             self.pairings.remove(&name);
             self.show();
@@ -162,7 +162,7 @@ impl Actor {
     pub(super) fn end_link(&mut self, name: &LinkName) -> Result<()> {
         let now_ms = self.now_ms;
         self.entry(name)?.working()?.unpair(now_ms, &mut OsRng);
-        self.settle(name)
+        self.commit(name)
     }
 
     /// Takes what ended off the list.
@@ -204,7 +204,7 @@ impl Actor {
         let link = self.entry(name)?.working()?;
         let queued = link.queue((kind, body), id, now_ms, &mut OsRng);
         let id = queued.map_err(queue_error)?;
-        self.settle(name)?;
+        self.commit(name)?;
         Ok(id)
     }
 
@@ -226,7 +226,7 @@ impl Actor {
         if self.store.handled(position, id)? {
             let arrived = self.store.arrived_count(position)?;
             self.set_arrived(name, arrived);
-            self.settle_or_rest(name);
+            self.commit_or_back_off(name);
             self.show();
         }
         Ok(())
@@ -235,7 +235,7 @@ impl Actor {
     /// Somebody has seen that so much was passed over.
     pub(in crate::link) fn note_passed_over(&mut self, name: &LinkName, count: u64) -> Result<()> {
         self.entry(name)?.working()?.note_passed_over(count);
-        self.settle(name)
+        self.commit(name)
     }
 
     /// What was sent.
@@ -282,7 +282,7 @@ impl Actor {
     pub(super) fn changed(&self, name: &LinkName) {
         self.shared
             .listeners
-            .tell(&LinksEvent::Changed(name.clone()));
+            .emit(&LinksEvent::Changed(name.clone()));
         self.show();
     }
 }

@@ -1,4 +1,4 @@
-//! From what a machine decided to what is done: commit, then carry out, then show.
+//! From what a machine decided to what is done: commit, then run effects, then show.
 
 use rand_core::OsRng;
 use sealpost_protocol::link::payload::PayloadId;
@@ -8,7 +8,7 @@ use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
 use super::traffic::Traffic;
-use crate::actor::Rest;
+use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
 use crate::core::link::{Link, LinkChange, LinkEffect, LinkEvent, LinkStep, RowFailure, RowKind};
@@ -55,7 +55,7 @@ impl Actor {
             },
             role: record.role,
             peer_name: record.peer_name,
-            run: self.ways.count(),
+            run: self.transports.count(),
             machine,
             traffic: Traffic::default(),
             failure: None,
@@ -88,9 +88,9 @@ impl Actor {
         }
     }
 
-    /// Commits what the machine decided, and carries it out. What can't be written didn't
+    /// Commits what the machine decided, and runs its effects. What can't be written didn't
     /// happen.
-    pub(super) fn settle(&mut self, name: &LinkName) -> Result<(), LinksError> {
+    pub(super) fn commit(&mut self, name: &LinkName) -> Result<(), LinksError> {
         let Some(entry) = self.links.get_mut(name) else {
             return Ok(());
         };
@@ -110,15 +110,15 @@ impl Actor {
             self.failures = 0;
         }
         self.count_arrived(name, &step);
-        self.carry_out(name, step, end);
+        self.run_effects(name, step, end);
         self.look_for_pairing(name);
         self.show();
         Ok(())
     }
 
-    /// As [`Self::settle`], where nobody waits for what becomes of it.
-    pub(super) fn settle_or_rest(&mut self, name: &LinkName) {
-        if let Err(error) = self.settle(name) {
+    /// As [`Self::commit`], where nobody waits for what becomes of it.
+    pub(super) fn commit_or_back_off(&mut self, name: &LinkName) {
+        if let Err(error) = self.commit(name) {
             tracing::warn!(%error, "a link rests");
         }
     }
@@ -146,7 +146,7 @@ impl Actor {
         }
     }
 
-    fn carry_out(&mut self, name: &LinkName, step: LinkStep, end: EndRecord) {
+    fn run_effects(&mut self, name: &LinkName, step: LinkStep, end: EndRecord) {
         let relay = self
             .links
             .get(name)
@@ -164,23 +164,23 @@ impl Actor {
                 (LinkEffect::Request { id, request }, Machine::Link(link)) => {
                     let to = (entry.of.relay.as_deref(), entry.run);
                     let address = address(link.keys());
-                    self.ways
+                    self.transports
                         .ask(&mut entry.traffic, to, address, (id, request));
                 }
                 (LinkEffect::OpenWatch(direction), Machine::Link(link)) => {
                     let (relay, address) = (entry.of.relay.as_deref(), address(link.keys()));
-                    self.ways
+                    self.transports
                         .watch(&mut entry.traffic, relay, address, direction);
                 }
                 (LinkEffect::CloseWatch(direction), _) => entry.traffic.close_watch(direction),
-                (LinkEffect::Tell(event), _) => self.tell(name, event),
+                (LinkEffect::Tell(event), _) => self.emit(name, event),
                 (LinkEffect::Forget, _) => self.forget(name, end),
                 (LinkEffect::Request { .. } | LinkEffect::OpenWatch(_), _) => {}
             }
         }
     }
 
-    fn tell(&self, name: &LinkName, event: LinkEvent) {
+    fn emit(&self, name: &LinkName, event: LinkEvent) {
         let name = name.clone();
         let event = match event {
             LinkEvent::Arrived(_) => LinksEvent::Arrived(name),
@@ -193,7 +193,7 @@ impl Actor {
                 LinksEvent::Changed(name)
             }
         };
-        self.shared.listeners.tell(&event);
+        self.shared.listeners.emit(&event);
     }
 
     /// The link is over: its keys are gone from the store already.
@@ -209,7 +209,7 @@ impl Actor {
         }
         self.shared
             .listeners
-            .tell(&LinksEvent::Changed(name.clone()));
+            .emit(&LinksEvent::Changed(name.clone()));
     }
 
     /// On A the pairing is over once the other device has come over to the link.
@@ -225,25 +225,25 @@ impl Actor {
     }
 
     /// What the machine decided couldn't be written: it goes, with everything in flight, and is
-    /// built anew after a rest.
+    /// built anew after a backoff.
     fn fall(&mut self, name: &LinkName, fault: StorageFault) {
         if let Some(entry) = self.links.get_mut(name) {
             entry.machine = Machine::Stale(fault);
             entry.traffic = Traffic::default();
-            entry.run = self.ways.count();
+            entry.run = self.transports.count();
         }
-        self.rest = Some(Rest::after(self.failures, self.now_ms));
+        self.backoff = Some(Backoff::after(self.failures, self.now_ms));
         self.failures = self.failures.saturating_add(1);
         self.changed(name);
     }
 
-    /// Builds those machines anew whose rest is over.
+    /// Builds those machines anew whose backoff is over.
     pub(super) fn revive(&mut self) {
         let now_ms = self.now_ms;
-        if self.rest.is_some_and(|rest| rest.lasts(now_ms)) {
+        if self.backoff.is_some_and(|backoff| backoff.lasts(now_ms)) {
             return;
         }
-        self.rest = None;
+        self.backoff = None;
         let stale = self.names_where(|entry| matches!(entry.machine, Machine::Stale(_)));
         for name in stale {
             match self.rebuild(&name) {

@@ -35,14 +35,14 @@ impl Actor {
         self.erasing
             .retain(|erasing| erasing.address.mailbox != address.mailbox);
         self.erasing.push(Erasing {
-            run: self.ways.count(),
+            run: self.transports.count(),
             relay,
             address,
             erasure: Erasure::start(row, self.now_ms),
             traffic: Traffic::default(),
             is_over: false,
         });
-        self.settle_erasing(self.erasing.len().saturating_sub(1));
+        self.commit_erasing(self.erasing.len().saturating_sub(1));
         self.end_erasing();
     }
 
@@ -53,7 +53,7 @@ impl Actor {
             let erasure = &mut erasing.erasure;
             erasure.handle_answer(id, answer, now_ms, &mut OsRng);
         }
-        self.settle_erasing(place);
+        self.commit_erasing(place);
         self.end_erasing();
     }
 
@@ -80,12 +80,12 @@ impl Actor {
         for place in 0..self.erasing.len() {
             if let Some(erasing) = self.erasing.get_mut(place).filter(|one| is_meant(one)) {
                 feed(&mut erasing.erasure);
-                self.settle_erasing(place);
+                self.commit_erasing(place);
             }
         }
     }
 
-    fn settle_erasing(&mut self, place: usize) {
+    fn commit_erasing(&mut self, place: usize) {
         let Some(erasing) = self.erasing.get_mut(place) else {
             return;
         };
@@ -105,7 +105,7 @@ impl Actor {
         }
         for effect in step.effects {
             match effect {
-                LinkEffect::Request { id, request } => self.ways.ask(
+                LinkEffect::Request { id, request } => self.transports.ask(
                     &mut erasing.traffic,
                     (erasing.relay.as_deref(), erasing.run),
                     erasing.address.clone(),

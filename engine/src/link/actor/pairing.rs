@@ -113,7 +113,7 @@ impl PairingEntry {
 }
 
 impl Actor {
-    /// Feeds a pairing and carries out what follows. One that can't be written has ended.
+    /// Feeds a pairing and runs the effects. One that can't be written has ended.
     pub(super) fn feed_pairing(
         &mut self,
         name: &LinkName,
@@ -135,7 +135,7 @@ impl Actor {
             return Err(LinksError::NotPairing);
         };
         feed(&mut entry.machine, now_ms);
-        self.settle_pairing(name)
+        self.commit_pairing(name)
     }
 
     pub(super) fn answer_pairing(
@@ -158,8 +158,8 @@ impl Actor {
         });
     }
 
-    /// Commits what the machine decided, and carries it out.
-    pub(super) fn settle_pairing(&mut self, name: &LinkName) -> Result<(), LinksError> {
+    /// Commits what the machine decided, and runs its effects.
+    pub(super) fn commit_pairing(&mut self, name: &LinkName) -> Result<(), LinksError> {
         let Some(entry) = self.pairings.get_mut(name) else {
             return Ok(());
         };
@@ -177,7 +177,7 @@ impl Actor {
         entry.is_claimed |= entry.machine.view().phase != PairingPhase::Claiming
             && !matches!(entry.machine.view().phase, PairingPhase::Failed(_));
         let is_added = step.changes.iter().any(is_link_added);
-        self.carry_out_pairing(name, step, position.filter(|_| is_added));
+        self.run_pairing_effects(name, step, position.filter(|_| is_added));
         self.show();
         Ok(())
     }
@@ -191,12 +191,12 @@ impl Actor {
         }
         self.shared
             .listeners
-            .tell(&LinksEvent::Changed(name.clone()));
+            .emit(&LinksEvent::Changed(name.clone()));
         self.erase_code(name);
         self.show();
     }
 
-    fn carry_out_pairing(&mut self, name: &LinkName, step: PairingStep, link: Option<i64>) {
+    fn run_pairing_effects(&mut self, name: &LinkName, step: PairingStep, link: Option<i64>) {
         for effect in step.effects {
             let Some(entry) = self.pairings.get_mut(name) else {
                 return;
@@ -212,21 +212,21 @@ impl Actor {
                     };
                     let address = address(keys);
                     let to = (entry.of.relay.as_deref(), entry.run);
-                    self.ways
+                    self.transports
                         .ask(&mut entry.traffic, to, address, (id, request));
                 }
                 PairingEffect::OpenWatch(direction) => {
                     if let Some(keys) = entry.machine.keys(PairingMailbox::Code) {
                         let (relay, address) = (entry.of.relay.as_deref(), address(keys));
                         let traffic = &mut entry.traffic;
-                        self.ways.watch(traffic, relay, address, direction);
+                        self.transports.watch(traffic, relay, address, direction);
                     }
                 }
                 PairingEffect::CloseWatch(direction) => entry.traffic.close_watch(direction),
                 PairingEffect::Changed => self
                     .shared
                     .listeners
-                    .tell(&LinksEvent::Changed(name.clone())),
+                    .emit(&LinksEvent::Changed(name.clone())),
                 PairingEffect::Begin => {
                     if let Some(position) = link {
                         self.begin_link(position);

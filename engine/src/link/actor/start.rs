@@ -9,7 +9,7 @@ use tokio::runtime::Handle;
 
 use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
-use super::traffic::Ways;
+use super::traffic::Transports;
 use crate::actor::Control as _;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::link::error::LinksOpenError;
@@ -18,7 +18,7 @@ use crate::link::store::{self, LinkStore};
 use crate::network_monitor::ClockJumps;
 use crate::store::Store;
 
-/// Opens the links on a thread of their own and returns the way to it.
+/// Opens the links on a thread of their own and returns its handle.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
@@ -49,10 +49,10 @@ impl Actor {
         let store = LinkStore::open(&path, &key)?;
         let shared = Arc::new(Shared::new(inputs));
         let now_ms = options.clock.now_ms();
-        let around = shared.monitor(&options.clock);
+        let monitor = shared.monitor(&options.clock);
         let mut actor = Self {
             inputs: inputs_of,
-            ways: Ways::new(runtime, Arc::clone(&shared)),
+            transports: Transports::new(runtime, Arc::clone(&shared)),
             shared,
             clock: options.clock,
             store,
@@ -60,11 +60,11 @@ impl Actor {
             pairings: BTreeMap::new(),
             erasing: Vec::new(),
             is_watching: true,
-            rest: None,
+            backoff: None,
             failures: 0,
             jumps: ClockJumps::new(Instant::now(), now_ms),
             now_ms,
-            _around: around,
+            _monitor: monitor,
         };
         for record in actor.store.links()? {
             actor.enter(record)?;

@@ -1,7 +1,7 @@
 //! What is under way at the relays: requests and watches, each a task of its own.
 //!
-//! Owns the ways to the relays and the tasks on them. A task reports to the thread and is ended
-//! with the machine that it works for.
+//! Owns the transports to the relays and the tasks on them. A task reports to the thread and is
+//! ended with the machine that it works for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,8 +17,8 @@ use crate::link::http::HttpTransport;
 use crate::link::relay_url::RelayUrl;
 use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
 
-/// The ways to the relays.
-pub(super) struct Ways {
+/// The transports to the relays.
+pub(super) struct Transports {
     runtime: Handle,
     shared: Arc<Shared>,
     here: Option<Arc<dyn LinkTransport>>,
@@ -70,7 +70,7 @@ impl Traffic {
     }
 }
 
-impl Ways {
+impl Transports {
     pub(super) fn new(runtime: Handle, shared: Arc<Shared>) -> Self {
         Self {
             runtime,
@@ -95,7 +95,9 @@ impl Ways {
 
     /// The network has changed.
     pub(super) fn renew(&self) {
-        self.over_http.values().for_each(|way| way.renew());
+        self.over_http
+            .values()
+            .for_each(|transport| transport.renew());
     }
 
     /// Nothing that is under way over the network is waited for any more.
@@ -104,19 +106,20 @@ impl Ways {
             .send_modify(|count| *count = count.wrapping_add(1));
     }
 
-    /// The way to a relay; none where it is the one in this program and doesn't run.
+    /// The transport to a relay; none where it is the one in this program and doesn't run.
     fn to(&mut self, relay: Option<&str>) -> Result<Arc<dyn LinkTransport>, LinkFailure> {
         let Some(text) = relay else {
             return self.here.clone().ok_or(LinkFailure::RelayOff);
         };
-        if let Some(way) = self.over_http.get(text) {
-            return Ok(Arc::clone(way));
+        if let Some(transport) = self.over_http.get(text) {
+            return Ok(Arc::clone(transport));
         }
         // It was read when the link was made.
         let url = RelayUrl::parse(text).map_err(|_| LinkFailure::NameNotFound)?;
-        let way: Arc<dyn LinkTransport> = Arc::new(HttpTransport::new(url));
-        self.over_http.insert(text.to_owned(), Arc::clone(&way));
-        Ok(way)
+        let transport: Arc<dyn LinkTransport> = Arc::new(HttpTransport::new(url));
+        self.over_http
+            .insert(text.to_owned(), Arc::clone(&transport));
+        Ok(transport)
     }
 
     /// Asks a relay; the answer comes as an input under `run`.
@@ -127,13 +130,13 @@ impl Ways {
         address: LinkAddress,
         (id, request): (RequestId, LinkRequest),
     ) {
-        let way = self.to(relay);
+        let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
         let given_up = relay.map(|_| self.given_up.subscribe());
         let task = self.runtime.spawn(async move {
-            let outcome = match way {
-                Ok(way) => tokio::select! {
-                    outcome = way.perform(address, request) => outcome,
+            let outcome = match transport {
+                Ok(transport) => tokio::select! {
+                    outcome = transport.perform(address, request) => outcome,
                     () = changed(given_up) => Err(LinkFailure::Lost),
                 },
                 Err(failure) => Err(failure),
@@ -155,14 +158,14 @@ impl Ways {
         traffic.close_watch(direction);
         let watch = self.count();
         let shared = Arc::clone(&self.shared);
-        let way = self.to(relay);
+        let transport = self.to(relay);
         let task = self.runtime.spawn(async move {
-            let told = Arc::clone(&shared);
-            let sink = Arc::new(move |event| told.input(Input::Watched { watch, event }));
-            if let Ok(way) = way {
-                way.watch(address, direction, sink).await;
+            let reporter = Arc::clone(&shared);
+            let sink = Arc::new(move |event| reporter.input(Input::Watched { watch, event }));
+            if let Ok(transport) = transport {
+                transport.watch(address, direction, sink).await;
             }
-            // Whatever the way told, and if it told nothing.
+            // Whatever the transport reported, and if it reported nothing.
             shared.input(Input::WatchEnded { watch });
         });
         traffic

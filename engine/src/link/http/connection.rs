@@ -16,7 +16,7 @@ use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
 use super::timing::CONNECT_MAX;
 pub(crate) use super::timing::GOODBYE_MAX;
-use crate::session::dial::{Way, dial};
+use crate::session::dial::{IpRoute, dial};
 use crate::session::timing::Timing;
 
 /// Something that bytes can be read from and written to.
@@ -25,35 +25,35 @@ pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
 
 /// A connection to a web door.
-pub(crate) struct Line {
+pub(crate) struct RawConnection {
     pub(crate) stream: Box<dyn Stream>,
-    pub(crate) way: Option<Way>,
+    pub(crate) ip_route: Option<IpRoute>,
 }
 
 /// Connects within the time that the specification gives.
-pub(crate) async fn open(url: &RelayUrl) -> Result<Line, LinkFailure> {
+pub(crate) async fn open(url: &RelayUrl) -> Result<RawConnection, LinkFailure> {
     timeout(CONNECT_MAX, connect(url))
         .await
         .unwrap_or(Err(LinkFailure::NoAnswer))
 }
 
-async fn connect(url: &RelayUrl) -> Result<Line, LinkFailure> {
+async fn connect(url: &RelayUrl) -> Result<RawConnection, LinkFailure> {
     let timing = Timing {
         dial: CONNECT_MAX,
         ..Timing::default()
     };
     let socket = dial(&timing, url.host(), url.port()).await?;
-    let way = Way::of(&socket);
+    let ip_route = IpRoute::of(&socket);
     if !url.is_tls() {
         let stream = Box::new(socket);
-        return Ok(Line { stream, way });
+        return Ok(RawConnection { stream, ip_route });
     }
     let name =
         ServerName::try_from(url.host().to_owned()).map_err(|_| LinkFailure::NameNotFound)?;
     let connector = TlsConnector::from(trust()?);
     let secured = connector.connect(name, socket).await;
     let stream = Box::new(secured.map_err(|error| tls_failure(&error))?);
-    Ok(Line { stream, way })
+    Ok(RawConnection { stream, ip_route })
 }
 
 /// What is trusted, read once.

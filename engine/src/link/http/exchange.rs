@@ -83,8 +83,8 @@ impl Connections {
     }
 
     async fn connect(&self) -> Result<Sender, LinkFailure> {
-        let line = connection::open(&self.url).await?;
-        let (sender, connection) = handshake(TokioIo::new(line.stream))
+        let raw = connection::open(&self.url).await?;
+        let (sender, connection) = handshake(TokioIo::new(raw.stream))
             .await
             .map_err(|_| LinkFailure::Lost)?;
         // It ends with the sender, or with the other side.

@@ -17,7 +17,7 @@ use super::super::relay_url::RelayUrl;
 use super::super::transport::LinkFailure;
 use super::connection::{self, Stream};
 use super::timing::{GOODBYE_MAX, REQUEST_MAX};
-use crate::session::dial::{Way, moved};
+use crate::session::dial::{IpRoute, moved};
 
 /// What a socket accepts from its server.
 #[derive(Clone, Copy)]
@@ -55,7 +55,7 @@ pub(crate) enum Incoming {
 /// An open WebSocket.
 pub(crate) struct Socket {
     stream: WebSocketStream<Box<dyn Stream>>,
-    way: Option<Way>,
+    ip_route: Option<IpRoute>,
     idle: Duration,
 }
 
@@ -67,7 +67,7 @@ impl Socket {
         authorization: Option<HeaderValue>,
         limits: Limits,
     ) -> Result<Self, UpgradeError> {
-        let line = connection::open(url).await?;
+        let raw = connection::open(url).await?;
         let scheme = if url.is_tls() { "wss" } else { "ws" };
         let mut request = format!("{scheme}://{}{}{path}", url.authority(), url.path())
             .into_client_request()
@@ -78,10 +78,14 @@ impl Socket {
         let config = WebSocketConfig::default()
             .max_message_size(Some(limits.frame_bytes))
             .max_frame_size(Some(limits.frame_bytes));
-        let upgrade = client_async_with_config(request, line.stream, Some(config));
-        let (way, idle) = (line.way, limits.idle);
+        let upgrade = client_async_with_config(request, raw.stream, Some(config));
+        let (ip_route, idle) = (raw.ip_route, limits.idle);
         match timeout(REQUEST_MAX, upgrade).await {
-            Ok(Ok((stream, _))) => Ok(Self { stream, way, idle }),
+            Ok(Ok((stream, _))) => Ok(Self {
+                stream,
+                ip_route,
+                idle,
+            }),
             Ok(Err(Error::Http(response))) => Err(UpgradeError::Refused(response.status())),
             Ok(Err(Error::Io(_))) => Err(LinkFailure::Lost.into()),
             Ok(Err(_)) => Err(LinkFailure::SomethingElse.into()),
@@ -102,10 +106,10 @@ impl Socket {
 
     /// Reads the next text frame or the end of the connection. Cancel safe.
     pub(crate) async fn next(&mut self) -> Incoming {
-        let way = self.way;
+        let ip_route = self.ip_route;
         tokio::select! {
             incoming = self.read() => incoming,
-            () = moved(way) => Incoming::Lost,
+            () = moved(ip_route) => Incoming::Lost,
         }
     }
 
@@ -158,7 +162,7 @@ impl Socket {
         let role = tokio_tungstenite::tungstenite::protocol::Role::Client;
         Self {
             stream: WebSocketStream::from_raw_socket(stream, role, None).await,
-            way: None,
+            ip_route: None,
             idle: limits.idle,
         }
     }

@@ -11,8 +11,8 @@ use tokio::sync::{Notify, watch};
 
 use super::*;
 use crate::session::backoff::Failures;
-use crate::session::dial::{Dialler, Line, Way};
-use crate::session::receive::{ReceiveOrder, Receiver};
+use crate::session::dial::{Dialler, IpRoute, RawConnection};
+use crate::session::receive::{ReceiveCommand, Receiver};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 /// Within this time after a change of the network or a sleep there is a session again.
@@ -23,7 +23,7 @@ const RENEWED_MAX: Duration = Duration::from_secs(10);
 struct Played {
     key: Arc<Mutex<NoiseSecret>>,
     /// What the next connection is told of its way.
-    way: Arc<Mutex<Option<Way>>>,
+    ip_route: Arc<Mutex<Option<IpRoute>>>,
     dialled: Arc<AtomicUsize>,
     /// How many sessions are open.
     open: Arc<AtomicUsize>,
@@ -33,7 +33,7 @@ impl Played {
     fn new() -> Self {
         Self {
             key: Arc::new(Mutex::new(NoiseSecret::generate(&mut OsRng))),
-            way: Arc::default(),
+            ip_route: Arc::default(),
             dialled: Arc::default(),
             open: Arc::default(),
         }
@@ -51,10 +51,10 @@ impl Played {
             let (ours, theirs) = duplex(64 * 1024);
             tokio::spawn(played.clone().serve(theirs));
             let (reader, writer) = split(ours);
-            Ok(Line {
+            Ok(RawConnection {
                 reader: Box::new(reader),
                 writer: Box::new(writer),
-                way: played.way.lock().unwrap().take(),
+                ip_route: played.ip_route.lock().unwrap().take(),
             })
         }))
     }
@@ -81,7 +81,7 @@ impl Played {
 /// A receiver on its way to a relay that is played.
 struct Rig {
     goals: watch::Sender<ReceiveGoal>,
-    _orders: UnboundedSender<ReceiveOrder>,
+    _orders: UnboundedSender<ReceiveCommand>,
     reports: UnboundedReceiver<Report>,
 }
 
@@ -93,11 +93,11 @@ impl Rig {
             device,
         });
         let (goals, goals_of) = watch::channel(ReceiveGoal::Connect(route));
-        let (orders, orders_of) = unbounded_channel();
+        let (commands, orders_of) = unbounded_channel();
         let (report, reports) = reports();
         let receiver = Receiver {
             goals: goals_of,
-            orders: orders_of,
+            commands: orders_of,
             hurry: Arc::new(Notify::new()),
             failures: Failures::default(),
             report,
@@ -107,7 +107,7 @@ impl Rig {
         tokio::spawn(receiver.run());
         Self {
             goals,
-            _orders: orders,
+            _orders: commands,
             reports,
         }
     }
@@ -197,7 +197,7 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
 #[tokio::test(start_paused = true)]
 async fn a_network_that_changed_under_a_session_is_noticed() {
     let played = Played::new();
-    *played.way.lock().unwrap() = Some(Way::moved());
+    *played.ip_route.lock().unwrap() = Some(IpRoute::moved());
     let mut rig = Rig::new(played.address(), &played);
     tokio::time::sleep(RENEWED_MAX).await;
     let (connecting, connected) = (Connection::Connecting, Connection::Connected);

@@ -12,9 +12,9 @@ use tokio::time::Instant;
 
 use super::*;
 use crate::core::step::Push;
-use crate::session::dial::{Dialler, Line, Way};
+use crate::session::dial::{Dialler, IpRoute, RawConnection};
 use crate::session::push::{PushFailure, Pusher};
-use crate::session::timing::LOOK_AT_WAY;
+use crate::session::timing::ROUTE_CHECK_FIRST;
 
 /// So much goes into the network before somebody has to take it out.
 const WIRE_BYTES: usize = 4 * 1024;
@@ -27,20 +27,20 @@ struct Played {
 }
 
 impl Played {
-    /// `way` is that of the first connection.
-    fn new(way: Option<Way>) -> Self {
+    /// `ip_route` is that of the first connection.
+    fn new(ip_route: Option<IpRoute>) -> Self {
         let key = NoiseSecret::generate(&mut OsRng);
         let relay = RelayAddress::new(key.public(), "relay.invalid", 1, 1).unwrap();
-        let first = Mutex::new(Some(way));
+        let first = Mutex::new(Some(ip_route));
         let play = move || {
             let first = first.lock().unwrap().take();
             let (ours, theirs) = duplex(WIRE_BYTES);
             tokio::spawn(serve(key.clone(), theirs, first.is_none()));
             let (reader, writer) = split(ours);
-            Ok(Line {
+            Ok(RawConnection {
                 reader: Box::new(reader),
                 writer: Box::new(writer),
-                way: first.flatten(),
+                ip_route: first.flatten(),
             })
         };
         let (relays, relays_of) = watch::channel(Some(relay));
@@ -103,11 +103,15 @@ const SMALL_AND_STUCK: [usize; 2] = [100, 3 * WIRE_BYTES];
 #[tokio::test(start_paused = true)]
 async fn a_push_on_a_network_that_changed_is_given_up_and_the_next_goes_another_way() {
     for bytes in SMALL_AND_STUCK {
-        let mut played = Played::new(Some(Way::moved()));
+        let mut played = Played::new(Some(IpRoute::moved()));
         let begun = Instant::now();
         played.push(1, bytes);
         assert_eq!(played.outcome().await, (1, PushOutcome::Unanswered));
-        assert!(begun.elapsed() <= 2 * LOOK_AT_WAY, "{:?}", begun.elapsed());
+        assert!(
+            begun.elapsed() <= 2 * ROUTE_CHECK_FIRST,
+            "{:?}",
+            begun.elapsed()
+        );
         let begun = Instant::now();
         played.push(2, bytes);
         assert_eq!(played.outcome().await, (2, PushOutcome::Stored));

@@ -6,11 +6,11 @@ use tokio::sync::{Notify, watch};
 use super::*;
 use crate::session::backoff::Failures;
 use crate::session::dial::Dialler;
-use crate::session::receive::{ReceiveOrder, Receiver};
+use crate::session::receive::{ReceiveCommand, Receiver};
 
 struct Rig {
     goals: watch::Sender<ReceiveGoal>,
-    orders: UnboundedSender<ReceiveOrder>,
+    commands: UnboundedSender<ReceiveCommand>,
     reports: UnboundedReceiver<Report>,
 }
 
@@ -24,12 +24,12 @@ impl Rig {
         let device = NoiseSecret::generate(&mut OsRng);
         let route = Arc::new(Route { relay, device });
         let (goals, goals_of) = watch::channel(ReceiveGoal::Connect(route));
-        let (orders, orders_of) = unbounded_channel();
+        let (commands, orders_of) = unbounded_channel();
         let (report, reports) = reports();
         let hurry = Arc::new(Notify::new());
         let receiver = Receiver {
             goals: goals_of,
-            orders: orders_of,
+            commands: orders_of,
             hurry,
             failures: Failures::default(),
             report,
@@ -39,7 +39,7 @@ impl Rig {
         tokio::spawn(receiver.run());
         Self {
             goals,
-            orders,
+            commands,
             reports,
         }
     }
@@ -94,9 +94,11 @@ async fn blobs_reach_the_actor_and_acknowledgements_the_relay() {
         assert_eq!((on, blob, envelope.as_slice()), (session, id, bytes));
     }
     let gone = SessionId(session.0 + 1);
-    rig.orders.send(ReceiveOrder::Acknowledge(gone, 7)).unwrap();
-    rig.orders
-        .send(ReceiveOrder::Acknowledge(session, 8))
+    rig.commands
+        .send(ReceiveCommand::Acknowledge(gone, 7))
+        .unwrap();
+    rig.commands
+        .send(ReceiveCommand::Acknowledge(session, 8))
         .unwrap();
     let plain = side.read_order().await;
     assert_eq!(Frame::decode(&plain), Ok(Frame::DeliverAck { blob_id: 8 }));
@@ -215,13 +217,13 @@ async fn a_restart_ends_the_session_it_names_and_no_other() {
     let mut rig = Rig::new(relay.address(), short());
     let mut side = relay.accept_receive().await;
     let first = rig.until_started().await;
-    rig.orders.send(ReceiveOrder::Restart(first)).unwrap();
+    rig.commands.send(ReceiveCommand::Restart(first)).unwrap();
     assert_eq!(side.read().await, Err(ReadFault::Lost));
     let mut side = relay.accept_receive().await;
     let second = rig.until_started().await;
-    rig.orders.send(ReceiveOrder::Restart(first)).unwrap();
-    rig.orders
-        .send(ReceiveOrder::Acknowledge(second, 3))
+    rig.commands.send(ReceiveCommand::Restart(first)).unwrap();
+    rig.commands
+        .send(ReceiveCommand::Acknowledge(second, 3))
         .unwrap();
     side.read_order().await;
 }

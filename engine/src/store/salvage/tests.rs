@@ -225,7 +225,7 @@ fn a_damaged_store_of_an_earlier_version_is_repaired_into_the_present_one() {
     }
 }
 
-/// A store as a crash leaves it: a damaged page in the file, the newest messages in the log.
+/// A store as a crash leaves it: a damaged page in the file, the newest messages in the WAL.
 fn crash_damaged(path: &Path) {
     let mut store = Store::open(path, &KEY, &FIRST).unwrap();
     let changes: Vec<_> = (0..MESSAGES)
@@ -233,7 +233,7 @@ fn crash_damaged(path: &Path) {
         .map(Change::MessageStored)
         .collect();
     store.apply(&changes, None).unwrap();
-    store.truncate_log();
+    store.truncate_wal();
     let mut file = fs::read(path).unwrap();
     let newest = [Change::MessageStored(message(MESSAGES))];
     store.apply(&newest, None).unwrap();

@@ -212,11 +212,11 @@ fn what_followed_a_send_can_be_synced_by_itself() {
     let home = Home::new();
     let mut store = home.open();
     // Without a log there is nothing to sync.
-    store.truncate_log();
-    store.sync_log();
+    store.truncate_wal();
+    store.sync_wal();
     let first = send(1, &[3]);
     store.begin_send(&first).unwrap();
     store.finish_send(&first).unwrap();
-    durable_file::sync(&log_of(&home.path())).unwrap();
-    store.sync_log();
+    durable_file::sync(&wal_path(&home.path())).unwrap();
+    store.sync_wal();
 }

@@ -75,7 +75,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
     let home = Home::new();
     let mut store = home.open();
     fill(&mut store);
-    store.truncate_log();
+    store.truncate_wal();
     let before = tables(&store);
     store.apply(&[Change::GroupWiped], None).unwrap();
     let mut largest = log_bytes(&home);
@@ -128,7 +128,7 @@ fn what_was_handled_goes_at_once_and_fits_in_half_a_log() {
          INSERT INTO handled (id, keep_until_ms) SELECT randomblob(32), n FROM number;"
     );
     store.connection.execute_batch(&fill).unwrap();
-    store.truncate_log();
+    store.truncate_wal();
     let pages = |store: &Store| -> i64 {
         let pages = store
             .connection

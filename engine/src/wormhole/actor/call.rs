@@ -1,4 +1,4 @@
-//! The way from the handle to the thread, and what both of them hold.
+//! The channel from the handle to the thread, and what both of them hold.
 
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
@@ -47,8 +47,8 @@ pub(super) enum Input {
     },
     /// Try now.
     Hurry,
-    /// Something is different around the process.
-    Around(Notice),
+    /// The network or the clock changed.
+    Network(Notice),
     /// Close.
     Close(oneshot::Sender<()>),
     /// Nobody holds the wormholes any more.
@@ -96,7 +96,7 @@ impl Control for Shared {
     }
 
     fn notify(&self, notice: Notice) {
-        self.input(Input::Around(notice));
+        self.input(Input::Network(notice));
     }
 }
 

@@ -58,7 +58,7 @@ impl Actor {
             stale: None,
         };
         self.wormholes.insert(name.clone(), entry);
-        self.settle_all();
+        self.commit_all();
         match self.wormholes.get(&name).map(|entry| entry.stale) {
             // Whoever asked for it is told.
             Some(Some(fault)) => {
@@ -102,7 +102,7 @@ impl Actor {
         entry.bound_arrived(now_ms);
         entry.is_fed = true;
         // One that was ended here goes with the last of it, before anybody is answered.
-        self.settle_all();
+        self.commit_all();
         Ok(())
     }
 
@@ -116,7 +116,7 @@ impl Actor {
         let missed = self.entry(name)?.missed.saturating_sub(count);
         self.store.set_missed(position, missed)?;
         self.entry(name)?.missed = missed;
-        self.settle_call(name)
+        self.commit_call(name)
     }
 
     /// Ends one on both sides.
@@ -127,7 +127,7 @@ impl Actor {
             return self.forget(name);
         }
         entry.working()?.say_goodbye(now_ms, &mut OsRng)?;
-        self.settle_call(name)
+        self.commit_call(name)
     }
 
     /// Leaves one at once, without waiting until the other side knows.
@@ -160,7 +160,7 @@ impl Actor {
         let entry = self.entry(name)?;
         let machine = entry.lasting.as_mut().ok_or(WormholesError::NotMade)?;
         machine.wormhole.try_again(now_ms, &mut OsRng);
-        self.settle_call(name)
+        self.commit_call(name)
     }
 
     /// The relay is reached under another address.
@@ -178,13 +178,13 @@ impl Actor {
         for machine in entry.machines_mut() {
             machine.wormhole.handle_clock_jump(now_ms, &mut OsRng);
         }
-        self.settle_call(name)
+        self.commit_call(name)
     }
 
     /// Commits what a call decided.
-    fn settle_call(&mut self, name: &WormholeName) -> Result<()> {
+    fn commit_call(&mut self, name: &WormholeName) -> Result<()> {
         self.entry(name)?.is_fed = true;
-        self.settle_all();
+        self.commit_all();
         match self.wormholes.get(name).and_then(|entry| entry.stale) {
             Some(fault) => Err(fault.into()),
             None => Ok(()),

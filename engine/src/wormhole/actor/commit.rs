@@ -1,4 +1,4 @@
-//! From what the machines of a wormhole decided to what is done: commit, carry out, show.
+//! From what the machines of a wormhole decided to what is done: commit, run effects, show.
 
 use std::sync::Arc;
 
@@ -7,9 +7,9 @@ use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
 use super::Actor;
-use super::connection::Line;
+use super::connection::Connection;
 use super::entry::{Entry, Machine};
-use crate::actor::Rest;
+use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
@@ -30,42 +30,42 @@ struct Decided {
 }
 
 impl Actor {
-    /// Commits and carries out what was decided since the last time.
-    pub(super) fn settle_all(&mut self) {
+    /// Commits what was decided since the last time, and runs its effects.
+    pub(super) fn commit_all(&mut self) {
         let fed = self.wormholes.iter().filter(|(_, entry)| entry.is_fed);
         let names: Vec<_> = fed.map(|(name, _)| name.clone()).collect();
-        let mut settled = Vec::new();
+        let mut committed = Vec::new();
         for name in names {
-            let outcome = self.settle(&name);
+            let outcome = self.commit(&name);
             if let Err(fault) = outcome {
                 tracing::warn!(%fault, "a wormhole rests");
                 self.fall(&name, fault);
             }
-            settled.push((name, outcome));
+            committed.push((name, outcome));
         }
         // Whoever is answered or told and looks at once sees what it is about.
-        if !settled.is_empty() {
+        if !committed.is_empty() {
             self.show();
         }
-        for (name, outcome) in settled {
+        for (name, outcome) in committed {
             self.answer_sends(&name, outcome);
         }
         self.shared.listeners.publish();
     }
 
-    fn answer_sends(&mut self, name: &WormholeName, settled: Result<(), StorageFault>) {
+    fn answer_sends(&mut self, name: &WormholeName, committed: Result<(), StorageFault>) {
         let (answered, waiting) = std::mem::take(&mut self.sends)
             .into_iter()
             .partition(|sent| sent.name == *name);
         self.sends = waiting;
         for sent in Vec::from_iter::<Vec<super::Sent>>(answered) {
-            let answer = settled.map(|()| sent.number).map_err(Into::into);
+            let answer = committed.map(|()| sent.number).map_err(Into::into);
             // Whoever sent it doesn't wait any more: it stands all the same.
             let _ = sent.answer.send(answer);
         }
     }
 
-    fn settle(&mut self, name: &WormholeName) -> Result<(), StorageFault> {
+    fn commit(&mut self, name: &WormholeName) -> Result<(), StorageFault> {
         let now_ms = self.now_ms();
         let Some(entry) = self.wormholes.get_mut(name) else {
             return Ok(());
@@ -88,18 +88,18 @@ impl Actor {
         entry.bound_arrived(now_ms);
         if is_new {
             let changed = WormholesEvent::Changed(name.clone());
-            self.shared.listeners.tell(&changed);
+            self.shared.listeners.emit(&changed);
         }
-        self.carry_out(name, decided);
+        self.run_effects(name, decided);
         Ok(())
     }
 
-    fn carry_out(&mut self, name: &WormholeName, decided: Decided) {
+    fn run_effects(&mut self, name: &WormholeName, decided: Decided) {
         for (is_lasting, step) in [(false, decided.code), (true, decided.lasting)] {
             for effect in step.effects {
                 match effect {
-                    WormholeEffect::Tell(event) => self.tell(name, &event),
-                    effect => self.carry(name, is_lasting, effect),
+                    WormholeEffect::Tell(event) => self.emit(name, &event),
+                    effect => self.run_effect(name, is_lasting, effect),
                 }
             }
         }
@@ -120,7 +120,7 @@ impl Actor {
         }
     }
 
-    fn carry(&mut self, name: &WormholeName, is_lasting: bool, effect: WormholeEffect) {
+    fn run_effect(&mut self, name: &WormholeName, is_lasting: bool, effect: WormholeEffect) {
         let run = self.count();
         let Some(entry) = self.wormholes.get_mut(name) else {
             return;
@@ -137,20 +137,25 @@ impl Actor {
             WormholeEffect::Connect => {
                 let shared = Arc::clone(&self.shared);
                 machine.run = run;
-                machine.line = Some(Line::open(&self.runtime, entry.url.clone(), run, shared));
+                machine.connection = Some(Connection::open(
+                    &self.runtime,
+                    entry.url.clone(),
+                    run,
+                    shared,
+                ));
             }
-            WormholeEffect::Disconnect => machine.line = None,
+            WormholeEffect::Disconnect => machine.connection = None,
             WormholeEffect::Send(frame) => {
-                if let Some(line) = &mut machine.line {
-                    let text = frame.encode(line.count());
-                    line.send(text);
+                if let Some(connection) = &mut machine.connection {
+                    let text = frame.encode(connection.count());
+                    connection.send(text);
                 }
             }
             WormholeEffect::Tell(_) => {}
         }
     }
 
-    fn tell(&self, name: &WormholeName, event: &WormholeEvent) {
+    fn emit(&self, name: &WormholeName, event: &WormholeEvent) {
         let name = name.clone();
         let event = match event {
             WormholeEvent::Arrived { .. } => WormholesEvent::Arrived(name),
@@ -160,7 +165,7 @@ impl Actor {
             WormholeEvent::Missed { count } => WormholesEvent::Missed(name, *count),
             _ => WormholesEvent::Changed(name),
         };
-        self.shared.listeners.tell(&event);
+        self.shared.listeners.emit(&event);
     }
 
     /// Takes a wormhole off, with everything that is stored of it. What its machines have to
@@ -175,39 +180,41 @@ impl Actor {
         for machine in entry.machines_mut() {
             let effects = machine.wormhole.drain().effects;
             for effect in effects {
-                if let (WormholeEffect::Send(frame), Some(line)) = (effect, &mut machine.line) {
-                    let text = frame.encode(line.count());
-                    line.send(text);
+                if let (WormholeEffect::Send(frame), Some(connection)) =
+                    (effect, &mut machine.connection)
+                {
+                    let text = frame.encode(connection.count());
+                    connection.send(text);
                 }
             }
         }
         self.wormholes.remove(name);
         let changed = WormholesEvent::Changed(name.clone());
-        self.shared.listeners.tell(&changed);
+        self.shared.listeners.emit(&changed);
         self.show();
         Ok(())
     }
 
     /// What was decided couldn't be written: the machines go, with their connections, and are
-    /// built anew after a rest.
+    /// built anew after a backoff.
     pub(super) fn fall(&mut self, name: &WormholeName, fault: StorageFault) {
         if let Some(entry) = self.wormholes.get_mut(name) {
             (entry.code, entry.lasting) = (None, None);
             entry.stale = Some(fault);
         }
-        self.rest = Some(Rest::after(self.failures, self.now_ms()));
+        self.backoff = Some(Backoff::after(self.failures, self.now_ms()));
         self.failures = self.failures.saturating_add(1);
         let changed = WormholesEvent::Changed(name.clone());
-        self.shared.listeners.tell(&changed);
+        self.shared.listeners.emit(&changed);
     }
 
-    /// Builds those machines anew whose rest is over.
+    /// Builds those machines anew whose backoff is over.
     pub(super) fn revive(&mut self) {
         let now_ms = self.now_ms();
-        if self.rest.is_some_and(|rest| rest.lasts(now_ms)) {
+        if self.backoff.is_some_and(|backoff| backoff.lasts(now_ms)) {
             return;
         }
-        self.rest = None;
+        self.backoff = None;
         let stale = self.wormholes.iter().filter(|(_, e)| e.stale.is_some());
         let names: Vec<_> = stale.map(|(name, _)| name.clone()).collect();
         for name in names {
@@ -220,13 +227,13 @@ impl Actor {
     fn rebuild(&mut self, name: &WormholeName) -> Result<(), StorageFault> {
         let mut records = self.store.wormholes()?.into_iter();
         if let Some(record) = records.find(|record| record.of.name == *name) {
-            // If that fails, the one that rests stays: its calls fail, and it is tried again.
+            // If that fails, the stale entry stays: its calls fail, and it is tried again.
             return self.enter(record);
         }
         // It was never written.
         self.wormholes.remove(name);
         let changed = WormholesEvent::Changed(name.clone());
-        self.shared.listeners.tell(&changed);
+        self.shared.listeners.emit(&changed);
         self.show();
         Ok(())
     }

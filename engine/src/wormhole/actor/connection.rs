@@ -22,12 +22,12 @@ const FRAMES_AT_ONCE_MAX: usize = 256;
 
 /// A connection, open or being opened. Dropping it sends what was given to it and then says
 /// goodbye.
-pub(super) struct Line {
+pub(super) struct Connection {
     out: UnboundedSender<String>,
     frames: u64,
 }
 
-impl Line {
+impl Connection {
     /// Opens a connection; what becomes of it is reported under `run`.
     pub(super) fn open(runtime: &Handle, url: RelayUrl, run: u64, shared: Arc<Shared>) -> Self {
         let (out, outbox) = unbounded_channel();
@@ -116,7 +116,7 @@ impl Actor {
     /// The relay has closed a connection because a frame was longer than it takes.
     fn too_large(&mut self, run: u64) {
         self.feed(run, |machine, now_ms| {
-            (machine.line, machine.failure) = (None, None);
+            (machine.connection, machine.failure) = (None, None);
             machine.wormhole.handle_too_large(now_ms, &mut OsRng);
         });
     }

@@ -2,7 +2,7 @@
 
 use rand_core::OsRng;
 
-use super::connection::Line;
+use super::connection::Connection;
 use super::{ARRIVED_BYTES_MAX, ARRIVED_ROWS_MAX};
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{Wormhole, WormholeEnd};
@@ -18,7 +18,7 @@ pub(super) struct Machine {
     pub(super) deadline_ms: Option<u64>,
     /// Of the connection: what an earlier one reports is dropped.
     pub(super) run: u64,
-    pub(super) line: Option<Line>,
+    pub(super) connection: Option<Connection>,
     /// Why the relay wasn't reached last.
     pub(super) failure: Option<LinkFailure>,
 }
@@ -52,7 +52,7 @@ impl Machine {
             wormhole,
             deadline_ms,
             run: 0,
-            line: None,
+            connection: None,
             failure: None,
         }
     }
@@ -62,7 +62,7 @@ impl Entry {
     /// The machine that a connection belongs to.
     pub(super) fn machine_of(&mut self, run: u64) -> Option<&mut Machine> {
         let mut machines = self.machines_mut();
-        machines.find(|machine| machine.line.is_some() && machine.run == run)
+        machines.find(|machine| machine.connection.is_some() && machine.run == run)
     }
 
     pub(super) fn machines_mut(&mut self) -> impl Iterator<Item = &mut Machine> {

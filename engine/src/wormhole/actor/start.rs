@@ -17,7 +17,7 @@ use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::store::{self, WormholeStore};
 use crate::wormhole::wormholes::WormholesOptions;
 
-/// Opens the wormholes on a thread of their own and returns the way to it.
+/// Opens the wormholes on a thread of their own and returns its handle.
 pub(in crate::wormhole) async fn start(
     options: WormholesOptions,
 ) -> Result<ActorHandle, WormholesOpenError> {
@@ -50,7 +50,7 @@ impl Actor {
         let store = WormholeStore::open(&path, &key)?;
         let now_ms = options.clock.now_ms();
         let shared = Arc::new(Shared::new(inputs));
-        let around = shared.monitor(&options.clock);
+        let monitor = shared.monitor(&options.clock);
         let mut actor = Self {
             inputs: inputs_of,
             shared,
@@ -60,10 +60,10 @@ impl Actor {
             wormholes: BTreeMap::new(),
             counted: 0,
             sends: Vec::new(),
-            rest: None,
+            backoff: None,
             failures: 0,
             jumps: ClockJumps::new(Instant::now(), now_ms),
-            _around: around,
+            _monitor: monitor,
         };
         for record in actor.store.wormholes()? {
             actor.enter(record)?;

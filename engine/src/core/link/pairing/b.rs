@@ -65,7 +65,7 @@ impl LinkPairing {
         matches!(&self.side, Side::B(side) if side.challenge.is_none())
     }
 
-    pub(super) fn say_hello(&mut self, rng: &mut impl CryptoRngCore) {
+    pub(super) fn send_hello(&mut self, rng: &mut impl CryptoRngCore) {
         let name = self.my_name.clone();
         let Some(side) = self.side_b() else { return };
         let hello = Hello {

@@ -99,7 +99,7 @@ impl LinkPairing {
         if self.mail.last > LINK_LAST_MAX {
             self.fail(PairingFailure::Refused);
         } else {
-            self.say_hello(rng);
+            self.send_hello(rng);
         }
     }
 

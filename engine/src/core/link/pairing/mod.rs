@@ -190,7 +190,7 @@ impl LinkPairing {
         let is_unanswered = answer == Answer::NoAnswer;
         if is_unanswered != self.is_unanswered {
             self.is_unanswered = is_unanswered;
-            self.tell();
+            self.emit();
         }
         let verdict = Verdict::from(answer);
         self.mail.wants_fetch |= asked == Asked::Page && !matches!(verdict, Verdict::Done(_));
@@ -298,7 +298,7 @@ impl LinkPairing {
             Role::A => self.confirm_as_a(),
             Role::B => self.try_finish_as_b(),
         }
-        self.tell();
+        self.emit();
         self.pump(now_ms);
     }
 
@@ -369,16 +369,16 @@ impl LinkPairing {
         self.asked = None;
         self.rotation = None;
         self.phase = phase;
-        self.tell();
+        self.emit();
         self.step.effects.push(PairingEffect::End);
     }
 
     fn set_phase(&mut self, phase: PairingPhase) {
         self.phase = phase;
-        self.tell();
+        self.emit();
     }
 
-    fn tell(&mut self) {
+    fn emit(&mut self) {
         self.step.effects.push(PairingEffect::Changed);
     }
 

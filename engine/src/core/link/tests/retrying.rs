@@ -374,7 +374,7 @@ fn a_look_at_what_the_relay_still_has_is_taken_again_when_it_is_put_off() {
         rig.send(Role::A, "one");
         rig.a.asked.clear();
         rig.a.fates.push_back(Fate::Answered(refused(status, code)));
-        rig.tell(Role::A, |link, _, _| link.doubt_relay());
+        rig.tell(Role::A, |link, _, _| link.request_head());
         rig.advance(6 * MINUTE_MS);
         let head = LinkRequest::Head(Direction::AToB);
         assert_eq!(rig.a.asked, [head.clone(), head], "{status}");
