@@ -11,7 +11,7 @@
 
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use rand_core::{OsRng, RngCore};
@@ -19,6 +19,7 @@ use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
 use crate::folder::{create_private_folder, folder_of, sync_folder};
+use crate::text_file;
 
 /// Why there is no key. Paths are not repeated; the caller knows which one it gave.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
@@ -39,9 +40,6 @@ pub enum KeyFileError {
     #[error("the key file can't be written ({0})")]
     Write(io::ErrorKind),
 }
-
-/// The longest file that is read: 64 digits with room for white space.
-const FILE_BYTES_MAX: u64 = 256;
 
 /// Loads the key of `path`, or makes one there if the file doesn't exist.
 ///
@@ -68,12 +66,11 @@ pub fn load(path: &Path) -> Result<NoiseSecret, KeyFileError> {
         kind => KeyFileError::Read(kind),
     })?;
     warn_if_shared(&file);
-    let mut text = Zeroizing::new(String::new());
-    match file.take(FILE_BYTES_MAX).read_to_string(&mut text) {
-        Ok(_) => parse(&text).ok_or(KeyFileError::Damaged),
-        Err(error) if error.kind() == io::ErrorKind::InvalidData => Err(KeyFileError::Damaged),
-        Err(error) => Err(KeyFileError::Read(error.kind())),
-    }
+    let text = text_file::read(file).map_err(|error| match error.kind() {
+        io::ErrorKind::InvalidData | io::ErrorKind::FileTooLarge => KeyFileError::Damaged,
+        kind => KeyFileError::Read(kind),
+    })?;
+    parse(&text).ok_or(KeyFileError::Damaged)
 }
 
 /// Whoever can read the key can pose as this relay. Some ways of handing out secrets leave no
@@ -114,7 +111,7 @@ pub fn load_or_supply(path: &Path, supplied: &NoiseSecret) -> Result<NoiseSecret
 /// Reads 64 hex digits with white space around them.
 pub(crate) fn parse(text: &str) -> Option<NoiseSecret> {
     let mut bytes = Zeroizing::new([0; 32]);
-    hex::decode_to_slice(text.trim(), bytes.as_mut()).ok()?;
+    hex::decode_to_slice(text_file::trim(text), bytes.as_mut()).ok()?;
     Some(NoiseSecret::from_bytes(*bytes))
 }
 

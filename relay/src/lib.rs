@@ -26,6 +26,7 @@ mod relay;
 mod start_error;
 pub mod store;
 pub mod terminal_code;
+pub mod text_file;
 pub mod wormhole;
 
 pub use announcer::{AnnounceError, reachable_addresses};

@@ -22,6 +22,7 @@ use super::{
     check_deadline, check_drain, check_life, check_range, everywhere, parse_duration,
 };
 use crate::key_file;
+use crate::text_file::trim;
 
 /// A configuration together with where the key comes from.
 #[derive(Debug, Default)]
@@ -84,7 +85,8 @@ impl Settings {
         variables: impl Iterator<Item = (OsString, OsString)>,
     ) -> Result<(), ConfigError> {
         for (name, value) in variables {
-            let name = name.to_string_lossy().into_owned();
+            // The first name of an environment file can carry the file's byte order mark.
+            let name = trim(&name.to_string_lossy()).to_owned();
             if !name.starts_with(VARIABLE_PREFIX) {
                 continue;
             }
@@ -121,7 +123,7 @@ impl Settings {
     }
 
     fn set(&mut self, setting: &Setting, place: Place, value: &str) -> Result<(), ConfigError> {
-        (setting.apply)(self, value.trim()).map_err(|reason| setting.refuse(place, reason))?;
+        (setting.apply)(self, trim(value)).map_err(|reason| setting.refuse(place, reason))?;
         self.config.web = self.web.config();
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! `pubkey` and `address`: what devices need to know of this relay.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_relay::{reachable_addresses, terminal_code};
+use sealpost_relay::{reachable_addresses, terminal_code, text_file};
 
 use super::arguments::{AddressOptions, Place};
 use super::explanation::Explanation;
@@ -23,7 +23,7 @@ pub(crate) fn print_address(options: &AddressOptions) -> Result<(), Explanation>
         .unwrap_or(setup.config.listen_receive.port());
     let push_port = options.push_port.unwrap_or(setup.config.listen_push.port());
     let host = match &options.host {
-        Some(host) => host.clone(),
+        Some(host) => text_file::trim(host).to_owned(),
         None => reachable_addresses()
             .first()
             .map(ToString::to_string)

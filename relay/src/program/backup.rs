@@ -7,13 +7,14 @@ use sealpost_relay::store::{BackupError, BackupProgress, back_up};
 use super::arguments::BackupOptions;
 use super::explanation::Explanation;
 use super::print;
-use super::setup::Setup;
+use super::setup::{Setup, check_path};
 
 /// Between two lines about a backup that takes long.
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Copies the store that the configuration names.
 pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> {
+    check_path(&options.file)?;
     let store = Setup::load(&options.place, &[])?.config.store_path;
     let mut report_at = Instant::now() + REPORT_INTERVAL;
     let copied = back_up(&store, &options.file, |progress| {

@@ -104,8 +104,12 @@ impl Explanation {
                 "The configuration file {} could not be read.",
                 path.display()
             ),
-            format!("{}.", error.kind()),
-            "check the path given with --config, or leave it out to use the defaults.",
+            format!("{error}."),
+            match error.kind() {
+                io::ErrorKind::InvalidData => "save the file as UTF-8.",
+                io::ErrorKind::PermissionDenied => "run this as a user who may read the file.",
+                _ => "check the path given with --config, or use --no-config for the defaults.",
+            },
         )
     }
 

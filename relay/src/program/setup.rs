@@ -1,11 +1,12 @@
 //! From options, file and environment to settings, a key and paths.
 
+use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use directories::ProjectDirs;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Settings, SuppliedKey, key_file};
+use sealpost_relay::{Config, Settings, SuppliedKey, key_file, text_file};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -31,7 +32,8 @@ impl Setup {
         let mut settings = Settings::default();
         let config_path = config_path(place);
         if let Some(path) = &config_path {
-            let text = std::fs::read_to_string(path)
+            let text = File::open(path)
+                .and_then(text_file::read)
                 .map_err(|error| Explanation::config_file(path, &error))?;
             settings
                 .read_file(&text)
@@ -47,6 +49,18 @@ impl Setup {
                     .map_err(|error| Explanation::config(&error))?;
             }
         }
+        let store_path = settings
+            .store_path_is_set
+            .then_some(&settings.config.store_path);
+        let paths = [
+            place.data_dir.as_ref(),
+            settings.key_path.as_ref(),
+            store_path,
+        ];
+        paths
+            .into_iter()
+            .flatten()
+            .try_for_each(|path| check_path(path))?;
         Self::place_files(place, settings, config_path)
     }
 
@@ -97,15 +111,34 @@ impl Setup {
     }
 }
 
+/// Refuses to create a path with leftovers of a shell or an editor in it. One that exists is valid.
+pub(super) fn check_path(path: &Path) -> Result<(), Explanation> {
+    let text = path.to_string_lossy();
+    let cause = if path.exists() {
+        return Ok(());
+    } else if path.starts_with("~") {
+        "it starts with '~', which only a shell expands."
+    } else if text.starts_with(['"', '\'']) {
+        "it starts with a quote."
+    } else if text_file::trim(&text) != text || text.contains(char::is_control) {
+        "it has a control character, or white space at one end."
+    } else {
+        return Ok(());
+    };
+    Err(Explanation::new(
+        format!("The path '{text}' was not created."),
+        cause,
+        "write the plain, full path. In TOML, put a path with backslashes in single quotes.",
+    ))
+}
+
 fn config_path(place: &Place) -> Option<PathBuf> {
     if place.no_config {
         return None;
     }
-    let default = || {
-        Path::new(CONFIG_FILE)
-            .exists()
-            .then(|| PathBuf::from(CONFIG_FILE))
-    };
+    // A dangling link is reported, not silently replaced by the defaults.
+    let default =
+        || Some(PathBuf::from(CONFIG_FILE)).filter(|path| path.symlink_metadata().is_ok());
     place.config.clone().or_else(default)
 }
 

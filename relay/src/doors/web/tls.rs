@@ -12,10 +12,11 @@ use std::time::{Duration, SystemTime};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::pem::{self, PemObject as _};
+use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::config::TlsFiles;
+use crate::text_file;
 
 /// How often the files are looked at.
 pub(super) const LOOK_INTERVAL: Duration = Duration::from_secs(60);
@@ -98,19 +99,16 @@ fn moments(files: &TlsFiles) -> Moments {
 }
 
 fn read(files: &TlsFiles) -> Result<ServerConfig, CertificateError> {
-    let chain = CertificateDer::pem_file_iter(&files.cert)
-        .and_then(Iterator::collect::<Result<Vec<_>, _>>)
-        .map_err(|error| match error {
-            pem::Error::Io(error) => CertificateError::CertUnreadable(error.kind()),
-            _ => CertificateError::NoCert,
-        })?;
+    let pem = |path| fs::File::open(path).and_then(text_file::read_pem);
+    let chain = pem(&files.cert).map_err(|error| CertificateError::CertUnreadable(error.kind()))?;
+    let chain = CertificateDer::pem_slice_iter(chain.as_bytes())
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(|_| CertificateError::NoCert)?;
     if chain.is_empty() {
         return Err(CertificateError::NoCert);
     }
-    let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|error| match error {
-        pem::Error::Io(error) => CertificateError::KeyUnreadable(error.kind()),
-        _ => CertificateError::NoKey,
-    })?;
+    let key = pem(&files.key).map_err(|error| CertificateError::KeyUnreadable(error.kind()))?;
+    let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|_| CertificateError::NoKey)?;
     let mut config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()
         .map_err(|_| CertificateError::NoPair)?

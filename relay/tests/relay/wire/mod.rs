@@ -7,6 +7,7 @@ mod crash;
 mod full_disk;
 mod health;
 mod hostile;
+mod input;
 mod lifecycle;
 mod metrics;
 mod packaging;

@@ -1,0 +1,52 @@
+//! Reads the small files that operators edit: configuration, keys and certificates.
+
+use std::io::{self, Read};
+
+use zeroize::Zeroizing;
+
+use crate::command_line::{decode_text, without_bom};
+
+/// The size limit of a file.
+const BYTES_MAX: u64 = 1 << 20;
+
+/// Reads UTF-8, or UTF-16 with a byte order mark, and removes the mark. The result may hold a key,
+/// so it is zeroized on drop.
+///
+/// # Errors
+///
+/// [`io::ErrorKind::FileTooLarge`] above 1 MiB, [`io::ErrorKind::InvalidData`] for any other
+/// encoding, or the error of `source`.
+pub fn read(source: impl Read) -> io::Result<Zeroizing<String>> {
+    let invalid = |cause: String| io::Error::new(io::ErrorKind::InvalidData, cause);
+    let text = decode_text(&read_bytes(source)?).map_err(|error| invalid(error.to_string()))?;
+    let text = Zeroizing::new(text);
+    if text.contains('\0') {
+        let cause = "it contains NUL bytes, like UTF-16 without a byte order mark";
+        return Err(invalid(cause.to_owned()));
+    }
+    Ok(Zeroizing::new(without_bom(&text).to_owned()))
+}
+
+/// Reads a PEM file. Comments between its sections may have any encoding, and a chain that was
+/// concatenated from several files may have a byte order mark before each section.
+pub(crate) fn read_pem(source: impl Read) -> io::Result<Zeroizing<String>> {
+    let bytes = read_bytes(source)?;
+    let text = decode_text(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into());
+    Ok(Zeroizing::new(Zeroizing::new(text).replace('\u{feff}', "")))
+}
+
+/// Removes the white space and byte order marks around a value.
+#[must_use]
+pub fn trim(value: &str) -> &str {
+    value.trim_matches(|character: char| character.is_whitespace() || character == '\u{feff}')
+}
+
+fn read_bytes(source: impl Read) -> io::Result<Zeroizing<Vec<u8>>> {
+    // A key fits without reallocation, which would leave a copy in freed memory.
+    let mut bytes = Zeroizing::new(Vec::with_capacity(8_192));
+    if source.take(BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > BYTES_MAX {
+        let cause = format!("it is larger than {} MiB", BYTES_MAX >> 20);
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, cause));
+    }
+    Ok(bytes)
+}
