@@ -5,16 +5,15 @@
 
 mod program;
 
-use std::io::Write;
-
-use clap::Parser;
+use sealpost_relay::command_line::print_usage;
 use sealpost_relay::process::exit;
 
-use crate::program::arguments::{Arguments, Command};
-use crate::program::{address, backup, check_config, health, run};
+use crate::program::arguments::{self, Command};
+use crate::program::{address, backup, check_config, health, report, run};
 
 fn main() -> ! {
-    let result = match Arguments::parse().command {
+    let arguments = arguments::parse().unwrap_or_else(|error| exit(print_usage(&error)));
+    let result = match arguments.command {
         Command::Run(options) => run::run(&options),
         Command::Pubkey(options) => address::print_public_key(&options),
         Command::Address(options) => address::print_address(&options),
@@ -25,8 +24,7 @@ fn main() -> ! {
     match result {
         Ok(()) => exit(0),
         Err(explanation) => {
-            // Nobody is left to tell if this can't be written.
-            let _ = writeln!(std::io::stderr().lock(), "{explanation}");
+            report(explanation);
             exit(1)
         }
     }

@@ -11,6 +11,7 @@ mod setup;
 
 use std::fmt::Display;
 use std::io::{self, Write};
+use std::path::Path;
 
 use self::explanation::Explanation;
 
@@ -20,4 +21,31 @@ fn print(line: impl Display) -> Result<(), Explanation> {
     writeln!(output, "{line}")
         .and_then(|()| output.flush())
         .map_err(|error| Explanation::output(&error))
+}
+
+/// Prints a notice or an error to standard error. If that fails, there is nowhere to report it.
+pub(crate) fn report(message: impl Display) {
+    let _ = writeln!(io::stderr().lock(), "{message}");
+}
+
+/// Escapes the characters that would control a terminal, reorder its text or be invisible.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        let is_format = matches!(
+            character,
+            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}'
+        );
+        if is_format || character.is_control() {
+            escaped.extend(character.escape_default());
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
+}
+
+/// A path, escaped for a terminal.
+fn shown(path: &Path) -> String {
+    escape(&path.to_string_lossy())
 }

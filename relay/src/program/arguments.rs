@@ -1,8 +1,28 @@
 //! The options of the command line.
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
+use sealpost_relay::command_line;
+
+use super::escape;
+
+/// Parses the arguments of this process.
+pub(crate) fn parse() -> Result<Arguments, clap::Error> {
+    let arguments: Vec<OsString> = std::env::args_os().collect();
+    command_line::parse(&arguments).map_err(|error| {
+        // clap echoes arguments verbatim, so take the message for their escaped form.
+        let escaped = arguments
+            .iter()
+            .map(|argument| escape(&argument.to_string_lossy()).into());
+        let escaped = command_line::parse::<Arguments>(&escaped.collect::<Vec<_>>());
+        escaped
+            .err()
+            .filter(|escaped| escaped.kind() == error.kind())
+            .unwrap_or(error)
+    })
+}
 
 /// Stores messages for devices that are apart, without being able to read them.
 #[derive(Debug, Parser)]

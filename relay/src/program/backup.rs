@@ -6,8 +6,8 @@ use sealpost_relay::store::{BackupError, BackupProgress, back_up};
 
 use super::arguments::BackupOptions;
 use super::explanation::Explanation;
-use super::print;
 use super::setup::{Setup, check_path};
+use super::{print, shown};
 
 /// Between two lines about a backup that takes long.
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
@@ -24,14 +24,16 @@ pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> 
             let _ = print(format!("  {}", words(progress)));
         }
     });
-    match copied {
-        Ok(copied) => print(format!(
-            "Copied {} to {}.\nThe relay's key is not in it; keep a copy of the key file too.",
-            size(copied.bytes_total),
-            options.file.display()
-        )),
-        Err(error) => Err(explain(options, &store, error)),
-    }
+    let copied = copied.map_err(|error| explain(options, &store, error))?;
+    let done = format!(
+        "Copied {} to {}.",
+        size(copied.bytes_total),
+        shown(&options.file)
+    );
+    print(format!(
+        "{done}\nThe relay's key is not in it; keep a copy of the key file too."
+    ))
+    .map_err(|error| error.with_summary(format!("{done} Only the report failed.")))
 }
 
 fn words(progress: BackupProgress) -> String {

@@ -4,8 +4,8 @@ use sealpost_relay::{check_certificate, effective_toml};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
-use super::print;
 use super::setup::Setup;
+use super::{escape, print, shown};
 
 /// Reads everything `run` reads, and starts and makes nothing.
 pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
@@ -19,12 +19,13 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
         check_certificate(tls).map_err(Explanation::certificate)?;
     }
     let source = match &setup.config_path {
-        Some(path) => format!("The configuration in {} can be used.", path.display()),
+        Some(path) => format!("The configuration in {} can be used.", shown(path)),
         None => "No configuration file; the environment and the defaults can be used.".to_owned(),
     };
     print(source)?;
     let settings = effective_toml(&setup.config, &setup.key_path);
-    print(format!("It comes to:\n\n{}", settings.trim_end()))?;
+    let lines: Vec<String> = settings.trim_end().lines().map(escape).collect();
+    print(format!("It comes to:\n\n{}", lines.join("\n")))?;
     if setup.config.dev_mode {
         print("\nDevelopment mode is on.")?;
     }

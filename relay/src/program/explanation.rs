@@ -8,6 +8,8 @@ use sealpost_protocol::address::AddressError;
 use sealpost_relay::key_file::KeyFileError;
 use sealpost_relay::{CertificateError, ConfigError, Port, StartError, StoreOpenError};
 
+use super::escape;
+
 /// The three parts. Unlike the library's errors it may name files.
 #[derive(Debug)]
 pub(crate) struct Explanation {
@@ -32,7 +34,7 @@ impl Explanation {
     pub(crate) fn output(error: &io::Error) -> Self {
         Self::new(
             "The result could not be printed.",
-            format!("standard output can't be written ({}).", error.kind()),
+            format!("standard output can't be written: {error}."),
             "check where the output of this program goes.",
         )
     }
@@ -40,10 +42,7 @@ impl Explanation {
     pub(crate) fn runtime(error: &io::Error) -> Self {
         Self::new(
             "The relay did not start.",
-            format!(
-                "the system gives it no threads or signals ({}).",
-                error.kind()
-            ),
+            format!("its threads or signal handlers can't be set up: {error}."),
             "close other programs or raise the limits of this user, and start it again.",
         )
     }
@@ -59,9 +58,30 @@ impl Explanation {
     pub(crate) fn no_health_answer(error: &io::Error) -> Self {
         Self::new(
             "The relay does not say how it is.",
-            format!("the health port gives no answer ({}).", error.kind()),
+            format!("the health port gives no answer: {error}."),
             "check that the relay runs, and with the configuration that this command reads.",
         )
+    }
+
+    pub(crate) fn not_a_relay() -> Self {
+        Self::new(
+            "The relay's health is unknown.",
+            "the response on the health port is not from a relay.",
+            "check relay.listen_health, and which program listens on that port.",
+        )
+    }
+
+    pub(crate) fn no_working_directory(error: &io::Error) -> Self {
+        Self::new(
+            "The folder of --data-dir can't be located.",
+            format!("the working directory is not accessible: {error}."),
+            "give --data-dir an absolute path.",
+        )
+    }
+
+    /// Replaces the first part, for a failure that follows a completed action.
+    pub(crate) fn with_summary(self, what: String) -> Self {
+        Self { what, ..self }
     }
 
     pub(crate) fn unwell() -> Self {
@@ -139,6 +159,12 @@ impl Explanation {
             KeyFileError::Different => {
                 "remove TRUESEAL_RELAY_KEYPAIR_HEX to use the file, or move the file away to \
                  use the variable."
+            }
+            KeyFileError::Write(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded) => {
+                "free some space, or name another folder with --data-dir."
+            }
+            KeyFileError::Read(io::ErrorKind::IsADirectory | io::ErrorKind::NotADirectory) => {
+                "check the path: relay.keypair_path names a file, and --data-dir a folder."
             }
             KeyFileError::Read(_) | KeyFileError::Write(_) => {
                 "give this user the right to read and write it, or name another folder with \
@@ -251,8 +277,8 @@ fn option_of(port: Port) -> &'static str {
 
 impl fmt::Display for Explanation {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(formatter, "{}", self.what)?;
-        writeln!(formatter, "  Why: {}", self.why)?;
-        write!(formatter, "  What to do: {}", self.advice)
+        writeln!(formatter, "{}", escape(&self.what))?;
+        writeln!(formatter, "  Why: {}", escape(&self.why))?;
+        write!(formatter, "  What to do: {}", escape(&self.advice))
     }
 }

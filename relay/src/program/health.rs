@@ -24,12 +24,11 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
         .filter(|address| address.port() != 0)
         .ok_or_else(Explanation::no_health_port)?;
     let answer = ask(reachable(address)).map_err(|error| Explanation::no_health_answer(&error))?;
+    let is_relay = answer.contains(r#"{"status":"#);
     match answer.split(' ').nth(1) {
-        Some("200") => print("The relay is well."),
-        Some("503") => Err(Explanation::unwell()),
-        _ => Err(Explanation::no_health_answer(
-            &io::ErrorKind::InvalidData.into(),
-        )),
+        Some("200") if is_relay => print("The relay is well."),
+        Some("503") if is_relay => Err(Explanation::unwell()),
+        _ => Err(Explanation::not_a_relay()),
     }
 }
 
@@ -48,6 +47,8 @@ fn ask(address: SocketAddr) -> io::Result<String> {
     stream.set_write_timeout(Some(PATIENCE))?;
     stream.write_all(b"GET /healthz HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n")?;
     let mut answer = Vec::new();
-    stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)?;
+    if stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)? == 0 {
+        return Err(io::ErrorKind::UnexpectedEof.into());
+    }
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }

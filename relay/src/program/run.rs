@@ -10,8 +10,8 @@ use tracing_subscriber::EnvFilter;
 
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
-use super::print;
 use super::setup::Setup;
+use super::{print, shown};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -110,10 +110,10 @@ fn print_start(setup: &Setup, relay: &Relay) -> Result<(), Explanation> {
     if let Some(port) = ports.web {
         print(format!("  Web port:     {port}"))?;
     }
-    print(format!("  Key file:     {}", setup.key_path.display()))?;
+    print(format!("  Key file:     {}", shown(&setup.key_path)))?;
     print(format!(
         "  Data:         {}",
-        setup.config.store_path.display()
+        shown(&setup.config.store_path)
     ))?;
     if let Ok(address) = relay.address("HOST") {
         print(format!(

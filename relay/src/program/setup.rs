@@ -1,7 +1,6 @@
 //! From options, file and environment to settings, a key and paths.
 
 use std::fs::File;
-use std::io;
 use std::path::{Path, PathBuf};
 
 use directories::ProjectDirs;
@@ -146,7 +145,7 @@ fn config_path(place: &Place) -> Option<PathBuf> {
 fn data_folder(place: &Place) -> Result<PathBuf, Explanation> {
     match &place.data_dir {
         Some(folder) => {
-            std::path::absolute(folder).map_err(|error: io::Error| Explanation::runtime(&error))
+            std::path::absolute(folder).map_err(|error| Explanation::no_working_directory(&error))
         }
         None => ProjectDirs::from("", "", "sealpost-relay")
             .map(|folders| folders.data_dir().to_owned())

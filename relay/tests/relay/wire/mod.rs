@@ -10,5 +10,6 @@ mod hostile;
 mod input;
 mod lifecycle;
 mod metrics;
+mod output;
 mod packaging;
 mod program;
