@@ -6,6 +6,7 @@ pub(crate) mod backup;
 pub(crate) mod check_config;
 pub(crate) mod explanation;
 pub(crate) mod health;
+mod key;
 pub(crate) mod run;
 mod setup;
 

@@ -1,23 +1,23 @@
 //! `pubkey` and `address`: what devices need to know of this relay.
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::{reachable_addresses, terminal_code, text_file};
 
 use super::arguments::{AddressOptions, Place};
 use super::explanation::Explanation;
-use super::print;
 use super::setup::Setup;
+use super::{key, print};
 
-/// Prints the public key in hex; makes the key if there is none yet.
+/// Prints the public key in hex.
 pub(crate) fn print_public_key(place: &Place) -> Result<(), Explanation> {
-    let key = Setup::load(place, &[])?.key()?;
+    let key = key::for_query(&Setup::load(place, &[])?, None)?;
     print(hex::encode(key.public().as_bytes()))
 }
 
-/// Prints the full address for a host, or for this machine in its local network; makes the key if there is none yet.
+/// Prints the full address for a host, or for this machine in its local network.
 pub(crate) fn print_address(options: &AddressOptions) -> Result<(), Explanation> {
     let setup = Setup::load(&options.place, &[])?;
-    let public_key = setup.key()?.public();
     let receive_port = options
         .receive_port
         .unwrap_or(setup.config.listen_receive.port());
@@ -29,9 +29,11 @@ pub(crate) fn print_address(options: &AddressOptions) -> Result<(), Explanation>
             .map(ToString::to_string)
             .ok_or_else(Explanation::no_address)?,
     };
-    let address = RelayAddress::new(public_key, &host, receive_port, push_port)
-        .map_err(Explanation::address)?;
-    let text = address.to_text();
+    let address =
+        |key| RelayAddress::new(key, &host, receive_port, push_port).map_err(Explanation::address);
+    // Invalid arguments must not leave a key behind, so they are tried with a placeholder.
+    address(NoiseSecret::from_bytes([1; 32]).public())?;
+    let text = address(key::for_query(&setup, options.receive_port)?.public())?.to_text();
     if options.code {
         print(terminal_code::draw(&text).unwrap_or_default())?;
     }

@@ -5,7 +5,7 @@ use sealpost_relay::{check_certificate, effective_toml};
 use super::arguments::Place;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{escape, print, shown};
+use super::{escape, key, print, shown};
 
 /// Reads everything `run` reads, and starts and makes nothing.
 pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
@@ -18,6 +18,7 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
     if let Some(tls) = web.and_then(|web| web.tls.as_ref()) {
         check_certificate(tls).map_err(Explanation::certificate)?;
     }
+    key::check(&setup)?;
     let source = match &setup.config_path {
         Some(path) => format!("The configuration in {} can be used.", shown(path)),
         None => "No configuration file; the environment and the defaults can be used.".to_owned(),

@@ -33,7 +33,7 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
 }
 
 /// Where this machine reaches what listens on `address`: everywhere includes the loopback.
-fn reachable(address: SocketAddr) -> SocketAddr {
+pub(super) fn reachable(address: SocketAddr) -> SocketAddr {
     if address.ip().is_unspecified() {
         SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), address.port())
     } else {

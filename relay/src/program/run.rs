@@ -11,7 +11,7 @@ use tracing_subscriber::EnvFilter;
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{print, shown};
+use super::{key, print, shown};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -58,7 +58,7 @@ fn finish<T>(runtime: Runtime, work: impl Future<Output = T>) -> T {
 
 async fn serve(setup: &Setup) -> Result<(), Explanation> {
     let mut stop = Box::pin(stop_signal().map_err(|error| Explanation::runtime(&error))?);
-    let key = setup.key()?;
+    let key = key::for_run(setup)?;
     let starting = Relay::start(setup.config.clone(), key, Arc::new(SystemClock));
     let relay = tokio::select! {
         started = starting => {

@@ -1,11 +1,10 @@
-//! From options, file and environment to settings, a key and paths.
+//! From options, file and environment to settings and paths.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use directories::ProjectDirs;
-use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Settings, SuppliedKey, key_file, text_file};
+use sealpost_relay::{Config, Settings, SuppliedKey, text_file};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -19,7 +18,9 @@ pub(super) struct Setup {
     pub(super) config: Config,
     pub(super) config_path: Option<PathBuf>,
     pub(super) key_path: PathBuf,
-    supplied_key: Option<SuppliedKey>,
+    /// Whether neither `--data-dir` nor the configuration says where the key is.
+    pub(super) key_path_is_default: bool,
+    pub(super) supplied_key: Option<SuppliedKey>,
 }
 
 impl Setup {
@@ -84,6 +85,7 @@ impl Setup {
                 config,
                 config_path,
                 key_path,
+                key_path_is_default: false,
                 supplied_key,
             });
         }
@@ -91,22 +93,15 @@ impl Setup {
         if !store_path_is_set {
             config.store_path = folder.join("inbox.db");
         }
+        let key_path_is_default = key_path.is_none() && place.data_dir.is_none();
         let key_path = key_path.unwrap_or_else(|| folder.join("keypair.hex"));
         Ok(Self {
             config,
             config_path,
             key_path,
+            key_path_is_default,
             supplied_key,
         })
-    }
-
-    /// The relay's key, made on the first start.
-    pub(super) fn key(&self) -> Result<NoiseSecret, Explanation> {
-        let loaded = match &self.supplied_key {
-            Some(SuppliedKey(supplied)) => key_file::load_or_supply(&self.key_path, supplied),
-            None => key_file::load_or_create(&self.key_path),
-        };
-        loaded.map_err(|error| Explanation::key_file(&self.key_path, error))
     }
 }
 

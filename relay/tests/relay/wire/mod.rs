@@ -8,6 +8,7 @@ mod full_disk;
 mod health;
 mod hostile;
 mod input;
+mod key;
 mod lifecycle;
 mod metrics;
 mod output;
