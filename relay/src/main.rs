@@ -9,7 +9,7 @@ use sealpost_relay::command_line::print_usage;
 use sealpost_relay::process::exit;
 
 use crate::program::arguments::{self, Command};
-use crate::program::{address, backup, check_config, health, report, run};
+use crate::program::{address, backup, check_config, health, manual, report, run};
 
 fn main() -> ! {
     let arguments = arguments::parse().unwrap_or_else(|error| exit(print_usage(&error)));
@@ -20,6 +20,8 @@ fn main() -> ! {
         Command::CheckConfig(options) => check_config::check(&options),
         Command::Health(options) => health::check(&options),
         Command::Backup(options) => backup::back_up_store(&options),
+        Command::Completions { shell } => manual::print_completions(shell),
+        Command::Man { directory } => manual::write_pages(&directory),
     };
     match result {
         Ok(()) => exit(0),

@@ -7,6 +7,7 @@ pub(crate) mod check_config;
 pub(crate) mod explanation;
 pub(crate) mod health;
 mod key;
+pub(crate) mod manual;
 pub(crate) mod run;
 mod setup;
 

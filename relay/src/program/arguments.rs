@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
-use sealpost_relay::command_line;
+use sealpost_relay::command_line::{self, Shell};
 
 use super::escape;
 
@@ -46,6 +46,17 @@ pub(crate) enum Command {
     Health(Place),
     /// Copy the waiting messages to a new file, while the relay runs or not
     Backup(BackupOptions),
+    /// Print the completion script for a shell
+    Completions {
+        /// The shell that will load the script
+        shell: Shell,
+    },
+    /// Write the man pages into a directory
+    Man {
+        /// Where the pages go; created if it doesn't exist
+        #[arg(value_name = "DIR")]
+        directory: PathBuf,
+    },
 }
 
 /// Where configuration, key and data are.

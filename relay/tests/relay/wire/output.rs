@@ -40,6 +40,7 @@ fn lost_output_is_a_failure() {
         "pubkey --data-dir data",
         "address --data-dir data --host relay.example",
         "check-config --data-dir data",
+        "completions bash",
     ] {
         assert!(failure(arguments, full()).contains("No space left"));
         assert!(failure(arguments, closed()).contains("Broken pipe"));
@@ -87,4 +88,19 @@ fn echoed_values_are_escaped() {
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(!text.contains(['\u{1b}', '\u{9b}', '\u{202e}']), "{text:?}");
     }
+}
+
+#[test]
+fn completions_and_man_pages_cover_the_subcommands() {
+    let folder = tempfile::tempdir().unwrap();
+    let relay = |arguments: [&str; 2]| command(folder.path()).args(arguments).output().unwrap();
+    for shell in ["bash", "zsh", "fish"] {
+        assert!(succeed(relay(["completions", shell])).contains("check-config"));
+    }
+    succeed(relay(["man", "man/man1"]));
+    for page in ["sealpost-relay.1", "sealpost-relay-run.1"] {
+        assert!(folder.path().join("man/man1").join(page).exists(), "{page}");
+    }
+    let error = fail(relay(["man", "man/man1/sealpost-relay.1"]));
+    assert!(error.contains("could not be written"), "{error}");
 }
