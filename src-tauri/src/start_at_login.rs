@@ -36,15 +36,13 @@ pub struct LoginEntry {
 impl LoginEntry {
     /// The entry for this run of the app; nothing where this system has no place for one.
     pub fn of_this_run(options: &Options) -> Option<Self> {
+        let data_dir = options.data_dir.as_deref();
         Some(Self {
             place: Place::of_this_user()?,
             start: Start {
                 program: program(Surroundings::of_this_run())?,
                 profile: options.profile.clone(),
-                data_dir: options
-                    .data_dir
-                    .as_deref()
-                    .and_then(|path| std::path::absolute(path).ok()),
+                data_dir: data_dir.and_then(|path| std::path::absolute(path).ok()),
             },
         })
     }
@@ -55,9 +53,9 @@ impl LoginEntry {
     ///
     /// What the system says.
     pub fn set(&self, start: LoginStart) -> io::Result<()> {
-        match is_hidden(start) {
-            Some(hidden) => self.place.write(&self.start, hidden),
-            None => self.place.remove(&self.start),
+        match start {
+            LoginStart::Never => self.place.remove(&self.start),
+            _ => self.place.write(&self.start, start == LoginStart::Hidden),
         }
     }
 
@@ -68,19 +66,10 @@ impl LoginEntry {
     ///
     /// What the system says.
     pub fn mend(&self, start: LoginStart) -> io::Result<bool> {
-        match is_hidden(start) {
-            Some(hidden) => self.place.mend(&self.start, hidden),
-            None => Ok(false),
+        match start {
+            LoginStart::Never => Ok(false),
+            _ => self.place.mend(&self.start, start == LoginStart::Hidden),
         }
-    }
-}
-
-/// Whether the app is to start without its window; nothing when it isn't to start at all.
-fn is_hidden(start: LoginStart) -> Option<bool> {
-    match start {
-        LoginStart::Never => None,
-        LoginStart::Shown => Some(false),
-        LoginStart::Hidden => Some(true),
     }
 }
 
@@ -111,6 +100,16 @@ impl Start {
         Ok(words)
     }
 
+    /// The command line, with every word but the flags quoted by `quote`.
+    #[cfg(any(not(target_os = "macos"), test))]
+    fn command(&self, hidden: bool, quote: fn(&str) -> String) -> io::Result<String> {
+        let words = self.words(hidden)?.into_iter().map(|word| match word {
+            "--profile" | "--data-dir" | "--hidden" => word.to_owned(),
+            _ => quote(word),
+        });
+        Ok(words.collect::<Vec<_>>().join(" "))
+    }
+
     /// A name for the entry: one for all of the default profile, and one for each other.
     fn name(&self, base: &str) -> String {
         if self.profile == DEFAULT_PROFILE {
@@ -122,11 +121,9 @@ impl Start {
 }
 
 fn text(path: &Path) -> io::Result<&str> {
-    let text = path.to_str().ok_or(io::ErrorKind::InvalidInput)?;
-    if text.chars().any(char::is_control) {
-        return Err(io::ErrorKind::InvalidInput.into());
-    }
-    Ok(text)
+    path.to_str()
+        .filter(|text| !text.contains(char::is_control))
+        .ok_or(io::ErrorKind::InvalidInput.into())
 }
 
 /// Puts a text in the place of a file, so that nobody ever reads half of it.
@@ -155,24 +152,15 @@ fn remove(path: &Path) -> io::Result<()> {
 /// Where the program is: the file of an AppImage, or the path that it was started by, which
 /// stays the same when a link in it is turned to another version.
 fn program(run: Surroundings) -> Option<PathBuf> {
-    let Surroundings {
-        appimage,
-        mount,
-        started_as,
-        current,
-    } = run;
-    // Whatever an AppImage starts inherits its name, and this program may be such a child.
-    let is_mounted = match (&mount, &current) {
-        (Some(mount), Some(current)) => mount.is_absolute() && current.starts_with(mount),
-        _ => false,
-    };
-    if let (true, Some(appimage)) = (is_mounted, appimage)
-        && appimage.is_absolute()
-    {
-        return Some(appimage);
-    }
-    let as_started = started_as.filter(|path| path.is_absolute() && path.exists());
-    as_started.or(current).filter(|path| !is_translocated(path))
+    // Children of an AppImage inherit its variables, so they count only inside its mount.
+    let is_mounted = (run.mount.zip(run.current.as_ref()))
+        .is_some_and(|(mount, current)| mount.is_absolute() && current.starts_with(mount));
+    let appimage = run.appimage.filter(|path| is_mounted && path.is_absolute());
+    let as_started = run
+        .started_as
+        .filter(|path| path.is_absolute() && path.exists());
+    let path = appimage.or(as_started).or(run.current);
+    path.filter(|path| !is_translocated(path))
 }
 
 /// Whether macOS runs a program that was just downloaded from a place of its own making, which

@@ -42,7 +42,7 @@ impl DesktopEntries {
         if is_switched_off(&old) {
             return Ok(false);
         }
-        let new = with_command(&old, &command(start, hidden)?);
+        let new = with_command(&old, &start.command(hidden, quoted)?);
         replace(&path, new.as_bytes())?;
         Ok(true)
     }
@@ -52,31 +52,11 @@ impl DesktopEntries {
     }
 }
 
-fn command(start: &Start, hidden: bool) -> io::Result<String> {
-    let words = start.words(hidden)?;
-    let quoted: Vec<String> = words.into_iter().map(word).collect();
-    Ok(quoted.join(" "))
-}
-
-/// A flag needs no quotes, and everything else may need them.
-fn word(word: &str) -> String {
-    let is_flag = word.starts_with("--");
-    if is_flag
-        && word
-            .bytes()
-            .all(|byte| byte == b'-' || byte.is_ascii_lowercase())
-    {
-        word.to_owned()
-    } else {
-        quoted(word)
-    }
-}
-
 fn text(start: &Start, hidden: bool) -> io::Result<String> {
     Ok(format!(
         "[Desktop Entry]\nType=Application\nName={PRODUCT_NAME}\nExec={}\n\
          Icon={ICON_NAME}\nTerminal=false\nX-GNOME-Autostart-enabled=true\n",
-        command(start, hidden)?
+        start.command(hidden, quoted)?
     ))
 }
 
@@ -104,37 +84,22 @@ fn is_switched_off(text: &str) -> bool {
 
 /// The entry with another command; all else as it was.
 fn with_command(text: &str, command: &str) -> String {
-    let place = entry_lines(text).find(|(_, key, _)| *key == "Exec");
-    let place = place.map(|(number, _, _)| number);
-    let lines = text.lines().enumerate();
-    lines
-        .map(|(number, line)| {
-            if Some(number) == place {
-                format!("Exec={command}\n")
-            } else {
-                format!("{line}\n")
-            }
-        })
-        .collect()
+    let mut lines: Vec<String> = text.lines().map(|line| format!("{line}\n")).collect();
+    if let Some((number, ..)) = entry_lines(text).find(|(_, key, _)| *key == "Exec") {
+        lines[number] = format!("Exec={command}\n");
+    }
+    lines.concat()
 }
 
 /// One argument of `Exec`, quoted as the Desktop Entry Specification wants it.
 fn quoted(text: &str) -> String {
-    let mut quoted = String::from("\"");
-    for character in text.chars() {
-        match character {
-            // Escaped once for the argument and once more for the value of the key.
-            '\\' => quoted.push_str("\\\\\\\\"),
-            '"' | '`' | '$' => {
-                quoted.push_str("\\\\");
-                quoted.push(character);
-            }
-            '%' => quoted.push_str("%%"),
-            other => quoted.push(other),
-        }
-    }
-    quoted.push('"');
-    quoted
+    let escaped = ['\\', '"', '`', '$']
+        .iter()
+        .fold(text.to_owned(), |text, special| {
+            text.replace(*special, &format!("\\{special}"))
+        });
+    // Backslashes are escaped once more for the value of the key; `%` starts a field code.
+    format!("\"{}\"", escaped.replace('\\', r"\\").replace('%', "%%"))
 }
 
 #[cfg(test)]
@@ -231,6 +196,11 @@ mod tests {
             ),
             "{text}"
         );
+    }
+
+    #[test]
+    fn backslashes_are_escaped_for_the_argument_and_for_the_key() {
+        assert_eq!(quoted(r"a\b `c` \$"), r#""a\\\\b \\`c\\` \\\\\\$""#);
     }
 
     #[test]

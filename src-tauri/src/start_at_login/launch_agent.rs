@@ -38,7 +38,7 @@ impl<L: Launchd> Agents<L> {
     pub(super) fn write(&self, start: &Start, hidden: bool) -> io::Result<()> {
         let label = label(start);
         self.replace(start, agent(start, hidden)?)?;
-        if self.override_of(&label) == Some(State::Off) {
+        if self.is_disabled(&label) == Some(true) {
             self.launchd.enable(&label)?;
         }
         Ok(())
@@ -55,22 +55,19 @@ impl<L: Launchd> Agents<L> {
             read => Value::from_reader(io::Cursor::new(read?)).ok(),
         };
         let old = old.and_then(Value::into_dictionary);
-        let is_on = match self.override_of(&label(start)) {
-            Some(state) => state == State::On,
-            None => !old.as_ref().is_some_and(is_switched_off),
-        };
-        if !is_on {
+        let is_disabled = self.is_disabled(&label(start));
+        if is_disabled.unwrap_or_else(|| old.as_ref().is_some_and(is_switched_off)) {
             return Ok(false);
         }
-        let new = agent(start, hidden)?;
-        let arguments = new.get(ARGUMENTS).cloned();
-        match (old, arguments) {
-            (Some(mut old), Some(arguments)) => {
-                old.insert(ARGUMENTS.to_owned(), arguments);
-                self.replace(start, old)?;
-            }
-            _ => self.replace(start, new)?,
+        let mut new = agent(start, hidden)?;
+        if let Some(mut old) = old {
+            old.extend(
+                new.remove(ARGUMENTS)
+                    .map(|words| (ARGUMENTS.to_owned(), words)),
+            );
+            new = old;
         }
+        self.replace(start, new)?;
         Ok(true)
     }
 
@@ -84,10 +81,16 @@ impl<L: Launchd> Agents<L> {
         self.folder.join(label(start) + ".plist")
     }
 
-    /// What launchd can't say was never switched.
-    fn override_of(&self, label: &str) -> Option<State> {
-        let listing = self.launchd.print_disabled().unwrap_or_default();
-        override_in(&listing, label)
+    /// launchd's override, if it has one: `"label" => disabled`, or `true` on older systems.
+    fn is_disabled(&self, label: &str) -> Option<bool> {
+        let listing = self.launchd.print_disabled().ok()?;
+        let mut lines = listing.lines().filter_map(|line| line.split_once("=>"));
+        let (_, state) = lines.find(|(name, _)| name.trim() == format!("\"{label}\""))?;
+        match state.trim() {
+            "disabled" | "true" => Some(true),
+            "enabled" | "false" => Some(false),
+            _ => None,
+        }
     }
 }
 
@@ -112,26 +115,6 @@ fn agent(start: &Start, hidden: bool) -> io::Result<Dictionary> {
 fn is_switched_off(agent: &Dictionary) -> bool {
     let flag = |key: &str| agent.get(key).and_then(Value::as_boolean);
     flag("Disabled") == Some(true) || flag("RunAtLoad") == Some(false)
-}
-
-/// What somebody has switched an agent to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
-    On,
-    Off,
-}
-
-/// Reads the line of a label: `"label" => disabled`, which older systems write as `true`.
-fn override_in(listing: &str, label: &str) -> Option<State> {
-    listing.lines().find_map(|line| {
-        let (name, state) = line.split_once("=>")?;
-        let name = name.trim().strip_prefix('"')?.strip_suffix('"')?;
-        match (name == label, state.trim()) {
-            (true, "disabled" | "true") => Some(State::Off),
-            (true, "enabled" | "false") => Some(State::On),
-            _ => None,
-        }
-    })
 }
 
 /// launchctl(1), which is a part of macOS.

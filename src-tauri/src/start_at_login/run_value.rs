@@ -53,8 +53,8 @@ impl<R: Registry> Values<R> {
 
     pub(super) fn mend(&self, start: &Start, hidden: bool) -> io::Result<bool> {
         let (name, command) = (name(start), command(start, hidden)?);
-        let approved = self.registry.bytes(APPROVED, &name)?;
-        if approved.is_some_and(|record| is_switched_off(&record)) {
+        let record = self.registry.bytes(APPROVED, &name)?.unwrap_or_default();
+        if record.first().is_some_and(|state| state % 2 == 1) {
             return Ok(false);
         }
         if self.registry.text(RUN, &name)?.as_ref() != Some(&command) {
@@ -69,32 +69,13 @@ fn name(start: &Start) -> String {
     start.name(PRODUCT_NAME)
 }
 
-fn is_switched_off(record: &[u8]) -> bool {
-    record.first().is_some_and(|state| state % 2 == 1)
-}
-
 fn command(start: &Start, hidden: bool) -> io::Result<String> {
-    let words = start.words(hidden)?;
-    let quoted: Vec<String> = words.into_iter().map(word).collect();
-    let command = quoted.join(" ");
+    let command = start.command(hidden, quoted)?;
     // A longer one is kept and never started.
     if command.encode_utf16().count() > COMMAND_UNITS_MAX {
         return Err(io::ErrorKind::InvalidInput.into());
     }
     Ok(command)
-}
-
-fn word(word: &str) -> String {
-    let is_flag = word.starts_with("--");
-    if is_flag
-        && word
-            .bytes()
-            .all(|byte| byte == b'-' || byte.is_ascii_lowercase())
-    {
-        word.to_owned()
-    } else {
-        quoted(word)
-    }
 }
 
 /// One argument in quotes. Backslashes mean themselves, but for those before a quote: two of
