@@ -12,7 +12,14 @@ use super::setup::check_path;
 
 /// Prints the completion script for a shell.
 pub(crate) fn print_completions(shell: Shell) -> Result<(), Explanation> {
-    print(completions(Arguments::command(), shell).trim_end())
+    // For bash, clap_complete 4.6 spells the hyphen in the program's name in two ways, so that
+    // nothing completes after a subcommand.
+    let script = completions(Arguments::command(), shell);
+    print(
+        script
+            .replace("sealpost__subcmd__relay", "sealpost__relay")
+            .trim_end(),
+    )
 }
 
 /// Writes the man pages into a directory.

@@ -104,3 +104,20 @@ fn completions_and_man_pages_cover_the_subcommands() {
     let error = fail(relay(["man", "man/man1/sealpost-relay.1"]));
     assert!(error.contains("could not be written"), "{error}");
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn bash_completes_the_flags_of_a_subcommand() {
+    let folder = tempfile::tempdir().unwrap();
+    let script = command(folder.path())
+        .args(["completions", "bash"])
+        .output();
+    let script = succeed(script.unwrap())
+        + "COMP_WORDS=(sealpost-relay run --da) COMP_CWORD=2
+           _sealpost__relay sealpost-relay --da run
+           echo \"${COMPREPLY[*]}\"";
+    let bash = std::process::Command::new("bash")
+        .args(["-c", &script])
+        .output();
+    assert_eq!(succeed(bash.unwrap()), "--data-dir\n");
+}
