@@ -139,15 +139,13 @@ impl Relay {
         let listeners = Listeners::open(&config)?;
         let ports = listeners.ports()?;
         let public_key = key.public();
-        let store = open_store(&config).await?;
+        let store = Arc::new(open_store(&config).await?);
         let (commits, ended) = (store.metrics(), store.ended());
-        let store = Arc::new(store);
         let mailbox_store: Arc<dyn MailboxStore> = Arc::<SqliteStore>::clone(&store);
         let mailboxes = Mailboxes::new(mailbox_store, Arc::clone(&clock), config.mailboxes);
         let wormholes = Wormholes::new(Arc::clone(&store), Arc::clone(&clock));
         let store: Arc<dyn InboxStore> = store;
         let web_metrics = Arc::<WebMetrics>::default();
-        let started_at_ms = clock.now_ms();
         let door = NativeDoor::new(key, Arc::clone(&store), Arc::clone(&clock), config.sessions);
         let stop = CancellationToken::new();
         let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
@@ -162,7 +160,7 @@ impl Relay {
                 web: Arc::clone(&web_metrics),
                 commits,
                 store_path: config.store_path,
-                started_at_ms,
+                started_at_ms: clock.now_ms(),
             };
             let health = Health {
                 store: Arc::clone(&store),
@@ -174,9 +172,10 @@ impl Relay {
         }
         let is_tls = config.web.as_ref().is_some_and(|web| web.tls.is_some());
         let doors = (mailboxes.clone(), wormholes.clone());
-        let web = listeners.web.map(|port| OpenWeb {
-            door: OpenDoor::serve(port, doors, Arc::clone(&clock), Arc::clone(&web_metrics)),
-            is_tls,
+        let web = listeners.web.map(|port| {
+            let (clock, metrics) = (Arc::clone(&clock), Arc::clone(&web_metrics));
+            let door = OpenDoor::serve(port, doors, clock, metrics);
+            OpenWeb { door, is_tls }
         });
         door.serve(SessionKind::Receive, listeners.receive);
         door.serve(SessionKind::Push, listeners.push);
