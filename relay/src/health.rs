@@ -196,7 +196,7 @@ mod tests {
 
     use crate::clock::SystemClock;
     use crate::config::everywhere;
-    use crate::doors::native::NativeDoor;
+    use crate::endpoints::native::NativeEndpoint;
     use crate::in_process::Mailboxes;
     use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
     use crate::listener::{Port, listen, number_of};
@@ -219,9 +219,10 @@ mod tests {
         let store: Arc<dyn InboxStore> = store;
         let key = NoiseSecret::from_bytes([1; 32]);
         let clock = Arc::new(SystemClock);
-        let door = NativeDoor::new(key, Arc::clone(&store), clock, SessionLimits::default());
+        let endpoint =
+            NativeEndpoint::new(key, Arc::clone(&store), clock, SessionLimits::default());
         let metrics = metrics::Source {
-            door,
+            endpoint,
             store: Arc::clone(&store),
             mailboxes,
             wormholes: Box::new(Default::default),

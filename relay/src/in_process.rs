@@ -1,4 +1,4 @@
-//! Mailboxes of links, for doors and for the relay's own process.
+//! Mailboxes of links, for endpoints and for the relay's own process.
 //!
 //! Owns: the moment of each request, the bound on Envelopes that are queued for a commit, and
 //! who may make a mailbox. Works whether a web port is open or not.

@@ -4,15 +4,15 @@
 //! [`Relay`] is started with a [`Config`], a key (see [`key_file`]) and a [`Clock`], and runs
 //! on the tokio runtime it was started on.
 //!
-//! Where to read on: `doors::native` for sessions, `doors::web` and `doors::link` for phones,
-//! [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `limits` for
-//! who may use how much.
+//! Where to read on: `endpoints::native` for sessions, `endpoints::web` and `endpoints::link` for
+//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `limits`
+//! for who may use how much.
 
 mod announcer;
 mod clock;
 pub mod command_line;
 mod config;
-mod doors;
+mod endpoints;
 mod folder;
 mod health;
 mod in_process;
@@ -35,11 +35,11 @@ pub use config::{
     Claims, Config, ConfigError, DurationError, Hosts, Place, Reason, Settings, SuppliedKey,
     TlsFiles, WebConfig, WormholeConfig, effective_toml, everywhere, parse_duration,
 };
-pub use doors::link::{
+pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,
 };
-pub use doors::web::{Authority, CertificateError, check_certificate};
+pub use endpoints::web::{Authority, CertificateError, check_certificate};
 pub use in_process::Mailboxes;
 pub use limits::{
     BLOB_OVERHEAD_BYTES, MailboxLimits, PushRate, PushRates, Rate, Rates, SessionLimits,

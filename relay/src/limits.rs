@@ -2,8 +2,8 @@
 //!
 //! Owns: every number that bounds use (specification 0.3 and 2.8, and 4.11 of
 //! "paired-mailbox/1"), and ([`rates`]) the token buckets. Never does: read a clock, lock, or
-//! keep an address longer than its bucket takes to fill. In the native door everything is keyed
-//! on the recipient, the device key or a global count; only the web door's is on addresses
+//! keep an address longer than its bucket takes to fill. In the native endpoint everything is keyed
+//! on the recipient, the device key or a global count; only the web endpoint's is on addresses
 //! (amendment 14).
 
 mod rates;

@@ -137,7 +137,7 @@ impl Acceptor {
         self.accept_with_address().await.0
     }
 
-    /// The same, with the address of the peer: the web door keeps rates on it, in memory.
+    /// The same, with the address of the peer: the web endpoint keeps rates on it, in memory.
     pub(crate) async fn accept_with_address(&mut self) -> (TcpStream, IpAddr) {
         loop {
             match self.listener.accept().await {

@@ -1,6 +1,6 @@
 //! What a relay counts: whole numbers over everybody, never over one.
 //!
-//! Owns: the counters of the doors and of the store, and ([`page`]) their text for Prometheus.
+//! Owns: the counters of the endpoints and of the store, and ([`page`]) their text for Prometheus.
 //! Never does: hold a key, an address, an id or a time of one client; every label is a word of
 //! this file. [`crate::Relay::numbers`] reads the same counters.
 //!
@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use sealpost_protocol::frame::{Frame, Refusal};
 
-use crate::doors::native::SessionKind;
+use crate::endpoints::native::SessionKind;
 
 pub(crate) use page::{CONTENT_TYPE, Source};
 pub(crate) use web::WebMetrics;
@@ -104,9 +104,9 @@ struct PortMetrics {
     sessions: Counter,
 }
 
-/// What the native door counts.
+/// What the native endpoint counts.
 #[derive(Debug, Default)]
-pub(crate) struct DoorMetrics {
+pub(crate) struct EndpointMetrics {
     push_port: PortMetrics,
     receive_port: PortMetrics,
     pushes: [Counter; PushResult::WORDS.len()],
@@ -116,7 +116,7 @@ pub(crate) struct DoorMetrics {
     pub(crate) delivery_acks: Counter,
 }
 
-impl DoorMetrics {
+impl EndpointMetrics {
     fn port(&self, kind: SessionKind) -> &PortMetrics {
         match kind {
             SessionKind::Push => &self.push_port,

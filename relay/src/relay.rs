@@ -19,9 +19,9 @@ use tokio_util::sync::CancellationToken;
 use crate::announcer::{AnnounceError, Announcer};
 use crate::clock::Clock;
 use crate::config::{Config, WebConfig};
-use crate::doors::native::{NativeDoor, SessionKind};
-use crate::doors::web::{OpenDoor, WebPort};
-use crate::doors::wormhole::Wormholes;
+use crate::endpoints::native::{NativeEndpoint, SessionKind};
+use crate::endpoints::web::{OpenEndpoint, WebPort};
+use crate::endpoints::wormhole::Wormholes;
 use crate::health::{self, Health};
 use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
@@ -37,7 +37,7 @@ pub struct Relay {
     public_key: NoisePublic,
     ports: Ports,
     drain: Duration,
-    door: Arc<NativeDoor>,
+    endpoint: Arc<NativeEndpoint>,
     store: Arc<dyn InboxStore>,
     mailboxes: Mailboxes,
     wormholes: Wormholes,
@@ -55,7 +55,7 @@ pub struct Relay {
 
 /// The web port while it is open.
 struct OpenWeb {
-    door: OpenDoor,
+    endpoint: OpenEndpoint,
     is_tls: bool,
 }
 
@@ -146,14 +146,15 @@ impl Relay {
         let wormholes = Wormholes::new(Arc::clone(&store), Arc::clone(&clock));
         let store: Arc<dyn InboxStore> = store;
         let web_metrics = Arc::<WebMetrics>::default();
-        let door = NativeDoor::new(key, Arc::clone(&store), Arc::clone(&clock), config.sessions);
+        let endpoint =
+            NativeEndpoint::new(key, Arc::clone(&store), Arc::clone(&clock), config.sessions);
         let stop = CancellationToken::new();
         let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
-        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &door);
+        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &endpoint);
         if let Some(listener) = listeners.health {
             let stopped = stop.clone().cancelled_owned();
             let source = Source {
-                door: Arc::clone(&door),
+                endpoint: Arc::clone(&endpoint),
                 store: Arc::clone(&store),
                 mailboxes: mailboxes.clone(),
                 wormholes: wormholes.counter(),
@@ -171,20 +172,20 @@ impl Relay {
             tasks.push(tokio::spawn(serving));
         }
         let is_tls = config.web.as_ref().is_some_and(|web| web.tls.is_some());
-        let doors = (mailboxes.clone(), wormholes.clone());
+        let endpoints = (mailboxes.clone(), wormholes.clone());
         let web = listeners.web.map(|port| {
             let (clock, metrics) = (Arc::clone(&clock), Arc::clone(&web_metrics));
-            let door = OpenDoor::serve(port, doors, clock, metrics);
-            OpenWeb { door, is_tls }
+            let endpoint = OpenEndpoint::serve(port, endpoints, clock, metrics);
+            OpenWeb { endpoint, is_tls }
         });
-        door.serve(SessionKind::Receive, listeners.receive);
-        door.serve(SessionKind::Push, listeners.push);
+        endpoint.serve(SessionKind::Receive, listeners.receive);
+        endpoint.serve(SessionKind::Push, listeners.push);
         tracing::info!("relay started");
         let relay = Self {
             public_key,
             ports,
             drain: config.shutdown_drain,
-            door,
+            endpoint,
             store,
             mailboxes,
             wormholes,
@@ -213,7 +214,7 @@ impl Relay {
 
     /// The ports it listens on.
     pub fn ports(&self) -> Ports {
-        let web = self.web().as_ref().map(|web| web.door.port());
+        let web = self.web().as_ref().map(|web| web.endpoint.port());
         Ports { web, ..self.ports }
     }
 
@@ -235,7 +236,7 @@ impl Relay {
             return Err(StartError::WebOpen);
         }
         let opened = self.serve_web(config, WebPort::open)?;
-        let port = opened.door.port();
+        let port = opened.endpoint.port();
         *web = Some(opened);
         drop(web);
         self.announce_ports();
@@ -251,9 +252,9 @@ impl Relay {
     /// Why it can't be opened, or [`StartError::WebOpen`] if it is open already.
     pub fn open_wormhole_port(&self, config: WebConfig) -> Result<u16, StartError> {
         let opened = self.serve_web(config, WebPort::open_for_wormholes)?;
-        let port = opened.door.port();
+        let port = opened.endpoint.port();
         if let Err(second) = self.wormhole_port.set(opened) {
-            second.door.cancel();
+            second.endpoint.cancel();
             return Err(StartError::WebOpen);
         }
         self.announce_ports();
@@ -262,7 +263,7 @@ impl Relay {
 
     /// The port that [`Self::open_wormhole_port`] opened.
     pub fn wormhole_port(&self) -> Option<u16> {
-        self.wormhole_port.get().map(|web| web.door.port())
+        self.wormhole_port.get().map(|web| web.endpoint.port())
     }
 
     fn serve_web(
@@ -273,10 +274,10 @@ impl Relay {
         let is_tls = config.tls.is_some();
         let port =
             open(config).inspect_err(|error| tracing::warn!(%error, "web port not opened"))?;
-        let doors = (self.mailboxes.clone(), self.wormholes.clone());
+        let endpoints = (self.mailboxes.clone(), self.wormholes.clone());
         let (clock, metrics) = (Arc::clone(&self.clock), Arc::clone(&self.web_metrics));
-        let door = OpenDoor::serve(port, doors, clock, metrics);
-        Ok(OpenWeb { door, is_tls })
+        let endpoint = OpenEndpoint::serve(port, endpoints, clock, metrics);
+        Ok(OpenWeb { endpoint, is_tls })
     }
 
     /// Closes the web port; nothing happens if it isn't open. Requests in progress are
@@ -285,7 +286,7 @@ impl Relay {
         let open = self.web().take();
         if let Some(open) = open {
             self.announce_ports();
-            open.door.close().await;
+            open.endpoint.close().await;
             tracing::info!("web port closed");
         }
     }
@@ -351,7 +352,7 @@ impl Relay {
         AnnouncedPorts {
             receive: self.ports.receive,
             push: self.ports.push,
-            web: plain.map(|web| web.door.port()),
+            web: plain.map(|web| web.endpoint.port()),
         }
     }
 
@@ -372,8 +373,8 @@ impl Relay {
         let (mailboxes, watches) = self.mailboxes.sums();
         let (wormholes, wormhole_openings) = self.wormholes.sums();
         Numbers {
-            connections: self.door.connections(),
-            receive_sessions: self.door.receive_sessions(),
+            connections: self.endpoint.connections(),
+            receive_sessions: self.endpoint.receive_sessions(),
             blobs: sums.blobs,
             bytes: sums.bytes,
             inboxes: sums.inboxes,
@@ -414,9 +415,9 @@ impl Relay {
         self.mailboxes.end_watches();
         self.close_web().await;
         if let Some(open) = self.wormhole_port.take() {
-            open.door.close().await;
+            open.endpoint.close().await;
         }
-        self.door.stop(self.drain).await;
+        self.endpoint.stop(self.drain).await;
         for task in self.tasks.drain(..) {
             task.abort();
             let _ = task.await;
@@ -431,9 +432,9 @@ impl Relay {
 impl Drop for Relay {
     fn drop(&mut self) {
         self.stop.cancel();
-        self.door.cancel();
+        self.endpoint.cancel();
         for web in self.web().iter().chain(self.wormhole_port.get()) {
-            web.door.cancel();
+            web.endpoint.cancel();
         }
     }
 }
@@ -499,11 +500,11 @@ fn spawn_upkeep(
     stop: &CancellationToken,
     (store, mailboxes, clock): (Arc<dyn InboxStore>, Mailboxes, Arc<dyn Clock>),
     reap_interval: Duration,
-    door: &Arc<NativeDoor>,
+    endpoint: &Arc<NativeEndpoint>,
 ) -> Vec<JoinHandle<()>> {
     vec![
         spawn_until(stop, reap(store, mailboxes, clock, reap_interval)),
-        spawn_until(stop, sweep(Arc::clone(door))),
+        spawn_until(stop, sweep(Arc::clone(endpoint))),
     ]
 }
 
@@ -533,10 +534,10 @@ async fn reap(
     }
 }
 
-async fn sweep(door: Arc<NativeDoor>) {
+async fn sweep(endpoint: Arc<NativeEndpoint>) {
     loop {
         tokio::time::sleep(SWEEP_INTERVAL).await;
-        door.sweep();
+        endpoint.sweep();
     }
 }
 

@@ -3,7 +3,7 @@
 use std::io;
 
 use crate::config::ConfigError;
-use crate::doors::web::CertificateError;
+use crate::endpoints::web::CertificateError;
 use crate::listener::Port;
 use crate::store::StoreOpenError;
 

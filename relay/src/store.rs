@@ -1,6 +1,6 @@
 //! The relay's store: inboxes of blobs that wait for their devices.
 //!
-//! Owns: what a door may ask of a store ([`InboxStore`], [`MailboxStore`]) and the two
+//! Owns: what an endpoint may ask of a store ([`InboxStore`], [`MailboxStore`]) and the two
 //! implementations, [`SqliteStore`] and, for tests and simulations, [`MemoryStore`]; both pass
 //! the suites in `conformance` and `mailbox_conformance`. Never does: look into an Envelope,
 //! know which device pushed, or remember a deleted blob.
@@ -64,7 +64,7 @@ pub use wormhole_table::WormholeSums;
 pub(crate) use wormholes::{Live, Visitor};
 pub use writer::WriterPace;
 
-/// What the native door needs of a store. Every method may be called from any thread, and
+/// What the native endpoint needs of a store. Every method may be called from any thread, and
 /// none of them waits for the disk but in the future that it returns.
 pub trait InboxStore: Send + Sync + 'static {
     /// Queues an Envelope for `recipient`. The ticket tells when it is durable; the room is
@@ -115,7 +115,7 @@ pub trait InboxStore: Send + Sync + 'static {
     fn close(&self) -> StoreFuture<'_, ()>;
 }
 
-/// What the door of links needs of a store. Changes are answered after their commit; the rules
+/// What the endpoint of links needs of a store. Changes are answered after their commit; the rules
 /// are those of [`crate::mailbox`].
 pub trait MailboxStore: Send + Sync + 'static {
     /// What is known of all mailboxes without asking a disk.

@@ -76,7 +76,7 @@ fn relay_values(config: &Config, key_path: &Path) -> Vec<(&'static str, String)>
     ]
 }
 
-/// Of a door that isn't opened, what it would be by default.
+/// Of an endpoint that isn't opened, what it would be by default.
 fn web_values(config: &Config) -> Vec<(&'static str, String)> {
     let closed = WebConfig::server(config.listen_push);
     let (web, mailboxes) = (config.web.as_ref().unwrap_or(&closed), &config.mailboxes);
@@ -125,7 +125,7 @@ fn web_values(config: &Config) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Of a door that there isn't, what it would be by default.
+/// Of an endpoint that there isn't, what it would be by default.
 fn wormhole_values(config: &Config) -> Vec<(&'static str, String)> {
     let set = config.web.as_ref().map(|web| &web.wormhole);
     let default = WormholeConfig::default();

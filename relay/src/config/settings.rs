@@ -336,8 +336,8 @@ const SETTINGS: &[Setting] = &[
 
 /// Every setting.
 fn all() -> impl Iterator<Item = &'static Setting> {
-    let doors = web::SETTINGS.iter().chain(wormhole::SETTINGS);
-    SETTINGS.iter().chain(doors)
+    let endpoints = web::SETTINGS.iter().chain(wormhole::SETTINGS);
+    SETTINGS.iter().chain(endpoints)
 }
 
 /// The key, where there is one, and the variable of every setting.

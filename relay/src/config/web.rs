@@ -1,4 +1,4 @@
-//! How the web door is set up.
+//! How the web endpoint is set up.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -8,7 +8,7 @@ use super::WormholeConfig;
 use super::{CONNECTIONS, ConfigError, Place, Reason, check_deadline, check_range};
 use crate::limits::{Rate, WebLimits};
 
-/// Everything the web door needs to know. See [`crate::Relay::open_web`].
+/// Everything the web endpoint needs to know. See [`crate::Relay::open_web`].
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct WebConfig {
     /// Where phones and browsers arrive. Port 0 takes a free one.
@@ -23,7 +23,7 @@ pub struct WebConfig {
     pub tls: Option<TlsFiles>,
     /// Whether the phone's page is served.
     pub page: bool,
-    /// How the wormhole door is set up, if there is one.
+    /// How the wormhole endpoint is set up, if there is one.
     pub wormhole: Option<WormholeConfig>,
     /// Whether a proxy in front of it tells the addresses of clients (`X-Forwarded-For`).
     pub behind_proxy: bool,
@@ -32,7 +32,7 @@ pub struct WebConfig {
 }
 
 impl WebConfig {
-    /// The door of a server: anybody may make a mailbox, and no page without TLS.
+    /// The endpoint of a server: anybody may make a mailbox, and no page without TLS.
     pub fn server(listen: SocketAddr) -> Self {
         Self {
             listen,
@@ -47,7 +47,7 @@ impl WebConfig {
         }
     }
 
-    /// The door of a relay inside an app, for its owner's phones: only the app makes mailboxes,
+    /// The endpoint of a relay inside an app, for its owner's phones: only the app makes mailboxes,
     /// and only this computer's own addresses and `names` are answered.
     pub fn bundled(listen: SocketAddr, names: Vec<String>) -> Self {
         Self {
@@ -61,7 +61,7 @@ impl WebConfig {
 }
 
 impl WebConfig {
-    /// Checks what would keep the door from working.
+    /// Checks what would keep the endpoint from working.
     pub(crate) fn check(&self) -> Result<(), ConfigError> {
         let invalid = |setting, reason| ConfigError::Invalid {
             place: Place::Code,

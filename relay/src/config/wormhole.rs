@@ -1,9 +1,9 @@
-//! How the wormhole door is set up.
+//! How the wormhole endpoint is set up.
 
 use crate::limits::{WormholeLimits, WormholeRates, WormholeTimes};
 use crate::wormhole::{Rules, Welcome};
 
-/// Everything the wormhole door needs to know.
+/// Everything the wormhole endpoint needs to know.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct WormholeConfig {
     /// How mailboxes live, what they may hold, and whether their use is recorded.
@@ -39,7 +39,7 @@ impl Default for WormholeConfig {
 }
 
 impl WormholeConfig {
-    /// The door of a relay inside an app.
+    /// The endpoint of a relay inside an app.
     pub fn bundled() -> Self {
         Self {
             rules: Rules {

@@ -1,4 +1,4 @@
-//! What the web door lets an address, a direction and everybody do (specification 4.11 of
+//! What the web endpoint lets an address, a direction and everybody do (specification 4.11 of
 //! "paired-mailbox/1").
 
 use std::net::IpAddr;
@@ -32,7 +32,7 @@ impl MailboxLimits {
     };
 }
 
-/// Bounds of the web door.
+/// Bounds of the web endpoint.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct WebLimits {
     /// Concurrent connections.
@@ -84,7 +84,7 @@ impl Default for WebLimits {
     }
 }
 
-/// What stands for an address in the door's memory. Whoever has one IPv6 address has the
+/// What stands for an address in the endpoint's memory. Whoever has one IPv6 address has the
 /// 2^64 beside it, too.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct AddressKey(u64, bool);

@@ -34,7 +34,8 @@ impl WormholeLimits {
     pub(crate) const BUNDLED_MAILBOXES_MAX: u64 = 1_000;
 }
 
-/// What one address gets of the door. Whoever tries many nameplates spends other people's codes.
+/// What one address gets of the endpoint. Whoever tries many nameplates spends other people's
+/// codes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct WormholeRates {
     /// Connections that it opens.

@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use super::web::STATUSES;
 use super::{
-    Counter, DoorMetrics, EndingKind, Histogram, PortMetrics, PushResult, StoreMetrics, WebMetrics,
+    Counter, EndingKind, EndpointMetrics, Histogram, PortMetrics, PushResult, StoreMetrics,
+    WebMetrics,
 };
-use crate::doors::native::NativeDoor;
+use crate::endpoints::native::NativeEndpoint;
 use crate::in_process::Mailboxes;
 use crate::store::{InboxStore, WormholeSums};
 
@@ -19,7 +20,7 @@ pub(crate) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8"
 
 /// Where the numbers of a page come from.
 pub(crate) struct Source {
-    pub(crate) door: Arc<NativeDoor>,
+    pub(crate) endpoint: Arc<NativeEndpoint>,
     pub(crate) store: Arc<dyn InboxStore>,
     pub(crate) mailboxes: Mailboxes,
     /// What wormhole mailboxes hold, and how many connections have one open.
@@ -36,8 +37,8 @@ impl Source {
     pub(crate) fn page(&self) -> String {
         let mut page = Page::default();
         page.process(self.started_at_ms);
-        page.door(self.door.metrics());
-        page.sessions_open(self.door.receive_sessions());
+        page.endpoint(self.endpoint.metrics());
+        page.sessions_open(self.endpoint.receive_sessions());
         page.waiting(self.store.as_ref());
         page.web(&self.web);
         page.mailboxes(&self.mailboxes);
@@ -64,8 +65,11 @@ impl Page {
         self.sample("start_time_seconds", &[], decimal(started_at_ms, 3));
     }
 
-    fn door(&mut self, door: &DoorMetrics) {
-        let ports = [("push", &door.push_port), ("receive", &door.receive_port)];
+    fn endpoint(&mut self, endpoint: &EndpointMetrics) {
+        let ports = [
+            ("push", &endpoint.push_port),
+            ("receive", &endpoint.receive_port),
+        ];
         self.ports(ports);
         self.family(
             "sessions_total",
@@ -80,18 +84,18 @@ impl Page {
             "counter",
             "Pushes, by what they were answered with.",
         );
-        for (word, count) in PushResult::WORDS.iter().zip(&door.pushes) {
+        for (word, count) in PushResult::WORDS.iter().zip(&endpoint.pushes) {
             self.sample("pushes_total", &[("result", word)], count.get());
         }
         self.counter(
             "deliveries_total",
             "Blobs written to devices.",
-            &door.deliveries,
+            &endpoint.deliveries,
         );
         self.counter(
             "delivery_acks_total",
             "Acknowledgements of deliveries that devices sent.",
-            &door.delivery_acks,
+            &endpoint.delivery_acks,
         );
     }
 

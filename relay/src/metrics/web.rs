@@ -1,4 +1,4 @@
-//! What the web door counts.
+//! What the web endpoint counts.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 
 use super::Counter;
 
-/// The statuses that the door answers with; everything else counts as the last.
+/// The statuses that the endpoint answers with; everything else counts as the last.
 pub(super) const STATUSES: [u16; 16] = [
     101, 200, 201, 204, 400, 401, 403, 404, 405, 409, 413, 421, 429, 503, 507, 500,
 ];

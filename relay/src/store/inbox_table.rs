@@ -30,7 +30,7 @@ pub(super) struct Put {
     pub(super) answer: PutAnswer,
 }
 
-/// The writes of the native door that share one transaction.
+/// The writes of the native endpoint that share one transaction.
 #[derive(Default)]
 pub(super) struct InboxBatch {
     pub(super) puts: Vec<Put>,

@@ -172,15 +172,15 @@ impl Inboxes {
     fn has_room_for(&self, charge: u64) -> bool {
         let blobs = self.blobs.saturating_add(self.reserved_blobs);
         let bytes = self.bytes.saturating_add(self.reserved_bytes);
-        let charges = [self.doors_charge(), charge];
+        let charges = [self.endpoints_charge(), charge];
         let total = charges
             .into_iter()
             .fold(charged_bytes(blobs, bytes), u64::saturating_add);
         total <= self.limits.total_bytes_max
     }
 
-    /// What the other doors' mailboxes hold.
-    fn doors_charge(&self) -> u64 {
+    /// What the other endpoints' mailboxes hold.
+    fn endpoints_charge(&self) -> u64 {
         self.mailbox_charge.saturating_add(self.wormhole_charge)
     }
 
@@ -222,7 +222,7 @@ impl Inboxes {
         );
         let is_new = !inbox.is_some_and(Inbox::is_filled);
         let is_watched = inbox.is_some_and(Inbox::is_watched);
-        let charged = charged.saturating_add(self.doors_charge());
+        let charged = charged.saturating_add(self.endpoints_charge());
         if charged > self.limits.total_bytes_max_for(is_watched)
             || (is_new && self.filled >= self.limits.inboxes_max_for(is_watched))
         {
@@ -440,7 +440,7 @@ impl Inbox {
     }
 }
 
-/// The inboxes as doors, reaper and writer share them.
+/// The inboxes as endpoints, reaper and writer share them.
 #[derive(Clone)]
 pub(super) struct SharedInboxes(Arc<Mutex<Inboxes>>);
 

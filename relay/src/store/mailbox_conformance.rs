@@ -474,7 +474,7 @@ async fn sweeping_removes_what_is_over_and_nothing_else(store: Store) {
     assert_eq!(store.mailbox_sums().0, sums(1, 0));
 }
 
-/// One bound for all doors (amendment 6).
+/// One bound for all endpoints (amendment 6).
 async fn envelopes_count_against_the_bytes_of_the_whole_relay(store: Store) {
     let store = claimed(store).await;
     let large = |sequence| (sequence, Bytes::from(vec![7; 60_000]));

@@ -251,7 +251,7 @@ impl MailboxTable {
         Ok(Self { index })
     }
 
-    /// What doors may know of them.
+    /// What endpoints may know of them.
     pub(super) fn shared(&self) -> SharedMailboxes {
         SharedMailboxes::new(self.index.clone())
     }

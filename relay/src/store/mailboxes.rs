@@ -1,6 +1,6 @@
 //! All mailboxes in memory without their Envelopes, and who watches them.
 //!
-//! Owns: what doors may know without asking the disk, and the news for watches. It mirrors the
+//! Owns: what endpoints may know without asking the disk, and the news for watches. It mirrors the
 //! database and is changed only after the commit; [`super::mailbox_table`] holds what the next
 //! commit will say.
 //!
@@ -113,7 +113,7 @@ struct Shared {
     is_closed: bool,
 }
 
-/// The mailboxes as doors, sweeper and writer share them.
+/// The mailboxes as endpoints, sweeper and writer share them.
 #[derive(Clone)]
 pub struct SharedMailboxes(Arc<Mutex<Shared>>);
 

@@ -41,7 +41,7 @@ CREATE TABLE envelopes (
 ) STRICT;
 ";
 
-/// To version 3: mailboxes of the wormhole door. `mailbox_message_acks.side` is the author of
+/// To version 3: mailboxes of the wormhole endpoint. `mailbox_message_acks.side` is the author of
 /// the messages that were acknowledged.
 const WORMHOLES: &str = "
 CREATE TABLE wormhole_mailboxes (
@@ -121,7 +121,7 @@ CREATE TABLE wormhole_usage_clients (
 ) STRICT;
 ";
 
-/// To version 4: how the wormhole door stands, where records of its use are kept; one row.
+/// To version 4: how the wormhole endpoint stands, where records of its use are kept; one row.
 const WORMHOLE_CURRENT: &str = "
 CREATE TABLE wormhole_usage_current (
     id INTEGER PRIMARY KEY CHECK (id = 1),

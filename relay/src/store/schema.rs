@@ -8,10 +8,10 @@
 //! - `mailboxes`, `directions`, `envelopes`: the mailboxes of links, with the last sequence of
 //!   each direction and what is stored in it. The hash beside an Envelope spares reading all of
 //!   them at a start;
-//! - `wormhole_…` and `mailbox_message_acks`: nameplates and mailboxes of the wormhole door, and
-//!   records of their use where an operator wants them.
+//! - `wormhole_…` and `mailbox_message_acks`: nameplates and mailboxes of the wormhole endpoint,
+//!   and records of their use where an operator wants them.
 //!
-//! A later door adds tables of its own here and a step to `migration`.
+//! A later endpoint adds tables of its own here and a step to `migration`.
 //!
 //! Invariants:
 //! - a file of a newer version is left byte for byte as it is;

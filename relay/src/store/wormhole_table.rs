@@ -34,7 +34,7 @@ pub(super) enum WormholeOrder {
     },
     /// Is waited for; the answer is whether there may be more to prune.
     Prune {
-        /// When the door opened, in Unix milliseconds.
+        /// When the endpoint opened, in Unix milliseconds.
         started_ms: u64,
         answer: oneshot::Sender<Result<bool, StoreError>>,
     },

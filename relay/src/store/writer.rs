@@ -7,7 +7,7 @@
 //!
 //! Never does: answer before the commit, read for a session, wait for a session.
 //!
-//! A later door adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`];
+//! A later endpoint adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`];
 //! the thread, the batching and the failure handling stay as they are.
 
 use std::sync::Arc;
@@ -65,7 +65,7 @@ impl Default for WriterPace {
     }
 }
 
-/// One change, of whichever door.
+/// One change, of whichever endpoint.
 pub(super) enum Write {
     /// Stores a blob, and is waited for.
     Put(Put),

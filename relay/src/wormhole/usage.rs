@@ -94,7 +94,7 @@ pub enum Usage {
     },
     /// How the relay stands. The last one counts.
     Current {
-        /// When its door opened, in Unix milliseconds.
+        /// When its endpoint opened, in Unix milliseconds.
         started_ms: u64,
         /// When this was so.
         at_ms: u64,

@@ -1,4 +1,4 @@
-//! The settings of the web door.
+//! The settings of the web endpoint.
 
 use super::{Reason, Setting, Settings, address, deadline, number_in, path, setting, size, switch};
 use crate::config::web::{CREATIONS_PERIOD, MINUTE, RATE};
@@ -16,12 +16,12 @@ enum Page {
     Off,
 }
 
-/// The web door as it has been set so far. Whether there is one is decided at the end: its
+/// The web endpoint as it has been set so far. Whether there is one is decided at the end: its
 /// settings may come before its port.
 #[derive(Debug)]
 pub(super) struct WebDraft {
     is_on: bool,
-    /// Whether it has the wormhole door.
+    /// Whether it has the wormhole endpoint.
     pub(super) has_wormhole: bool,
     config: WebConfig,
     page: Page,
@@ -43,7 +43,7 @@ impl Default for WebDraft {
 }
 
 impl WebDraft {
-    /// The door, if it is to be opened.
+    /// The endpoint, if it is to be opened.
     pub(super) fn config(&self) -> Option<WebConfig> {
         let tls = match (&self.cert, &self.key) {
             (None, None) => None,
@@ -65,7 +65,7 @@ impl WebDraft {
         })
     }
 
-    /// The wormhole door, whether there is one or not.
+    /// The wormhole endpoint, whether there is one or not.
     pub(super) fn wormhole(&mut self) -> &mut WormholeConfig {
         self.config.wormhole.get_or_insert_default()
     }
@@ -118,7 +118,7 @@ fn set_hosts(to: &mut Settings, text: &str) -> Result<(), Reason> {
     let listed = names(text, "any");
     if listed
         .iter()
-        .any(|name| crate::doors::web::Authority::parse(name).is_none())
+        .any(|name| crate::endpoints::web::Authority::parse(name).is_none())
     {
         return Err(Reason::NotHosts);
     }
@@ -136,7 +136,8 @@ fn set_origins(to: &mut Settings, text: &str) -> Result<(), Reason> {
         let site = origin
             .strip_prefix("https://")
             .or_else(|| origin.strip_prefix("http://"));
-        site.and_then(crate::doors::web::Authority::parse).is_some()
+        site.and_then(crate::endpoints::web::Authority::parse)
+            .is_some()
     };
     if !origins.iter().all(is_origin) {
         return Err(Reason::NotOrigins);

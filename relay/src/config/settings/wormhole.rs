@@ -1,4 +1,4 @@
-//! The settings of the wormhole door.
+//! The settings of the wormhole endpoint.
 
 use super::web::{WebDraft, even};
 use super::{BYTES_MAX, COUNT_MAX, Reason, Setting, duration, number, setting, size, switch};

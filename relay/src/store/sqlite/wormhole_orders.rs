@@ -49,7 +49,7 @@ impl SqliteStore {
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Prunes some of the mailboxes whose time is over; whether there may be more. The door has
+    /// Prunes some of the mailboxes whose time is over; whether there may be more. The endpoint has
     /// been open since `started_ms`.
     pub(crate) async fn prune_wormholes(
         &self,

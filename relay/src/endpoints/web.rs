@@ -1,7 +1,7 @@
-//! The web door: one port for phones and browsers, HTTP or HTTPS.
+//! The web endpoint: one port for phones and browsers, HTTP or HTTPS.
 //!
 //! Owns: connections and how long they may take, the checks that every request passes first
-//! (host, origin, rate), and who answers which path: `/v1/…` is the door of links, `/p` the
+//! (host, origin, rate), and who answers which path: `/v1/…` is the endpoint of links, `/p` the
 //! phone's page; exactly `/` and `/v1` belong to wormholes (amendment 22). Never does: log or
 //! store an address, a path or a header.
 //!
@@ -65,14 +65,14 @@ const HEADER_BYTES_MAX: usize = 16 * 1_024;
 /// Headers of a request.
 const HEADERS_MAX: usize = 64;
 
-/// How long requests in progress and watches get to end when the door closes.
+/// How long requests in progress and watches get to end when the endpoint closes.
 const CLOSE_GRACE: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// How often the rates of silent addresses are forgotten.
 const SWEEP_INTERVAL: std::time::Duration = std::time::Duration::from_secs(60);
 
 /// What all connections of one open web port share.
-pub(crate) struct WebDoor {
+pub(crate) struct WebEndpoint {
     mailboxes: Mailboxes,
     wormholes: Wormholes,
     clock: Arc<dyn Clock>,
@@ -137,12 +137,12 @@ impl WebPort {
 }
 
 /// A web port that is served.
-pub(crate) struct OpenDoor {
-    door: Arc<WebDoor>,
+pub(crate) struct OpenEndpoint {
+    endpoint: Arc<WebEndpoint>,
     port: u16,
 }
 
-impl OpenDoor {
+impl OpenEndpoint {
     /// Serves a port until it is closed.
     pub(crate) fn serve(
         port: WebPort,
@@ -151,7 +151,7 @@ impl OpenDoor {
         metrics: Arc<WebMetrics>,
     ) -> Self {
         let rates = port.config.wormhole.as_ref().map(|wormhole| wormhole.rates);
-        let door = Arc::new(WebDoor {
+        let endpoint = Arc::new(WebEndpoint {
             mailboxes,
             wormholes,
             clock,
@@ -164,15 +164,15 @@ impl OpenDoor {
             stopping: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
-        let accepting = Arc::clone(&door).accept(port.listener);
-        door.spawn(accepting);
-        door.spawn(Arc::clone(&door).tend());
-        if let Some(wormhole) = &door.config.wormhole {
+        let accepting = Arc::clone(&endpoint).accept(port.listener);
+        endpoint.spawn(accepting);
+        endpoint.spawn(Arc::clone(&endpoint).tend());
+        if let Some(wormhole) = &endpoint.config.wormhole {
             let interval = wormhole.times.prune_interval;
-            door.spawn(door.wormholes.clone().prune(wormhole.rules, interval));
+            endpoint.spawn(endpoint.wormholes.clone().prune(wormhole.rules, interval));
         }
         Self {
-            door,
+            endpoint,
             port: port.number,
         }
     }
@@ -184,18 +184,18 @@ impl OpenDoor {
 
     /// Closes the port, lets requests in progress end, and tells watches that they end.
     pub(crate) async fn close(self) {
-        self.door.stopping.cancel();
-        self.door.tasks.close();
-        let _ = timeout(CLOSE_GRACE, self.door.tasks.wait()).await;
+        self.endpoint.stopping.cancel();
+        self.endpoint.tasks.close();
+        let _ = timeout(CLOSE_GRACE, self.endpoint.tasks.wait()).await;
     }
 
     /// Ends everything at once.
     pub(crate) fn cancel(&self) {
-        self.door.stopping.cancel();
+        self.endpoint.stopping.cancel();
     }
 }
 
-impl WebDoor {
+impl WebEndpoint {
     pub(super) fn mailboxes(&self) -> &Mailboxes {
         &self.mailboxes
     }
@@ -220,7 +220,7 @@ impl WebDoor {
         self.clock.now_ms()
     }
 
-    /// A watch outlives its request; closing the door waits for it.
+    /// A watch outlives its request; closing the endpoint waits for it.
     pub(super) fn count_watch(&self) -> TaskTrackerToken {
         self.tasks.token()
     }
@@ -244,8 +244,9 @@ impl WebDoor {
                 self.metrics.turn_away();
                 continue;
             };
-            let door = Arc::clone(&self);
-            self.tasks.spawn(door.connection(stream, address, place));
+            let endpoint = Arc::clone(&self);
+            self.tasks
+                .spawn(endpoint.connection(stream, address, place));
         }
     }
 
@@ -258,8 +259,8 @@ impl WebDoor {
             since_look = since_look.saturating_add(SWEEP_INTERVAL);
             if self.tls.is_some() && since_look >= tls::LOOK_INTERVAL {
                 since_look = std::time::Duration::ZERO;
-                let door = Arc::clone(&self);
-                let renewing = move || door.tls.as_ref().map(Tls::renew);
+                let endpoint = Arc::clone(&self);
+                let renewing = move || endpoint.tls.as_ref().map(Tls::renew);
                 let _ = tokio::task::spawn_blocking(renewing).await;
             }
         }
@@ -291,21 +292,21 @@ impl WebDoor {
         };
         let deadline = Deadline::new(limits.header_read);
         let stream = TimedStream::new(stream, deadline.clone(), (place, open));
-        let door = Arc::clone(&self);
+        let endpoint = Arc::clone(&self);
         let service = service_fn(move |request: hyper::Request<Incoming>| {
-            let (door, deadline) = (Arc::clone(&door), deadline.clone());
+            let (endpoint, deadline) = (Arc::clone(&endpoint), deadline.clone());
             async move {
                 deadline.begin_body(limits.body_read);
-                let at_ms = door.now_ms();
+                let at_ms = endpoint.now_ms();
                 let (parts, body) = request.into_parts();
                 let body = RequestBody::new(body);
                 let asked = Asked {
-                    address: door.client_of(&parts.headers, address),
+                    address: endpoint.client_of(&parts.headers, address),
                     peer,
                     at_ms,
                     deadline,
                 };
-                let answer = door.answer(&asked, local.ip(), parts, body).await;
+                let answer = endpoint.answer(&asked, local.ip(), parts, body).await;
                 asked.deadline.answered(limits.idle);
                 Ok::<_, Infallible>(answer)
             }
@@ -370,7 +371,7 @@ impl WebDoor {
         let wormhole = self.config.wormhole.as_ref();
         let wormhole = wormhole.filter(|_| wormhole::is_path(path));
         let from = match self.names.check(&parts.headers, local) {
-            // The wormhole door has its own rule for origins (amendment 22).
+            // The wormhole endpoint has its own rule for origins (amendment 22).
             Err(Stranger::OriginDenied) if wormhole.is_some_and(|one| one.any_origin) => {
                 Ok(From::Here)
             }

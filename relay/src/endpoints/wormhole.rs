@@ -1,4 +1,4 @@
-//! The door of wormholes: a mailbox server that existing magic-wormhole clients use unchanged
+//! The endpoint of wormholes: a mailbox server that existing magic-wormhole clients use unchanged
 //! (specification "Mailbox server over WebSocket"; amendments 6 and 22).
 //!
 //! Owns: exactly `/` and `/v1` of the web port, what a connection is told first, and pruning.
@@ -20,7 +20,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 
 use self::session::{Caller, Session};
-use super::web::{Asked, REAL_IP, WebDoor};
+use super::web::{Asked, REAL_IP, WebEndpoint};
 use crate::clock::Clock;
 use crate::config::WormholeConfig;
 use crate::store::{SqliteStore, WormholeSums};
@@ -44,7 +44,7 @@ const BUFFER_BYTES: usize = 512;
 
 const REAL_PORT: HeaderName = HeaderName::from_static("x-real-port");
 
-/// A relay's wormhole mailboxes, as its doors reach them.
+/// A relay's wormhole mailboxes, as its endpoints reach them.
 #[derive(Clone)]
 pub(crate) struct Wormholes {
     store: Arc<SqliteStore>,
@@ -85,14 +85,14 @@ impl Wormholes {
     }
 }
 
-/// Whether a path is this door's.
+/// Whether a path is this endpoint's.
 pub(super) fn is_path(path: &str) -> bool {
     path == "/" || path == SOCKET
 }
 
-/// Answers a request for one of the door's two paths.
+/// Answers a request for one of the endpoint's two paths.
 pub(super) async fn answer(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     (wormholes, config): (&Wormholes, &WormholeConfig),
     asked: &Asked,
     parts: Parts,
@@ -105,7 +105,7 @@ pub(super) async fn answer(
             answer.headers_mut().insert(ALLOW, allowed);
             answer
         }
-        SOCKET => connect(door, (wormholes, config), asked, parts).await,
+        SOCKET => connect(endpoint, (wormholes, config), asked, parts).await,
         _ => text(StatusCode::OK, GREETING),
     };
     let name = HeaderValue::from_static(SERVER_NAME);
@@ -122,7 +122,7 @@ fn text(status: StatusCode, text: &'static str) -> Response<Body> {
 }
 
 async fn connect(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     (wormholes, config): (&Wormholes, &WormholeConfig),
     asked: &Asked,
     mut parts: Parts,
@@ -131,23 +131,26 @@ async fn connect(
     let Ok(upgrade) = parts.extract::<WebSocketUpgrade>().await else {
         return text(StatusCode::BAD_REQUEST, "A WebSocket is expected here.\n");
     };
-    let Some(place) = door.place_of_client(asked) else {
+    let Some(place) = endpoint.place_of_client(asked) else {
         return too_many(CONNECTIONS_PAUSE);
     };
-    if let Err(pause) = door.addresses().take_wormhole(asked.address, asked.at_ms) {
+    if let Err(pause) = endpoint
+        .addresses()
+        .take_wormhole(asked.address, asked.at_ms)
+    {
         return too_many(pause);
     }
     let frame_bytes_max = config.rules.limits.frame_bytes_max;
     let caller = Caller {
-        addresses: door.addresses().clone(),
+        addresses: endpoint.addresses().clone(),
         address: asked.address,
         _place: place,
     };
-    let session = Session::new(wormholes.clone(), config, (caller, door.stopping()));
+    let session = Session::new(wormholes.clone(), config, (caller, endpoint.stopping()));
     let session = Box::new(session);
-    let welcome = config.welcome.text(Some(address), door.now_ms());
+    let welcome = config.welcome.text(Some(address), endpoint.now_ms());
     asked.deadline.watch();
-    let served = door.count_watch();
+    let served = endpoint.count_watch();
     let upgrade = upgrade
         .read_buffer_size(BUFFER_BYTES)
         .write_buffer_size(BUFFER_BYTES)

@@ -1,4 +1,4 @@
-//! The door of links: mailboxes of paired devices over HTTP and WebSocket (specification
+//! The endpoint of links: mailboxes of paired devices over HTTP and WebSocket (specification
 //! "paired-mailbox/1", sections 4 and 5).
 //!
 //! Owns: what a request is answered, in the order of 4.3 with amendment 19. Never does: decide
@@ -19,7 +19,7 @@ use sealpost_protocol::link::key::{Direction, LinkToken};
 
 use self::page_body::{PageBody, Reading, Slots};
 use self::watch::{Close, MESSAGE_BYTES_MAX};
-use super::web::{Asked, RequestBody, WebDoor};
+use super::web::{Asked, RequestBody, WebEndpoint};
 use crate::config::Claims;
 use crate::mailbox::MailboxAccess;
 use crate::store::WatchRefusal;
@@ -34,14 +34,14 @@ pub use route::{
 /// Answers a request whose path begins with [`BASE`] and that has passed the checks of every
 /// request.
 pub(super) async fn answer(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     asked: &Asked,
     parts: Parts,
     body: RequestBody,
 ) -> Result<Response<Body>, Problem> {
     let (method, uri) = (parts.method.as_str(), &parts.uri);
     match Route::find(method, uri.path(), uri.query())? {
-        Route::Info => Ok(answer::info(door.claims())),
+        Route::Info => Ok(answer::info(endpoint.claims())),
         Route::Mailbox(mailbox, request) => {
             let is_watch = matches!(
                 request,
@@ -51,23 +51,23 @@ pub(super) async fn answer(
             let access = MailboxAccess::new(&mailbox, &token);
             drop(token);
             match request {
-                MailboxRequest::Claim => claim(door, asked, access).await,
+                MailboxRequest::Claim => claim(endpoint, asked, access).await,
                 MailboxRequest::Erase => {
-                    door.mailboxes().erase_as(access).await?;
+                    endpoint.mailboxes().erase_as(access).await?;
                     Ok(empty(StatusCode::NO_CONTENT))
                 }
                 MailboxRequest::Direction(direction, request) => {
                     let place = (access, direction);
                     match request {
                         DirectionRequest::Store(sequence) => {
-                            store(door, place, sequence, body).await
+                            store(endpoint, place, sequence, body).await
                         }
-                        DirectionRequest::Watch => watch(door, asked, place, parts).await,
+                        DirectionRequest::Watch => watch(endpoint, asked, place, parts).await,
                         DirectionRequest::Page { after, limit } => {
-                            page(door, place, (after, limit)).await
+                            page(endpoint, place, (after, limit)).await
                         }
-                        DirectionRequest::Prune(through) => prune(door, place, through).await,
-                        DirectionRequest::Head => head(door, place),
+                        DirectionRequest::Prune(through) => prune(endpoint, place, through).await,
+                        DirectionRequest::Head => head(endpoint, place),
                     }
                 }
             }
@@ -95,30 +95,32 @@ fn bearer(headers: &HeaderMap, is_watch: bool) -> Option<LinkToken> {
 
 /// Whoever makes too many mailboxes is stopped; whoever claims what is there isn't counted.
 async fn claim(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     asked: &Asked,
     access: MailboxAccess,
 ) -> Result<Response<Body>, Problem> {
-    let may_make = door.claims() == Claims::Open;
-    if may_make && !door.mailboxes().holds(&access.mailbox) {
-        let taken = door.addresses().take_creation(asked.address, asked.at_ms);
+    let may_make = endpoint.claims() == Claims::Open;
+    if may_make && !endpoint.mailboxes().holds(&access.mailbox) {
+        let taken = endpoint
+            .addresses()
+            .take_creation(asked.address, asked.at_ms);
         taken.map_err(Problem::RateLimited)?;
     }
-    let claimed = door.mailboxes().claim_as(access, may_make).await?;
+    let claimed = endpoint.mailboxes().claim_as(access, may_make).await?;
     Ok(answer::claimed(&claimed))
 }
 
-fn head(door: &WebDoor, (access, direction): Place) -> Result<Response<Body>, Problem> {
-    let head = door.mailboxes().head_as(&access, direction)?;
+fn head(endpoint: &WebEndpoint, (access, direction): Place) -> Result<Response<Body>, Problem> {
+    let head = endpoint.mailboxes().head_as(&access, direction)?;
     Ok(answer::with_head(StatusCode::OK, &head))
 }
 
 async fn page(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     (access, direction): Place,
     bounds: (u64, usize),
 ) -> Result<Response<Body>, Problem> {
-    let mailboxes = door.mailboxes().clone();
+    let mailboxes = endpoint.mailboxes().clone();
     let index = mailboxes.page_index_as(&access, direction, bounds)?;
     let (head, more) = (index.head, index.more);
     let read = move |slots: &Slots| -> Reading {
@@ -135,11 +137,11 @@ async fn page(
 }
 
 async fn prune(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     (access, direction): Place,
     through: u64,
 ) -> Result<Response<Body>, Problem> {
-    let head = door
+    let head = endpoint
         .mailboxes()
         .prune_as(access, direction, through)
         .await?;
@@ -148,37 +150,37 @@ async fn prune(
 
 /// Looks whether the mailbox is there before it reads the body, which nobody else may send.
 async fn store(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     (access, direction): Place,
     sequence: u64,
     body: RequestBody,
 ) -> Result<Response<Body>, Problem> {
-    door.mailboxes().head_as(&access, direction)?;
+    endpoint.mailboxes().head_as(&access, direction)?;
     let place = (access.mailbox, direction);
-    let taken = door.addresses().take_put(place, door.now_ms());
+    let taken = endpoint.addresses().take_put(place, endpoint.now_ms());
     taken.map_err(Problem::RateLimited)?;
     let envelope = body.read().await?;
     let put = (sequence, envelope);
-    let stored = door.mailboxes().put_as(access, direction, put).await?;
+    let stored = endpoint.mailboxes().put_as(access, direction, put).await?;
     Ok(answer::stored(&stored))
 }
 
 async fn watch(
-    door: &WebDoor,
+    endpoint: &WebEndpoint,
     asked: &Asked,
     (access, direction): Place,
     mut parts: Parts,
 ) -> Result<Response<Body>, Problem> {
     // Whoever may not watch is told so before the connection becomes another one.
-    door.mailboxes().head_as(&access, direction)?;
+    endpoint.mailboxes().head_as(&access, direction)?;
     let upgrade = parts.extract::<WebSocketUpgrade>().await;
     let upgrade = upgrade
         .map_err(|_| Problem::BadRequest)?
         .protocols([WATCH_PROTOCOL])
         .max_message_size(MESSAGE_BYTES_MAX)
         .max_frame_size(MESSAGE_BYTES_MAX);
-    let (stopping, beat) = (door.stopping(), door.limits().watch_beat);
-    let mailboxes = door.mailboxes().clone();
+    let (stopping, beat) = (endpoint.stopping(), endpoint.limits().watch_beat);
+    let mailboxes = endpoint.mailboxes().clone();
     let begun = match mailboxes.watch_as(&access, direction) {
         Ok(watch) => Ok(watch),
         Err(WatchRefusal::TooMany) => Err(Close::TooMuch),
@@ -186,7 +188,7 @@ async fn watch(
         Err(WatchRefusal::Refused(refusal)) => return Err(refusal.into()),
     };
     asked.deadline.watch();
-    let served = door.count_watch();
+    let served = endpoint.count_watch();
     let answer = upgrade.on_upgrade(move |socket| async move {
         match begun {
             Ok(watch) => {

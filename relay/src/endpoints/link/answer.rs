@@ -1,4 +1,4 @@
-//! What the door of links says: status, headers, bodies (specification "paired-mailbox/1"
+//! What the endpoint of links says: status, headers, bodies (specification "paired-mailbox/1"
 //! 4.1 and 4.10).
 
 use std::time::Duration;
@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::page_body::PageBody;
 use super::route::RouteError;
 use crate::config::Claims;
-use crate::doors::web::BodyError;
+use crate::endpoints::web::BodyError;
 use crate::mailbox::{Claimed, DirectionHead, Refusal, Stored};
 use crate::store::{MailboxError, StoreError};
 
@@ -259,7 +259,7 @@ fn json(status: StatusCode, value: &impl Serialize) -> Response<Body> {
     answer
 }
 
-/// An answer of this door that has no body.
+/// An answer of this endpoint that has no body.
 pub(crate) fn empty(status: StatusCode) -> Response<Body> {
     let mut answer = Response::new(Body::empty());
     *answer.status_mut() = status;

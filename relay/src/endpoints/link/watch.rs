@@ -11,7 +11,7 @@ use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::doors::web::is_too_large;
+use crate::endpoints::web::is_too_large;
 use crate::store::{MailboxWatch, WatchEnd, WatchFrame};
 
 /// Bytes of a message of the other side, which has nothing to say.

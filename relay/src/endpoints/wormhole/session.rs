@@ -1,4 +1,4 @@
-//! One connection of the wormhole door.
+//! One connection of the wormhole endpoint.
 //!
 //! Owns: the order of what is sent. A command is handled only when everything about the one
 //! before has been handed to the socket; its ack comes first, then what it sends to this
@@ -6,7 +6,7 @@
 //!
 //! Invariants:
 //! - frames out are text;
-//! - the door closes a connection only when it can't go on with it: a frame that is no object
+//! - the endpoint closes a connection only when it can't go on with it: a frame that is no object
 //!   (1007) or too large (1009), a reader that is too slow (1013), the relay's end (1001);
 //! - what a client has sent before it went is done all the same, and what was in its queue when
 //!   the relay ends is sent before that is said;
@@ -24,7 +24,7 @@ use tokio_util::sync::CancellationToken;
 use super::Wormholes;
 use super::incoming::{Arrived, Incoming};
 use crate::config::WormholeConfig;
-use crate::doors::web::{Addresses, PeerPlace, is_too_large};
+use crate::endpoints::web::{Addresses, PeerPlace, is_too_large};
 use crate::limits::WormholeTimes;
 use crate::store::{Live, Visitor};
 use crate::wormhole::{

@@ -16,7 +16,7 @@ use tokio::sync::mpsc;
 use super::ending::Ending;
 use super::greeting::greet;
 use super::record_reader::RecordReader;
-use super::{NativeDoor, SessionKind, before_deadline, wire};
+use super::{NativeEndpoint, SessionKind, before_deadline, wire};
 use crate::limits::charged_bytes;
 use crate::store::{PutRefusal, PutTicket, StoreError};
 
@@ -24,40 +24,40 @@ use crate::store::{PutRefusal, PutTicket, StoreError};
 const UNANSWERED_MAX: usize = 64;
 
 /// Serves one session from accept to close.
-pub(super) async fn serve(door: &NativeDoor, stream: &TcpStream) -> Ending {
+pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Ending {
     let session = async {
-        match before_deadline(door, shake_hands(door, stream)).await {
-            Ok((channel, reader)) => exchange(door, stream, channel, reader).await,
+        match before_deadline(endpoint, shake_hands(endpoint, stream)).await {
+            Ok((channel, reader)) => exchange(endpoint, stream, channel, reader).await,
             Err(ending) => ending,
         }
     };
-    let ending = tokio::time::timeout(door.limits.push_session, session).await;
+    let ending = tokio::time::timeout(endpoint.limits.push_session, session).await;
     ending.unwrap_or(Ending::PushDeadline)
 }
 
 async fn shake_hands<'a>(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     stream: &'a TcpStream,
 ) -> Result<(Channel, RecordReader<'a>), Ending> {
     let mut reader = greet(stream).await?;
     let hello = reader.next_of(PUSH_HELLO_BYTES).await?;
-    let (channel, reply) = ExpectPushHello::new(&door.key, &mut OsRng)?.handle_hello(&hello)?;
+    let (channel, reply) = ExpectPushHello::new(&endpoint.key, &mut OsRng)?.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
-    door.metrics.begin_session(SessionKind::Push);
+    endpoint.metrics.begin_session(SessionKind::Push);
     Ok((channel, reader))
 }
 
 /// Reads and answers until the device closes, and answers what was read before.
 async fn exchange(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     stream: &TcpStream,
     channel: Channel,
     reader: RecordReader<'_>,
 ) -> Ending {
     let (sealer, opener) = channel.split();
     let (answers, pending) = mpsc::channel(UNANSWERED_MAX);
-    let read = read_pushes(door, reader, opener, answers);
-    let write = write_answers(door, stream, sealer, pending);
+    let read = read_pushes(endpoint, reader, opener, answers);
+    let write = write_answers(endpoint, stream, sealer, pending);
     tokio::pin!(read, write);
     let ending = tokio::select! {
         ending = &mut read => ending,
@@ -74,7 +74,7 @@ async fn exchange(
 
 /// Takes frames until there is a reason to stop; dropping the sender ends the answering.
 async fn read_pushes(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     mut reader: RecordReader<'_>,
     mut opener: Opener,
     answers: mpsc::Sender<Answer>,
@@ -83,14 +83,14 @@ async fn read_pushes(
     loop {
         let record = tokio::select! {
             record = reader.next() => record,
-            () = door.stops.pushing.cancelled() => return Ending::Stopping,
+            () = endpoint.stops.pushing.cancelled() => return Ending::Stopping,
         };
         let frame = match record {
             Ok(record) => opener.open(&record).map_err(Ending::from),
             Err(ending) => Err(ending),
         };
         let answer = match frame {
-            Ok(frame) => take_frame(door, Bytes::from(frame)).await,
+            Ok(frame) => take_frame(endpoint, Bytes::from(frame)).await,
             Err(ending) => return ending,
         };
         if matches!(answer, Answer::Refused(Refusal::Malformed)) {
@@ -107,7 +107,7 @@ async fn read_pushes(
 
 /// Checks in this order: size, form, rate, quota, store (specification 2.8). Form comes
 /// before size only where there is no size to speak of.
-async fn take_frame(door: &NativeDoor, frame: Bytes) -> Answer {
+async fn take_frame(endpoint: &NativeEndpoint, frame: Bytes) -> Answer {
     let Ok(Frame::Push {
         recipient,
         envelope,
@@ -115,32 +115,34 @@ async fn take_frame(door: &NativeDoor, frame: Bytes) -> Answer {
     else {
         return Answer::Refused(Refusal::Malformed);
     };
-    if envelope.len() > door.limits.envelope_bytes_max() {
+    if envelope.len() > endpoint.limits.envelope_bytes_max() {
         return Answer::Refused(Refusal::TooLarge);
     }
     let envelope = frame.slice_ref(envelope);
-    store(door, recipient, envelope)
+    store(endpoint, recipient, envelope)
         .await
         .unwrap_or_else(Answer::Refused)
 }
 
 async fn store(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     recipient: NoisePublic,
     envelope: Bytes,
 ) -> Result<Answer, Refusal> {
-    let now_ms = door.clock.now_ms();
-    if !door.take_push_token(recipient, now_ms) {
+    let now_ms = endpoint.clock.now_ms();
+    if !endpoint.take_push_token(recipient, now_ms) {
         return Err(Refusal::RateLimited);
     }
     let bytes = charged_bytes(1, envelope.len() as u64);
     let bytes = u32::try_from(bytes).map_err(|_| Refusal::TooLarge)?;
-    let room = door.push_room.clone().acquire_many_owned(bytes).await;
+    let room = endpoint.push_room.clone().acquire_many_owned(bytes).await;
     let room = room.map_err(|_| Refusal::Unavailable)?;
-    if !door.clock.is_set() {
+    if !endpoint.clock.is_set() {
         return Err(Refusal::Unavailable);
     }
-    let ticket = door.store.put(recipient, envelope, room.into(), now_ms)?;
+    let ticket = endpoint
+        .store
+        .put(recipient, envelope, room.into(), now_ms)?;
     Ok(Answer::Pending(ticket))
 }
 
@@ -177,7 +179,7 @@ fn frame_of(outcome: Result<(), StoreError>) -> Frame<'static> {
 
 /// Answers in order. Answers that are known together go out together.
 async fn write_answers(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     stream: &TcpStream,
     mut sealer: Sealer,
     mut pending: mpsc::Receiver<Answer>,
@@ -186,7 +188,7 @@ async fn write_answers(
     while let Some(answer) = next {
         let mut records = Vec::new();
         let mut seal = |frame: Frame<'_>| {
-            door.metrics.answer(&frame);
+            endpoint.metrics.answer(&frame);
             sealer.seal_into(&frame, &mut records)
         };
         seal(answer.frame().await)?;

@@ -87,7 +87,7 @@ impl Scheme {
     }
 }
 
-/// What a door knows of the scheme that its pages come by.
+/// What an endpoint knows of the scheme that its pages come by.
 #[derive(Clone, Copy, Debug)]
 enum Known {
     /// It speaks TLS itself.
@@ -116,7 +116,7 @@ pub(crate) enum Stranger {
     OriginDenied,
 }
 
-/// The names that one door answers to.
+/// The names that one endpoint answers to.
 #[derive(Debug)]
 pub(crate) struct Names {
     hosts: Hosts,

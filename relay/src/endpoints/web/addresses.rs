@@ -1,4 +1,4 @@
-//! What one address has used of the door.
+//! What one address has used of the endpoint.
 //!
 //! Owns: the only place of the relay where addresses are kept: in memory, as [`AddressKey`],
 //! until their buckets are full again (amendment 14). Never does: log or store one.
@@ -122,7 +122,7 @@ impl Addresses {
         }
     }
 
-    /// Counts a connection of the wormhole door; how long to wait if it is one too many.
+    /// Counts a connection of the wormhole endpoint; how long to wait if it is one too many.
     pub(crate) fn take_wormhole(&self, address: IpAddr, now_ms: u64) -> Result<(), Duration> {
         let mut used = self.lock();
         let rates = &mut used.wormhole_connections;
@@ -133,7 +133,7 @@ impl Addresses {
         }
     }
 
-    /// Counts a nameplate or a mailbox that an address asks the wormhole door for.
+    /// Counts a nameplate or a mailbox that an address asks the wormhole endpoint for.
     pub(crate) fn take_wormhole_claim(&self, address: IpAddr, now_ms: u64) -> bool {
         let mut used = self.lock();
         used.wormhole_claims.take(AddressKey::from(address), now_ms)

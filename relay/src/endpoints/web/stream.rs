@@ -1,4 +1,4 @@
-//! A connection of the web door: plain or TLS, and a moment at which it ends.
+//! A connection of the web endpoint: plain or TLS, and a moment at which it ends.
 //!
 //! Invariant: every connection has such a moment, but for a watch, which sees to itself:
 //! nobody who says nothing, says it slowly or doesn't read keeps a connection.

@@ -1,4 +1,4 @@
-//! The native door: Push Sessions and Receive Sessions over Noise (specification 2).
+//! The native endpoint: Push Sessions and Receive Sessions over Noise (specification 2).
 //!
 //! Owns: what all its sessions share, accepting connections, the caps on them, and stopping in
 //! order. Never does: decode an Envelope, or keep, log or compare a peer's address.
@@ -34,7 +34,7 @@ use self::session_count::SessionCount;
 use crate::clock::Clock;
 use crate::limits::{PushRates, SessionLimits};
 use crate::listener::Acceptor;
-use crate::metrics::DoorMetrics;
+use crate::metrics::EndpointMetrics;
 use crate::store::InboxStore;
 
 /// Bytes of all pushes that are queued for a commit. A session that would go over it waits before
@@ -44,8 +44,8 @@ const PUSH_BYTES_IN_PROGRESS_MAX: usize = 32 * 1_024 * 1_024;
 /// How long sessions get to notice that they are cancelled.
 const CANCEL_GRACE: Duration = Duration::from_secs(2);
 
-/// What the sessions of the native door share.
-pub(crate) struct NativeDoor {
+/// What the sessions of the native endpoint share.
+pub(crate) struct NativeEndpoint {
     key: NoiseSecret,
     store: Arc<dyn InboxStore>,
     clock: Arc<dyn Clock>,
@@ -53,7 +53,7 @@ pub(crate) struct NativeDoor {
     rates: Mutex<PushRates>,
     push_room: Arc<Semaphore>,
     receive_sessions: SessionCount,
-    metrics: DoorMetrics,
+    metrics: EndpointMetrics,
     /// Only names connections in the log.
     connection_number: AtomicU64,
     stops: Stops,
@@ -78,7 +78,7 @@ pub(crate) enum SessionKind {
     Receive,
 }
 
-impl NativeDoor {
+impl NativeEndpoint {
     pub(crate) fn new(
         key: NoiseSecret,
         store: Arc<dyn InboxStore>,
@@ -94,7 +94,7 @@ impl NativeDoor {
             rates: Mutex::new(PushRates::new(limits.push_rate)),
             push_room: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
-            metrics: DoorMetrics::default(),
+            metrics: EndpointMetrics::default(),
             connection_number: AtomicU64::new(0),
             stops: Stops {
                 accepting: stop(),
@@ -108,17 +108,17 @@ impl NativeDoor {
 
     /// Serves a port until the relay stops.
     pub(crate) fn serve(self: &Arc<Self>, kind: SessionKind, listener: TcpListener) {
-        let door = Arc::clone(self);
+        let endpoint = Arc::clone(self);
         let tasks = match kind {
             SessionKind::Push => &self.push_tasks,
             SessionKind::Receive => &self.receive_tasks,
         };
         let sessions = tasks.clone();
         tasks.spawn(async move {
-            let stopping = door.stops.accepting.clone();
+            let stopping = endpoint.stops.accepting.clone();
             tokio::select! {
                 () = stopping.cancelled() => {}
-                () = door.accept_sessions(kind, Acceptor::new(listener), &sessions) => {}
+                () = endpoint.accept_sessions(kind, Acceptor::new(listener), &sessions) => {}
             }
         });
     }
@@ -137,11 +137,11 @@ impl NativeDoor {
                 self.metrics.turn_away(kind);
                 continue;
             };
-            let door = Arc::clone(self);
+            let endpoint = Arc::clone(self);
             sessions.spawn(async move {
-                let connection = Connection::enter(&door, kind);
+                let connection = Connection::enter(&endpoint, kind);
                 let ending = connection.run(&stream).await;
-                door.metrics.close(kind, (&ending).into());
+                endpoint.metrics.close(kind, (&ending).into());
                 tracing::debug!(conn = connection.number, %ending, "connection closed");
                 drop(place);
             });
@@ -177,7 +177,7 @@ impl NativeDoor {
     }
 
     /// What was counted so far.
-    pub(crate) fn metrics(&self) -> &DoorMetrics {
+    pub(crate) fn metrics(&self) -> &EndpointMetrics {
         &self.metrics
     }
 
@@ -205,17 +205,21 @@ impl NativeDoor {
 
 /// One connection, counted for as long as it lives.
 struct Connection<'a> {
-    door: &'a NativeDoor,
+    endpoint: &'a NativeEndpoint,
     kind: SessionKind,
     /// Names the connection in the log; nothing else does.
     number: u64,
 }
 
 impl<'a> Connection<'a> {
-    fn enter(door: &'a NativeDoor, kind: SessionKind) -> Self {
-        door.metrics.enter(kind);
-        let number = door.connection_number.fetch_add(1, Ordering::Relaxed);
-        Self { door, kind, number }
+    fn enter(endpoint: &'a NativeEndpoint, kind: SessionKind) -> Self {
+        endpoint.metrics.enter(kind);
+        let number = endpoint.connection_number.fetch_add(1, Ordering::Relaxed);
+        Self {
+            endpoint,
+            kind,
+            number,
+        }
     }
 
     /// Runs the session until it ends or the relay stops. Small writes are answers that
@@ -227,31 +231,31 @@ impl<'a> Connection<'a> {
         // Boxed one by one: in one future, a session that idles for days would take the room of
         // the larger one that lives for seconds.
         let session: Pin<Box<dyn Future<Output = Ending> + Send + '_>> = match self.kind {
-            SessionKind::Push => Box::pin(push::serve(self.door, stream)),
-            SessionKind::Receive => Box::pin(receive::serve(self.door, stream)),
+            SessionKind::Push => Box::pin(push::serve(self.endpoint, stream)),
+            SessionKind::Receive => Box::pin(receive::serve(self.endpoint, stream)),
         };
         tokio::select! {
             ending = session => ending,
-            () = self.door.stops.everything.cancelled() => Ending::Stopping,
+            () = self.endpoint.stops.everything.cancelled() => Ending::Stopping,
         }
     }
 }
 
 impl Drop for Connection<'_> {
     fn drop(&mut self) {
-        self.door.metrics.leave(self.kind);
+        self.endpoint.metrics.leave(self.kind);
     }
 }
 
 /// Runs a handshake against its deadline; a stopping relay doesn't wait for one.
 async fn before_deadline<T>(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     handshake: impl Future<Output = Result<T, Ending>>,
 ) -> Result<T, Ending> {
     tokio::select! {
-        done = tokio::time::timeout(door.limits.handshake, handshake) => {
+        done = tokio::time::timeout(endpoint.limits.handshake, handshake) => {
             done.unwrap_or(Err(Ending::HandshakeDeadline))
         }
-        () = door.stops.pushing.cancelled() => Err(Ending::Stopping),
+        () = endpoint.stops.pushing.cancelled() => Err(Ending::Stopping),
     }
 }

@@ -1,4 +1,4 @@
-//! The ways into a relay. Each door speaks one protocol and shares the store with the others.
+//! The endpoints of a relay. Each speaks one protocol and shares the store with the others.
 
 pub(crate) mod link;
 pub(crate) mod native;

@@ -1,4 +1,4 @@
-//! Which request this is: method, path and query of the door of links.
+//! Which request this is: method, path and query of the endpoint of links.
 //!
 //! Owns: the table of routes (specification "paired-mailbox/1" 4.2) and the order in which a
 //! request that fits none is refused (amendment 19): not found, then the method, then the
@@ -7,7 +7,7 @@
 use sealpost_protocol::limit;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 
-/// A request to the door of links, before anybody has looked at its token.
+/// A request to the endpoint of links, before anybody has looked at its token.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Route {
     /// Protocol and limits.
@@ -61,7 +61,7 @@ pub enum RouteError {
     BadRequest,
 }
 
-/// The first part of every path of this door.
+/// The first part of every path of this endpoint.
 pub(crate) const BASE: &str = "/v1/";
 
 impl Route {

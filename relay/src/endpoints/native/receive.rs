@@ -26,7 +26,7 @@ use tokio::sync::Notify;
 use super::ending::Ending;
 use super::greeting::greet;
 use super::record_reader::RecordReader;
-use super::{NativeDoor, SessionKind, before_deadline, wire};
+use super::{NativeEndpoint, SessionKind, before_deadline, wire};
 use crate::store::BlobId;
 
 /// How long the last answers of a session that is closed for its malformed frames may take.
@@ -36,21 +36,21 @@ const LAST_WORDS: Duration = Duration::from_secs(1);
 const REPLIES_PER_ROUND: u32 = 1_024;
 
 /// Serves one session from accept to close.
-pub(super) async fn serve(door: &NativeDoor, stream: &TcpStream) -> Ending {
+pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Ending {
     // Boxed, so that the memory of the handshake is free again while the session idles.
-    let handshake = Box::pin(before_deadline(door, shake_hands(door, stream)));
+    let handshake = Box::pin(before_deadline(endpoint, shake_hands(endpoint, stream)));
     let (channel, device, reader) = match handshake.await {
         Ok(done) => done,
         Err(ending) => return ending,
     };
     let (sealer, opener) = channel.split();
-    let Some(_place) = door.receive_sessions.enter(device) else {
+    let Some(_place) = endpoint.receive_sessions.enter(device) else {
         return refuse(stream, sealer).await;
     };
     let replies = Replies::default();
-    let _watch = door.store.watch(device, Arc::clone(&replies.bell));
-    let read = read_frames(door, device, reader, opener, &replies);
-    let write = write_frames(door, device, stream, sealer, &replies);
+    let _watch = endpoint.store.watch(device, Arc::clone(&replies.bell));
+    let read = read_frames(endpoint, device, reader, opener, &replies);
+    let write = write_frames(endpoint, device, stream, sealer, &replies);
     let ending = tokio::select! {
         ending = read => ending,
         ending = write => ending,
@@ -63,16 +63,17 @@ pub(super) async fn serve(door: &NativeDoor, stream: &TcpStream) -> Ending {
 }
 
 async fn shake_hands<'a>(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     stream: &'a TcpStream,
 ) -> Result<(Channel, NoisePublic, RecordReader<'a>), Ending> {
     let mut reader = greet(stream).await?;
     let hello = reader.next_of(RECEIVE_HELLO_BYTES).await?;
-    let (state, reply) = ExpectReceiveHello::new(&door.key, &mut OsRng)?.handle_hello(&hello)?;
+    let (state, reply) =
+        ExpectReceiveHello::new(&endpoint.key, &mut OsRng)?.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
     let finish = reader.next_of(RECEIVE_FINISH_BYTES).await?;
     let (channel, device) = state.handle_finish(&finish)?;
-    door.metrics.begin_session(SessionKind::Receive);
+    endpoint.metrics.begin_session(SessionKind::Receive);
     Ok((channel, device, reader))
 }
 
@@ -117,7 +118,7 @@ impl Replies {
 
 /// Takes heartbeats and acknowledgements until the device is silent, gone or wrong too often.
 async fn read_frames(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     device: NoisePublic,
     mut reader: RecordReader<'_>,
     mut opener: Opener,
@@ -126,14 +127,14 @@ async fn read_frames(
     let mut strikes = 0;
     let mut acknowledged = Vec::new();
     while strikes < MALFORMED_FRAMES_MAX {
-        let record = match next_record(door, device, &mut reader, &mut acknowledged).await {
+        let record = match next_record(endpoint, device, &mut reader, &mut acknowledged).await {
             Ok(record) => record,
             Err(ending) => return ending,
         };
         let frame = match opener.open(&record) {
             Ok(frame) => frame,
             Err(error) => {
-                delete_all(door, device, &mut acknowledged);
+                delete_all(endpoint, device, &mut acknowledged);
                 return error.into();
             }
         };
@@ -146,7 +147,7 @@ async fn read_frames(
             }
         }
     }
-    delete_all(door, device, &mut acknowledged);
+    delete_all(endpoint, device, &mut acknowledged);
     replies.close();
     // The writer ends the session once it has said everything, and this ends it for a device
     // that doesn't read.
@@ -157,35 +158,38 @@ async fn read_frames(
 /// The next message. Before it waits for one, it deletes what was acknowledged: all that came
 /// in one read takes the store's lock once.
 async fn next_record(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     device: NoisePublic,
     reader: &mut RecordReader<'_>,
     acknowledged: &mut Vec<BlobId>,
 ) -> Result<Vec<u8>, Ending> {
     let read = reader.next_read();
     if !matches!(read, Ok(Some(_))) {
-        delete_all(door, device, acknowledged);
+        delete_all(endpoint, device, acknowledged);
     }
     match read? {
         Some(record) => Ok(record),
-        None => tokio::time::timeout(door.limits.receive_idle, reader.next())
+        None => tokio::time::timeout(endpoint.limits.receive_idle, reader.next())
             .await
             .unwrap_or(Err(Ending::Idle)),
     }
 }
 
 /// Leaves no memory behind, because a session may be idle for days afterwards.
-fn delete_all(door: &NativeDoor, device: NoisePublic, acknowledged: &mut Vec<BlobId>) {
+fn delete_all(endpoint: &NativeEndpoint, device: NoisePublic, acknowledged: &mut Vec<BlobId>) {
     let acknowledged = std::mem::take(acknowledged);
     if !acknowledged.is_empty() {
-        door.metrics.delivery_acks.add(acknowledged.len() as u64);
-        door.store.delete_all(device, &acknowledged);
+        endpoint
+            .metrics
+            .delivery_acks
+            .add(acknowledged.len() as u64);
+        endpoint.store.delete_all(device, &acknowledged);
     }
 }
 
 /// Writes replies and blobs until the session ends.
 async fn write_frames(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     device: NoisePublic,
     stream: &TcpStream,
     mut sealer: Sealer,
@@ -193,7 +197,7 @@ async fn write_frames(
 ) -> Ending {
     let mut cursor = BlobId::START;
     loop {
-        match write_round(door, device, stream, &mut sealer, replies, &mut cursor).await {
+        match write_round(endpoint, device, stream, &mut sealer, replies, &mut cursor).await {
             Ok(true) => {}
             Ok(false) => replies.bell.notified().await,
             Err(ending) => return ending,
@@ -203,7 +207,7 @@ async fn write_frames(
 
 /// Writes what there is to say now and one chunk of blobs; false if there was neither.
 async fn write_round(
-    door: &NativeDoor,
+    endpoint: &NativeEndpoint,
     device: NoisePublic,
     stream: &TcpStream,
     sealer: &mut Sealer,
@@ -222,9 +226,9 @@ async fn write_round(
         wire::write(stream, &records).await?;
         return Err(Ending::Malformed);
     }
-    let chunk = door
+    let chunk = endpoint
         .store
-        .read(device, *cursor, door.clock.now_ms())
+        .read(device, *cursor, endpoint.clock.now_ms())
         .await?;
     for blob in &chunk.blobs {
         let (blob_id, envelope) = (blob.id.as_u64(), blob.envelope.as_ref());
@@ -235,7 +239,7 @@ async fn write_round(
     let deliveries = chunk.blobs.len() as u64;
     drop(chunk);
     wire::write(stream, &records).await?;
-    door.metrics.deliveries.add(deliveries);
+    endpoint.metrics.deliveries.add(deliveries);
     Ok(is_more)
 }
 

@@ -11,7 +11,7 @@ use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MAX;
 
 /// Why a body isn't read.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(in crate::doors) enum BodyError {
+pub(in crate::endpoints) enum BodyError {
     /// It is larger than any that is taken.
     TooLarge,
     /// It ended before its length was reached, or can't be read.
@@ -19,7 +19,7 @@ pub(in crate::doors) enum BodyError {
 }
 
 /// A body that wasn't read yet.
-pub(in crate::doors) struct RequestBody(Option<Incoming>);
+pub(in crate::endpoints) struct RequestBody(Option<Incoming>);
 
 impl RequestBody {
     pub(super) fn new(body: Incoming) -> Self {
@@ -27,7 +27,7 @@ impl RequestBody {
     }
 
     /// Reads it whole; no further than the largest one, however long it is.
-    pub(in crate::doors) async fn read(mut self) -> Result<Bytes, BodyError> {
+    pub(in crate::endpoints) async fn read(mut self) -> Result<Bytes, BodyError> {
         match self.0.take() {
             Some(body) => read(body).await,
             None => Ok(Bytes::new()),
