@@ -59,7 +59,7 @@ impl<T: Send + 'static> Answer<T> {
 type Kept = Box<dyn FnOnce(Result<(), StoreError>) + Send>;
 
 /// One request that may change a mailbox.
-pub(super) enum MailboxOrder {
+pub(super) enum MailboxCommand {
     Claim {
         access: MailboxAccess,
         making: Making,
@@ -90,11 +90,11 @@ pub(super) enum MailboxOrder {
         mailbox: MailboxId,
         answer: Answer<()>,
     },
-    /// Nobody waits for it; the next sweep orders it again if it fails.
+    /// Nobody waits for it; the next sweep queues it again if it fails.
     Expire { mailbox: MailboxId },
 }
 
-impl MailboxOrder {
+impl MailboxCommand {
     fn is_waited_for(&self) -> bool {
         !matches!(self, Self::Expire { .. })
     }
@@ -126,7 +126,7 @@ impl MailboxOrder {
                 making: Making::NoRoom,
                 answer,
             },
-            order => order,
+            command => command,
         }
     }
 
@@ -164,9 +164,9 @@ impl MailboxOrder {
 /// The requests to mailboxes that share one transaction.
 #[derive(Default)]
 pub(super) struct MailboxBatch {
-    orders: VecDeque<(MailboxOrder, u64)>,
+    commands: VecDeque<(MailboxCommand, u64)>,
     bytes: usize,
-    /// Answers of the orders that were run.
+    /// Answers of the commands that were run.
     kept: Vec<Kept>,
     /// The mailboxes that were touched, as they were before.
     before: Changed,
@@ -174,49 +174,49 @@ pub(super) struct MailboxBatch {
 }
 
 impl MailboxBatch {
-    pub(super) fn add(&mut self, order: MailboxOrder, now_ms: u64) {
-        self.bytes = self.bytes.saturating_add(order.bytes());
-        self.orders.push_back((order, now_ms));
+    pub(super) fn add(&mut self, command: MailboxCommand, now_ms: u64) {
+        self.bytes = self.bytes.saturating_add(command.bytes());
+        self.commands.push_back((command, now_ms));
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.orders.is_empty()
+        self.commands.is_empty()
     }
 
     pub(super) fn len(&self) -> usize {
-        self.orders.len()
+        self.commands.len()
     }
 
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Orders that somebody waits for.
+    /// Commands that somebody waits for.
     pub(super) fn waited_for(&self) -> usize {
-        let is_waited_for = |(order, _): &&(MailboxOrder, u64)| order.is_waited_for();
-        self.orders.iter().filter(is_waited_for).count()
+        let is_waited_for = |(command, _): &&(MailboxCommand, u64)| command.is_waited_for();
+        self.commands.iter().filter(is_waited_for).count()
     }
 
-    /// Orders that may make the store larger.
+    /// Commands that may make the store larger.
     pub(super) fn additions(&self) -> usize {
-        let is_addition = |(order, _): &&(MailboxOrder, u64)| order.is_addition();
-        self.orders.iter().filter(is_addition).count()
+        let is_addition = |(command, _): &&(MailboxCommand, u64)| command.is_addition();
+        self.commands.iter().filter(is_addition).count()
     }
 
-    /// Orders that may make it smaller.
+    /// Commands that may make it smaller.
     pub(super) fn has_deletes(&self) -> bool {
-        self.orders.iter().any(|(order, _)| order.is_delete())
+        self.commands.iter().any(|(command, _)| command.is_delete())
     }
 
     /// Answers those that make the store larger, and keeps the others.
     pub(super) fn without_additions(self, error: StoreError) -> Self {
         let mut rest = Self::default();
-        for (order, now_ms) in self.orders {
-            let order = order.making_none();
-            if order.is_addition() {
-                order.fail(error);
+        for (command, now_ms) in self.commands {
+            let command = command.making_none();
+            if command.is_addition() {
+                command.fail(error);
             } else {
-                rest.add(order, now_ms);
+                rest.add(command, now_ms);
             }
         }
         rest
@@ -227,8 +227,8 @@ impl MailboxBatch {
         for kept in self.kept {
             kept(Err(error));
         }
-        for (order, _) in self.orders {
-            order.fail(error);
+        for (command, _) in self.commands {
+            command.fail(error);
         }
     }
 }
@@ -262,19 +262,19 @@ impl MailboxTable {
         charged_bytes(sums.envelopes, sums.bytes)
     }
 
-    /// Runs the orders of a batch and writes what they change into the open transaction.
+    /// Runs the commands of a batch and writes what they change into the open transaction.
     pub(super) fn apply(
         &mut self,
         transaction: &Transaction<'_>,
         batch: &mut MailboxBatch,
         inboxes: &SharedInboxes,
     ) -> rusqlite::Result<()> {
-        let is_over = |(order, now_ms): &(MailboxOrder, u64)| {
-            let mailbox = self.index.get(&order.mailbox());
+        let is_over = |(command, now_ms): &(MailboxCommand, u64)| {
+            let mailbox = self.index.get(&command.mailbox());
             mailbox.is_some_and(|mailbox| mailbox.is_expired(*now_ms))
         };
         // Whoever claims a mailbox whose time is over deletes what was in it.
-        let is_wiping = batch.has_deletes() || batch.orders.iter().any(is_over);
+        let is_wiping = batch.has_deletes() || batch.commands.iter().any(is_over);
         // A setting of the connection, which no rollback takes back.
         if is_wiping {
             transaction.pragma_update(None, "secure_delete", true)?;
@@ -293,16 +293,16 @@ impl MailboxTable {
         batch: &mut MailboxBatch,
         inboxes: &SharedInboxes,
     ) -> rusqlite::Result<()> {
-        while let Some((order, now_ms)) = batch.orders.pop_front() {
-            let id = order.mailbox();
+        while let Some((command, now_ms)) = batch.commands.pop_front() {
+            let id = command.mailbox();
             if let Entry::Vacant(before) = batch.before.entry(id) {
                 before.insert(self.index.get(&id).cloned());
             }
-            let envelope = match &order {
-                MailboxOrder::Store { envelope, .. } => envelope.clone(),
+            let envelope = match &command {
+                MailboxCommand::Store { envelope, .. } => envelope.clone(),
                 _ => Bytes::new(),
             };
-            batch.kept.extend(self.run(order, now_ms, inboxes));
+            batch.kept.extend(self.run(command, now_ms, inboxes));
             for change in self.index.take_changes() {
                 batch.changes.push(change);
                 write(transaction, &change, &envelope)?;
@@ -311,16 +311,21 @@ impl MailboxTable {
         Ok(())
     }
 
-    /// Runs one order; the answer to keep, if somebody waits for it.
-    fn run(&mut self, order: MailboxOrder, now_ms: u64, inboxes: &SharedInboxes) -> Option<Kept> {
+    /// Runs one command; the answer to keep, if somebody waits for it.
+    fn run(
+        &mut self,
+        command: MailboxCommand,
+        now_ms: u64,
+        inboxes: &SharedInboxes,
+    ) -> Option<Kept> {
         let index = &mut self.index;
-        match order {
-            MailboxOrder::Claim {
+        match command {
+            MailboxCommand::Claim {
                 access,
                 making,
                 answer,
             } => Some(answer.keep(index.claim(&access, making, now_ms))),
-            MailboxOrder::Store {
+            MailboxCommand::Store {
                 access,
                 direction,
                 sequence,
@@ -339,20 +344,20 @@ impl MailboxTable {
                     kept(commit);
                 }))
             }
-            MailboxOrder::Prune {
+            MailboxCommand::Prune {
                 access,
                 direction,
                 through,
                 answer,
             } => Some(answer.keep(index.prune(&access, direction, through, now_ms))),
-            MailboxOrder::Erase { access, answer } => {
+            MailboxCommand::Erase { access, answer } => {
                 Some(answer.keep(index.erase(&access, now_ms)))
             }
-            MailboxOrder::Forget { mailbox, answer } => {
+            MailboxCommand::Forget { mailbox, answer } => {
                 index.forget(mailbox);
                 Some(answer.keep(Ok(())))
             }
-            MailboxOrder::Expire { mailbox } => {
+            MailboxCommand::Expire { mailbox } => {
                 index.expire(mailbox, now_ms);
                 None
             }

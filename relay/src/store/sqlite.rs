@@ -3,8 +3,8 @@
 //! Owns: putting together the file, the index in memory, the writer and the readers. What
 //! each of them guarantees is said in its own module.
 
-mod mailbox_orders;
-mod wormhole_orders;
+mod mailbox_commands;
+mod wormhole_commands;
 
 use std::path::Path;
 use std::sync::mpsc::{self, Sender};
@@ -26,7 +26,7 @@ use super::reader::Readers;
 use super::schema::{self, StoreOpenError};
 use super::wormhole_table::WormholeTable;
 use super::wormholes::SharedWormholes;
-use super::writer::{Order, Write, Writer};
+use super::writer::{Command, Write, Writer};
 use super::{
     Blob, BlobId, Chunk, InboxStore, PutAnswer, PutRefusal, PutRoom, PutTicket, Seconds,
     StoreError, StoreFuture, StoreSettings,
@@ -44,7 +44,7 @@ pub struct SqliteStore {
     shared: SharedInboxes,
     shared_mailboxes: SharedMailboxes,
     shared_wormholes: SharedWormholes,
-    orders: Sender<Order>,
+    commands: Sender<Command>,
     readers: Readers,
     metrics: Arc<StoreMetrics>,
     thread: Mutex<Option<JoinHandle<()>>>,
@@ -76,7 +76,7 @@ impl SqliteStore {
         let disk = DiskFloor::new(path, settings.limits.disk_free_bytes_min);
         let metrics = Arc::<StoreMetrics>::default();
         let readers = Readers::new(path.to_owned(), gate, Arc::clone(&metrics));
-        let (orders, receiver) = mpsc::channel();
+        let (commands, receiver) = mpsc::channel();
         let writer = Writer {
             connection,
             inbox,
@@ -88,7 +88,7 @@ impl SqliteStore {
             disk,
             log,
             metrics: Arc::clone(&metrics),
-            orders: receiver,
+            commands: receiver,
             pace: settings.pace,
             is_failing: false,
             _lock: lock,
@@ -109,7 +109,7 @@ impl SqliteStore {
             shared,
             shared_mailboxes,
             shared_wormholes,
-            orders,
+            commands,
             readers,
             metrics,
             thread,
@@ -133,15 +133,15 @@ impl SqliteStore {
         thread.as_ref().is_some_and(|thread| !thread.is_finished())
     }
 
-    fn order_expired(&self, expired: Vec<Removed>) {
+    fn queue_expired(&self, expired: Vec<Removed>) {
         self.metrics.expired.add(expired.len() as u64);
-        self.order_removal(expired);
+        self.queue_removal(expired);
     }
 
-    fn order_removal(&self, removed: Vec<Removed>) {
+    fn queue_removal(&self, removed: Vec<Removed>) {
         if !removed.is_empty() {
             // A closed writer leaves the rows, and the next start finds them again.
-            let _ = self.orders.send(Order::Write(Write::Remove(removed)));
+            let _ = self.commands.send(Command::Write(Write::Remove(removed)));
         }
     }
 }
@@ -159,7 +159,7 @@ impl InboxStore for SqliteStore {
         let expired = inboxes.remove_expired_of(recipient, Seconds::at(now_ms));
         let reserved = inboxes.reserve(recipient, bytes);
         drop(inboxes);
-        self.order_expired(expired);
+        self.queue_expired(expired);
         reserved?;
         let (answer, ticket) = PutTicket::new(room);
         let expires_at = Seconds::end_of_life(now_ms, self.settings.life_ms);
@@ -170,7 +170,7 @@ impl InboxStore for SqliteStore {
             expires_at,
             answer,
         };
-        if let Err(returned) = self.orders.send(Order::Write(Write::Put(put))) {
+        if let Err(returned) = self.commands.send(Command::Write(Write::Put(put))) {
             self.shared.lock().release(recipient, bytes);
             tell_closed(returned.0);
         }
@@ -184,7 +184,7 @@ impl InboxStore for SqliteStore {
             .filter_map(|blob| inboxes.remove(device, blob.as_u64()))
             .collect();
         drop(inboxes);
-        self.order_removal(removed);
+        self.queue_removal(removed);
     }
 
     fn read(&self, device: NoisePublic, after: BlobId, now_ms: u64) -> StoreFuture<'_, Chunk> {
@@ -215,7 +215,7 @@ impl InboxStore for SqliteStore {
         let now = Seconds::at(now_ms);
         let removed = self.shared.lock().remove_expired(now, EXPIRED_AT_ONCE);
         let is_more = removed.len() >= EXPIRED_AT_ONCE;
-        self.order_expired(removed);
+        self.queue_expired(removed);
         is_more
     }
 
@@ -240,7 +240,7 @@ impl InboxStore for SqliteStore {
 
     fn close(&self) -> StoreFuture<'_, ()> {
         Box::pin(async move {
-            let _ = self.orders.send(Order::Close);
+            let _ = self.commands.send(Command::Close);
             self.readers.close();
             let thread = self
                 .thread
@@ -256,14 +256,14 @@ impl InboxStore for SqliteStore {
     }
 }
 
-fn tell_closed(order: Order) {
-    match order {
-        Order::Write(Write::Put(Put { answer, .. })) => {
+fn tell_closed(command: Command) {
+    match command {
+        Command::Write(Write::Put(Put { answer, .. })) => {
             PutAnswer::tell(answer, Err(StoreError::Closed));
         }
-        Order::Write(Write::Mailbox(order, _)) => order.fail(StoreError::Closed),
-        Order::Write(Write::Wormhole(order)) => order.0.fail(StoreError::Closed),
-        Order::Write(Write::Remove(_)) | Order::Close => {}
+        Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
+        Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),
+        Command::Write(Write::Remove(_)) | Command::Close => {}
     }
 }
 
@@ -371,7 +371,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let store = open(&folder.path().join("inbox.db"));
         store.check().await.unwrap();
-        store.orders.send(Order::Close).unwrap();
+        store.commands.send(Command::Close).unwrap();
         until("the writer has stopped", || !store.has_writer()).await;
         assert_eq!(store.check().await, Err(StoreError::Closed));
     }

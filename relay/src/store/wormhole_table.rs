@@ -24,7 +24,7 @@ use crate::wormhole::{Answer, AppId, Notice, Outcome, Request, Rules, Side};
 const STATEMENTS_KEPT: usize = 96;
 
 /// One command of a connection, or a pass of pruning.
-pub(super) enum WormholeOrder {
+pub(super) enum WormholeCommand {
     /// Is waited for.
     Ask {
         who: (AppId, Side),
@@ -40,7 +40,7 @@ pub(super) enum WormholeOrder {
     },
 }
 
-impl WormholeOrder {
+impl WormholeCommand {
     /// Whether it may make the store larger.
     fn is_addition(&self) -> bool {
         match self {
@@ -90,7 +90,7 @@ impl WormholeOrder {
 
 /// A command that was run, and is told once the commit is done.
 pub(super) struct Kept {
-    pub(super) order: WormholeOrder,
+    pub(super) command: WormholeCommand,
     pub(super) done: Done,
 }
 
@@ -103,7 +103,7 @@ pub(super) enum Done {
 /// The commands that share one transaction.
 #[derive(Default)]
 pub(super) struct WormholeBatch {
-    orders: std::collections::VecDeque<(WormholeOrder, Rules, u64)>,
+    commands: std::collections::VecDeque<(WormholeCommand, Rules, u64)>,
     bytes: usize,
     /// Nothing may be added just now.
     is_without_room: bool,
@@ -113,29 +113,32 @@ pub(super) struct WormholeBatch {
 }
 
 impl WormholeBatch {
-    pub(super) fn add(&mut self, order: (WormholeOrder, Rules, u64)) {
-        self.bytes = self.bytes.saturating_add(order.0.bytes());
-        self.orders.push_back(order);
+    pub(super) fn add(&mut self, command: (WormholeCommand, Rules, u64)) {
+        self.bytes = self.bytes.saturating_add(command.0.bytes());
+        self.commands.push_back(command);
     }
 
     pub(super) fn len(&self) -> usize {
-        self.orders.len()
+        self.commands.len()
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.orders.is_empty()
+        self.commands.is_empty()
     }
 
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Orders that may make the store larger.
+    /// Commands that may make the store larger.
     pub(super) fn additions(&self) -> usize {
         if self.is_without_room {
             return 0;
         }
-        let additions = self.orders.iter().filter(|(order, ..)| order.is_addition());
+        let additions = self
+            .commands
+            .iter()
+            .filter(|(command, ..)| command.is_addition());
         additions.count()
     }
 
@@ -145,11 +148,11 @@ impl WormholeBatch {
             is_without_room: true,
             ..Self::default()
         };
-        for (order, rules, now_ms) in self.orders {
-            if order.works_without_room() {
-                rest.add((order, rules, now_ms));
+        for (command, rules, now_ms) in self.commands {
+            if command.works_without_room() {
+                rest.add((command, rules, now_ms));
             } else {
-                order.fail(error);
+                command.fail(error);
             }
         }
         rest
@@ -158,10 +161,10 @@ impl WormholeBatch {
     /// Answers all of them.
     pub(super) fn fail(self, error: StoreError) {
         for kept in self.kept {
-            kept.order.fail(error);
+            kept.command.fail(error);
         }
-        for (order, ..) in self.orders {
-            order.fail(error);
+        for (command, ..) in self.commands {
+            command.fail(error);
         }
     }
 }
@@ -276,21 +279,21 @@ impl WormholeTable {
         (shared, inboxes): (&SharedWormholes, &SharedInboxes),
     ) -> rusqlite::Result<()> {
         batch.before = Some(self.counters);
-        while let Some((order, rules, now_ms)) = batch.orders.pop_front() {
+        while let Some((command, rules, now_ms)) = batch.commands.pop_front() {
             let mut shelf = SqlShelf {
                 transaction,
                 counters: &mut self.counters,
                 inboxes,
                 is_without_room: batch.is_without_room,
             };
-            let done = match &order {
-                WormholeOrder::Ask { who, request, .. } => {
+            let done = match &command {
+                WormholeCommand::Ask { who, request, .. } => {
                     let who = (&who.0, &who.1);
                     rules
                         .run(&mut shelf, who, request.clone(), now_ms, &mut OsRng)
                         .map(|(answer, notice)| Done::Asked(answer, notice))
                 }
-                WormholeOrder::Prune { started_ms, .. } => {
+                WormholeCommand::Prune { started_ms, .. } => {
                     let current = (*started_ms, shared.sums().1);
                     let noted = rules.note_current(&mut shelf, current, now_ms);
                     noted
@@ -299,9 +302,9 @@ impl WormholeTable {
                 }
             };
             match done {
-                Ok(done) => batch.kept.push(Kept { order, done }),
+                Ok(done) => batch.kept.push(Kept { command, done }),
                 Err(error) => {
-                    batch.orders.push_front((order, rules, now_ms));
+                    batch.commands.push_front((command, rules, now_ms));
                     return Err(error);
                 }
             }

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
-use super::wormhole_table::{Done, Kept, WormholeOrder, WormholeSums};
+use super::wormhole_table::{Done, Kept, WormholeCommand, WormholeSums};
 use crate::limits::{BLOB_OVERHEAD_BYTES, WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
 use crate::wormhole::{Audience, Message, Notice, Outcome, Side};
 
@@ -180,10 +180,10 @@ impl SharedWormholes {
     pub(super) fn publish(&self, kept: Vec<Kept>, sums: WormholeSums) {
         let mut shared = self.lock();
         shared.sums = sums;
-        for Kept { order, done } in kept {
-            match (order, done) {
+        for Kept { command, done } in kept {
+            match (command, done) {
                 (
-                    WormholeOrder::Ask {
+                    WormholeCommand::Ask {
                         who,
                         request: _,
                         seat,
@@ -198,11 +198,11 @@ impl SharedWormholes {
                     // Whoever asked may have gone; what is done is done all the same.
                     let _ = answer.send(Ok(outcome));
                 }
-                (WormholeOrder::Prune { answer, .. }, Done::Pruned(may_be_more)) => {
+                (WormholeCommand::Prune { answer, .. }, Done::Pruned(may_be_more)) => {
                     let _ = answer.send(Ok(may_be_more));
                 }
-                // An order is kept with what it came to.
-                (order, _) => order.fail(super::StoreError::Damaged),
+                // A command is kept with what it came to.
+                (command, _) => command.fail(super::StoreError::Damaged),
             }
         }
     }

@@ -22,10 +22,10 @@ use super::free_space::{self, SLICE_LOG_BYTES};
 use super::inbox_table::{Applied, InboxBatch, InboxTable, Put};
 use super::inboxes::{Removed, SharedInboxes};
 use super::log::Log;
-use super::mailbox_table::{MailboxBatch, MailboxOrder, MailboxTable};
+use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
 use super::mailboxes::SharedMailboxes;
 use super::schema::StoreLock;
-use super::wormhole_table::{WormholeBatch, WormholeOrder, WormholeTable};
+use super::wormhole_table::{WormholeBatch, WormholeCommand, WormholeTable};
 use super::wormholes::SharedWormholes;
 use crate::limits::charged_bytes;
 use crate::metrics::StoreMetrics;
@@ -72,13 +72,13 @@ pub(super) enum Write {
     /// Deletes blobs, and isn't.
     Remove(Vec<Removed>),
     /// Asks a mailbox for something, at a moment.
-    Mailbox(MailboxOrder, u64),
+    Mailbox(MailboxCommand, u64),
     /// A command to a wormhole mailbox, under these rules, at a moment.
-    Wormhole(Box<(WormholeOrder, Rules, u64)>),
+    Wormhole(Box<(WormholeCommand, Rules, u64)>),
 }
 
 /// What the writer is told.
-pub(super) enum Order {
+pub(super) enum Command {
     Write(Write),
     Close,
 }
@@ -117,8 +117,8 @@ impl Batch {
                 self.inbox.puts.push(put);
             }
             Write::Remove(removed) => self.inbox.removed.extend(removed),
-            Write::Mailbox(order, now_ms) => self.mailboxes.add(order, now_ms),
-            Write::Wormhole(order) => self.wormholes.add(*order),
+            Write::Mailbox(command, now_ms) => self.mailboxes.add(command, now_ms),
+            Write::Wormhole(command) => self.wormholes.add(*command),
         }
     }
 
@@ -196,7 +196,7 @@ pub(super) struct Writer {
     pub(super) disk: DiskFloor,
     pub(super) log: Log,
     pub(super) metrics: Arc<StoreMetrics>,
-    pub(super) orders: Receiver<Order>,
+    pub(super) commands: Receiver<Command>,
     pub(super) pace: WriterPace,
     /// Whether the last commit failed, so that a full disk is logged once and not per push.
     pub(super) is_failing: bool,
@@ -244,27 +244,27 @@ impl Writer {
     fn collect(&self, mut batch: Batch, waited_last: usize, tidiness: Tidiness) -> Collected {
         let mut linger_until = None;
         while !batch.is_urgent() {
-            let order = match (batch.is_empty(), tidiness) {
+            let command = match (batch.is_empty(), tidiness) {
                 (true, Tidiness::Tidy) => self
-                    .orders
+                    .commands
                     .recv()
                     .map_err(|_| RecvTimeoutError::Disconnected),
-                (true, Tidiness::Dirty) => self.orders.recv_timeout(self.pace.tidy_after),
-                (true, Tidiness::Tidying) => self.orders.recv_timeout(Duration::ZERO),
+                (true, Tidiness::Dirty) => self.commands.recv_timeout(self.pace.tidy_after),
+                (true, Tidiness::Tidying) => self.commands.recv_timeout(Duration::ZERO),
                 (true, Tidiness::Hindered(times)) => {
                     let pause = 1_u32 << times.min(PAUSE_DOUBLINGS_MAX);
-                    self.orders
+                    self.commands
                         .recv_timeout(self.pace.tidy_after.saturating_mul(pause))
                 }
                 (false, _) => {
                     let until =
                         linger_until.get_or_insert_with(|| deadline(self.pace.deletes_linger));
-                    self.orders.recv_timeout(time_until(*until))
+                    self.commands.recv_timeout(time_until(*until))
                 }
             };
-            match order {
-                Ok(Order::Write(write)) => batch.add(write),
-                Ok(Order::Close) | Err(RecvTimeoutError::Disconnected) => {
+            match command {
+                Ok(Command::Write(write)) => batch.add(write),
+                Ok(Command::Close) | Err(RecvTimeoutError::Disconnected) => {
                     return Collected::Closed(batch);
                 }
                 Err(RecvTimeoutError::Timeout) if batch.is_empty() => return Collected::Silence,
@@ -279,19 +279,19 @@ impl Writer {
     fn gather(&self, mut batch: Batch, waited_last: usize) -> Collected {
         let gather_until = deadline(GATHER_MAX);
         while !batch.is_full() {
-            let order = match self.orders.try_recv() {
-                Ok(order) => order,
+            let command = match self.commands.try_recv() {
+                Ok(command) => command,
                 Err(_) if waited_last > 1 && batch.waited_for() < waited_last => {
-                    match self.orders.recv_timeout(time_until(gather_until)) {
-                        Ok(order) => order,
+                    match self.commands.recv_timeout(time_until(gather_until)) {
+                        Ok(command) => command,
                         Err(_) => break,
                     }
                 }
                 Err(_) => break,
             };
-            match order {
-                Order::Write(write) => batch.add(write),
-                Order::Close => return Collected::Closed(batch),
+            match command {
+                Command::Write(write) => batch.add(write),
+                Command::Close => return Collected::Closed(batch),
             }
         }
         Collected::Batch(batch)

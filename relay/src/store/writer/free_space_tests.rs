@@ -14,8 +14,8 @@ use crate::store::schema;
 const LOG_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
 
 /// A store of 40 MB, the older half of which is deleted while nobody reads.
-fn half_drained(path: &Path) -> (Writer, Sender<Order>) {
-    let (mut writer, orders) = writer(path);
+fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
+    let (mut writer, commands) = writer(path);
     let sound = "INSERT INTO recipients VALUES (7, zeroblob(32), 1, 1);
         WITH RECURSIVE n(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM n WHERE id < 640)
         INSERT INTO blobs SELECT id, 7, 10, zeroblob(60000) FROM n;
@@ -23,7 +23,7 @@ fn half_drained(path: &Path) -> (Writer, Sender<Order>) {
     writer.connection.execute_batch(sound).unwrap();
     assert!(writer.log.empty(&writer.connection));
     writer.pace.tidy_after = Duration::ZERO;
-    (writer, orders)
+    (writer, commands)
 }
 
 fn log_bytes(path: &Path) -> u64 {
@@ -46,7 +46,7 @@ fn tidy_up(writer: &Writer, path: &Path) -> (u64, Tidiness) {
 fn giving_space_back_in_silence_keeps_the_log_short() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (writer, _orders) = half_drained(&path);
+    let (writer, _commands) = half_drained(&path);
     let before = std::fs::metadata(&path).unwrap().len();
     let (longest, tidiness) = tidy_up(&writer, &path);
     assert!(longest <= LOG_BYTES_IN_SILENCE, "{longest}");
@@ -59,7 +59,7 @@ fn giving_space_back_in_silence_keeps_the_log_short() {
 fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (writer, _orders) = half_drained(&path);
+    let (writer, _commands) = half_drained(&path);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let mut longest = 0;
@@ -78,7 +78,7 @@ fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
 fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = half_drained(&path);
+    let (mut writer, _commands) = half_drained(&path);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let (write, _ticket) = put(&writer, 300);
@@ -98,7 +98,7 @@ fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
 fn space_that_cannot_be_given_back_refuses_no_push() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = half_drained(&path);
+    let (mut writer, _commands) = half_drained(&path);
     let removed = Removed {
         recipient: NoisePublic::from_bytes([9; 32]),
         id: 1,

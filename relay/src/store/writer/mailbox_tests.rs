@@ -23,18 +23,18 @@ fn access(mailbox: u8) -> MailboxAccess {
 
 fn claim(mailbox: u8) -> (Write, Outcome<Claimed>) {
     let (answer, outcome) = Answer::new();
-    let order = MailboxOrder::Claim {
+    let command = MailboxCommand::Claim {
         access: access(mailbox),
         making: Making::Below(100),
         answer,
     };
-    (Write::Mailbox(order, 1_000), outcome)
+    (Write::Mailbox(command, 1_000), outcome)
 }
 
 fn store(mailbox: u8, sequence: u64) -> (Write, Outcome<Stored>) {
     let (answer, outcome) = Answer::new();
     let envelope = Bytes::from(vec![mailbox; 400]);
-    let order = MailboxOrder::Store {
+    let command = MailboxCommand::Store {
         access: access(mailbox),
         direction: Direction::AToB,
         sequence,
@@ -43,14 +43,14 @@ fn store(mailbox: u8, sequence: u64) -> (Write, Outcome<Stored>) {
         room: PutRoom::uncounted(),
         answer,
     };
-    (Write::Mailbox(order, 1_000), outcome)
+    (Write::Mailbox(command, 1_000), outcome)
 }
 
 fn erase(mailbox: u8) -> (Write, Outcome<()>) {
     let (answer, outcome) = Answer::new();
     let access = access(mailbox);
     (
-        Write::Mailbox(MailboxOrder::Erase { access, answer }, 1_000),
+        Write::Mailbox(MailboxCommand::Erase { access, answer }, 1_000),
         outcome,
     )
 }
@@ -66,21 +66,21 @@ fn add<T>(batch: &mut Batch, (write, outcome): (Write, T)) -> T {
 #[test]
 fn everything_queued_shares_a_commit_and_nothing_is_answered_before_it() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, commands) = writer(&folder.path().join("inbox.db"));
     let mut claims = Vec::new();
     let mut stores = Vec::new();
     for mailbox in 0..20 {
         let (write, outcome) = claim(mailbox);
-        orders.send(Order::Write(write)).unwrap();
+        commands.send(Command::Write(write)).unwrap();
         claims.push(outcome);
         for sequence in 1..=2 {
             let (write, outcome) = store(mailbox, sequence);
-            orders.send(Order::Write(write)).unwrap();
+            commands.send(Command::Write(write)).unwrap();
             stores.push(outcome);
         }
     }
     let (write, mut ticket) = put(&writer, 300);
-    orders.send(Order::Write(write)).unwrap();
+    commands.send(Command::Write(write)).unwrap();
     let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
@@ -104,7 +104,7 @@ fn everything_queued_shares_a_commit_and_nothing_is_answered_before_it() {
 #[test]
 fn a_commit_that_fails_has_changed_nothing_and_says_so_to_everybody() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, _orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, _commands) = writer(&folder.path().join("inbox.db"));
     let mut batch = Batch::default();
     let mut first = add(&mut batch, claim(1));
     assert!(writer.commit(batch).is_empty());
@@ -150,7 +150,7 @@ fn a_commit_that_fails_has_changed_nothing_and_says_so_to_everybody() {
 fn while_nothing_may_be_added_a_claim_of_what_is_there_goes_through() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = writer(&path);
+    let (mut writer, _commands) = writer(&path);
     let mut batch = Batch::default();
     let mut first = add(&mut batch, claim(1));
     assert!(writer.commit(batch).is_empty());

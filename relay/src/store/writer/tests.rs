@@ -18,14 +18,14 @@ use crate::limits::StoreLimits;
 
 const RECIPIENT: NoisePublic = NoisePublic::from_bytes([1; 32]);
 
-pub(super) fn writer(path: &Path) -> (Writer, Sender<Order>) {
+pub(super) fn writer(path: &Path) -> (Writer, Sender<Command>) {
     let (mut connection, lock) = schema::open(path, false).unwrap();
     let log = Log::new(&mut connection, ReadGate::default()).unwrap();
     let mut inboxes = Inboxes::new(StoreLimits::default());
     let inbox = InboxTable::load(&connection, &mut inboxes).unwrap();
     let mailbox = MailboxTable::load(&connection).unwrap();
     let wormhole = WormholeTable::load(&connection).unwrap();
-    let (sender, orders) = mpsc::channel();
+    let (sender, commands) = mpsc::channel();
     let writer = Writer {
         connection,
         inbox,
@@ -37,7 +37,7 @@ pub(super) fn writer(path: &Path) -> (Writer, Sender<Order>) {
         disk: DiskFloor::new(path, 0),
         log,
         metrics: Arc::default(),
-        orders,
+        commands,
         pace: WriterPace {
             deletes_linger: Duration::from_millis(1),
             tidy_after: Duration::from_millis(1),
@@ -75,11 +75,11 @@ pub(super) fn batch_of(write: Write) -> Batch {
 #[test]
 fn everything_queued_goes_into_one_batch() {
     let folder = tempfile::tempdir().unwrap();
-    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (writer, commands) = writer(&folder.path().join("inbox.db"));
     let mut tickets = Vec::new();
     for _ in 0..100 {
         let (write, ticket) = put(&writer, 300);
-        orders.send(Order::Write(write)).unwrap();
+        commands.send(Command::Write(write)).unwrap();
         tickets.push(ticket);
     }
     let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
@@ -97,15 +97,15 @@ fn everything_queued_goes_into_one_batch() {
 #[test]
 fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, commands) = writer(&folder.path().join("inbox.db"));
     let memory = Arc::new(Semaphore::new(1_000));
     for floor in [0, 1 << 60] {
         let room = || Arc::clone(&memory).try_acquire_many_owned(400).unwrap();
         let (unheard, ticket) = put_with(&writer, 400, room().into());
         drop(ticket);
         let (unread, _ticket) = put_with(&writer, 400, room().into());
-        orders.send(Order::Write(unheard)).unwrap();
-        orders.send(Order::Write(unread)).unwrap();
+        commands.send(Command::Write(unheard)).unwrap();
+        commands.send(Command::Write(unread)).unwrap();
         assert_eq!(memory.available_permits(), 200);
         let Collected::Batch(batch) = writer.collect(Batch::default(), 0, Tidiness::Tidy) else {
             panic!("a batch was expected")
@@ -120,10 +120,10 @@ fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
 #[test]
 fn a_batch_ends_at_its_bytes() {
     let folder = tempfile::tempdir().unwrap();
-    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (writer, commands) = writer(&folder.path().join("inbox.db"));
     for _ in 0..300 {
         let (write, _) = put(&writer, 65_000);
-        orders.send(Order::Write(write)).unwrap();
+        commands.send(Command::Write(write)).unwrap();
     }
     let collected = writer.collect(Batch::default(), 300, Tidiness::Tidy);
     let Collected::Batch(batch) = collected else {
@@ -135,18 +135,18 @@ fn a_batch_ends_at_its_bytes() {
 #[test]
 fn deletes_ride_along_with_puts() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, commands) = writer(&folder.path().join("inbox.db"));
     writer.pace.deletes_linger = Duration::from_secs(3_600);
     let removed = Removed {
         recipient: RECIPIENT,
         id: 1,
         bytes: 1,
     };
-    orders
-        .send(Order::Write(Write::Remove(vec![removed])))
+    commands
+        .send(Command::Write(Write::Remove(vec![removed])))
         .unwrap();
     let (write, _ticket) = put(&writer, 300);
-    orders.send(Order::Write(write)).unwrap();
+    commands.send(Command::Write(write)).unwrap();
     let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
@@ -158,7 +158,7 @@ fn deletes_ride_along_with_puts() {
 fn a_reader_that_stays_does_not_hold_the_writer_up() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = writer(&path);
+    let (mut writer, _commands) = writer(&path);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let (write, _ticket) = put(&writer, 300);
@@ -190,7 +190,7 @@ fn rows(writer: &Writer) -> u32 {
 fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = writer(&path);
+    let (mut writer, _commands) = writer(&path);
     let (write, _ticket) = put(&writer, 300);
     writer.commit(batch_of(write));
     let (puts, deletes) = (1 << 20, (1 << 20) + 65_536);
@@ -231,7 +231,7 @@ fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays()
 #[test]
 fn deletes_that_failed_leave_a_batch_room_for_puts() {
     let folder = tempfile::tempdir().unwrap();
-    let (writer, orders) = writer(&folder.path().join("inbox.db"));
+    let (writer, commands) = writer(&folder.path().join("inbox.db"));
     let removed = |id| Removed {
         recipient: RECIPIENT,
         id,
@@ -241,7 +241,7 @@ fn deletes_that_failed_leave_a_batch_room_for_puts() {
     assert!(!retry.is_urgent());
     for _ in 0..100 {
         let (write, _) = put(&writer, 300);
-        orders.send(Order::Write(write)).unwrap();
+        commands.send(Command::Write(write)).unwrap();
     }
     let Collected::Batch(batch) = writer.collect(retry, 0, Tidiness::Dirty) else {
         panic!("a batch was expected")
@@ -254,7 +254,7 @@ fn deletes_that_failed_leave_a_batch_room_for_puts() {
 fn silence_empties_the_log_and_then_the_writer_sleeps() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = writer(&path);
+    let (mut writer, _commands) = writer(&path);
     let (write, _ticket) = put(&writer, 300);
     writer.commit(batch_of(write));
     let log = || std::fs::metadata(schema::log_path(&path)).unwrap().len();
@@ -271,7 +271,7 @@ fn silence_empties_the_log_and_then_the_writer_sleeps() {
 #[test]
 fn a_full_disk_is_answered_and_recovered_from() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, _orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, _commands) = writer(&folder.path().join("inbox.db"));
     let (write, mut stored) = put(&writer, 300);
     assert!(writer.commit(batch_of(write)).is_empty());
     assert_eq!(stored.try_outcome(), Some(Ok(())));
@@ -322,7 +322,7 @@ fn a_full_disk_is_answered_and_recovered_from() {
 #[test]
 fn below_the_floor_of_free_space_puts_are_refused_and_deletes_are_not() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut writer, _orders) = writer(&folder.path().join("inbox.db"));
+    let (mut writer, _commands) = writer(&folder.path().join("inbox.db"));
     let (write, _) = put(&writer, 300);
     writer.commit(batch_of(write));
     writer.disk = DiskFloor::new(&folder.path().join("inbox.db"), 1 << 60);

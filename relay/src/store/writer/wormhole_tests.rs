@@ -16,7 +16,7 @@ const NOW_MS: u64 = 1_000;
 /// Commits one command, and says what was answered.
 fn ask(writer: &mut Writer, side: &str, request: Request) -> Result<Answer<Outcome>, StoreError> {
     let (answer, mut outcome): (_, Answered) = oneshot::channel();
-    let order = WormholeOrder::Ask {
+    let command = WormholeCommand::Ask {
         who: (AppId::new("app"), Side::new(side)),
         request,
         seat: writer.shared_wormholes.visitor().seat(),
@@ -27,7 +27,7 @@ fn ask(writer: &mut Writer, side: &str, request: Request) -> Result<Answer<Outco
         ..Rules::default()
     };
     let mut batch = Batch::default();
-    batch.add(Write::Wormhole(Box::new((order, rules, NOW_MS))));
+    batch.add(Write::Wormhole(Box::new((command, rules, NOW_MS))));
     assert!(writer.commit(batch).is_empty());
     outcome.try_recv().unwrap()
 }
@@ -59,7 +59,7 @@ fn message(phase: &str) -> Message {
 fn while_nothing_may_be_added_a_mailbox_that_is_there_is_opened_and_emptied() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (mut writer, _orders) = writer(&path);
+    let (mut writer, _commands) = writer(&path);
     let mailbox = opened(ask(&mut writer, "a", open("box")));
     let added = ask(&mut writer, "a", Request::Add(mailbox, message("0")));
     assert_eq!(added, Ok(Ok(Outcome::Done)));

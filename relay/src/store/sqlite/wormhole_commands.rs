@@ -6,9 +6,9 @@ use tokio::sync::oneshot;
 use super::super::StoreError;
 use super::super::whole::Whole;
 use super::super::wormhole_shelf::{MESSAGE_COLUMNS, message_of};
-use super::super::wormhole_table::{WormholeOrder, WormholeSums};
+use super::super::wormhole_table::{WormholeCommand, WormholeSums};
 use super::super::wormholes::Visitor;
-use super::super::writer::{Order, Write};
+use super::super::writer::{Command, Write};
 use super::{SqliteStore, tell_closed};
 use crate::limits::BLOB_OVERHEAD_BYTES;
 use crate::wormhole::{Answer, AppId, Message, Outcome, Request, Rules, Side};
@@ -39,13 +39,13 @@ impl SqliteStore {
         (rules, now_ms): (Rules, u64),
     ) -> Result<Answer<Outcome>, StoreError> {
         let (answer, outcome) = oneshot::channel();
-        let order = WormholeOrder::Ask {
+        let command = WormholeCommand::Ask {
             who,
             request,
             seat: visitor.seat(),
             answer,
         };
-        self.order_wormhole(order, rules, now_ms);
+        self.queue_wormhole(command, rules, now_ms);
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
@@ -57,8 +57,8 @@ impl SqliteStore {
         (started_ms, now_ms): (u64, u64),
     ) -> Result<bool, StoreError> {
         let (answer, outcome) = oneshot::channel();
-        let order = WormholeOrder::Prune { started_ms, answer };
-        self.order_wormhole(order, rules, now_ms);
+        let command = WormholeCommand::Prune { started_ms, answer };
+        self.queue_wormhole(command, rules, now_ms);
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
@@ -98,9 +98,9 @@ impl SqliteStore {
         self.shared_wormholes.sums()
     }
 
-    fn order_wormhole(&self, order: WormholeOrder, rules: Rules, now_ms: u64) {
-        let order = Order::Write(Write::Wormhole(Box::new((order, rules, now_ms))));
-        if let Err(returned) = self.orders.send(order) {
+    fn queue_wormhole(&self, command: WormholeCommand, rules: Rules, now_ms: u64) {
+        let command = Command::Write(Write::Wormhole(Box::new((command, rules, now_ms))));
+        if let Err(returned) = self.commands.send(command) {
             tell_closed(returned.0);
         }
     }

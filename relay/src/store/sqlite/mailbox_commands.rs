@@ -4,8 +4,8 @@ use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::oneshot;
 
-use super::super::mailbox_table::{Answer, MailboxOrder};
-use super::super::writer::{Order, Write};
+use super::super::mailbox_table::{Answer, MailboxCommand};
+use super::super::writer::{Command, Write};
 use super::super::{
     MailboxError, MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError,
 };
@@ -15,21 +15,21 @@ use crate::mailbox::{
 };
 
 impl SqliteStore {
-    fn order_mailbox(&self, order: MailboxOrder, now_ms: u64) {
-        let order = Order::Write(Write::Mailbox(order, now_ms));
-        if let Err(returned) = self.orders.send(order) {
+    fn queue_mailbox(&self, command: MailboxCommand, now_ms: u64) {
+        let command = Command::Write(Write::Mailbox(command, now_ms));
+        if let Err(returned) = self.commands.send(command) {
             tell_closed(returned.0);
         }
     }
 
-    /// Queues what `order` makes and waits for its answer.
+    /// Queues what `command` makes and waits for its answer.
     fn ask<T: Send + 'static>(
         &self,
-        order: impl FnOnce(Answer<T>) -> MailboxOrder,
+        command: impl FnOnce(Answer<T>) -> MailboxCommand,
         now_ms: u64,
     ) -> MailboxFuture<'_, T> {
         let (answer, outcome) = Answer::new();
-        self.order_mailbox(order(answer), now_ms);
+        self.queue_mailbox(command(answer), now_ms);
         Box::pin(wait_for(outcome))
     }
 }
@@ -54,7 +54,7 @@ impl MailboxStore for SqliteStore {
     ) -> MailboxFuture<'_, Claimed> {
         self.make_place(making, now_ms);
         self.ask(
-            |answer| MailboxOrder::Claim {
+            |answer| MailboxCommand::Claim {
                 access,
                 making,
                 answer,
@@ -119,7 +119,7 @@ impl MailboxStore for SqliteStore {
             Err(refusal) => return Box::pin(async move { Err(refusal.into()) }),
         };
         self.ask(
-            |answer| MailboxOrder::Store {
+            |answer| MailboxCommand::Store {
                 access,
                 direction,
                 sequence,
@@ -140,7 +140,7 @@ impl MailboxStore for SqliteStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, DirectionHead> {
         self.ask(
-            |answer| MailboxOrder::Prune {
+            |answer| MailboxCommand::Prune {
                 access,
                 direction,
                 through,
@@ -151,16 +151,16 @@ impl MailboxStore for SqliteStore {
     }
 
     fn erase(&self, access: MailboxAccess, now_ms: u64) -> MailboxFuture<'_, ()> {
-        self.ask(|answer| MailboxOrder::Erase { access, answer }, now_ms)
+        self.ask(|answer| MailboxCommand::Erase { access, answer }, now_ms)
     }
 
     fn forget(&self, mailbox: MailboxId, now_ms: u64) -> MailboxFuture<'_, ()> {
-        self.ask(|answer| MailboxOrder::Forget { mailbox, answer }, now_ms)
+        self.ask(|answer| MailboxCommand::Forget { mailbox, answer }, now_ms)
     }
 
     fn expire_mailboxes(&self, now_ms: u64) {
         for mailbox in self.shared_mailboxes.expired(now_ms) {
-            self.order_mailbox(MailboxOrder::Expire { mailbox }, now_ms);
+            self.queue_mailbox(MailboxCommand::Expire { mailbox }, now_ms);
         }
     }
 }
