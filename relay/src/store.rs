@@ -22,7 +22,6 @@ mod fresh;
 mod hostile;
 mod inbox_table;
 mod inboxes;
-mod log;
 #[cfg(test)]
 mod mailbox_conformance;
 mod mailbox_table;
@@ -32,6 +31,7 @@ mod migration;
 mod reader;
 mod schema;
 mod sqlite;
+mod wal;
 mod whole;
 #[cfg(test)]
 mod wormhole_histories;

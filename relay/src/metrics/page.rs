@@ -238,13 +238,13 @@ impl Page {
     }
 
     fn files(&mut self, store_path: &std::path::Path) {
-        let mut log_path = store_path.as_os_str().to_owned();
-        log_path.push("-wal");
+        let mut wal_path = store_path.as_os_str().to_owned();
+        wal_path.push("-wal");
         let size = |path: &std::ffi::OsStr| std::fs::metadata(path).map_or(0, |file| file.len());
         self.family("store_file_bytes", "gauge", "Size of the store's files.");
         let database = size(store_path.as_os_str());
         self.sample("store_file_bytes", &[("file", "database")], database);
-        self.sample("store_file_bytes", &[("file", "log")], size(&log_path));
+        self.sample("store_file_bytes", &[("file", "log")], size(&wal_path));
     }
 
     fn counter(&mut self, name: &str, help: &str, counter: &Counter) {

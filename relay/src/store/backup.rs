@@ -5,7 +5,7 @@
 //! under the copy's name.
 //!
 //! The snapshot is held for as long as the copying takes. The relay goes on storing and
-//! delivering; its log only can't start over, which `log` bounds.
+//! delivering; its WAL only can't start over, which `wal` bounds.
 
 use std::fs::{self, File};
 use std::io;
@@ -17,7 +17,7 @@ use rusqlite::{Connection, OpenFlags};
 
 use super::schema::{
     self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, STORE_VERSION, STORE_VERSION_MIN,
-    StoreOpenError, beside, log_path, private_file_new,
+    StoreOpenError, beside, private_file_new, wal_path,
 };
 use crate::folder::{folder_of, sync_folder};
 
@@ -238,7 +238,7 @@ impl Drop for Draft {
     fn drop(&mut self) {
         for file in [
             self.path.clone(),
-            log_path(&self.path),
+            wal_path(&self.path),
             beside(&self.path, "-shm"),
             beside(&self.path, "-journal"),
         ] {

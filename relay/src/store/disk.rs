@@ -24,11 +24,11 @@ impl DiskFloor {
         }
     }
 
-    /// Whether `bytes` more may be written while `in_log` bytes are still to be moved into the
-    /// file. Whatever the floor is, so much stays free that the whole log can be moved: a disk
-    /// full of log has no room for deletes, and would stay full for ever.
-    pub(super) fn has_room_for(&self, bytes: u64, in_log: u64) -> bool {
-        let to_move = in_log.saturating_add(bytes).saturating_add(SLACK_BYTES);
+    /// Whether `bytes` more may be written while `in_wal` bytes are still to be moved into the
+    /// file. Whatever the floor is, so much stays free that the whole WAL can be moved: a disk
+    /// full of WAL has no room for deletes, and would stay full for ever.
+    pub(super) fn has_room_for(&self, bytes: u64, in_wal: u64) -> bool {
+        let to_move = in_wal.saturating_add(bytes).saturating_add(SLACK_BYTES);
         let needed = self.free_bytes_min.max(to_move).saturating_add(bytes);
         fs4::available_space(&self.folder).map_or(true, |free| free >= needed)
     }

@@ -1,6 +1,6 @@
 //! Deleted space: how much of it lies in the file, and giving it back in slices.
 //!
-//! Owns: SQLite's incremental vacuum. Never does: decide when, or move the log that a slice is
+//! Owns: SQLite's incremental vacuum. Never does: decide when, or move the WAL that a slice is
 //! written to.
 
 use rusqlite::Connection;
@@ -10,9 +10,9 @@ use super::schema::PAGE_BYTES;
 /// Pages given back to the file system at a time, so that a put never waits for long.
 const SLICE_PAGES: u32 = 128;
 
-/// What a slice adds to the log at most, roughly: each page that is given back has another one
+/// What a slice adds to the WAL at most, roughly: each page that is given back has another one
 /// moved into its place, and both are noted.
-pub(super) const SLICE_LOG_BYTES: u64 = 3 * SLICE_PAGES as u64 * PAGE_BYTES as u64;
+pub(super) const SLICE_WAL_BYTES: u64 = 3 * SLICE_PAGES as u64 * PAGE_BYTES as u64;
 
 /// Free pages that stay in the file for the next puts.
 const PAGES_KEPT: u32 = 64;

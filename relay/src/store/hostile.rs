@@ -19,7 +19,7 @@ fn settings() -> StoreSettings {
     }
 }
 
-/// A sound store of a few pages, without its log.
+/// A sound store of a few pages, without its WAL.
 fn sound(folder: &Path) -> Vec<u8> {
     let path = folder.join("sound.db");
     let (connection, lock) = schema::open(&path, false).unwrap();
@@ -41,7 +41,7 @@ enum Harm {
     Page { at: prop::sample::Index, fill: u8 },
     Truncate { at: prop::sample::Index },
     Number { at: usize, to: u32 },
-    Log { bytes: Vec<u8> },
+    Wal { bytes: Vec<u8> },
     Replace { bytes: Vec<u8> },
 }
 
@@ -53,7 +53,7 @@ fn harms() -> impl Strategy<Value = Vec<Harm>> {
         2 => index().prop_map(|at| Harm::Truncate { at }),
         // The header's numbers: page count, free list, schema, versions.
         4 => (4_usize..25, any::<u32>()).prop_map(|(at, to)| Harm::Number { at: at * 4, to }),
-        2 => prop::collection::vec(any::<u8>(), 0..9_000).prop_map(|bytes| Harm::Log { bytes }),
+        2 => prop::collection::vec(any::<u8>(), 0..9_000).prop_map(|bytes| Harm::Wal { bytes }),
         1 => prop::collection::vec(any::<u8>(), 0..9_000).prop_map(|bytes| Harm::Replace { bytes }),
     ];
     prop::collection::vec(harm, 1..4)
@@ -61,7 +61,7 @@ fn harms() -> impl Strategy<Value = Vec<Harm>> {
 
 fn harm(file: &mut Vec<u8>, path: &Path, harm: Harm) {
     match harm {
-        Harm::Log { bytes } => fs::write(schema::log_path(path), bytes).unwrap(),
+        Harm::Wal { bytes } => fs::write(schema::wal_path(path), bytes).unwrap(),
         Harm::Replace { bytes } => *file = bytes,
         _ if file.is_empty() => {}
         Harm::Byte { at, to } => {

@@ -2,7 +2,7 @@
 //!
 //! Owns: a few reading connections, opened when first needed. Reads are short and end their
 //! snapshot with the chunk, and they pass a gate that the writer closes for a moment when the
-//! log has to start over. Never blocks the writer or a thread of the runtime's core.
+//! WAL has to start over. Never blocks the writer or a thread of the runtime's core.
 //!
 //! Invariant: once a blob couldn't be read, checks fail until it can be, or is gone. What the
 //! small read of a check finds says nothing about the page that it lies in.
@@ -17,9 +17,9 @@ use sealpost_protocol::link::key::Direction;
 use tokio::sync::Semaphore;
 
 use super::inboxes::Found;
-use super::log::ReadGate;
 use super::mailbox_table::side;
 use super::schema::open_reader;
+use super::wal::ReadGate;
 use super::whole::Whole;
 use super::{Blob, BlobId, Chunk, StoreError};
 use crate::metrics::StoreMetrics;

@@ -185,7 +185,7 @@ pub(super) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 const READER_CACHE_KIB: i64 = -256;
 
 /// The write-ahead log of the store of `path`.
-pub(super) fn log_path(path: &Path) -> PathBuf {
+pub(super) fn wal_path(path: &Path) -> PathBuf {
     beside(path, "-wal")
 }
 
@@ -256,7 +256,7 @@ fn read_header(path: &Path) -> io::Result<Header> {
 fn connect(path: &Path) -> rusqlite::Result<Connection> {
     let connection = Connection::open(path)?;
     connection.busy_timeout(BUSY_TIMEOUT)?;
-    // Closing must not move pages of a newer or damaged store from its log into its file.
+    // Closing must not move pages of a newer or damaged store from its WAL into its file.
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     Ok(connection)
 }
@@ -298,7 +298,7 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
     // Where a sync doesn't reach the disk otherwise, which is on macOS.
     connection.pragma_update(None, "fullfsync", true)?;
     connection.pragma_update(None, "checkpoint_fullfsync", true)?;
-    // `log` does it, between two commits.
+    // `wal` does it, between two commits.
     connection.pragma_update(None, "wal_autocheckpoint", 0)?;
     connection.pragma_update(None, "journal_size_limit", WAL_BYTES_KEPT)?;
     connection.pragma_update(None, "temp_store", "MEMORY")?;
@@ -316,7 +316,7 @@ pub(super) fn settle(connection: &Connection) -> rusqlite::Result<()> {
         .map(drop)
 }
 
-/// Bytes of a page, in the file and in the log.
+/// Bytes of a page, in the file and in the WAL.
 pub(super) const PAGE_BYTES: u32 = 4_096;
 
 /// Bytes of the write-ahead log that stay on disk after a checkpoint.
@@ -364,7 +364,7 @@ pub(super) fn make_version_one(path: &Path) -> Connection {
 
 /// Drops all inboxes of a store that can't be migrated.
 fn reset_files(path: &Path) -> io::Result<()> {
-    for file in [path.to_owned(), log_path(path), beside(path, "-shm")] {
+    for file in [path.to_owned(), wal_path(path), beside(path, "-shm")] {
         match std::fs::remove_file(&file) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}

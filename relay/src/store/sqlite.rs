@@ -19,11 +19,11 @@ use tokio_util::sync::CancellationToken;
 use super::disk::DiskFloor;
 use super::inbox_table::{InboxTable, Put};
 use super::inboxes::{InboxWatch, Inboxes, Removed, SharedInboxes, Sums};
-use super::log::{Log, ReadGate};
 use super::mailbox_table::MailboxTable;
 use super::mailboxes::SharedMailboxes;
 use super::reader::Readers;
 use super::schema::{self, StoreOpenError};
+use super::wal::{ReadGate, Wal};
 use super::wormhole_table::WormholeTable;
 use super::wormholes::SharedWormholes;
 use super::writer::{Command, Write, Writer};
@@ -69,7 +69,7 @@ impl SqliteStore {
         inboxes.set_wormhole_charge(wormhole.charged());
         schema::settle(&connection)?;
         let gate = ReadGate::default();
-        let log = Log::new(&mut connection, gate.clone())?;
+        let wal = Wal::new(&mut connection, gate.clone())?;
         let shared = SharedInboxes::new(inboxes);
         let shared_mailboxes = mailbox.shared();
         let shared_wormholes = SharedWormholes::new(wormhole.sums());
@@ -86,7 +86,7 @@ impl SqliteStore {
             shared_mailboxes: shared_mailboxes.clone(),
             shared_wormholes: shared_wormholes.clone(),
             disk,
-            log,
+            wal,
             metrics: Arc::clone(&metrics),
             commands: receiver,
             pace: settings.pace,
@@ -397,7 +397,7 @@ mod tests {
         put_all(&store, 1, 400, 60_000).await;
         let files = || {
             let bytes = |path: &Path| std::fs::metadata(path).map_or(0, |file| file.len());
-            bytes(&path) + bytes(&schema::log_path(&path))
+            bytes(&path) + bytes(&schema::wal_path(&path))
         };
         let peak = files();
         assert!(peak > 20_000_000);
@@ -410,7 +410,7 @@ mod tests {
         .await;
     }
 
-    /// The log starts over only at a moment without a reader, so reads mustn't overlap for long.
+    /// The WAL starts over only at a moment without a reader, so reads mustn't overlap for long.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn the_log_stays_bounded_while_somebody_always_reads() {
         let folder = tempfile::tempdir().unwrap();
@@ -425,8 +425,8 @@ mod tests {
             .collect();
         for _ in 0..30 {
             put_all(&store, 2, 64, 60_000).await;
-            let log = std::fs::metadata(schema::log_path(&path)).unwrap();
-            assert!(log.len() <= 32 << 20, "{} bytes", log.len());
+            let wal = std::fs::metadata(schema::wal_path(&path)).unwrap();
+            assert!(wal.len() <= 32 << 20, "{} bytes", wal.len());
         }
         store.delete(device(1), ids(&store, 1).await[0]);
         for reader in readers {

@@ -18,13 +18,13 @@ use rusqlite::{Connection, TransactionBehavior};
 
 use super::StoreError;
 use super::disk::DiskFloor;
-use super::free_space::{self, SLICE_LOG_BYTES};
+use super::free_space::{self, SLICE_WAL_BYTES};
 use super::inbox_table::{Applied, InboxBatch, InboxTable, Put};
 use super::inboxes::{Removed, SharedInboxes};
-use super::log::Log;
 use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
 use super::mailboxes::SharedMailboxes;
 use super::schema::StoreLock;
+use super::wal::Wal;
 use super::wormhole_table::{WormholeBatch, WormholeCommand, WormholeTable};
 use super::wormholes::SharedWormholes;
 use crate::limits::charged_bytes;
@@ -43,7 +43,7 @@ const GATHER_MAX: Duration = Duration::from_micros(300);
 /// Slices given back at a time while pushes are refused.
 const SLICES_FOR_ROOM: u32 = 16;
 
-/// How often the pause before another look doubles while something keeps the log from being
+/// How often the pause before another look doubles while something keeps the WAL from being
 /// emptied: up to a minute with the default pace.
 const PAUSE_DOUBLINGS_MAX: u32 = 5;
 
@@ -180,7 +180,7 @@ enum Tidiness {
     Dirty,
     /// A slice was given back and there is more.
     Tidying,
-    /// The log couldn't be emptied, so many times in a row.
+    /// The WAL couldn't be emptied, so many times in a row.
     Hindered(u32),
 }
 
@@ -194,7 +194,7 @@ pub(super) struct Writer {
     pub(super) shared_mailboxes: SharedMailboxes,
     pub(super) shared_wormholes: SharedWormholes,
     pub(super) disk: DiskFloor,
-    pub(super) log: Log,
+    pub(super) wal: Wal,
     pub(super) metrics: Arc<StoreMetrics>,
     pub(super) commands: Receiver<Command>,
     pub(super) pace: WriterPace,
@@ -304,7 +304,7 @@ impl Writer {
             let mailboxes = std::mem::take(&mut batch.mailboxes).without_additions(error);
             let wormholes = std::mem::take(&mut batch.wormholes).without_additions(error);
             batch = Batch::retry(batch.inbox.failed(error, &self.shared));
-            if !self.log.has_room_for_deletes(&self.connection) {
+            if !self.wal.has_room_for_deletes(&self.connection) {
                 mailboxes.fail(error);
                 wormholes.fail(error);
                 return batch;
@@ -346,15 +346,15 @@ impl Writer {
         let has_puts = batch.additions() > 0;
         let has_room = || {
             let bytes = charged_bytes(batch.additions() as u64, batch.bytes() as u64);
-            self.disk.has_room_for(bytes, self.log.bytes())
+            self.disk.has_room_for(bytes, self.wal.bytes())
         };
         if has_puts && !has_room() && !(self.make_room() && has_room()) {
             return Some(StoreError::DiskFull);
         }
         let has_room = if has_puts {
-            self.log.has_room_for_puts(&self.connection)
+            self.wal.has_room_for_puts(&self.connection)
         } else {
-            self.log.has_room_for_deletes(&self.connection)
+            self.wal.has_room_for_deletes(&self.connection)
         };
         (!has_room).then_some(StoreError::LogFull)
     }
@@ -382,44 +382,44 @@ impl Writer {
 
     /// What is due between two commits, whether it succeeds or not.
     fn tend(&self, has_freed: bool) {
-        self.log.keep_short(&self.connection);
+        self.wal.keep_short(&self.connection);
         if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
             self.give_back_slice();
         }
     }
 
-    /// Gives a slice of free pages back, and empties the log after the last one: only then the
+    /// Gives a slice of free pages back, and empties the WAL after the last one: only then the
     /// file gets shorter, and a relay in silence leaves nothing that a crash would have to redo.
     fn tidy(&self, tidiness: Tidiness) -> Tidiness {
         if self.give_back_slice() {
             return Tidiness::Tidying;
         }
         match tidiness {
-            _ if self.log.empty(&self.connection) => Tidiness::Tidy,
+            _ if self.wal.empty(&self.connection) => Tidiness::Tidy,
             Tidiness::Hindered(times) => Tidiness::Hindered(times.saturating_add(1)),
             _ => Tidiness::Hindered(1),
         }
     }
 
     /// Gives back what can be given back now: silence may not come while pushes are refused,
-    /// and a full disk has room for deletes only once the log is gone. True if the log is.
+    /// and a full disk has room for deletes only once the WAL is gone. True if the WAL is.
     /// While another program keeps it, slices would only make it longer.
     fn make_room(&self) -> bool {
-        if !self.log.empty(&self.connection) {
+        if !self.wal.empty(&self.connection) {
             return false;
         }
         let slices = (0..SLICES_FOR_ROOM).take_while(|_| {
-            self.log.keep_short(&self.connection)
+            self.wal.keep_short(&self.connection)
                 && free_space::give_back_slice(&self.connection).unwrap_or(false)
         });
-        slices.count() == 0 || self.log.empty(&self.connection)
+        slices.count() == 0 || self.wal.empty(&self.connection)
     }
 
     /// Gives one slice back; false if there is none, or no room to do it.
     fn give_back_slice(&self) -> bool {
-        let has_room = self.log.keep_short(&self.connection)
-            && (self.disk.has_room_for(SLICE_LOG_BYTES, self.log.bytes())
-                || self.log.empty(&self.connection));
+        let has_room = self.wal.keep_short(&self.connection)
+            && (self.disk.has_room_for(SLICE_WAL_BYTES, self.wal.bytes())
+                || self.wal.empty(&self.connection));
         if !has_room {
             return false;
         }

@@ -1,4 +1,4 @@
-//! What the writer does with deleted space: how long its log gets meanwhile, and who waits.
+//! What the writer does with deleted space: how long its WAL gets meanwhile, and who waits.
 
 use std::path::Path;
 use std::sync::mpsc::Sender;
@@ -10,8 +10,8 @@ use super::tests::{batch_of, put, writer};
 use super::*;
 use crate::store::schema;
 
-/// Where the log starts over, and one slice.
-const LOG_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
+/// Where the WAL starts over, and one slice.
+const WAL_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
 
 /// A store of 40 MB, the older half of which is deleted while nobody reads.
 fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
@@ -21,21 +21,21 @@ fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
         INSERT INTO blobs SELECT id, 7, 10, zeroblob(60000) FROM n;
         DELETE FROM blobs WHERE id <= 320;";
     writer.connection.execute_batch(sound).unwrap();
-    assert!(writer.log.empty(&writer.connection));
+    assert!(writer.wal.empty(&writer.connection));
     writer.pace.tidy_after = Duration::ZERO;
     (writer, commands)
 }
 
-fn log_bytes(path: &Path) -> u64 {
-    std::fs::metadata(schema::log_path(path)).unwrap().len()
+fn wal_bytes(path: &Path) -> u64 {
+    std::fs::metadata(schema::wal_path(path)).unwrap().len()
 }
 
-/// The longest log, and how the writer is left, once there is nothing to do in silence.
+/// The longest WAL, and how the writer is left, once there is nothing to do in silence.
 fn tidy_up(writer: &Writer, path: &Path) -> (u64, Tidiness) {
     let (mut longest, mut tidiness) = (0, Tidiness::Dirty);
     loop {
         tidiness = writer.tidy(tidiness);
-        longest = longest.max(log_bytes(path));
+        longest = longest.max(wal_bytes(path));
         if tidiness != Tidiness::Tidying {
             return (longest, tidiness);
         }
@@ -49,8 +49,8 @@ fn giving_space_back_in_silence_keeps_the_log_short() {
     let (writer, _commands) = half_drained(&path);
     let before = std::fs::metadata(&path).unwrap().len();
     let (longest, tidiness) = tidy_up(&writer, &path);
-    assert!(longest <= LOG_BYTES_IN_SILENCE, "{longest}");
-    assert_eq!((tidiness, log_bytes(&path)), (Tidiness::Tidy, 0));
+    assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
+    assert_eq!((tidiness, wal_bytes(&path)), (Tidiness::Tidy, 0));
     let after = std::fs::metadata(&path).unwrap().len();
     assert!(after < before * 6 / 10, "{after} of {before}");
 }
@@ -68,12 +68,12 @@ fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
         longest = longest.max(bytes);
         assert_eq!(tidiness, Tidiness::Hindered(1));
     }
-    assert!(longest <= LOG_BYTES_IN_SILENCE, "{longest}");
+    assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
     drop(reader);
     assert_eq!(tidy_up(&writer, &path).1, Tidiness::Tidy);
 }
 
-/// Where the disk has no room to spare, a log that can't be moved isn't made longer.
+/// Where the disk has no room to spare, a WAL that can't be moved isn't made longer.
 #[test]
 fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
     let folder = tempfile::tempdir().unwrap();
@@ -84,14 +84,14 @@ fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
     let (write, _ticket) = put(&writer, 300);
     writer.commit(batch_of(write));
     writer.disk = DiskFloor::new(&path, 1 << 60);
-    let before = log_bytes(&path);
+    let before = wal_bytes(&path);
     for _ in 0..3 {
         let (write, mut refused) = put(&writer, 300);
         writer.commit(batch_of(write));
         assert_eq!(refused.try_outcome(), Some(Err(StoreError::DiskFull)));
         assert_eq!(writer.tidy(Tidiness::Dirty), Tidiness::Hindered(1));
     }
-    assert_eq!(log_bytes(&path), before);
+    assert_eq!(wal_bytes(&path), before);
 }
 
 #[test]
@@ -119,11 +119,11 @@ fn space_that_cannot_be_given_back_refuses_no_push() {
     assert_eq!(stored.try_outcome(), Some(Ok(())));
     writer.tend(true);
     let file = || std::fs::metadata(&path).unwrap().len();
-    assert!(writer.log.empty(&writer.connection));
+    assert!(writer.wal.empty(&writer.connection));
     let kept = file();
     let none: Option<fn(AuthContext<'_>) -> Authorization> = None;
     writer.connection.authorizer(none).unwrap();
     writer.tend(true);
-    assert!(writer.log.empty(&writer.connection));
+    assert!(writer.wal.empty(&writer.connection));
     assert!(file() < kept, "nor does it wait for silence");
 }

@@ -10,8 +10,8 @@ use tokio::sync::Semaphore;
 use sealpost_testkit::wait::TIMEOUT;
 
 use super::super::inboxes::Inboxes;
-use super::super::log::ReadGate;
 use super::super::schema::{self, BUSY_TIMEOUT};
+use super::super::wal::ReadGate;
 use super::super::{PutRoom, PutTicket, Seconds};
 use super::*;
 use crate::limits::StoreLimits;
@@ -20,7 +20,7 @@ const RECIPIENT: NoisePublic = NoisePublic::from_bytes([1; 32]);
 
 pub(super) fn writer(path: &Path) -> (Writer, Sender<Command>) {
     let (mut connection, lock) = schema::open(path, false).unwrap();
-    let log = Log::new(&mut connection, ReadGate::default()).unwrap();
+    let wal = Wal::new(&mut connection, ReadGate::default()).unwrap();
     let mut inboxes = Inboxes::new(StoreLimits::default());
     let inbox = InboxTable::load(&connection, &mut inboxes).unwrap();
     let mailbox = MailboxTable::load(&connection).unwrap();
@@ -35,7 +35,7 @@ pub(super) fn writer(path: &Path) -> (Writer, Sender<Command>) {
         shared_wormholes: SharedWormholes::new(wormhole.sums()),
         wormhole,
         disk: DiskFloor::new(path, 0),
-        log,
+        wal,
         metrics: Arc::default(),
         commands,
         pace: WriterPace {
@@ -169,7 +169,7 @@ fn a_reader_that_stays_does_not_hold_the_writer_up() {
         .busy_timeout(TIMEOUT + BUSY_TIMEOUT)
         .unwrap();
     let begin = Instant::now();
-    assert!(!writer.log.empty(&writer.connection));
+    assert!(!writer.wal.empty(&writer.connection));
     assert!(begin.elapsed() < TIMEOUT);
     let patience: u32 = writer
         .connection
@@ -194,19 +194,19 @@ fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays()
     let (write, _ticket) = put(&writer, 300);
     writer.commit(batch_of(write));
     let (puts, deletes) = (1 << 20, (1 << 20) + 65_536);
-    writer.log.bound(puts, deletes);
+    writer.wal.bound(puts, deletes);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let refused = (0..100).find_map(|_| {
         let (write, mut ticket) = put(&writer, 60_000);
         writer.commit(batch_of(write));
-        writer.log.keep_short(&writer.connection);
+        writer.wal.keep_short(&writer.connection);
         ticket.try_outcome().unwrap().err()
     });
     assert_eq!(refused, Some(StoreError::LogFull));
     let stored = rows(&writer);
-    let log = std::fs::metadata(schema::log_path(&path)).unwrap().len();
-    assert!(log < deletes + 65_536, "{log}");
+    let wal = std::fs::metadata(schema::wal_path(&path)).unwrap().len();
+    assert!(wal < deletes + 65_536, "{wal}");
     let waiting = writer
         .shared
         .lock()
@@ -257,15 +257,15 @@ fn silence_empties_the_log_and_then_the_writer_sleeps() {
     let (mut writer, _commands) = writer(&path);
     let (write, _ticket) = put(&writer, 300);
     writer.commit(batch_of(write));
-    let log = || std::fs::metadata(schema::log_path(&path)).unwrap().len();
-    assert_ne!(log(), 0);
+    let wal = || std::fs::metadata(schema::wal_path(&path)).unwrap().len();
+    assert_ne!(wal(), 0);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     assert_eq!(writer.tidy(Tidiness::Dirty), Tidiness::Hindered(1));
     assert_eq!(writer.tidy(Tidiness::Hindered(1)), Tidiness::Hindered(2));
     drop(reader);
     assert_eq!(writer.tidy(Tidiness::Hindered(2)), Tidiness::Tidy);
-    assert_eq!(log(), 0);
+    assert_eq!(wal(), 0);
 }
 
 #[test]

@@ -1,15 +1,15 @@
 //! The write-ahead log: how long it is, and when it moves into the file.
 //!
-//! Owns: every checkpoint, and the bounds of the log. SQLite would move it inside a commit,
+//! Owns: every checkpoint, and the bounds of the WAL. SQLite would move it inside a commit,
 //! before anybody is answered; here it moves between two commits. Never does: wait long for a
 //! reader, or keep a relay in silence busy.
 //!
 //! Invariants:
-//! - readers of this process can't keep the log from starting over: they finish what they
+//! - readers of this process can't keep the WAL from starting over: they finish what they
 //!   read, which is short, and wait until it has;
-//! - another program that keeps a read transaction open can, and then the log ends at
-//!   [`LOG_BYTES_MAX`]: pushes are refused until that program lets go. What nobody waits for,
-//!   such as giving space back, stops at [`LOG_BYTES_PRESSING`] already.
+//! - another program that keeps a read transaction open can, and then the WAL ends at
+//!   [`WAL_BYTES_MAX`]: pushes are refused until that program lets go. What nobody waits for,
+//!   such as giving space back, stops at [`WAL_BYTES_PRESSING`] already.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -19,25 +19,25 @@ use rusqlite::Connection;
 
 use super::schema::{BUSY_TIMEOUT, PAGE_BYTES};
 
-/// The log is moved when it is this long, as far as readers let it.
-const LOG_BYTES_DUE: u64 = 4 * 1_024 * 1_024;
+/// The WAL is moved when it is this long, as far as readers let it.
+const WAL_BYTES_DUE: u64 = 4 * 1_024 * 1_024;
 
-/// The log starts over at this length, and readers of this process wait for that. With one
+/// The WAL starts over at this length, and readers of this process wait for that. With one
 /// more batch it stays within 32 MiB.
-const LOG_BYTES_PRESSING: u64 = 12 * 1_024 * 1_024;
+const WAL_BYTES_PRESSING: u64 = 12 * 1_024 * 1_024;
 
-/// The length from which puts are refused, because another program keeps the log from
+/// The length from which puts are refused, because another program keeps the WAL from
 /// starting over. A backup of a store of gigabytes must fit, so it is generous.
-pub(super) const LOG_BYTES_MAX: u64 = 256 * 1_024 * 1_024;
+pub(super) const WAL_BYTES_MAX: u64 = 256 * 1_024 * 1_024;
 
 /// The length from which deletes wait too. They are few against puts, and a store that is
 /// drained should stay so over a restart.
-pub(super) const LOG_BYTES_MAX_DELETES: u64 = 320 * 1_024 * 1_024;
+pub(super) const WAL_BYTES_MAX_DELETES: u64 = 320 * 1_024 * 1_024;
 
-/// The longest that emptying the log waits for another program.
+/// The longest that emptying the WAL waits for another program.
 const PATIENCE: Duration = Duration::from_millis(50);
 
-/// Lets reads of this process pass, many at a time, but for the moments in which the log
+/// Lets reads of this process pass, many at a time, but for the moments in which the WAL
 /// starts over.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReadGate(Arc<RwLock<()>>);
@@ -54,8 +54,8 @@ impl ReadGate {
     }
 }
 
-/// The log of the writing connection.
-pub(super) struct Log {
+/// The WAL of the writing connection.
+pub(super) struct Wal {
     /// Pages in it, as the last commit or checkpoint told.
     pages: Arc<AtomicU64>,
     gate: ReadGate,
@@ -63,8 +63,8 @@ pub(super) struct Log {
     bytes_max_deletes: u64,
 }
 
-impl Log {
-    /// Takes over the log of `connection`, the only one that writes.
+impl Wal {
+    /// Takes over the WAL of `connection`, the only one that writes.
     pub(super) fn new(connection: &mut Connection, gate: ReadGate) -> rusqlite::Result<Self> {
         let pages = Arc::new(AtomicU64::new(0));
         let told = Arc::clone(&pages);
@@ -75,8 +75,8 @@ impl Log {
         Ok(Self {
             pages,
             gate,
-            bytes_max: LOG_BYTES_MAX,
-            bytes_max_deletes: LOG_BYTES_MAX_DELETES,
+            bytes_max: WAL_BYTES_MAX,
+            bytes_max_deletes: WAL_BYTES_MAX_DELETES,
         })
     }
 
@@ -86,7 +86,7 @@ impl Log {
         pages.saturating_mul(PAGE_BYTES.into())
     }
 
-    /// Whether puts may make it longer. Tries to empty a log that is full.
+    /// Whether puts may make it longer. Tries to empty a WAL that is full.
     pub(super) fn has_room_for_puts(&self, connection: &Connection) -> bool {
         self.bytes() < self.bytes_max || self.empty(connection)
     }
@@ -99,11 +99,11 @@ impl Log {
     /// Moves it into the file if it is long enough. False if it should have started over and
     /// another program keeps it from that.
     pub(super) fn keep_short(&self, connection: &Connection) -> bool {
-        if self.bytes() < LOG_BYTES_DUE {
+        if self.bytes() < WAL_BYTES_DUE {
             return true;
         }
         self.checkpoint(connection, "PASSIVE");
-        self.bytes() < LOG_BYTES_PRESSING
+        self.bytes() < WAL_BYTES_PRESSING
             || self.gate.close(|| {
                 with_patience(connection, Duration::ZERO, || {
                     self.checkpoint(connection, "RESTART")
