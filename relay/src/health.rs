@@ -63,7 +63,7 @@ pub(crate) async fn serve(
 ) {
     let router = Router::new()
         .route("/healthz", get(report))
-        .route("/metrics", get(numbers))
+        .route("/metrics", get(metrics_page))
         .with_state(health);
     let listener = HealthListener {
         acceptor: Acceptor::new(listener),
@@ -94,7 +94,7 @@ async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
     )
 }
 
-async fn numbers(State(health): State<Health>) -> Response {
+async fn metrics_page(State(health): State<Health>) -> Response {
     // It asks the file system, which may keep it waiting.
     let page = tokio::task::spawn_blocking(move || health.metrics.page()).await;
     match page {

@@ -256,7 +256,7 @@ impl Mailboxes {
     }
 
     /// What is stored, and how many watches there are.
-    pub(crate) fn sums(&self) -> (MailboxSums, u64) {
+    pub(crate) fn stats(&self) -> (MailboxSums, u64) {
         self.store.mailbox_sums()
     }
 

@@ -369,15 +369,15 @@ impl Relay {
 
     /// What it holds at this moment.
     pub fn numbers(&self) -> Numbers {
-        let sums = self.store.sums();
-        let (mailboxes, watches) = self.mailboxes.sums();
-        let (wormholes, wormhole_openings) = self.wormholes.sums();
+        let stats = self.store.sums();
+        let (mailboxes, watches) = self.mailboxes.stats();
+        let (wormholes, wormhole_openings) = self.wormholes.stats();
         Numbers {
             connections: self.endpoint.connections(),
             receive_sessions: self.endpoint.receive_sessions(),
-            blobs: sums.blobs,
-            bytes: sums.bytes,
-            inboxes: sums.inboxes,
+            blobs: stats.blobs,
+            bytes: stats.bytes,
+            inboxes: stats.inboxes,
             first_expiry_ms: self.store.first_expiry_ms(),
             web_connections: self.web_metrics.open(),
             mailboxes: mailboxes.mailboxes,

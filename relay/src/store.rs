@@ -35,8 +35,8 @@ mod wal;
 mod whole;
 #[cfg(test)]
 mod wormhole_histories;
-mod wormhole_shelf;
 mod wormhole_table;
+mod wormhole_transaction;
 mod wormholes;
 mod writer;
 
@@ -235,7 +235,7 @@ pub trait MailboxStore: Send + Sync + 'static {
     /// What is stored, and how many watches there are.
     fn mailbox_sums(&self) -> (MailboxSums, u64) {
         let shared = self.shared_mailboxes();
-        (shared.sums(), shared.watches())
+        (shared.stats(), shared.watches())
     }
 
     /// Ends every watch, because the relay stops.

@@ -24,7 +24,7 @@ mod memory_server;
 mod nameplate;
 mod reply;
 mod rules;
-mod shelf;
+mod transaction;
 mod usage;
 
 #[cfg(test)]
@@ -43,7 +43,7 @@ pub use memory_server::MemoryServer;
 pub use nameplate::Nameplate;
 pub use reply::{Address, Reply, Welcome, error_text, message_text};
 pub use rules::{Added, Answer, Audience, Notice, Opening, Refusal, Rules};
-pub use shelf::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
+pub use transaction::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
 pub use usage::{Client, Times, Usage, UsageResult};
 
 /// Bytes of the texts that name something: app, side, mailbox, phase, and the id of a message.

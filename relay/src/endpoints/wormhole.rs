@@ -57,14 +57,14 @@ impl Wormholes {
     }
 
     /// What is stored, and how many connections have a mailbox open.
-    pub(crate) fn sums(&self) -> (WormholeSums, u64) {
-        self.store.wormhole_sums()
+    pub(crate) fn stats(&self) -> (WormholeSums, u64) {
+        self.store.wormhole_stats()
     }
 
     /// The same, for whoever asks again and again.
     pub(crate) fn counter(&self) -> Box<dyn Fn() -> (WormholeSums, u64) + Send + Sync> {
         let wormholes = self.clone();
-        Box::new(move || wormholes.sums())
+        Box::new(move || wormholes.stats())
     }
 
     /// Prunes at once and then again and again.

@@ -1,9 +1,9 @@
 //! All mailboxes of a relay without their Envelopes, and what a request does to them.
 //!
-//! Owns: who may claim, who may go on, when a mailbox is over, and the sums. Requests that
+//! Owns: who may claim, who may go on, when a mailbox is over, and the stats. Requests that
 //! change something leave [`Change`]s, in order, for whoever makes them durable.
 //!
-//! Invariant: the sums are those of the mailboxes.
+//! Invariant: the stats are those of the mailboxes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -93,7 +93,7 @@ impl Mailbox {
         }
     }
 
-    fn sums(&self) -> MailboxSums {
+    fn stats(&self) -> MailboxSums {
         let [one, other] = &self.directions;
         MailboxSums {
             mailboxes: 1,
@@ -132,7 +132,7 @@ impl MailboxSums {
 #[derive(Clone, Debug, Default)]
 pub struct MailboxIndex {
     mailboxes: BTreeMap<MailboxId, Arc<Mailbox>>,
-    sums: MailboxSums,
+    stats: MailboxSums,
     /// The last number given, for a name that no earlier mailbox had.
     last_number: u64,
     changes: Vec<Change>,
@@ -151,7 +151,7 @@ impl MailboxIndex {
 
     /// What is stored.
     pub fn sums(&self) -> MailboxSums {
-        self.sums
+        self.stats
     }
 
     /// One mailbox as it is, expired or not.
@@ -163,14 +163,14 @@ impl MailboxIndex {
     pub(crate) fn set(&mut self, id: MailboxId, mailbox: Option<Arc<Mailbox>>) {
         let before = match mailbox {
             Some(mailbox) => {
-                self.sums.add(mailbox.sums());
+                self.stats.add(mailbox.stats());
                 self.last_number = self.last_number.max(mailbox.number);
                 self.mailboxes.insert(id, mailbox)
             }
             None => self.mailboxes.remove(&id),
         };
         if let Some(before) = before {
-            self.sums.remove(before.sums());
+            self.stats.remove(before.stats());
         }
     }
 
@@ -214,7 +214,7 @@ impl MailboxIndex {
                     Making::Closed if has_ended => return Err(Refusal::Ended),
                     Making::Closed => return Err(Refusal::ClaimsClosed),
                     Making::NoRoom => return Err(Refusal::NoRoom),
-                    Making::Below(max) if self.sums.mailboxes >= max => {
+                    Making::Below(max) if self.stats.mailboxes >= max => {
                         return Err(Refusal::RelayFull);
                     }
                     Making::Below(_) => self.create(access, now_ms),
@@ -416,7 +416,7 @@ impl MailboxIndex {
 
     fn remove(&mut self, mailbox: MailboxId, going: Going) {
         if let Some(gone) = self.mailboxes.remove(&mailbox) {
-            self.sums.remove(gone.sums());
+            self.stats.remove(gone.stats());
             self.changes.push(Change::Gone {
                 mailbox,
                 number: gone.number,
@@ -425,14 +425,14 @@ impl MailboxIndex {
         }
     }
 
-    /// Runs `step` on one mailbox and keeps the sums right.
+    /// Runs `step` on one mailbox and keeps the stats right.
     fn change<T>(&mut self, id: MailboxId, step: impl FnOnce(&mut Mailbox) -> T) -> Option<T> {
         let mailbox = Arc::make_mut(self.mailboxes.get_mut(&id)?);
-        let before = mailbox.sums();
+        let before = mailbox.stats();
         let result = step(mailbox);
-        let after = mailbox.sums();
-        self.sums.add(after);
-        self.sums.remove(before);
+        let after = mailbox.stats();
+        self.stats.add(after);
+        self.stats.remove(before);
         Some(result)
     }
 }

@@ -18,7 +18,7 @@ use crate::store::{InboxStore, WormholeSums};
 /// What the format is called in HTTP.
 pub(crate) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// Where the numbers of a page come from.
+/// Where the stats of a page come from.
 pub(crate) struct Source {
     pub(crate) endpoint: Arc<NativeEndpoint>,
     pub(crate) store: Arc<dyn InboxStore>,
@@ -139,17 +139,17 @@ impl Page {
     }
 
     fn waiting(&mut self, store: &dyn InboxStore) {
-        let sums = store.sums();
+        let stats = store.sums();
         self.gauge(
             "stored_blobs",
             "Blobs that wait for their devices.",
-            sums.blobs,
+            stats.blobs,
         );
-        self.gauge("stored_bytes", "Bytes of their Envelopes.", sums.bytes);
+        self.gauge("stored_bytes", "Bytes of their Envelopes.", stats.bytes);
         self.gauge(
             "stored_inboxes",
             "Inboxes in which something waits.",
-            sums.inboxes,
+            stats.inboxes,
         );
     }
 
@@ -180,14 +180,14 @@ impl Page {
         }
     }
 
-    fn wormholes(&mut self, (sums, openings): (WormholeSums, u64)) {
-        self.gauge("wormhole_mailboxes", "Wormhole mailboxes.", sums.mailboxes);
+    fn wormholes(&mut self, (stats, openings): (WormholeSums, u64)) {
+        self.gauge("wormhole_mailboxes", "Wormhole mailboxes.", stats.mailboxes);
         self.gauge(
             "wormhole_messages",
             "Messages that wait in wormhole mailboxes.",
-            sums.messages,
+            stats.messages,
         );
-        self.gauge("wormhole_bytes", "Bytes of those.", sums.bytes);
+        self.gauge("wormhole_bytes", "Bytes of those.", stats.bytes);
         self.gauge(
             "wormhole_openings",
             "Connections that have a wormhole mailbox open.",
@@ -196,14 +196,14 @@ impl Page {
     }
 
     fn mailboxes(&mut self, mailboxes: &Mailboxes) {
-        let (sums, watches) = mailboxes.sums();
-        self.gauge("mailboxes", "Mailboxes of links.", sums.mailboxes);
+        let (stats, watches) = mailboxes.stats();
+        self.gauge("mailboxes", "Mailboxes of links.", stats.mailboxes);
         self.gauge(
             "mailbox_envelopes",
             "Envelopes that wait in mailboxes.",
-            sums.envelopes,
+            stats.envelopes,
         );
-        self.gauge("mailbox_bytes", "Bytes of those.", sums.bytes);
+        self.gauge("mailbox_bytes", "Bytes of those.", stats.bytes);
         self.gauge("watches_open", "Watches of mailboxes.", watches);
     }
 

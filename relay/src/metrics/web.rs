@@ -12,7 +12,7 @@ pub(super) const STATUSES: [u16; 16] = [
     101, 200, 201, 204, 400, 401, 403, 404, 405, 409, 413, 421, 429, 503, 507, 500,
 ];
 
-/// The numbers of the web port, however often it is opened.
+/// The stats of the web port, however often it is opened.
 #[derive(Debug, Default)]
 pub(crate) struct WebMetrics {
     open: AtomicU64,

@@ -247,8 +247,8 @@ async fn sums_follow_what_is_stored(store: Arc<dyn InboxStore>) {
     put(&*store, 1, 1).await;
     put(&*store, 1, 2).await;
     put(&*store, 2, 3).await;
-    let sums = store.sums();
-    assert_eq!((sums.blobs, sums.bytes, sums.inboxes), (3, 60, 2));
+    let stats = store.sums();
+    assert_eq!((stats.blobs, stats.bytes, stats.inboxes), (3, 60, 2));
     assert_eq!(store.first_expiry_ms(), Some(NOW_MS + LIFE_MS));
     store.check().await.unwrap();
 }

@@ -403,7 +403,7 @@ impl Inboxes {
     }
 
     /// Takes as long for a million inboxes as for one: whoever asks holds everybody up.
-    pub(super) fn sums(&self) -> Sums {
+    pub(super) fn stats(&self) -> Sums {
         Sums {
             blobs: self.blobs,
             bytes: self.bytes,
@@ -746,9 +746,9 @@ mod tests {
                         prop_assert_eq!(removed.len(), before - model.len());
                     }
                 }
-                let sums = inboxes.sums();
-                prop_assert_eq!(sums.blobs, model.len() as u64);
-                prop_assert_eq!(sums.bytes, model.iter().map(|row| u64::from(row.2)).sum::<u64>());
+                let stats = inboxes.stats();
+                prop_assert_eq!(stats.blobs, model.len() as u64);
+                prop_assert_eq!(stats.bytes, model.iter().map(|row| u64::from(row.2)).sum::<u64>());
                 prop_assert_eq!((inboxes.reserved_blobs, inboxes.reserved_bytes), (0, 0));
                 for byte in 0..4 {
                     let found = inboxes.after(key(byte), BlobId::START, Seconds(0));

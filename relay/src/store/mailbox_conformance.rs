@@ -458,20 +458,20 @@ async fn sweeping_removes_what_is_over_and_nothing_else(store: Store) {
     let store = claimed(store).await;
     put_all(&store, A2B, 1..=2).await;
     claim(&store, access(2, 1), NOW_MS + 1).await.unwrap();
-    let sums = |mailboxes, envelopes| MailboxSums {
+    let stats = |mailboxes, envelopes| MailboxSums {
         mailboxes,
         envelopes,
         bytes: envelopes * LINK_ENVELOPE_BYTES_MIN as u64,
     };
-    assert_eq!(store.mailbox_sums(), (sums(2, 2), 0));
+    assert_eq!(store.mailbox_sums(), (stats(2, 2), 0));
     let end = NOW_MS + LINK_MAILBOX_LIFE_MS;
     store.expire_mailboxes(end - 1);
     let other = claim(&store, access(2, 1), NOW_MS + 2).await.unwrap();
-    assert_eq!((other.is_new, store.mailbox_sums().0), (false, sums(2, 2)));
+    assert_eq!((other.is_new, store.mailbox_sums().0), (false, stats(2, 2)));
     store.expire_mailboxes(end);
     // What is answered after it was ordered after it.
     claim(&store, access(2, 1), NOW_MS + 3).await.unwrap();
-    assert_eq!(store.mailbox_sums().0, sums(1, 0));
+    assert_eq!(store.mailbox_sums().0, stats(1, 0));
 }
 
 /// One bound for all endpoints (amendment 6).

@@ -258,8 +258,8 @@ impl MailboxTable {
 
     /// What the Envelopes count against the bounds of the whole relay.
     pub(super) fn charged(&self) -> u64 {
-        let sums = self.index.sums();
-        charged_bytes(sums.envelopes, sums.bytes)
+        let stats = self.index.sums();
+        charged_bytes(stats.envelopes, stats.bytes)
     }
 
     /// Runs the commands of a batch and writes what they change into the open transaction.
@@ -586,8 +586,8 @@ mod tests {
 
     #[test]
     fn rows_that_contradict_each_other_are_a_damaged_store() {
-        let sums = load_after("").unwrap().index.sums();
-        assert_eq!((sums.mailboxes, sums.envelopes, sums.bytes), (1, 1, 306));
+        let stats = load_after("").unwrap().index.sums();
+        assert_eq!((stats.mailboxes, stats.envelopes, stats.bytes), (1, 1, 306));
         for change in [
             "DELETE FROM mailboxes",
             "DELETE FROM directions",
@@ -685,13 +685,13 @@ mod tests {
             assert!(stored.await.unwrap().is_new);
         }
         let before = Direction::ALL.map(|direction| store.head(&access(), direction, 1_000));
-        let sums = store.mailbox_sums();
+        let stats = store.mailbox_sums();
         store.close().await.unwrap();
         drop(store);
         let store = open(&path);
         let after = Direction::ALL.map(|direction| store.head(&access(), direction, 1_000));
         assert_eq!(after, before);
-        assert_eq!(store.mailbox_sums(), sums);
+        assert_eq!(store.mailbox_sums(), stats);
         assert!(
             !store
                 .claim(access(), Making::Below(9), 3_000)

@@ -163,7 +163,7 @@ impl SharedMailboxes {
         self.lock().index.page(access, direction, bounds, now_ms)
     }
 
-    pub(super) fn sums(&self) -> MailboxSums {
+    pub(super) fn stats(&self) -> MailboxSums {
         self.lock().index.sums()
     }
 

@@ -139,7 +139,7 @@ impl InboxStore for MemoryStore {
     }
 
     fn sums(&self) -> Sums {
-        self.shared.lock().sums()
+        self.shared.lock().stats()
     }
 
     fn first_expiry_ms(&self) -> Option<u64> {

@@ -72,7 +72,7 @@ impl SqliteStore {
         let wal = Wal::new(&mut connection, gate.clone())?;
         let shared = SharedInboxes::new(inboxes);
         let shared_mailboxes = mailbox.shared();
-        let shared_wormholes = SharedWormholes::new(wormhole.sums());
+        let shared_wormholes = SharedWormholes::new(wormhole.stats());
         let disk = DiskFloor::new(path, settings.limits.disk_free_bytes_min);
         let metrics = Arc::<StoreMetrics>::default();
         let readers = Readers::new(path.to_owned(), gate, Arc::clone(&metrics));
@@ -220,7 +220,7 @@ impl InboxStore for SqliteStore {
     }
 
     fn sums(&self) -> Sums {
-        self.shared.lock().sums()
+        self.shared.lock().stats()
     }
 
     fn first_expiry_ms(&self) -> Option<u64> {

@@ -1,4 +1,4 @@
-//! The database's shelf beside the one in memory: the same commands, the same answers.
+//! The database's store beside the one in memory: the same commands, the same answers.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +61,7 @@ fn side(number: usize) -> Side {
     Side::new(["a", "b", "c"][number])
 }
 
-/// Both shelves and where each side has its mailbox open: in the database, in memory.
+/// Both stores and where each side has its mailbox open: in the database, in memory.
 struct Run {
     path: std::path::PathBuf,
     store: SqliteStore,
@@ -193,7 +193,7 @@ impl Run {
             }
         }
         let (mailboxes, _) = self.shelf.counts();
-        assert_eq!(self.store.wormhole_sums().0.mailboxes, mailboxes as u64);
+        assert_eq!(self.store.wormhole_stats().0.mailboxes, mailboxes as u64);
     }
 
     /// Nobody has anything open then: a pass counts open ones as active.
@@ -260,14 +260,14 @@ async fn ten_thousand_acknowledged_messages_leave_nothing_behind() {
         for added in futures_util::future::join_all(adds).await {
             assert_eq!(added, Ok(Ok(Outcome::Done)));
         }
-        assert_eq!(store.wormhole_sums().0.messages, AT_ONCE);
+        assert_eq!(store.wormhole_stats().0.messages, AT_ONCE);
         let through = Seqnum::new((round + 1) * AT_ONCE - 1).unwrap();
         let retire = Retire::Through(side(0), through);
         let retired = ask(1, Request::Retire(number, retire)).await;
         assert_eq!(retired, Ok(Ok(Outcome::Done)));
     }
-    let (sums, _) = store.wormhole_sums();
-    assert_eq!((sums.mailboxes, sums.messages, sums.bytes), (1, 0, 0));
+    let (stats, _) = store.wormhole_stats();
+    assert_eq!((stats.mailboxes, stats.messages, stats.bytes), (1, 0, 0));
     store.close().await.unwrap();
     let database = rusqlite::Connection::open(&path).unwrap();
     let count = |table: &str| -> u32 {

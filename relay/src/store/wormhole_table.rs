@@ -1,7 +1,7 @@
 //! Wormhole mailboxes as the writer sees them.
 //!
 //! Owns: running the rules of [`crate::wormhole`] inside the transaction that makes their
-//! changes durable, the numbers that are given out, and the sums. Never does: commit, or answer
+//! changes durable, the numbers that are given out, and the stats. Never does: commit, or answer
 //! before the commit. The rows themselves are on disk only.
 //!
 //! Invariants:
@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
 use super::whole::Whole;
-use super::wormhole_shelf::SqlShelf;
+use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
@@ -183,7 +183,7 @@ pub struct WormholeSums {
 /// What was given out and what is there.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Counters {
-    pub(super) sums: WormholeSums,
+    pub(super) stats: WormholeSums,
     pub(super) next_arrival: u64,
     next_number: u64,
 }
@@ -202,21 +202,21 @@ impl Counters {
     }
 
     pub(super) fn add_mailbox(&mut self) {
-        self.sums.mailboxes = self.sums.mailboxes.saturating_add(1);
+        self.stats.mailboxes = self.stats.mailboxes.saturating_add(1);
     }
 
     pub(super) fn remove_mailbox(&mut self) {
-        self.sums.mailboxes = self.sums.mailboxes.saturating_sub(1);
+        self.stats.mailboxes = self.stats.mailboxes.saturating_sub(1);
     }
 
     pub(super) fn add_message(&mut self, bytes: u64) {
-        self.sums.messages = self.sums.messages.saturating_add(1);
-        self.sums.bytes = self.sums.bytes.saturating_add(bytes);
+        self.stats.messages = self.stats.messages.saturating_add(1);
+        self.stats.bytes = self.stats.bytes.saturating_add(bytes);
     }
 
     pub(super) fn remove(&mut self, messages: u64, bytes: u64) {
-        self.sums.messages = self.sums.messages.saturating_sub(messages);
-        self.sums.bytes = self.sums.bytes.saturating_sub(bytes);
+        self.stats.messages = self.stats.messages.saturating_sub(messages);
+        self.stats.bytes = self.stats.bytes.saturating_sub(bytes);
     }
 
     /// What it counts against the bounds of the whole relay.
@@ -225,7 +225,7 @@ impl Counters {
             mailboxes,
             messages,
             bytes,
-        } = self.sums;
+        } = self.stats;
         charged_bytes(mailboxes.saturating_add(messages), bytes)
     }
 }
@@ -243,7 +243,7 @@ impl WormholeTable {
             let number = connection.query_row(sql, [], |row| row.get::<_, Whole>(0));
             number.map(|number| number.0)
         };
-        let sums = WormholeSums {
+        let stats = WormholeSums {
             mailboxes: number("SELECT count(*) FROM wormhole_mailboxes")?,
             messages: number("SELECT coalesce(sum(messages), 0) FROM wormhole_mailboxes")?,
             bytes: number("SELECT coalesce(sum(bytes), 0) FROM wormhole_mailboxes")?,
@@ -255,7 +255,7 @@ impl WormholeTable {
         )?;
         Ok(Self {
             counters: Counters {
-                sums,
+                stats,
                 next_arrival: last_arrival.saturating_add(1),
                 next_number: last_number.saturating_add(1),
             },
@@ -266,8 +266,8 @@ impl WormholeTable {
         self.counters.charged()
     }
 
-    pub(super) fn sums(&self) -> WormholeSums {
-        self.counters.sums
+    pub(super) fn stats(&self) -> WormholeSums {
+        self.counters.stats
     }
 
     /// Runs the commands of a batch in the open transaction. Those that aren't run when
@@ -280,7 +280,7 @@ impl WormholeTable {
     ) -> rusqlite::Result<()> {
         batch.before = Some(self.counters);
         while let Some((command, rules, now_ms)) = batch.commands.pop_front() {
-            let mut shelf = SqlShelf {
+            let mut tables = SqlTransaction {
                 transaction,
                 counters: &mut self.counters,
                 inboxes,
@@ -290,14 +290,14 @@ impl WormholeTable {
                 WormholeCommand::Ask { who, request, .. } => {
                     let who = (&who.0, &who.1);
                     rules
-                        .run(&mut shelf, who, request.clone(), now_ms, &mut OsRng)
+                        .run(&mut tables, who, request.clone(), now_ms, &mut OsRng)
                         .map(|(answer, notice)| Done::Asked(answer, notice))
                 }
                 WormholeCommand::Prune { started_ms, .. } => {
-                    let current = (*started_ms, shared.sums().1);
-                    let noted = rules.note_current(&mut shelf, current, now_ms);
+                    let current = (*started_ms, shared.stats().1);
+                    let noted = rules.note_current(&mut tables, current, now_ms);
                     noted
-                        .and_then(|()| rules.prune(&mut shelf, &shared.opened(), now_ms))
+                        .and_then(|()| rules.prune(&mut tables, &shared.opened(), now_ms))
                         .map(Done::Pruned)
                 }
             };
@@ -323,7 +323,7 @@ impl WormholeTable {
             return;
         }
         inboxes.lock().set_wormhole_charge(self.charged());
-        shared.publish(batch.kept, self.sums());
+        shared.publish(batch.kept, self.stats());
     }
 
     /// Takes back what a transaction that failed has counted, and says so to everybody.
@@ -334,7 +334,7 @@ impl WormholeTable {
         inboxes: &SharedInboxes,
     ) {
         if let Some(before) = batch.before.take() {
-            self.counters.sums = before.sums;
+            self.counters.stats = before.stats;
             inboxes.lock().set_wormhole_charge(self.charged());
         }
         batch.fail(error);

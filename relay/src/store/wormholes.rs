@@ -118,7 +118,7 @@ type Sitter = (Side, Arc<Seat>);
 #[derive(Default)]
 struct Shared {
     seats: BTreeMap<u64, Vec<Sitter>>,
-    sums: WormholeSums,
+    stats: WormholeSums,
 }
 
 impl Shared {
@@ -141,9 +141,9 @@ pub(super) struct SharedWormholes {
 }
 
 impl SharedWormholes {
-    pub(super) fn new(sums: WormholeSums) -> Self {
+    pub(super) fn new(stats: WormholeSums) -> Self {
         let shared = Self::default();
-        shared.lock().sums = sums;
+        shared.lock().stats = stats;
         shared
     }
 
@@ -169,17 +169,17 @@ impl SharedWormholes {
     }
 
     /// What is stored, and how many connections have a mailbox open.
-    pub(super) fn sums(&self) -> (WormholeSums, u64) {
+    pub(super) fn stats(&self) -> (WormholeSums, u64) {
         let shared = self.lock();
         let sitters = shared.seats.values().map(Vec::len).sum::<usize>();
-        (shared.sums, sitters as u64)
+        (shared.stats, sitters as u64)
     }
 
     /// Goes through what was committed, in its order: seats are taken and left, messages
     /// queued, and each command answered after that.
-    pub(super) fn publish(&self, kept: Vec<Kept>, sums: WormholeSums) {
+    pub(super) fn publish(&self, kept: Vec<Kept>, stats: WormholeSums) {
         let mut shared = self.lock();
-        shared.sums = sums;
+        shared.stats = stats;
         for Kept { command, done } in kept {
             match (command, done) {
                 (

@@ -1,11 +1,11 @@
-//! A shelf in memory, for tests and models.
+//! A store in memory, for tests and models.
 //!
 //! It keeps plain lists and looks through all of them: it is there to be compared with.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-use super::shelf::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
+use super::transaction::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
 use super::{AppId, MailboxName, Message, Nameplate, Phase, Seqnum, Side, Usage};
 
 /// One nameplate with its sides.

@@ -1,14 +1,14 @@
 //! What a command does to the rows (sections 4, 5, 7, 9 and 12.5).
 //!
 //! A command that is refused may have changed something all the same: the third side of a
-//! mailbox is remembered. So both are returned inside one result of the shelf, and committed.
+//! mailbox is remembered. So both are returned inside one result of the store, and committed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::RngCore;
 
 use super::connection::{Outcome, Request};
-use super::shelf::{MailboxRow, MailboxSide, NameplateSide, Shelf};
+use super::transaction::{MailboxRow, MailboxSide, NameplateSide, Shelf};
 use super::usage::{self, Client, Usage};
 use super::{AppId, MailboxName, Message, Mood, Nameplate, Retire, Seqnum, Side, nameplate};
 use crate::limits::{BLOB_OVERHEAD_BYTES, WormholeLimits};
@@ -69,7 +69,7 @@ pub enum Refusal {
     RelayFull,
 }
 
-/// What a command is answered once the shelf has done it.
+/// What a command is answered once the store has done it.
 pub type Answer<T> = Result<T, Refusal>;
 
 /// Whom a message goes to.
@@ -123,10 +123,10 @@ impl Rules {
     ///
     /// # Errors
     ///
-    /// The shelf can't be read or written.
+    /// The store can't be read or written.
     pub fn run<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         who: (&AppId, &Side),
         request: Request,
         now_ms: u64,
@@ -135,35 +135,35 @@ impl Rules {
         let mut notice = None;
         let outcome = match request {
             Request::Bind(client) => {
-                self.bind(shelf, who, &client, now_ms)?;
+                self.bind(transaction, who, &client, now_ms)?;
                 Ok(Outcome::Done)
             }
-            Request::List => Ok(Outcome::Listed(shelf.nameplates(who.0)?)),
+            Request::List => Ok(Outcome::Listed(transaction.nameplates(who.0)?)),
             Request::Allocate => self
-                .allocate(shelf, who, now_ms, rng)?
+                .allocate(transaction, who, now_ms, rng)?
                 .map(Outcome::Allocated),
             Request::Claim(nameplate) => self
-                .claim(shelf, who, &nameplate, now_ms, (rng, &mut notice))?
+                .claim(transaction, who, &nameplate, now_ms, (rng, &mut notice))?
                 .map(Outcome::Claimed),
             Request::Release(nameplate) => {
-                self.release(shelf, who, &nameplate, now_ms)?;
+                self.release(transaction, who, &nameplate, now_ms)?;
                 Ok(Outcome::Released)
             }
             Request::Open(name) => self
-                .open(shelf, who, &name, now_ms, &mut notice)?
+                .open(transaction, who, &name, now_ms, &mut notice)?
                 .map(Outcome::Opened),
             Request::Add(mailbox, message) => {
-                let added = self.add(shelf, mailbox, message)?;
+                let added = self.add(transaction, mailbox, message)?;
                 added.map(|added| {
                     notice = Some(Notice::Added(added));
                     Outcome::Done
                 })
             }
             Request::Retire(mailbox, retire) => self
-                .retire(shelf, mailbox, &retire)?
+                .retire(transaction, mailbox, &retire)?
                 .map(|()| Outcome::Done),
             Request::Close(name, opened, mood) => self
-                .close(shelf, who, (&name, opened, mood), now_ms, &mut notice)?
+                .close(transaction, who, (&name, opened, mood), now_ms, &mut notice)?
                 .map(|()| Outcome::Closed),
         };
         Ok((outcome, notice))
@@ -173,10 +173,10 @@ impl Rules {
     ///
     /// # Errors
     ///
-    /// The shelf can't be read or written; so for every rule.
+    /// The store can't be read or written; so for every rule.
     pub fn bind<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         client: &Client,
         now_ms: u64,
@@ -184,7 +184,7 @@ impl Rules {
         let Some(blur_ms) = self.usage_blur_ms else {
             return Ok(());
         };
-        shelf.record(&Usage::Bind {
+        transaction.record(&Usage::Bind {
             app: app.clone(),
             side: side.clone(),
             at_ms: usage::blurred(now_ms, blur_ms),
@@ -199,23 +199,23 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn allocate<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         now_ms: u64,
         rng: &mut impl RngCore,
     ) -> Result<Answer<Nameplate>, S::Error> {
         let picked = nameplate::pick(
-            shelf,
+            transaction,
             rng,
-            |shelf, digits| shelf.nameplates_of_length(app, digits),
-            |shelf, nameplate| Ok(shelf.nameplate(app, nameplate)?.is_some()),
+            |transaction, digits| transaction.nameplates_of_length(app, digits),
+            |transaction, nameplate| Ok(transaction.nameplate(app, nameplate)?.is_some()),
         )?;
         let Some(nameplate) = picked else {
             return Ok(Err(Refusal::NoNameplate));
         };
         // It was free, so nobody is crowded out of it.
         let news = (rng, &mut None);
-        let claimed = self.claim(shelf, (app, side), &nameplate, now_ms, news)?;
+        let claimed = self.claim(transaction, (app, side), &nameplate, now_ms, news)?;
         Ok(claimed.map(|_| nameplate))
     }
 
@@ -226,29 +226,32 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn claim<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         nameplate: &Nameplate,
         now_ms: u64,
         (rng, notice): (&mut impl RngCore, &mut Option<Notice>),
     ) -> Result<Answer<MailboxName>, S::Error> {
-        let (number, mailbox) = match shelf.nameplate(app, nameplate)? {
+        let (number, mailbox) = match transaction.nameplate(app, nameplate)? {
             Some(row) => (row.number, row.mailbox),
             None => {
                 let name = random_name(rng);
-                let row = match self.make(shelf, app, &name, true, now_ms)? {
+                let row = match self.make(transaction, app, &name, true, now_ms)? {
                     Ok(row) => row,
                     Err(refusal) => return Ok(Err(refusal)),
                 };
-                (shelf.add_nameplate(app, nameplate, row.number)?, row.number)
+                (
+                    transaction.add_nameplate(app, nameplate, row.number)?,
+                    row.number,
+                )
             }
         };
-        let sides = shelf.nameplate_sides(number)?;
+        let sides = transaction.nameplate_sides(number)?;
         match sides.iter().find(|one| one.side == *side) {
             Some(known) if !known.is_claimed => return Ok(Err(Refusal::Reclaimed)),
             Some(_) => {}
             // One too many is remembered; more need not be.
-            None if sides.len() <= SIDES_MAX => shelf.put_nameplate_side(
+            None if sides.len() <= SIDES_MAX => transaction.put_nameplate_side(
                 number,
                 &NameplateSide {
                     side: side.clone(),
@@ -258,10 +261,10 @@ impl Rules {
             )?,
             None => {}
         }
-        if !enter(shelf, mailbox, side, now_ms, notice)? {
+        if !enter(transaction, mailbox, side, now_ms, notice)? {
             return Ok(Err(Refusal::Crowded));
         }
-        let row = shelf.mailbox_at(mailbox)?;
+        let row = transaction.mailbox_at(mailbox)?;
         Ok(row.map(|row| row.name).ok_or(Refusal::Gone))
     }
 
@@ -272,24 +275,24 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn release<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         nameplate: &Nameplate,
         now_ms: u64,
     ) -> Result<(), S::Error> {
-        let Some(row) = shelf.nameplate(app, nameplate)? else {
+        let Some(row) = transaction.nameplate(app, nameplate)? else {
             return Ok(());
         };
-        let mut sides = shelf.nameplate_sides(row.number)?;
+        let mut sides = transaction.nameplate_sides(row.number)?;
         let Some(known) = sides.iter_mut().find(|one| one.side == *side) else {
             return Ok(());
         };
         known.is_claimed = false;
-        shelf.put_nameplate_side(row.number, known)?;
+        transaction.put_nameplate_side(row.number, known)?;
         if sides.iter().any(|one| one.is_claimed) {
             return Ok(());
         }
-        self.forget_nameplate(shelf, app, row.number, false, now_ms)
+        self.forget_nameplate(transaction, app, row.number, false, now_ms)
     }
 
     /// Opens a mailbox, and makes it where there is none.
@@ -299,29 +302,29 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn open<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         name: &MailboxName,
         now_ms: u64,
         notice: &mut Option<Notice>,
     ) -> Result<Answer<Opening>, S::Error> {
-        let row = match self.find_or_make(shelf, app, name, now_ms)? {
+        let row = match self.find_or_make(transaction, app, name, now_ms)? {
             Ok(row) => row,
             Err(refusal) => return Ok(Err(refusal)),
         };
         let number = row.number;
-        if !enter(shelf, number, side, now_ms, notice)? {
+        if !enter(transaction, number, side, now_ms, notice)? {
             return Ok(Err(Refusal::Crowded));
         }
-        let acked = shelf.acks(number)?;
-        let mut seqnums = shelf.highest(number)?;
+        let acked = transaction.acks(number)?;
+        let mut seqnums = transaction.highest(number)?;
         for (side, seqnum) in &acked {
             let highest = seqnums.entry(side.clone()).or_insert(*seqnum);
             *highest = (*highest).max(*seqnum);
         }
         Ok(Ok(Opening {
             number,
-            replay_below: shelf.next_arrival(),
+            replay_below: transaction.next_arrival(),
             seqnums,
             acked,
         }))
@@ -334,18 +337,18 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn add<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         mailbox: u64,
         message: Message,
     ) -> Result<Answer<Added>, S::Error> {
-        let Some(row) = shelf.mailbox_at(mailbox)? else {
+        let Some(row) = transaction.mailbox_at(mailbox)? else {
             return Ok(Err(Refusal::Gone));
         };
         let mut audience = Audience::Everybody;
         if let Some(seqnum) = message.seqnum {
-            if shelf.ack(mailbox, &message.side)? >= Some(seqnum) {
+            if transaction.ack(mailbox, &message.side)? >= Some(seqnum) {
                 audience = Audience::Author;
-            } else if let Some(stored) = shelf.numbered(mailbox, &message.side, seqnum)? {
+            } else if let Some(stored) = transaction.numbered(mailbox, &message.side, seqnum)? {
                 if stored.phase != message.phase || stored.body != message.body {
                     return Ok(Err(Refusal::SeqnumUsed));
                 }
@@ -353,12 +356,12 @@ impl Rules {
             }
         }
         if audience == Audience::Everybody {
-            if let Err(refusal) = self.make_room(shelf, &row, &message) {
+            if let Err(refusal) = self.make_room(transaction, &row, &message) {
                 return Ok(Err(refusal));
             }
-            shelf.add_message(mailbox, &message)?;
+            transaction.add_message(mailbox, &message)?;
         }
-        shelf.touch(mailbox, message.received_ms)?;
+        transaction.touch(mailbox, message.received_ms)?;
         Ok(Ok(Added {
             mailbox,
             message,
@@ -368,7 +371,7 @@ impl Rules {
 
     fn make_room<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         row: &MailboxRow,
         message: &Message,
     ) -> Answer<()> {
@@ -380,7 +383,7 @@ impl Rules {
             return Err(Refusal::MailboxFull);
         }
         let charge = message.bytes().saturating_add(BLOB_OVERHEAD_BYTES);
-        if shelf.take_room(charge) {
+        if transaction.take_room(charge) {
             Ok(())
         } else {
             Err(Refusal::RelayFull)
@@ -394,25 +397,25 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn retire<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         mailbox: u64,
         retire: &Retire,
     ) -> Result<Answer<()>, S::Error> {
-        if shelf.mailbox_at(mailbox)?.is_none() {
+        if transaction.mailbox_at(mailbox)?.is_none() {
             return Ok(Err(Refusal::Gone));
         }
         let author = retire.author();
         // Remembering a side that never came would let anybody grow the table without bound.
-        let sides = shelf.sides(mailbox)?;
+        let sides = transaction.sides(mailbox)?;
         if !sides.iter().any(|one| one.side == *author) {
             return Ok(Ok(()));
         }
         match retire {
-            Retire::Phase(author, phase) => shelf.remove_phase(mailbox, author, phase)?,
+            Retire::Phase(author, phase) => transaction.remove_phase(mailbox, author, phase)?,
             Retire::Through(author, seqnum) => {
-                if shelf.ack(mailbox, author)? < Some(*seqnum) {
-                    shelf.put_ack(mailbox, author, *seqnum)?;
-                    shelf.remove_through(mailbox, author, *seqnum)?;
+                if transaction.ack(mailbox, author)? < Some(*seqnum) {
+                    transaction.put_ack(mailbox, author, *seqnum)?;
+                    transaction.remove_through(mailbox, author, *seqnum)?;
                 }
             }
         }
@@ -427,7 +430,7 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn close<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (app, side): (&AppId, &Side),
         (name, opened, mood): (&MailboxName, Option<u64>, Option<Mood>),
         now_ms: u64,
@@ -435,22 +438,22 @@ impl Rules {
     ) -> Result<Answer<()>, S::Error> {
         let number = match opened {
             Some(number) => number,
-            None => match self.find_or_make(shelf, app, name, now_ms)? {
-                Ok(row) if enter(shelf, row.number, side, now_ms, notice)? => row.number,
+            None => match self.find_or_make(transaction, app, name, now_ms)? {
+                Ok(row) if enter(transaction, row.number, side, now_ms, notice)? => row.number,
                 Ok(_) => return Ok(Err(Refusal::Crowded)),
                 Err(refusal) => return Ok(Err(refusal)),
             },
         };
-        let mut sides = shelf.sides(number)?;
+        let mut sides = transaction.sides(number)?;
         let Some(known) = sides.iter_mut().find(|one| one.side == *side) else {
             // Both sides have closed it before, or it was pruned.
             return Ok(Ok(()));
         };
         known.is_open = false;
         known.mood = mood;
-        shelf.put_side(number, known)?;
+        transaction.put_side(number, known)?;
         if !sides.iter().any(|one| one.is_open) {
-            self.forget_mailbox(shelf, number, false, now_ms)?;
+            self.forget_mailbox(transaction, number, false, now_ms)?;
         }
         Ok(Ok(()))
     }
@@ -463,19 +466,19 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn prune<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         opened: &BTreeSet<u64>,
         now_ms: u64,
     ) -> Result<bool, S::Error> {
         for mailbox in opened {
-            shelf.touch(*mailbox, now_ms)?;
+            transaction.touch(*mailbox, now_ms)?;
         }
         let Some(until_ms) = now_ms.checked_sub(self.life_ms) else {
             return Ok(false);
         };
-        let old = shelf.untouched_since(until_ms, PRUNED_AT_ONCE)?;
+        let old = transaction.untouched_since(until_ms, PRUNED_AT_ONCE)?;
         for mailbox in &old {
-            self.forget_mailbox(shelf, *mailbox, true, now_ms)?;
+            self.forget_mailbox(transaction, *mailbox, true, now_ms)?;
         }
         Ok(old.len() == PRUNED_AT_ONCE)
     }
@@ -487,14 +490,14 @@ impl Rules {
     /// See [`Self::bind`].
     pub fn note_current<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         (started_ms, openings): (u64, u64),
         now_ms: u64,
     ) -> Result<(), S::Error> {
         let Some(blur_ms) = self.usage_blur_ms else {
             return Ok(());
         };
-        shelf.record(&Usage::Current {
+        transaction.record(&Usage::Current {
             started_ms,
             at_ms: now_ms,
             blur_ms,
@@ -504,68 +507,70 @@ impl Rules {
 
     fn find_or_make<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         app: &AppId,
         name: &MailboxName,
         now_ms: u64,
     ) -> Result<Answer<MailboxRow>, S::Error> {
-        match shelf.mailbox(app, name)? {
+        match transaction.mailbox(app, name)? {
             Some(row) => Ok(Ok(row)),
-            None => self.make(shelf, app, name, false, now_ms),
+            None => self.make(transaction, app, name, false, now_ms),
         }
     }
 
     fn make<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         app: &AppId,
         name: &MailboxName,
         for_nameplate: bool,
         now_ms: u64,
     ) -> Result<Answer<MailboxRow>, S::Error> {
-        let is_full = shelf.mailbox_count()? >= self.limits.mailboxes_max;
-        if is_full || !shelf.take_room(BLOB_OVERHEAD_BYTES) {
+        let is_full = transaction.mailbox_count()? >= self.limits.mailboxes_max;
+        if is_full || !transaction.take_room(BLOB_OVERHEAD_BYTES) {
             return Ok(Err(Refusal::RelayFull));
         }
-        shelf.add_mailbox(app, name, for_nameplate, now_ms).map(Ok)
+        transaction
+            .add_mailbox(app, name, for_nameplate, now_ms)
+            .map(Ok)
     }
 
     fn forget_nameplate<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         app: &AppId,
         nameplate: u64,
         is_pruned: bool,
         now_ms: u64,
     ) -> Result<(), S::Error> {
         if let Some(blur_ms) = self.usage_blur_ms {
-            let sides = shelf.nameplate_sides(nameplate)?;
+            let sides = transaction.nameplate_sides(nameplate)?;
             let record = usage::of_nameplate(app, &sides, is_pruned, (now_ms, blur_ms));
-            shelf.record(&record)?;
+            transaction.record(&record)?;
         }
-        shelf.remove_nameplate(nameplate)
+        transaction.remove_nameplate(nameplate)
     }
 
     fn forget_mailbox<S: Shelf>(
         &self,
-        shelf: &mut S,
+        transaction: &mut S,
         mailbox: u64,
         is_pruned: bool,
         now_ms: u64,
     ) -> Result<(), S::Error> {
-        let Some(row) = shelf.mailbox_at(mailbox)? else {
+        let Some(row) = transaction.mailbox_at(mailbox)? else {
             return Ok(());
         };
-        for nameplate in shelf.nameplates_of(mailbox)? {
-            self.forget_nameplate(shelf, &row.app, nameplate, is_pruned, now_ms)?;
+        for nameplate in transaction.nameplates_of(mailbox)? {
+            self.forget_nameplate(transaction, &row.app, nameplate, is_pruned, now_ms)?;
         }
         if let Some(blur_ms) = self.usage_blur_ms {
-            let sides = shelf.sides(mailbox)?;
+            let sides = transaction.sides(mailbox)?;
             let about = (&row.app, row.for_nameplate);
             let record = usage::of_mailbox(about, &sides, is_pruned, (now_ms, blur_ms));
-            shelf.record(&record)?;
+            transaction.record(&record)?;
         }
-        shelf.remove_mailbox(mailbox)
+        transaction.remove_mailbox(mailbox)
     }
 }
 
@@ -575,14 +580,14 @@ const PRUNED_AT_ONCE: usize = 500;
 /// Counts a side among those that have entered a mailbox, and tells whether it may. That a
 /// third one has come is a `notice` for the others.
 fn enter<S: Shelf>(
-    shelf: &mut S,
+    transaction: &mut S,
     mailbox: u64,
     side: &Side,
     now_ms: u64,
     notice: &mut Option<Notice>,
 ) -> Result<bool, S::Error> {
-    shelf.touch(mailbox, now_ms)?;
-    let mut count = shelf.sides(mailbox)?;
+    transaction.touch(mailbox, now_ms)?;
+    let mut count = transaction.sides(mailbox)?;
     if !count.iter().any(|one| one.side == *side) {
         let newcomer = MailboxSide {
             side: side.clone(),
@@ -592,7 +597,7 @@ fn enter<S: Shelf>(
         };
         // One too many is remembered; more need not be.
         if count.len() <= SIDES_MAX {
-            shelf.put_side(mailbox, &newcomer)?;
+            transaction.put_side(mailbox, &newcomer)?;
         }
         if count.len() == SIDES_MAX {
             *notice = Some(Notice::Crowded { mailbox });

@@ -29,11 +29,11 @@ impl MemoryStore {
         // One that refuses may have removed what was over.
         let answer = request(&mut mailboxes);
         let index = mailboxes.index();
-        let sums = index.sums();
+        let stats = index.sums();
         let changed = BTreeMap::from([(mailbox, index.get(&mailbox).cloned())]);
         self.shared
             .lock()
-            .set_mailbox_charge(charged_bytes(sums.envelopes, sums.bytes));
+            .set_mailbox_charge(charged_bytes(stats.envelopes, stats.bytes));
         self.shared_mailboxes
             .publish(changed, mailboxes.changes(), || {});
         Ok(answer?)

@@ -5,8 +5,8 @@ use tokio::sync::oneshot;
 
 use super::super::StoreError;
 use super::super::whole::Whole;
-use super::super::wormhole_shelf::{MESSAGE_COLUMNS, message_of};
 use super::super::wormhole_table::{WormholeCommand, WormholeSums};
+use super::super::wormhole_transaction::{MESSAGE_COLUMNS, message_of};
 use super::super::wormholes::Visitor;
 use super::super::writer::{Command, Write};
 use super::{SqliteStore, tell_closed};
@@ -94,8 +94,8 @@ impl SqliteStore {
     }
 
     /// What is stored, and how many connections have a mailbox open.
-    pub(crate) fn wormhole_sums(&self) -> (WormholeSums, u64) {
-        self.shared_wormholes.sums()
+    pub(crate) fn wormhole_stats(&self) -> (WormholeSums, u64) {
+        self.shared_wormholes.stats()
     }
 
     fn queue_wormhole(&self, command: WormholeCommand, rules: Rules, now_ms: u64) {

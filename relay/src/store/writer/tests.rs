@@ -32,7 +32,7 @@ pub(super) fn writer(path: &Path) -> (Writer, Sender<Command>) {
         shared: SharedInboxes::new(inboxes),
         shared_mailboxes: mailbox.shared(),
         mailbox,
-        shared_wormholes: SharedWormholes::new(wormhole.sums()),
+        shared_wormholes: SharedWormholes::new(wormhole.stats()),
         wormhole,
         disk: DiskFloor::new(path, 0),
         wal,
@@ -300,7 +300,7 @@ fn a_full_disk_is_answered_and_recovered_from() {
     assert_eq!(retry.inbox.removed, [removed], "the delete is tried again");
     assert!(!retry.is_urgent() && writer.is_failing);
     assert_eq!(
-        writer.shared.lock().sums().blobs,
+        writer.shared.lock().stats().blobs,
         0,
         "nothing is left reserved or stored"
     );

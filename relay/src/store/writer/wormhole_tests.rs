@@ -86,7 +86,7 @@ fn while_nothing_may_be_added_a_mailbox_that_is_there_is_opened_and_emptied() {
     let retire = Retire::Phase(Side::new("a"), Phase::new("0"));
     let retired = ask(&mut writer, "b", Request::Retire(mailbox, retire));
     assert_eq!(retired, Ok(Ok(Outcome::Done)));
-    assert_eq!(writer.wormhole.sums().messages, 0);
+    assert_eq!(writer.wormhole.stats().messages, 0);
 
     writer.disk = DiskFloor::new(&path, 0);
     opened(ask(&mut writer, "b", open("other")));

@@ -18,7 +18,7 @@ use crate::wormhole::{
 };
 
 /// The tables, as the transaction sees them.
-pub(super) struct SqlShelf<'a> {
+pub(super) struct SqlTransaction<'a> {
     pub(super) transaction: &'a Transaction<'a>,
     pub(super) counters: &'a mut Counters,
     pub(super) inboxes: &'a SharedInboxes,
@@ -26,7 +26,7 @@ pub(super) struct SqlShelf<'a> {
     pub(super) is_without_room: bool,
 }
 
-impl SqlShelf<'_> {
+impl SqlTransaction<'_> {
     fn run(&self, sql: &str, values: &[&dyn ToSql]) -> Result<usize> {
         self.transaction.prepare_cached(sql)?.execute(values)
     }
@@ -51,7 +51,7 @@ impl SqlShelf<'_> {
         statement.query_map(values, read)?.collect()
     }
 
-    /// Takes what was deleted off the mailbox's sums.
+    /// Takes what was deleted off the mailbox's stats.
     fn deleted(&mut self, mailbox: u64, sizes: &[u64]) -> Result<()> {
         let bytes = sizes
             .iter()
@@ -121,7 +121,7 @@ fn side_and_seqnum(row: &Row<'_>) -> Result<(Side, Seqnum)> {
     Ok((side_of(row, 0)?, seqnum_of(row.get(1)?)?))
 }
 
-impl Shelf for SqlShelf<'_> {
+impl Shelf for SqlTransaction<'_> {
     type Error = rusqlite::Error;
 
     fn nameplate(&mut self, app: &AppId, nameplate: &Nameplate) -> Result<Option<NameplateRow>> {
@@ -208,7 +208,7 @@ impl Shelf for SqlShelf<'_> {
     }
 
     fn mailbox_count(&mut self) -> Result<u64> {
-        Ok(self.counters.sums.mailboxes)
+        Ok(self.counters.stats.mailboxes)
     }
 
     fn mailbox(&mut self, app: &AppId, name: &MailboxName) -> Result<Option<MailboxRow>> {

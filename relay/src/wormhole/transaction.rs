@@ -1,6 +1,6 @@
 //! Where the rows of nameplates and mailboxes are kept.
 //!
-//! Invariants of every shelf: what one method has changed, the next one sees; a number is never
+//! Invariants of every store: what one method has changed, the next one sees; a number is never
 //! given twice while the process lives; rows of a mailbox come in order of their arrival, by a
 //! counter and not by a clock.
 
@@ -11,7 +11,7 @@ use super::{AppId, MailboxName, Message, Mood, Nameplate, Phase, Seqnum, Side, U
 /// A nameplate.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct NameplateRow {
-    /// Its name on the shelf.
+    /// Its name in the store.
     pub number: u64,
     /// The mailbox that it leads to.
     pub mailbox: u64,
@@ -31,7 +31,7 @@ pub struct NameplateSide {
 /// A mailbox.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct MailboxRow {
-    /// Its name on the shelf. A mailbox that is made again gets another.
+    /// Its name in the store. A mailbox that is made again gets another.
     pub number: u64,
     /// Its application.
     pub app: AppId,
@@ -69,7 +69,7 @@ pub trait Shelf {
     ///
     /// # Errors
     ///
-    /// The shelf can't be read. The same holds for every method: it can't be read, or not be
+    /// The store can't be read. The same holds for every method: it can't be read, or not be
     /// written.
     fn nameplate(
         &mut self,
