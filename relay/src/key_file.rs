@@ -121,12 +121,12 @@ fn create(path: &Path, key: &NoiseSecret) -> Result<NoiseSecret, KeyFileError> {
     let folder = folder_of(path);
     create_private_folder(folder).map_err(failed)?;
     let draft = draft_path(path);
-    let settled = write_private(&draft, key).and_then(|()| {
+    let committed = write_private(&draft, key).and_then(|()| {
         let linked = fs::hard_link(&draft, path);
-        settle(linked, path, key)
+        commit(linked, path, key)
     });
     let _ = fs::remove_file(&draft);
-    settled.map_err(failed)?;
+    committed.map_err(failed)?;
     sync_folder(folder).map_err(failed)?;
     load(path)
 }
@@ -182,7 +182,7 @@ fn write_private(path: &Path, key: &NoiseSecret) -> io::Result<()> {
 /// Sees to it that a key stands at `path` after the attempt to link the draft in. Where the
 /// file system has no hard links, the file is written in place: a rename would replace the key
 /// of a relay that was faster.
-fn settle(linked: io::Result<()>, path: &Path, key: &NoiseSecret) -> io::Result<()> {
+fn commit(linked: io::Result<()>, path: &Path, key: &NoiseSecret) -> io::Result<()> {
     let exists = |error: &io::Error| error.kind() == io::ErrorKind::AlreadyExists;
     match linked {
         Err(error) if !exists(&error) => match write_private(path, key) {
@@ -291,7 +291,7 @@ mod tests {
         let no_links = || Err(io::ErrorKind::Unsupported.into());
         let (first, second) = ([1; 32], [2; 32]);
         for key in [first, second] {
-            settle(no_links(), &path, &NoiseSecret::from_bytes(key)).unwrap();
+            commit(no_links(), &path, &NoiseSecret::from_bytes(key)).unwrap();
             let expected = NoiseSecret::from_bytes(first).public();
             assert_eq!(load(&path).unwrap().public(), expected);
         }

@@ -89,12 +89,12 @@ pub trait InboxStore: Send + Sync + 'static {
     /// The same with several at once.
     fn delete_all(&self, device: NoisePublic, blobs: &[BlobId]);
 
-    /// The next blobs of `device` after `after` in arrival order, a chunk of them. A bell of
-    /// [`Self::watch`] rings when there may be more than there were.
+    /// The next blobs of `device` after `after` in arrival order, a chunk of them. A notifier of
+    /// [`Self::watch`] wakes when there may be more than there were.
     fn read(&self, device: NoisePublic, after: BlobId, now_ms: u64) -> StoreFuture<'_, Chunk>;
 
-    /// Rings `bell` on every insert into `device`'s inbox, for as long as the watch lives.
-    fn watch(&self, device: NoisePublic, bell: Arc<Notify>) -> InboxWatch;
+    /// Wakes `notifier` on every insert into `device`'s inbox, for as long as the watch lives.
+    fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch;
 
     /// Deletes a share of what has expired; true if there may be more.
     fn expire(&self, now_ms: u64) -> bool;
@@ -371,7 +371,7 @@ struct PutAnswer {
 }
 
 impl PutAnswer {
-    fn tell(self, outcome: Result<(), StoreError>) {
+    fn send(self, outcome: Result<(), StoreError>) {
         drop(self.room);
         // A session that has ended no longer listens, and its blob is stored all the same.
         let _ = self.sender.send(outcome);

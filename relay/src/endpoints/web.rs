@@ -355,9 +355,9 @@ impl WebEndpoint {
             let last = value.to_str().ok()?.rsplit(',').next()?;
             last.trim().parse().ok()
         };
-        let told = || last_of(FORWARDED_FOR).or_else(|| last_of(REAL_IP));
-        let told = self.config.behind_proxy.then(told).flatten();
-        told.unwrap_or(address)
+        let forwarded = || last_of(FORWARDED_FOR).or_else(|| last_of(REAL_IP));
+        let forwarded = self.config.behind_proxy.then(forwarded).flatten();
+        forwarded.unwrap_or(address)
     }
 
     async fn answer(

@@ -178,12 +178,12 @@ fn too_many(pause: Duration) -> Response<Body> {
 /// Where a client is. A proxy on this computer may tell (section 1); a port that can't be read
 /// is left out.
 fn address_of(headers: &HeaderMap, asked: &Asked) -> Address {
-    let told = |name: &HeaderName| headers.get(name)?.to_str().ok();
-    let real = told(&REAL_IP).and_then(|ip| ip.trim().parse::<IpAddr>().ok());
+    let forwarded = |name: &HeaderName| headers.get(name)?.to_str().ok();
+    let real = forwarded(&REAL_IP).and_then(|ip| ip.trim().parse::<IpAddr>().ok());
     match real {
         Some(ip) if asked.peer.ip().to_canonical().is_loopback() => Address {
             ip,
-            port: told(&REAL_PORT).and_then(|port| port.trim().parse().ok()),
+            port: forwarded(&REAL_PORT).and_then(|port| port.trim().parse().ok()),
         },
         _ => Address {
             ip: asked.address,
@@ -214,9 +214,9 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_proxy_on_this_computer_may_say_where_a_client_is() {
-        let told = ("192.0.2.1".to_owned(), Some(9));
-        assert_eq!(address("127.0.0.1:7", "192.0.2.1", "9"), told);
-        assert_eq!(address("[::1]:7", "192.0.2.1", "9"), told);
+        let forwarded = ("192.0.2.1".to_owned(), Some(9));
+        assert_eq!(address("127.0.0.1:7", "192.0.2.1", "9"), forwarded);
+        assert_eq!(address("[::1]:7", "192.0.2.1", "9"), forwarded);
         let without = ("192.0.2.1".to_owned(), None);
         assert_eq!(address("127.0.0.1:7", "192.0.2.1", "x"), without);
         let own = ("127.0.0.1".to_owned(), Some(7));

@@ -10,7 +10,7 @@ use super::print;
 use super::setup::Setup;
 
 /// The longest wait for each step of an answer.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Bytes of an answer that are looked at; `/healthz` says less.
 const ANSWER_BYTES_MAX: u64 = 4_096;
@@ -42,9 +42,9 @@ pub(super) fn reachable(address: SocketAddr) -> SocketAddr {
 }
 
 fn ask(address: SocketAddr) -> io::Result<String> {
-    let mut stream = TcpStream::connect_timeout(&address, PATIENCE)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    let mut stream = TcpStream::connect_timeout(&address, TIMEOUT)?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
+    stream.set_write_timeout(Some(TIMEOUT))?;
     stream.write_all(b"GET /healthz HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n")?;
     let mut answer = Vec::new();
     if stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)? == 0 {

@@ -141,10 +141,10 @@ fn copy_pages(
         let backup = Backup::new(source, &mut copy).map_err(not_writable)?;
         loop {
             let step = backup.step(PAGES_PER_STEP).map_err(not_writable)?;
-            let told = told(backup.progress());
-            progress(told);
+            let reported = reported(backup.progress());
+            progress(reported);
             match step {
-                StepResult::Done => break told,
+                StepResult::Done => break reported,
                 // The snapshot is held and the draft is ours, so neither lasts.
                 StepResult::Busy | StepResult::Locked => std::thread::sleep(BUSY_TIMEOUT / 100),
                 _ => {}
@@ -156,7 +156,7 @@ fn copy_pages(
     Ok(copied)
 }
 
-fn told(progress: rusqlite::backup::Progress) -> BackupProgress {
+fn reported(progress: rusqlite::backup::Progress) -> BackupProgress {
     let bytes = |pages: i32| u64::from(pages.unsigned_abs()).saturating_mul(PAGE_BYTES.into());
     BackupProgress {
         bytes: bytes(progress.pagecount.saturating_sub(progress.remaining)),
@@ -257,7 +257,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");
         let (connection, _lock) = schema::open(&path, false).unwrap();
-        schema::settle(&connection).unwrap();
+        schema::enable_checkpoint_on_close(&connection).unwrap();
         let rows = "INSERT INTO recipients VALUES (7, zeroblob(32), 1, 60000);
             INSERT INTO blobs VALUES (1, 7, 10, randomblob(60000));";
         connection.execute_batch(rows).unwrap();
@@ -283,7 +283,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let copy = place.path().join("copy.db");
         let mut last = None;
-        let copied = back_up(&path, &copy, |told| last = Some(told)).unwrap();
+        let copied = back_up(&path, &copy, |reported| last = Some(reported)).unwrap();
         assert_eq!(last, Some(copied));
         assert_eq!(copied.bytes, copied.bytes_total);
         assert_eq!(copied.bytes, fs::metadata(&copy).unwrap().len());

@@ -213,22 +213,22 @@ async fn expired_blobs_are_not_delivered_not_counted_and_deleted(store: Arc<dyn 
 }
 
 async fn a_bell_rings_on_every_insert_of_its_inbox_only(store: Arc<dyn InboxStore>) {
-    let bell = Arc::new(Notify::new());
+    let notifier = Arc::new(Notify::new());
     let other = Arc::new(Notify::new());
-    let watch = store.watch(device(1), Arc::clone(&bell));
+    let watch = store.watch(device(1), Arc::clone(&notifier));
     let _other = store.watch(device(2), Arc::clone(&other));
     put(&*store, 1, 1).await;
-    bell.notified().await;
+    notifier.notified().await;
     put(&*store, 1, 2).await;
-    bell.notified().await;
+    notifier.notified().await;
     assert!(!is_ringing(&other));
     drop(watch);
     put(&*store, 1, 3).await;
-    assert!(!is_ringing(&bell));
+    assert!(!is_ringing(&notifier));
 }
 
-fn is_ringing(bell: &Notify) -> bool {
-    let mut waiting = std::pin::pin!(bell.notified());
+fn is_ringing(notifier: &Notify) -> bool {
+    let mut waiting = std::pin::pin!(notifier.notified());
     waiting.as_mut().enable()
 }
 

@@ -23,7 +23,7 @@ fn settings() -> StoreSettings {
 fn sound(folder: &Path) -> Vec<u8> {
     let path = folder.join("sound.db");
     let (connection, lock) = schema::open(&path, false).unwrap();
-    schema::settle(&connection).unwrap();
+    schema::enable_checkpoint_on_close(&connection).unwrap();
     for row in 1..=40 {
         let rows = format!(
             "INSERT INTO recipients VALUES ({row}, randomblob(32), 1, 700);

@@ -262,7 +262,7 @@ impl InboxTable {
         }
         drop(inboxes);
         for put in batch.puts {
-            put.answer.tell(Ok(()));
+            put.answer.send(Ok(()));
         }
     }
 }
@@ -277,7 +277,7 @@ impl InboxBatch {
         }
         drop(inboxes);
         for put in self.puts {
-            put.answer.tell(Err(error));
+            put.answer.send(Err(error));
         }
         self.removed
     }

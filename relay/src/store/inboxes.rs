@@ -1,7 +1,7 @@
 //! All inboxes in memory: ids, sizes and lifetimes of what waits, never the Envelopes.
 //!
-//! Owns: quotas, arrival order, who is rung on an insert. It mirrors the database and is
-//! changed only after the commit. Pure but for the bells it rings: the clock is an argument.
+//! Owns: quotas, arrival order, who is notified on an insert. It mirrors the database and is
+//! changed only after the commit. Pure but for the notifiers it wakes: the clock is an argument.
 //!
 //! Invariants:
 //! - ids of an inbox ascend;
@@ -70,7 +70,7 @@ struct Inbox {
     /// Puts on their way to the disk count against the quota too.
     reserved_blobs: u64,
     reserved_bytes: u64,
-    bells: Vec<Arc<Notify>>,
+    notifiers: Vec<Arc<Notify>>,
 }
 
 impl Inbox {
@@ -83,7 +83,7 @@ impl Inbox {
     }
 
     fn is_watched(&self) -> bool {
-        !self.bells.is_empty()
+        !self.notifiers.is_empty()
     }
 
     fn is_idle(&self) -> bool {
@@ -94,13 +94,13 @@ impl Inbox {
         self.first_expiry.is_some_and(|first| first <= now)
     }
 
-    fn remove_expired(&mut self, now: Seconds, mut tell: impl FnMut(Waiting)) {
+    fn remove_expired(&mut self, now: Seconds, mut on_removed: impl FnMut(Waiting)) {
         let bytes = &mut self.bytes;
         self.waiting.retain(|waiting| {
             let is_expired = waiting.expires_at <= now;
             if is_expired {
                 *bytes = bytes.saturating_sub(u64::from(waiting.bytes));
-                tell(*waiting);
+                on_removed(*waiting);
             }
             !is_expired
         });
@@ -243,7 +243,7 @@ impl Inboxes {
         });
     }
 
-    /// Turns a reservation into a waiting blob and rings.
+    /// Turns a reservation into a waiting blob and notifies.
     pub(super) fn insert(&mut self, recipient: NoisePublic, waiting: Waiting, envelope: &Bytes) {
         let is_watched = self.change(recipient, |inbox| {
             inbox.reserved_blobs = inbox.reserved_blobs.saturating_sub(1);
@@ -251,8 +251,8 @@ impl Inboxes {
                 .reserved_bytes
                 .saturating_sub(u64::from(waiting.bytes));
             inbox.append(waiting);
-            for bell in &inbox.bells {
-                bell.notify_one();
+            for notifier in &inbox.notifiers {
+                notifier.notify_one();
             }
             inbox.is_watched()
         });
@@ -335,13 +335,15 @@ impl Inboxes {
         removed
     }
 
-    pub(super) fn watch(&mut self, device: NoisePublic, bell: Arc<Notify>) {
-        self.change(device, |inbox| inbox.bells.push(bell));
+    pub(super) fn watch(&mut self, device: NoisePublic, notifier: Arc<Notify>) {
+        self.change(device, |inbox| inbox.notifiers.push(notifier));
     }
 
-    fn unwatch(&mut self, device: NoisePublic, bell: &Arc<Notify>) {
+    fn unwatch(&mut self, device: NoisePublic, notifier: &Arc<Notify>) {
         self.change(device, |inbox| {
-            inbox.bells.retain(|other| !Arc::ptr_eq(other, bell))
+            inbox
+                .notifiers
+                .retain(|other| !Arc::ptr_eq(other, notifier))
         });
     }
 
@@ -455,26 +457,26 @@ impl SharedInboxes {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn watch(&self, device: NoisePublic, bell: Arc<Notify>) -> InboxWatch {
-        self.lock().watch(device, Arc::clone(&bell));
+    pub(super) fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch {
+        self.lock().watch(device, Arc::clone(&notifier));
         InboxWatch {
             inboxes: self.clone(),
             device,
-            bell,
+            notifier,
         }
     }
 }
 
-/// Keeps a bell in place; dropping it takes the bell away.
+/// Keeps a notifier in place; dropping it takes the notifier away.
 pub struct InboxWatch {
     inboxes: SharedInboxes,
     device: NoisePublic,
-    bell: Arc<Notify>,
+    notifier: Arc<Notify>,
 }
 
 impl Drop for InboxWatch {
     fn drop(&mut self) {
-        self.inboxes.lock().unwatch(self.device, &self.bell);
+        self.inboxes.lock().unwatch(self.device, &self.notifier);
     }
 }
 

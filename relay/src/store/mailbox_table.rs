@@ -38,7 +38,7 @@ impl<T: Send + 'static> Answer<T> {
         (Self(sender), receiver)
     }
 
-    fn tell(self, outcome: Result<T, MailboxError>) {
+    fn send(self, outcome: Result<T, MailboxError>) {
         // Whoever asked may have gone; what is done is done all the same.
         let _ = self.0.send(outcome);
     }
@@ -46,7 +46,7 @@ impl<T: Send + 'static> Answer<T> {
     /// Keeps what the rules say until it is durable.
     fn keep(self, answer: Result<T, Refusal>) -> Kept {
         Box::new(move |commit| {
-            self.tell(
+            self.send(
                 commit
                     .map_err(MailboxError::Store)
                     .and_then(|()| answer.map_err(MailboxError::Refused)),
@@ -152,10 +152,10 @@ impl MailboxCommand {
     pub(super) fn fail(self, error: StoreError) {
         let error = MailboxError::Store(error);
         match self {
-            Self::Claim { answer, .. } => answer.tell(Err(error)),
-            Self::Store { answer, .. } => answer.tell(Err(error)),
-            Self::Prune { answer, .. } => answer.tell(Err(error)),
-            Self::Erase { answer, .. } | Self::Forget { answer, .. } => answer.tell(Err(error)),
+            Self::Claim { answer, .. } => answer.send(Err(error)),
+            Self::Store { answer, .. } => answer.send(Err(error)),
+            Self::Prune { answer, .. } => answer.send(Err(error)),
+            Self::Erase { answer, .. } | Self::Forget { answer, .. } => answer.send(Err(error)),
             Self::Expire { .. } => {}
         }
     }

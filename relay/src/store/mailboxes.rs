@@ -92,13 +92,13 @@ struct News {
 #[derive(Debug, Default)]
 struct Seat {
     news: Mutex<News>,
-    bell: Notify,
+    notifier: Notify,
 }
 
 impl Seat {
-    fn tell(&self, change: impl FnOnce(&mut News)) {
+    fn notify(&self, change: impl FnOnce(&mut News)) {
         change(&mut self.news.lock().unwrap_or_else(PoisonError::into_inner));
-        self.bell.notify_one();
+        self.notifier.notify_one();
     }
 }
 
@@ -140,7 +140,7 @@ impl SharedMailboxes {
         }
         answer();
         for change in changes {
-            shared.tell(change);
+            shared.notify(change);
         }
     }
 
@@ -224,7 +224,7 @@ impl SharedMailboxes {
         let mut shared = self.lock();
         shared.is_closed = true;
         for seat in std::mem::take(&mut shared.seats).into_values().flatten() {
-            seat.tell(|news| news.end = Some(WatchEnd::Stopping));
+            seat.notify(|news| news.end = Some(WatchEnd::Stopping));
         }
         shared.watches = 0;
     }
@@ -246,7 +246,7 @@ impl Shared {
         }
         if is_replacing {
             let oldest = seats.remove(0);
-            oldest.tell(|news| news.end = Some(WatchEnd::Replaced));
+            oldest.notify(|news| news.end = Some(WatchEnd::Replaced));
         } else {
             self.watches = self.watches.saturating_add(1);
         }
@@ -268,17 +268,17 @@ impl Shared {
         self.watches = self.watches.saturating_sub(gone);
     }
 
-    fn tell(&mut self, change: &Change) {
+    fn notify(&mut self, change: &Change) {
         match *change {
             Change::Created { .. } | Change::Touched { .. } => {}
             Change::Stored {
                 mailbox, direction, ..
-            } => self.tell_direction((mailbox, direction), |news, head| {
+            } => self.notify_direction((mailbox, direction), |news, head| {
                 news.stored = head.last.map(|last| (last, head.count));
             }),
             Change::Pruned {
                 mailbox, direction, ..
-            } => self.tell_direction((mailbox, direction), |news, head| {
+            } => self.notify_direction((mailbox, direction), |news, head| {
                 news.pruned = Some(head.count);
             }),
             Change::Gone { mailbox, going, .. } => {
@@ -293,14 +293,14 @@ impl Shared {
         }
     }
 
-    fn tell_direction(&self, place: Place, change: impl Fn(&mut News, DirectionHead)) {
+    fn notify_direction(&self, place: Place, change: impl Fn(&mut News, DirectionHead)) {
         let (Some(seats), Some(mailbox)) = (self.seats.get(&place), self.index.get(&place.0))
         else {
             return;
         };
         let head = mailbox.head(place.1);
         for seat in seats {
-            seat.tell(|news| change(news, head));
+            seat.notify(|news| change(news, head));
         }
     }
 
@@ -308,7 +308,7 @@ impl Shared {
         let seats = self.seats.remove(&place).unwrap_or_default();
         self.watches = self.watches.saturating_sub(seats.len());
         for seat in seats {
-            seat.tell(|news| news.end = Some(end));
+            seat.notify(|news| news.end = Some(end));
         }
     }
 }
@@ -352,9 +352,9 @@ impl MailboxWatch {
             match self.next_due() {
                 Some(due) => tokio::select! {
                     () = sleep_until(due) => {}
-                    () = self.seat.bell.notified() => {}
+                    () = self.seat.notifier.notified() => {}
                 },
-                None => self.seat.bell.notified().await,
+                None => self.seat.notifier.notified().await,
             }
         }
     }

@@ -102,7 +102,7 @@ impl InboxStore for MemoryStore {
             },
             &envelope,
         );
-        answer.tell(Ok(()));
+        answer.send(Ok(()));
         Ok(ticket)
     }
 
@@ -125,8 +125,8 @@ impl InboxStore for MemoryStore {
         Box::pin(async move { Ok(Chunk { blobs, through }) })
     }
 
-    fn watch(&self, device: NoisePublic, bell: Arc<Notify>) -> InboxWatch {
-        self.shared.watch(device, bell)
+    fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch {
+        self.shared.watch(device, notifier)
     }
 
     fn expire(&self, now_ms: u64) -> bool {

@@ -310,7 +310,7 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
 }
 
 /// Says that the store has turned out to be sound, and may be tidied when it is closed.
-pub(super) fn settle(connection: &Connection) -> rusqlite::Result<()> {
+pub(super) fn enable_checkpoint_on_close(connection: &Connection) -> rusqlite::Result<()> {
     connection
         .set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, false)
         .map(drop)
@@ -555,7 +555,7 @@ mod tests {
     fn a_damaged_store_is_left_alone() {
         let (_folder, path) = place();
         let (connection, lock) = open(&path, false).unwrap();
-        settle(&connection).unwrap();
+        enable_checkpoint_on_close(&connection).unwrap();
         drop((connection, lock));
         let mut content = fs::read(&path).unwrap();
         for byte in content.iter_mut().skip(100) {

@@ -67,7 +67,7 @@ impl SqliteStore {
         inboxes.set_mailbox_charge(mailbox.charged());
         let wormhole = WormholeTable::load(&connection)?;
         inboxes.set_wormhole_charge(wormhole.charged());
-        schema::settle(&connection)?;
+        schema::enable_checkpoint_on_close(&connection)?;
         let gate = ReadGate::default();
         let wal = Wal::new(&mut connection, gate.clone())?;
         let shared = SharedInboxes::new(inboxes);
@@ -172,7 +172,7 @@ impl InboxStore for SqliteStore {
         };
         if let Err(returned) = self.commands.send(Command::Write(Write::Put(put))) {
             self.shared.lock().release(recipient, bytes);
-            tell_closed(returned.0);
+            reply_closed(returned.0);
         }
         Ok(ticket)
     }
@@ -207,8 +207,8 @@ impl InboxStore for SqliteStore {
         })
     }
 
-    fn watch(&self, device: NoisePublic, bell: Arc<Notify>) -> InboxWatch {
-        self.shared.watch(device, bell)
+    fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch {
+        self.shared.watch(device, notifier)
     }
 
     fn expire(&self, now_ms: u64) -> bool {
@@ -256,10 +256,10 @@ impl InboxStore for SqliteStore {
     }
 }
 
-fn tell_closed(command: Command) {
+fn reply_closed(command: Command) {
     match command {
         Command::Write(Write::Put(Put { answer, .. })) => {
-            PutAnswer::tell(answer, Err(StoreError::Closed));
+            PutAnswer::send(answer, Err(StoreError::Closed));
         }
         Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
         Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),

@@ -35,7 +35,7 @@ pub(super) const WAL_BYTES_MAX: u64 = 256 * 1_024 * 1_024;
 pub(super) const WAL_BYTES_MAX_DELETES: u64 = 320 * 1_024 * 1_024;
 
 /// The longest that emptying the WAL waits for another program.
-const PATIENCE: Duration = Duration::from_millis(50);
+const TIMEOUT: Duration = Duration::from_millis(50);
 
 /// Lets reads of this process pass, many at a time, but for the moments in which the WAL
 /// starts over.
@@ -67,9 +67,9 @@ impl Wal {
     /// Takes over the WAL of `connection`, the only one that writes.
     pub(super) fn new(connection: &mut Connection, gate: ReadGate) -> rusqlite::Result<Self> {
         let pages = Arc::new(AtomicU64::new(0));
-        let told = Arc::clone(&pages);
+        let reported = Arc::clone(&pages);
         connection.wal_hook(Some(move |_: &mut rusqlite::hooks::Wal, pages| {
-            told.store(u64::try_from(pages).unwrap_or(0), Ordering::Relaxed);
+            reported.store(u64::try_from(pages).unwrap_or(0), Ordering::Relaxed);
             Ok(())
         }))?;
         Ok(Self {
@@ -105,7 +105,7 @@ impl Wal {
         self.checkpoint(connection, "PASSIVE");
         self.bytes() < WAL_BYTES_PRESSING
             || self.gate.close(|| {
-                with_patience(connection, Duration::ZERO, || {
+                with_busy_timeout(connection, Duration::ZERO, || {
                     self.checkpoint(connection, "RESTART")
                 })
             })
@@ -115,7 +115,7 @@ impl Wal {
     /// the disk doesn't let it.
     pub(super) fn empty(&self, connection: &Connection) -> bool {
         self.gate.close(|| {
-            with_patience(connection, PATIENCE, || {
+            with_busy_timeout(connection, TIMEOUT, || {
                 self.checkpoint(connection, "TRUNCATE")
             })
         })
@@ -124,10 +124,10 @@ impl Wal {
     /// True if it was done to its end.
     fn checkpoint(&self, connection: &Connection, mode: &str) -> bool {
         let pragma = format!("PRAGMA wal_checkpoint({mode})");
-        let told = connection.query_row(&pragma, [], |row| {
+        let reported = connection.query_row(&pragma, [], |row| {
             Ok((row.get::<_, bool>(0)?, row.get::<_, i64>(1)?))
         });
-        match told {
+        match reported {
             Ok((is_busy, pages)) => {
                 if let Ok(pages) = u64::try_from(pages) {
                     self.pages.store(pages, Ordering::Relaxed);
@@ -149,10 +149,10 @@ impl Wal {
     }
 }
 
-/// Runs `work` with another patience for locks than commits have: pushes queue up meanwhile.
-fn with_patience<T>(connection: &Connection, patience: Duration, work: impl FnOnce() -> T) -> T {
+/// Runs `work` with another timeout for locks than commits have: pushes queue up meanwhile.
+fn with_busy_timeout<T>(connection: &Connection, timeout: Duration, work: impl FnOnce() -> T) -> T {
     // Setting a number in the connection can't fail, and if it could nothing else would help.
-    let _ = connection.busy_timeout(patience);
+    let _ = connection.busy_timeout(timeout);
     let result = work();
     let _ = connection.busy_timeout(BUSY_TIMEOUT);
     result
@@ -160,4 +160,4 @@ fn with_patience<T>(connection: &Connection, patience: Duration, work: impl FnOn
 
 // Commits queue up behind a checkpoint, so it has to give up long before they would.
 #[cfg(test)]
-const _: () = assert!(PATIENCE.as_millis() < BUSY_TIMEOUT.as_millis() / 2);
+const _: () = assert!(TIMEOUT.as_millis() < BUSY_TIMEOUT.as_millis() / 2);

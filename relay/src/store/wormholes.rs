@@ -51,7 +51,7 @@ struct Queue {
 #[derive(Default)]
 pub(super) struct Seat {
     queue: Mutex<Queue>,
-    bell: Notify,
+    notifier: Notify,
     /// The mailbox in which it has a place; nought for none. Changed under the lock of all seats.
     mailbox: AtomicU64,
     /// The connection has ended. Changed under the same lock.
@@ -80,7 +80,7 @@ impl Seat {
             self.total.fetch_add(bytes, Ordering::Relaxed);
         }
         drop(queue);
-        self.bell.notify_one();
+        self.notifier.notify_one();
     }
 
     fn pop(&self) -> Option<Result<Live, QueueFull>> {
@@ -260,11 +260,11 @@ impl Visitor {
     /// Waits for the next thing to come.
     pub(crate) async fn next(&self) -> Result<Live, QueueFull> {
         loop {
-            let rung = self.seat.bell.notified();
+            let notified = self.seat.notifier.notified();
             if let Some(live) = self.seat.pop() {
                 return live;
             }
-            rung.await;
+            notified.await;
         }
     }
 }

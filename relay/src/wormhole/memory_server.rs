@@ -84,14 +84,14 @@ impl<R: RngCore> MemoryServer<R> {
         };
         let reaction = known.connection.handle(&frame, self.now_ms);
         known.sent.extend(reaction.ack);
-        let said = match reaction.then {
+        let response = match reaction.then {
             Then::Nothing => None,
             Then::Say(reply) => Some(reply.text(self.now_ms)),
             Then::Refuse(error) => Some(error_text(&error, Some(frame.text()), self.now_ms)),
             Then::Ask(request) => self.ask(client, request, &frame),
         };
         if let Some(known) = self.clients.get_mut(&client) {
-            known.sent.extend(said);
+            known.sent.extend(response);
         }
         true
     }
@@ -129,7 +129,7 @@ impl<R: RngCore> MemoryServer<R> {
         let (answer, notice) = run.unwrap_or_else(|never| match never {});
         match notice {
             Some(Notice::Added(added)) => self.deliver(&added),
-            Some(Notice::Crowded { mailbox }) => self.tell_crowd(mailbox),
+            Some(Notice::Crowded { mailbox }) => self.notify_crowded(mailbox),
             None => {}
         }
         let replay = match &answer {
@@ -139,14 +139,14 @@ impl<R: RngCore> MemoryServer<R> {
             _ => Vec::new(),
         };
         let known = self.clients.get_mut(&client)?;
-        let said = match known.connection.answered(answer) {
+        let response = match known.connection.answered(answer) {
             Ok(reply) => reply.map(|reply: Reply| reply.text(self.now_ms)),
             Err(refusal) => {
                 let error = refusal.to_string();
                 Some(error_text(&error, Some(frame.text()), self.now_ms))
             }
         };
-        known.sent.extend(said);
+        known.sent.extend(response);
         let replay = replay.iter();
         known
             .sent
@@ -154,7 +154,7 @@ impl<R: RngCore> MemoryServer<R> {
         None
     }
 
-    fn tell_crowd(&mut self, mailbox: u64) {
+    fn notify_crowded(&mut self, mailbox: u64) {
         for client in self.clients.values_mut() {
             if client.connection.opened() == Some(mailbox) {
                 client

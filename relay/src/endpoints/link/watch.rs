@@ -77,7 +77,7 @@ struct Gone;
 
 /// Closes a watch that never began.
 pub(super) async fn refuse(mut socket: WebSocket, close: Close) {
-    let _ = say_goodbye(&mut socket, close).await;
+    let _ = send_close(&mut socket, close).await;
 }
 
 /// Serves a watch to its end. `is_over` is asked now and then: a mailbox's time may be over without
@@ -115,7 +115,7 @@ pub(super) async fn serve(
         match step {
             Ok(()) => {}
             Err(Some(close)) => {
-                let _ = say_goodbye(&mut socket, close).await;
+                let _ = send_close(&mut socket, close).await;
                 return;
             }
             Err(None) => return,
@@ -170,7 +170,7 @@ async fn send(socket: &mut WebSocket, message: Message) -> Result<(), Gone> {
     }
 }
 
-async fn say_goodbye(socket: &mut WebSocket, close: Close) -> Result<(), Gone> {
+async fn send_close(socket: &mut WebSocket, close: Close) -> Result<(), Gone> {
     let frame = CloseFrame {
         code: close.code(),
         reason: Utf8Bytes::from_static(close.reason()),

@@ -48,7 +48,7 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Endi
         return refuse(stream, sealer).await;
     };
     let replies = Replies::default();
-    let _watch = endpoint.store.watch(device, Arc::clone(&replies.bell));
+    let _watch = endpoint.store.watch(device, Arc::clone(&replies.notifier));
     let read = read_frames(endpoint, device, reader, opener, &replies);
     let write = write_frames(endpoint, device, stream, sealer, &replies);
     let ending = tokio::select! {
@@ -99,20 +99,20 @@ struct Replies {
     refusals: AtomicU32,
     /// Whether the refusals are the last that is said.
     is_closing: AtomicBool,
-    /// Rings on every change here and on every insert into the inbox.
-    bell: Arc<Notify>,
+    /// Wakes on every change here and on every insert into the inbox.
+    notifier: Arc<Notify>,
 }
 
 impl Replies {
     /// One more of a kind. A count that no honest device reaches stays where it is.
     fn add(&self, count: &AtomicU32) {
         let _ = count.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_add(1));
-        self.bell.notify_one();
+        self.notifier.notify_one();
     }
 
     fn close(&self) {
         self.is_closing.store(true, Ordering::Release);
-        self.bell.notify_one();
+        self.notifier.notify_one();
     }
 }
 
@@ -199,7 +199,7 @@ async fn write_frames(
     loop {
         match write_round(endpoint, device, stream, &mut sealer, replies, &mut cursor).await {
             Ok(true) => {}
-            Ok(false) => replies.bell.notified().await,
+            Ok(false) => replies.notifier.notified().await,
             Err(ending) => return ending,
         }
     }

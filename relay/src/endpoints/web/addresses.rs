@@ -72,11 +72,11 @@ impl Addresses {
         let key = AddressKey::from(address);
         let mut used = self.lock();
         if let Some(until) = used.paused.get(&key).copied() {
-            let rest_ms = until.saturating_sub(now_ms);
+            let remaining_ms = until.saturating_sub(now_ms);
             let pause = self.limits.failure_pause;
             // A clock that was set back mustn't make a pause longer.
-            if rest_ms > 0 && u128::from(rest_ms) <= pause.as_millis() {
-                return Err(Duration::from_millis(rest_ms));
+            if remaining_ms > 0 && u128::from(remaining_ms) <= pause.as_millis() {
+                return Err(Duration::from_millis(remaining_ms));
             }
             used.paused.remove(&key);
         }

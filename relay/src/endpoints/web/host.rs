@@ -150,7 +150,7 @@ impl Names {
     /// The scheme that a request came by, where that is known. Of several that a proxy tells,
     /// the last is its own; the others are its client's.
     fn scheme(&self, headers: &HeaderMap) -> Option<Scheme> {
-        let told = || {
+        let forwarded = || {
             let value = headers.get_all(FORWARDED_PROTO).into_iter().next_back()?;
             match value.to_str().ok()?.rsplit(',').next()?.trim() {
                 "http" => Some(Scheme::Http),
@@ -160,7 +160,7 @@ impl Names {
         };
         match self.scheme {
             Known::Https => Some(Scheme::Https),
-            Known::ByProxy => told(),
+            Known::ByProxy => forwarded(),
             Known::Nothing => None,
         }
     }

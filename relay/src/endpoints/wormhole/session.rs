@@ -107,7 +107,7 @@ impl Session {
         let handling = async {
             let mut outgoing = Outgoing::new(sink, self.times.write_max);
             Box::pin(async {
-                outgoing.say(welcome).await;
+                outgoing.send_text(welcome).await;
                 outgoing.flush().await;
             })
             .await;
@@ -139,11 +139,11 @@ impl Session {
                 },
                 live = self.visitor.next() => match live {
                     Ok(live) => {
-                        let telling = async {
-                            self.tell(&live, outgoing).await;
+                        let delivering = async {
+                            self.deliver(&live, outgoing).await;
                             self.pass_on(outgoing).await
                         };
-                        Box::pin(telling).await
+                        Box::pin(delivering).await
                     }
                     Err(_) => Err(Ending::TooSlow),
                 },
@@ -185,17 +185,17 @@ impl Session {
         let now_ms = self.now_ms();
         let Ok(frame) = Frame::read(frame) else {
             let error = "a frame must be one JSON object";
-            outgoing.say(error_text(error, None, now_ms)).await;
+            outgoing.send_text(error_text(error, None, now_ms)).await;
             return Err(Ending::NotAnObject);
         };
         let reaction = self.connection.handle(&frame, now_ms);
         if let Some(ack) = reaction.ack {
-            outgoing.say(ack).await;
+            outgoing.send_text(ack).await;
         }
         let refusal = match reaction.then {
             Then::Nothing => return Ok(()),
             Then::Say(reply) => {
-                outgoing.say(reply.text(now_ms)).await;
+                outgoing.send_text(reply.text(now_ms)).await;
                 return Ok(());
             }
             Then::Refuse(error) => error,
@@ -205,7 +205,7 @@ impl Session {
             },
         };
         let text = error_text(&refusal, Some(frame.text()), self.now_ms());
-        outgoing.say(text).await;
+        outgoing.send_text(text).await;
         Ok(())
     }
 
@@ -257,7 +257,7 @@ impl Session {
     ) -> Result<(), String> {
         let reply = self.connection.answered(outcome)?;
         if let Some(reply) = reply {
-            outgoing.say(reply.text(self.now_ms())).await;
+            outgoing.send_text(reply.text(self.now_ms())).await;
         }
         Ok(())
     }
@@ -271,7 +271,9 @@ impl Session {
             // A client that has seen only a part must not believe that it has seen all of it.
             let replay = read.await.map_err(|_| Ending::TooSlow)?;
             for message in &replay.messages {
-                outgoing.say(message_text(message, self.now_ms())).await;
+                outgoing
+                    .send_text(message_text(message, self.now_ms()))
+                    .await;
             }
             outgoing.flush().await;
             from = replay.next;
@@ -283,18 +285,18 @@ impl Session {
     async fn pass_on(&self, outgoing: &mut Outgoing) -> Result<(), Ending> {
         while let Some(live) = self.visitor.try_next() {
             let live = live.map_err(|_| Ending::TooSlow)?;
-            self.tell(&live, outgoing).await;
+            self.deliver(&live, outgoing).await;
         }
         Ok(())
     }
 
-    async fn tell(&self, live: &Live, outgoing: &mut Outgoing) {
+    async fn deliver(&self, live: &Live, outgoing: &mut Outgoing) {
         let text = match live {
             Live::Message(message) => Some(message_text(message, self.now_ms())),
             Live::Crowded => self.connection.crowd_text(self.now_ms()),
         };
         if let Some(text) = text {
-            outgoing.say(text).await;
+            outgoing.send_text(text).await;
         }
     }
 
@@ -359,7 +361,7 @@ impl Outgoing {
         }
     }
 
-    async fn say(&mut self, text: String) {
+    async fn send_text(&mut self, text: String) {
         self.send(Message::Text(text.into())).await;
     }
 

@@ -40,7 +40,7 @@ impl MemoryStore {
     }
 }
 
-fn told<'a, T: Send + 'a>(answer: Result<T, MailboxError>) -> MailboxFuture<'a, T> {
+fn ready<'a, T: Send + 'a>(answer: Result<T, MailboxError>) -> MailboxFuture<'a, T> {
     Box::pin(async move { answer })
 }
 
@@ -56,7 +56,7 @@ impl MailboxStore for MemoryStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, Claimed> {
         self.make_place(making, now_ms);
-        told(self.run(access.mailbox, |all| all.claim(&access, making, now_ms)))
+        ready(self.run(access.mailbox, |all| all.claim(&access, making, now_ms)))
     }
 
     fn head(
@@ -87,7 +87,7 @@ impl MailboxStore for MemoryStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, Page> {
         let page = self.mailboxes().page(access, direction, bounds, now_ms);
-        told(page.map_err(MailboxError::from))
+        ready(page.map_err(MailboxError::from))
     }
 
     fn store(
@@ -99,7 +99,7 @@ impl MailboxStore for MemoryStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, Stored> {
         let charge = charged_bytes(1, envelope.len() as u64);
-        told(self.run(access.mailbox, |all| {
+        ready(self.run(access.mailbox, |all| {
             let has_room = || self.shared.lock().take_room(charge);
             let put = (sequence, &envelope);
             all.put(&access, direction, put, has_room, now_ms)
@@ -113,17 +113,17 @@ impl MailboxStore for MemoryStore {
         through: u64,
         now_ms: u64,
     ) -> MailboxFuture<'_, DirectionHead> {
-        told(self.run(access.mailbox, |all| {
+        ready(self.run(access.mailbox, |all| {
             all.prune(&access, direction, through, now_ms)
         }))
     }
 
     fn erase(&self, access: MailboxAccess, now_ms: u64) -> MailboxFuture<'_, ()> {
-        told(self.run(access.mailbox, |all| all.erase(&access, now_ms)))
+        ready(self.run(access.mailbox, |all| all.erase(&access, now_ms)))
     }
 
     fn forget(&self, mailbox: MailboxId, _now_ms: u64) -> MailboxFuture<'_, ()> {
-        told(self.run(mailbox, |all| {
+        ready(self.run(mailbox, |all| {
             all.forget(mailbox);
             Ok(())
         }))

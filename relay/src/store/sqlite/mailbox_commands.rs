@@ -9,7 +9,7 @@ use super::super::writer::{Command, Write};
 use super::super::{
     MailboxError, MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError,
 };
-use super::{SqliteStore, tell_closed};
+use super::{SqliteStore, reply_closed};
 use crate::mailbox::{
     Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, Making, Page, PageIndex, Refusal, Stored,
 };
@@ -18,7 +18,7 @@ impl SqliteStore {
     fn queue_mailbox(&self, command: MailboxCommand, now_ms: u64) {
         let command = Command::Write(Write::Mailbox(command, now_ms));
         if let Err(returned) = self.commands.send(command) {
-            tell_closed(returned.0);
+            reply_closed(returned.0);
         }
     }
 

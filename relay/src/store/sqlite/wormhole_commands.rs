@@ -9,7 +9,7 @@ use super::super::wormhole_table::{WormholeCommand, WormholeSums};
 use super::super::wormhole_transaction::{MESSAGE_COLUMNS, message_of};
 use super::super::wormholes::Visitor;
 use super::super::writer::{Command, Write};
-use super::{SqliteStore, tell_closed};
+use super::{SqliteStore, reply_closed};
 use crate::limits::BLOB_OVERHEAD_BYTES;
 use crate::wormhole::{Answer, AppId, Message, Outcome, Request, Rules, Side};
 
@@ -101,7 +101,7 @@ impl SqliteStore {
     fn queue_wormhole(&self, command: WormholeCommand, rules: Rules, now_ms: u64) {
         let command = Command::Write(Write::Wormhole(Box::new((command, rules, now_ms))));
         if let Err(returned) = self.commands.send(command) {
-            tell_closed(returned.0);
+            reply_closed(returned.0);
         }
     }
 }

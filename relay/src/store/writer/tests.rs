@@ -171,11 +171,11 @@ fn a_reader_that_stays_does_not_hold_the_writer_up() {
     let begin = Instant::now();
     assert!(!writer.wal.empty(&writer.connection));
     assert!(begin.elapsed() < TIMEOUT);
-    let patience: u32 = writer
+    let timeout: u32 = writer
         .connection
         .query_row("PRAGMA busy_timeout", [], |row| row.get(0))
         .unwrap();
-    assert_eq!(u128::from(patience), BUSY_TIMEOUT.as_millis());
+    assert_eq!(u128::from(timeout), BUSY_TIMEOUT.as_millis());
 }
 
 fn rows(writer: &Writer) -> u32 {
