@@ -10,18 +10,17 @@ mod wormhole;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
+use sealpost_client::log::LogLevel;
 use sealpost_protocol::limit;
 
-pub(crate) use self::kept_wormhole::{KeepCommand, KeepEnd, KeepSend, KeepTail};
+pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
-    Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkRename, LinkSend, LinkTail, LinkUnpair,
-    OnLink,
+    Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkSend, LinkTail, OnLink,
 };
 pub(crate) use self::wormhole::{AtServer, WormholeCommand, WormholeReceive, WormholeSend};
 
 /// How long an invitation is good for, as in the app.
-const WINDOW_SECONDS: u64 = PAIRING_WINDOW_MS / 1_000;
+const WINDOW_SECONDS: u64 = sealpost_client::PAIRING_WINDOW_MS / 1_000;
 
 /// Exit codes, shown at the end of `--help`.
 const EXIT_CODES: &str = "\
@@ -31,12 +30,12 @@ Exit codes:
   2  the command line was not understood
   3  what was given can't be used: an invitation, an address, a text
   4  the answer was no, or nobody was there to answer
-  5  the profile is missing, or another program has it open
+  5  the profile is missing, or the program that holds it can't serve it
   6  the data can't be read or written
   7  the keys can't be reached
   8  the relay can't be used: its key, its port, its version
   9  the group can't do this now
- 10  waited in vain
+ 10  timed out
 130  interrupted
 
 With --json, each thing is one object on one line of the output, with a \"type\"; errors
@@ -58,15 +57,10 @@ pub(crate) struct Global {
     /// Folder with the data of all profiles.
     #[arg(long, global = true, value_name = "DIR", env = "SEALPOST_DATA_DIR")]
     pub(crate) data_dir: Option<PathBuf>,
-    /// Profile to use: a device of its own, with its own keys and groups.
-    #[arg(
-        long,
-        global = true,
-        value_name = "NAME",
-        env = "SEALPOST_PROFILE",
-        default_value = "cli"
-    )]
-    pub(crate) profile: String,
+    /// Profile to use: a device of its own, with its own keys and groups [default: cli, or the
+    /// app's profile if only that exists].
+    #[arg(long, global = true, value_name = "NAME", env = "SEALPOST_PROFILE")]
+    pub(crate) profile: Option<String>,
     /// Print one JSON object per line.
     #[arg(long, global = true)]
     pub(crate) json: bool,
@@ -79,23 +73,6 @@ pub(crate) struct Global {
         default_value = "off"
     )]
     pub(crate) log_level: LogLevel,
-}
-
-/// How much is logged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum LogLevel {
-    /// Nothing.
-    Off,
-    /// Faults of the program and lost data.
-    Error,
-    /// What is unusual but goes on.
-    Warn,
-    /// Starts, stops, connections.
-    Info,
-    /// Decisions.
-    Debug,
-    /// Every step.
-    Trace,
 }
 
 /// What to do.
@@ -150,6 +127,27 @@ pub(crate) enum Command {
     Relay(Relay),
     /// Print which relays announce themselves on this network.
     Relays(Relays),
+    /// Hold the profile without a window: receive messages, and serve phones and other commands.
+    Daemon(Daemon),
+    /// Print a completion script for a shell.
+    Completions {
+        /// The shell.
+        shell: sealpost_relay::command_line::Shell,
+    },
+    /// Write the man pages into a folder.
+    Man {
+        /// The folder; it is created if it is missing.
+        #[arg(value_name = "DIR")]
+        directory: PathBuf,
+    },
+}
+
+/// Arguments of `daemon`.
+#[derive(Args, Debug)]
+pub(crate) struct Daemon {
+    /// Host name or address that phones and invitations use for this computer.
+    #[arg(long, value_name = "HOST", env = "SEALPOST_RELAY_HOST")]
+    pub(crate) relay_host: Option<String>,
 }
 
 /// Arguments of `relays`.
@@ -502,7 +500,7 @@ mod tests {
         let before = Arguments::try_parse_from(["sealpost", "--json", "members"]).unwrap();
         let after = Arguments::try_parse_from(["sealpost", "members", "--json"]).unwrap();
         assert!(before.global.json && after.global.json);
-        assert_eq!(before.global.profile, "cli");
+        assert_eq!(before.global.profile, None);
     }
 
     #[test]

@@ -1,60 +1,130 @@
-//! The commands, one module each: they open what they need, say what happens and close.
+//! The commands: each asks the user, calls the client, and prints what came of it.
 
 mod backup;
 mod code_relay;
-mod compare;
-mod destroy;
-mod doctor;
+pub(crate) mod doctor;
 mod export;
 mod group;
 mod hand_over;
-mod init;
 mod issues;
 mod join;
-mod leave;
+pub(crate) mod leave;
 mod link;
 mod members;
 mod messages;
 mod pair;
+mod profile;
 mod relay;
 mod relays;
-mod remove;
-mod restore;
 mod send;
 mod status;
 mod tail;
-mod typed_code;
 mod wormhole;
 
-use crate::arguments::{Arguments, Command};
-use crate::failure::Failure;
-use crate::output::Output;
+use clap::CommandFactory as _;
+use sealpost_client::Mode;
+use sealpost_relay::command_line;
 
-/// Runs the command that was typed.
-pub(crate) async fn run(arguments: Arguments, output: Output) -> Result<(), Failure> {
-    let global = &arguments.global;
-    match arguments.command {
-        Command::Init(init) => init::run(global, &init, output),
-        Command::Group(group) => group::run(global, &group, output).await,
-        Command::Pair(pair) => pair::run(global, &pair, output).await,
-        Command::Join(join) => join::run(global, &join, output).await,
-        Command::Send(send) => send::run(global, &send, output).await,
-        Command::Tail(tail) => tail::run(global, &tail, output).await,
-        Command::Messages(messages) => messages::run(global, &messages, output).await,
-        Command::Members(members) => members::run(global, &members, output).await,
-        Command::Compare(group) => compare::run(global, &group, output).await,
-        Command::Remove(remove) => remove::run(global, &remove, output).await,
-        Command::Leave(leave) => leave::run(global, &leave, output).await,
-        Command::Forget(forget) => leave::forget(global, &forget, output).await,
-        Command::Status(group) => status::run(global, &group, output).await,
-        Command::Doctor(doctor) => doctor::run(global, &doctor, output).await,
-        Command::Issues(issues) => issues::run(global, &issues, output).await,
-        Command::Backup(backup) => backup::run(global, &backup, output).await,
-        Command::Restore(restore) => restore::run(global, restore, output).await,
-        Command::Export(group) => export::run(global, group, output).await,
-        Command::Link(link) => link::run(global, &link, output).await,
-        Command::Wormhole(wormhole) => wormhole::run(global, &wormhole, output).await,
-        Command::Relay(relay) => relay::run(global, &relay, output).await,
-        Command::Relays(relays) => relays::run(&relays, output).await,
+use crate::arguments::{
+    Arguments, Command, Group, KeepCommand, KeepTail, Link, LinkList, LinkOutbox, LinkTail, Relay,
+    Tail, WormholeCommand,
+};
+use crate::failure::{Exit, Failure};
+use crate::invocation::Invocation;
+use crate::output::write_out;
+
+pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failure> {
+    match command {
+        Command::Init(init) => profile::init(cli, init).await,
+        Command::Daemon(daemon) => profile::hold(cli, daemon).await,
+        Command::Group(group) => group::run(cli, group).await,
+        Command::Pair(pair) => pair::run(cli, pair).await,
+        Command::Join(join) => join::run(cli, join).await,
+        Command::Send(send) => send::run(cli, send).await,
+        Command::Tail(tail) => tail::run(cli, tail).await,
+        Command::Messages(messages) => messages::run(cli, messages).await,
+        Command::Members(members) => members::run(cli, members).await,
+        Command::Compare(group) => members::compare(cli, group).await,
+        Command::Remove(remove) => members::remove(cli, remove).await,
+        Command::Leave(leave) => leave::run(cli, leave).await,
+        Command::Forget(forget) => leave::forget(cli, forget).await,
+        Command::Status(group) => status::run(cli, group).await,
+        Command::Doctor(doctor) | Command::Relay(Relay::Test(doctor)) => {
+            doctor::run(cli, doctor).await
+        }
+        Command::Issues(issues) => issues::run(cli, issues).await,
+        Command::Backup(backup) => backup::write(cli, backup).await,
+        Command::Restore(restore) => backup::restore(cli, restore).await,
+        Command::Export(group) => export::run(cli, group).await,
+        Command::Link(link) => link::run(cli, link).await,
+        Command::Wormhole(wormhole) => wormhole::run(cli, wormhole).await,
+        Command::Relay(Relay::Run(run)) => relay::run(cli, run).await,
+        Command::Relays(relays) => relays::run(relays, cli.output).await,
+        Command::Completions { shell } => {
+            write_out(&command_line::completions(Arguments::command(), *shell))
+        }
+        Command::Man { directory } => {
+            command_line::write_man_pages(Arguments::command(), directory)
+                .map_err(|error| Failure::new("man-unwritable", Exit::Data).with_system(&error))
+        }
+    }
+}
+
+impl Command {
+    pub(crate) const fn mode(&self) -> Mode {
+        match self {
+            Self::Daemon(_) => Mode::Resident,
+            Self::Pair(_)
+            | Self::Link(Link::New(_) | Link::Join(_))
+            | Self::Backup(_)
+            | Self::Restore(_)
+            | Self::Export(_)
+            | Self::Doctor(_)
+            | Self::Relay(_) => Mode::Interactive,
+            _ => Mode::Command,
+        }
+    }
+
+    /// Whether it must not fall back to the app's profile. The app has a relay of its own there.
+    pub(crate) const fn needs_own_profile(&self) -> bool {
+        matches!(self, Self::Init(_) | Self::Relay(Relay::Run(_)))
+    }
+
+    /// Whether it ends when nobody reads its output any more.
+    pub(crate) const fn is_listing(&self) -> bool {
+        self.only_prints()
+            || matches!(
+                self,
+                Self::Tail(_)
+                    | Self::Link(Link::Tail(_))
+                    | Self::Wormhole(WormholeCommand::Keep(KeepCommand::Tail(_)))
+            )
+    }
+
+    /// Whether printing is all that it was asked to do.
+    pub(crate) const fn only_prints(&self) -> bool {
+        match self {
+            Self::Tail(Tail { stdin, .. })
+            | Self::Link(Link::Tail(LinkTail { stdin, .. }))
+            | Self::Wormhole(WormholeCommand::Keep(KeepCommand::Tail(KeepTail {
+                stdin, ..
+            }))) => !*stdin,
+            Self::Link(
+                Link::List(LinkList { seen: acts })
+                | Link::Outbox(LinkOutbox { dismiss: acts, .. }),
+            ) => !*acts,
+            Self::Messages(_)
+            | Self::Members(_)
+            | Self::Compare(_)
+            | Self::Status(_)
+            | Self::Issues(_)
+            | Self::Export(_)
+            | Self::Relays(_)
+            | Self::Completions { .. }
+            | Self::Group(Group::List)
+            | Self::Link(Link::Messages(_))
+            | Self::Wormhole(WormholeCommand::Keep(KeepCommand::List)) => true,
+            _ => false,
+        }
     }
 }

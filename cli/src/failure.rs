@@ -1,11 +1,15 @@
-//! A failed command, in three parts: what happened, why, and what to do now.
-//!
-//! Owns the exit codes and how a failure is printed. The sentences stand where the error of
-//! a library is understood, in [`crate::explanation`] and in the commands.
+//! A failed command: a code and an exit code for scripts, three sentences for people.
 
-use std::fmt;
+pub(crate) mod codes;
 
+use std::{fmt, io};
+
+use sealpost_client::Error;
 use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::output::to_json;
+use crate::texts::{self, Fields, separate_words};
 
 /// What a script learns from the exit code. The numbers are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,128 +32,125 @@ pub(crate) enum Exit {
     Relay = 8,
     /// The group can't do this now.
     Group = 9,
-    /// Waited in vain.
-    InVain = 10,
+    /// Timed out.
+    TimedOut = 10,
     /// Interrupted by the person.
     Interrupted = 130,
 }
 
-/// A failed command.
+/// Why a command failed. Its sentences are `error-<code>` in `locales/cli/en.ftl`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
-    /// Stable name, for scripts and for support.
-    pub(crate) code: &'static str,
-    /// Exit code of the program.
+    /// The stable name, for scripts and for support.
+    pub(crate) code: String,
     pub(crate) exit: Exit,
-    /// What happened.
-    pub(crate) what: String,
-    /// Why it happened.
-    pub(crate) why: String,
-    /// What to do now.
-    pub(crate) action: String,
+    fields: Fields,
 }
 
 /// The JSON form of a failure.
 #[derive(Serialize)]
 struct FailureObject<'a> {
     r#type: &'static str,
-    code: &'static str,
+    code: &'a str,
     what: &'a str,
     why: &'a str,
     action: &'a str,
 }
 
 impl Failure {
-    /// A failure with its three sentences.
-    pub(crate) fn new(
-        code: &'static str,
-        exit: Exit,
-        what: impl Into<String>,
-        why: impl Into<String>,
-        action: impl Into<String>,
-    ) -> Self {
+    pub(crate) fn new(code: &str, exit: Exit) -> Self {
         Self {
-            code,
+            code: code.to_owned(),
             exit,
-            what: what.into(),
-            why: why.into(),
-            action: action.into(),
+            fields: Fields::new(),
         }
     }
 
-    /// A fault of this program itself.
-    pub(crate) fn bug(what: &'static str, why: impl fmt::Display) -> Self {
-        Self::new(
-            "internal",
-            Exit::Other,
-            what,
-            format!("{why}."),
-            "Try again. If it happens again, it is a fault of this program: please report it.",
-        )
+    /// Adds an argument for the sentences.
+    #[must_use]
+    pub(crate) fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
+        self.fields.insert(name.to_owned(), value.into());
+        self
     }
 
-    /// The exit code of the program.
-    pub(crate) fn exit_code(&self) -> u8 {
-        self.exit as u8
+    #[must_use]
+    pub(crate) fn with_system(self, error: &io::Error) -> Self {
+        self.with("system", error.kind().to_string())
+    }
+
+    /// What happened, why, and what to do. For a client's error, each is looked up under this code,
+    /// then under the client's code, and then in the window's texts.
+    pub(crate) fn sentences(&self) -> [String; 3] {
+        let word = |name| self.fields.get(name).and_then(Value::as_str);
+        let source = word("source").unwrap_or_default();
+        let variant = separate_words(word("kind").or(word("part")).unwrap_or_default(), '-');
+        [None, Some("why"), Some("action")].map(|part| {
+            let own = [format!("error-{}", self.code), format!("source-{source}")];
+            let shared = [
+                format!("error-{source}-{variant}"),
+                format!("error-{source}"),
+            ];
+            let own = own
+                .iter()
+                .find_map(|id| texts::find(id, part, &self.fields));
+            let found = own.or_else(|| {
+                shared
+                    .iter()
+                    .find_map(|id| texts::find_shared(id, part, &self.fields))
+            });
+            let sentence = found.unwrap_or_default();
+            if sentence.ends_with(['.', '?']) {
+                sentence
+            } else {
+                sentence + "."
+            }
+        })
+    }
+
+    pub(crate) fn what(&self) -> String {
+        let [what, ..] = self.sentences();
+        what
+    }
+
+    /// What happened and why, as the cause of something else.
+    pub(crate) fn cause(&self) -> String {
+        let [what, why, _] = self.sentences();
+        format!("{what} {why}")
     }
 
     /// One line of JSON.
     pub(crate) fn to_json(&self) -> String {
-        let object = FailureObject {
+        let [what, why, action] = &self.sentences();
+        to_json(&FailureObject {
             r#type: "error",
-            code: self.code,
-            what: &self.what,
-            why: &self.why,
-            action: &self.action,
-        };
-        serde_json::to_string(&object).unwrap_or_default()
+            code: &self.code,
+            what,
+            why,
+            action,
+        })
+    }
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        let source = json!(error.code);
+        let (code, exit) =
+            codes::of(&error).unwrap_or_else(|| (source.as_str().unwrap_or_default(), Exit::Other));
+        let mut failure = Self::new(code, exit);
+        failure.fields.extend(
+            error
+                .args
+                .into_iter()
+                .map(|(name, value)| (name, json!(value))),
+        );
+        failure.with("reason", error.reason).with("source", source)
     }
 }
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            code,
-            what,
-            why,
-            action,
-            ..
-        } = self;
-        write!(
-            f,
-            "Error: {what}\nWhy:   {why}\nTo do: {action}\n       ({code})"
-        )
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn failure() -> Failure {
-        Failure::new(
-            "no-tea",
-            Exit::Input,
-            "There is no tea.",
-            "It is gone.",
-            "Buy some.",
-        )
-    }
-
-    #[test]
-    fn a_person_reads_three_parts_and_a_code() {
-        let text = failure().to_string();
-        assert_eq!(
-            text,
-            "Error: There is no tea.\nWhy:   It is gone.\nTo do: Buy some.\n       (no-tea)"
-        );
-    }
-
-    #[test]
-    fn a_script_reads_one_line_of_json() {
-        assert_eq!(
-            failure().to_json(),
-            r#"{"type":"error","code":"no-tea","what":"There is no tea.","why":"It is gone.","action":"Buy some."}"#
-        );
+        let [what, why, action] = self.sentences();
+        let parts = json!({ "what": what, "why": why, "action": action, "code": self.code });
+        f.write_str(&texts::text("failure", &parts))
     }
 }

@@ -1,107 +1,91 @@
 //! `sealpost`: the command-line client.
 //!
-//! Owns the command line, what is said and the exit codes. Everything else is the engine's
-//! and the relay's: no rule of delivery, pairing, membership or storage stands here.
+//! Owns the arguments, the prompts, the output and the exit codes. Everything else is the client
+//! crate's, reached through a connection to whoever holds the profile.
 
 mod arguments;
-mod backup_passphrase;
 mod command;
-mod data_work;
-mod device;
-mod explanation;
 mod failure;
+mod input;
 mod interrupt;
+mod invocation;
 mod open_group;
 mod open_invitation;
-mod open_links;
 mod output;
+mod passphrase;
 mod question;
 mod report;
 mod terminal_text;
+#[cfg(test)]
+mod tests;
+mod texts;
 
-use std::io;
+use std::ffi::OsString;
 
-use clap::Parser as _;
-use clap::error::ErrorKind;
+use sealpost_relay::command_line;
 use sealpost_relay::process::exit;
-use tracing::level_filters::LevelFilter;
-use tracing_subscriber::EnvFilter;
 
-use crate::arguments::{Arguments, LogLevel};
+use crate::arguments::{Arguments, Command, Global};
 use crate::failure::{Exit, Failure};
+use crate::invocation::Invocation;
 use crate::output::{OUTPUT_CLOSED, Output};
+use crate::terminal_text::one_line;
 
 fn main() -> ! {
-    let arguments = match Arguments::try_parse() {
+    let typed: Vec<OsString> = std::env::args_os().collect();
+    let Arguments { global, command } = match command_line::parse(&typed) {
         Ok(arguments) => arguments,
-        Err(error) => exit(not_understood(&error)),
+        Err(error) => exit(report_usage(&error, &typed)),
     };
-    start_log(arguments.global.log_level);
-    let output = Output::new(arguments.global.json);
-    match run(arguments, output) {
+    sealpost_client::log::start(global.log_level);
+    let output = Output::new(global.json, command.is_listing());
+    match run(global, &command, output) {
         Ok(()) => exit(0),
-        Err(failure) if failure.code == OUTPUT_CLOSED => exit(0),
+        // A reader such as `head` has seen enough, and nothing is left undone.
+        Err(failure) if failure.code == OUTPUT_CLOSED && command.only_prints() => exit(0),
         Err(failure) => {
             output.fail(&failure);
-            exit(failure.exit_code())
+            exit(failure.exit as u8)
         }
     }
 }
 
-fn run(arguments: Arguments, output: Output) -> Result<(), Failure> {
+fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure> {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .enable_all()
-        .build()
-        .map_err(|error| Failure::bug("The program can't start.", error.kind()))?;
-    let outcome = runtime.block_on(command::run(arguments, output));
+        .build();
+    let runtime =
+        runtime.map_err(|error| Failure::new("internal", Exit::Other).with_system(&error))?;
+    let outcome = runtime.block_on(async {
+        let cli = Invocation::new(global, command, output);
+        let outcome = command::run(&cli, command).await;
+        cli.close().await;
+        outcome.map_err(|failure| failure.with("profile", cli.profile.as_str()))
+    });
     // A thread may wait for input that never comes; the end of the program must not.
     runtime.shutdown_background();
     outcome
 }
 
-/// Says what clap says, or an error object where one was asked for. Returns the exit code.
-fn not_understood(error: &clap::Error) -> u8 {
-    let is_answer = matches!(
-        error.kind(),
-        ErrorKind::DisplayHelp | ErrorKind::DisplayVersion
-    );
-    // An argument may be anything, also what is no text.
-    if is_answer || !std::env::args_os().any(|argument| argument == "--json") {
-        let _ = error.print();
-        return u8::try_from(error.exit_code()).unwrap_or(Exit::Other as u8);
+/// Prints what clap says, as an error object if JSON was asked for. Returns the exit code.
+fn report_usage(error: &clap::Error, typed: &[OsString]) -> u8 {
+    if !error.use_stderr() {
+        return command_line::print_usage(error);
     }
+    // The message repeats arguments, which may hold anything.
     let text = error.render().to_string();
-    let why = text
-        .lines()
-        .next()
-        .unwrap_or_default()
-        .trim_start_matches("error: ");
-    let failure = Failure::new(
-        "usage",
-        Exit::Usage,
-        "The command line was not understood.",
-        why,
-        "See `sealpost --help`.",
-    );
-    Output::new(true).fail(&failure);
-    failure.exit_code()
-}
-
-/// Logs go to the error output. They never hold a name, a key, an address or a text: only
-/// Sealpost's own crates promise that, so only they may write.
-fn start_log(level: LogLevel) {
-    let level = match level {
-        LogLevel::Off => LevelFilter::OFF,
-        LogLevel::Error => LevelFilter::ERROR,
-        LogLevel::Warn => LevelFilter::WARN,
-        LogLevel::Info => LevelFilter::INFO,
-        LogLevel::Debug => LevelFilter::DEBUG,
-        LogLevel::Trace => LevelFilter::TRACE,
-    };
-    tracing_subscriber::fmt()
-        .with_env_filter(EnvFilter::new(format!("off,sealpost={level}")))
-        .with_writer(io::stderr)
-        .with_ansi(false)
-        .init();
+    let lines = text.lines().map(one_line);
+    if typed.iter().any(|argument| argument == "--json") {
+        let cause: Vec<_> = lines
+            .take_while(|line| !line.is_empty())
+            .map(|line| line.trim().to_owned())
+            .collect();
+        let failure = Failure::new("usage", Exit::Usage)
+            .with("cause", cause.join(" ").trim_start_matches("error: "));
+        Output::new(true, false).fail(&failure);
+    } else {
+        output::print_status(&lines.collect::<Vec<_>>().join("\n"));
+    }
+    Exit::Usage as u8
 }

@@ -1,37 +1,38 @@
-//! Where what a command says goes: results to the output, the rest to the error output.
+//! Where a command's output goes: results to stdout, everything else to stderr.
 //!
-//! For a person, questions, notes and failures stand on the error output, so that the output
-//! can be kept apart. For a script, a question is an object on the output like any other,
-//! because the answer depends on what was said before it.
+//! With `--json` every report and question is an object on stdout, because an answer depends on
+//! what was printed before it. Notes, progress and errors are objects on stderr.
 
 use std::io::{self, IsTerminal as _, Write as _};
 
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::failure::{Exit, Failure};
-use crate::question::{Choice, Question};
 use crate::report::Report;
+use crate::terminal_text::is_unsafe;
+use crate::texts::{self, separate_words};
 
-/// The code of the failure that is none: a reader like `head` has read enough.
+/// The code of the failure to write to a pipe whose reader has ended.
 pub(crate) const OUTPUT_CLOSED: &str = "output-closed";
 
 /// A question in JSON.
 #[derive(Serialize)]
-struct QuestionObject<'a, A: Serialize + ?Sized> {
+struct QuestionObject<'a, A: Serialize> {
     r#type: &'static str,
-    question: &'static str,
-    answers: &'a A,
+    question: &'a str,
+    answers: &'a [A],
 }
 
 /// A note in JSON.
 #[derive(Serialize)]
 struct NoteObject<'a> {
     r#type: &'static str,
-    code: &'static str,
+    code: &'a str,
     text: &'a str,
 }
 
-/// How far something is, in JSON.
+/// Progress in JSON.
 #[derive(Serialize)]
 struct ProgressObject {
     r#type: &'static str,
@@ -39,164 +40,183 @@ struct ProgressObject {
     of: u64,
 }
 
-/// The two outputs of the program.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Output {
-    json: bool,
+    pub(crate) json: bool,
+    /// Whether printing is the command's purpose, so that it ends when nobody reads any more.
+    /// Any other command finishes its action.
+    is_listing: bool,
 }
 
 impl Output {
-    /// Outputs in one of the two shapes.
-    pub(crate) const fn new(json: bool) -> Self {
-        Self { json }
+    pub(crate) const fn new(json: bool, is_listing: bool) -> Self {
+        Self { json, is_listing }
     }
 
-    /// Whether a script reads this.
-    pub(crate) const fn is_json(self) -> bool {
-        self.json
+    pub(crate) fn print(self, report: Report) -> Result<(), Failure> {
+        self.print_all([report])
     }
 
-    /// Says one thing.
-    pub(crate) fn say(self, report: &Report) -> Result<(), Failure> {
-        self.say_all(std::slice::from_ref(report))
-    }
-
-    /// Says several things, flushed once, and only when all of them are written.
-    pub(crate) fn say_all(self, reports: &[Report]) -> Result<(), Failure> {
-        let mut text = String::new();
+    /// Prints reports, flushed once.
+    pub(crate) fn print_all(
+        self,
+        reports: impl IntoIterator<Item = Report>,
+    ) -> Result<(), Failure> {
+        let (mut text, mut status, mut is_essential) = (String::new(), Vec::new(), self.is_listing);
         for report in reports {
-            let line = if self.json {
-                to_json(report)?
+            is_essential |= report.is_essential();
+            if self.json {
+                text += &(to_json(&report) + "\n");
+            } else if let Some(data) = report.data().filter(|_| !io::stdout().is_terminal()) {
+                text += &data;
             } else {
-                report.to_text()
-            };
-            text.push_str(&line);
-            text.push('\n');
+                let (result, remark) = report.to_text();
+                text.extend(result.map(|result| result + "\n"));
+                status.extend(remark);
+            }
         }
-        write_out(&text)
+        let written = write_out(&text);
+        status.iter().for_each(|line| print_status(line));
+        match written {
+            Err(failure) if failure.code == OUTPUT_CLOSED && !is_essential => Ok(()),
+            written => written,
+        }
     }
 
-    /// Draws something for people only.
-    pub(crate) fn draw(self, drawing: &str) -> Result<(), Failure> {
+    /// Draws a QR code for a person at a terminal.
+    pub(crate) fn draw(self, text: &str) -> Result<(), Failure> {
         if self.json || !io::stdout().is_terminal() {
             return Ok(());
         }
-        write_out(drawing)
+        write_out(&sealpost_relay::terminal_code::draw(text).unwrap_or_default())
     }
 
     /// Asks a question; the answer comes from the input.
-    pub(crate) fn ask(self, question: &Question) -> Result<(), Failure> {
-        let answers = [question.yes, question.no];
-        self.ask_for(question.code, &question.prompt(), &answers)
-    }
-
-    /// Asks for one of some answers, or another one of their kind.
-    pub(crate) fn ask_which(self, choice: &Choice<'_>) -> Result<(), Failure> {
-        self.ask_for(choice.code, choice.text, choice.answers)
-    }
-
-    fn ask_for<A: Serialize + ?Sized>(
+    pub(crate) fn ask(
         self,
-        question: &'static str,
+        question: &str,
         prompt: &str,
-        answers: &A,
+        answers: &[impl Serialize],
     ) -> Result<(), Failure> {
         if self.json {
-            let object = QuestionObject {
-                r#type: "question",
-                question,
-                answers,
-            };
-            return write_out(&format!("{}\n", to_json(&object)?));
+            return write_out(
+                &(to_json(&QuestionObject {
+                    r#type: "question",
+                    question,
+                    answers,
+                }) + "\n"),
+            );
         }
-        let mut error_output = io::stderr().lock();
-        let _ = write!(error_output, "{prompt}");
-        let _ = error_output.flush();
+        let _ = write!(io::stderr(), "{prompt} ");
         Ok(())
     }
 
-    /// Tells something that is no result.
-    pub(crate) fn note(self, code: &'static str, text: &str) {
-        let line = if self.json {
+    /// Prints the text `note-<id>` under a code.
+    pub(crate) fn note(self, code: &str, id: &str, fields: &Value) {
+        let text = texts::text(&format!("note-{id}"), fields);
+        print_status(&if self.json {
             to_json(&NoteObject {
                 r#type: "note",
                 code,
-                text,
+                text: &text,
             })
-            .unwrap_or_default()
         } else {
-            text.to_owned()
-        };
-        let _ = writeln!(io::stderr().lock(), "{line}");
+            text
+        });
     }
 
-    /// Shows how far something is, once it is known of how many messages; whether it did. For
-    /// a person the line is written over, and only where one looks on.
-    pub(crate) fn progress(self, (messages, of): (u64, Option<u64>)) -> bool {
-        let Some(of) = of else { return false };
-        let mut error_output = io::stderr().lock();
+    /// Prints a failure that doesn't end the command, inside the text `note-<id>`.
+    pub(crate) fn warn(self, failure: &Failure, id: &str) {
+        self.note(&failure.code, id, &json!({ "cause": failure.cause() }));
+    }
+
+    /// Shows how many messages are done. Returns whether a line is left open on the terminal.
+    pub(crate) fn progress(self, messages: u64, of: u64) -> bool {
         if self.json {
-            let object = ProgressObject {
+            print_status(&to_json(&ProgressObject {
                 r#type: "progress",
                 messages,
                 of,
-            };
-            let line = to_json(&object).unwrap_or_default();
-            return writeln!(error_output, "{line}").is_ok();
+            }));
         }
-        if !error_output.is_terminal() {
-            return false;
-        }
-        let written = write!(error_output, "\r{messages} of {of} messages");
-        written.and_then(|()| error_output.flush()).is_ok()
+        self.overwrite(&texts::text(
+            "progress",
+            &json!({ "messages": messages, "of": of }),
+        ))
     }
 
-    /// Ends the line that was written over.
-    pub(crate) fn end_progress(self) {
-        if !self.json {
-            let _ = writeln!(io::stderr().lock());
-        }
+    /// Replaces the terminal's last line. Returns whether there is a terminal.
+    pub(crate) fn overwrite(self, line: &str) -> bool {
+        !self.json && io::stderr().is_terminal() && write!(io::stderr(), "\r{line} ").is_ok()
     }
 
-    /// Tells that the command failed.
     pub(crate) fn fail(self, failure: &Failure) {
-        let line = if self.json {
+        print_status(&if self.json {
             failure.to_json()
         } else {
             failure.to_string()
-        };
-        let _ = writeln!(io::stderr().lock(), "{line}");
+        });
     }
 }
 
-fn write_out(text: &str) -> Result<(), Failure> {
+/// Prints a line on stderr, in one write.
+pub(crate) fn print_status(line: &str) {
+    let _ = io::stderr().write_all(format!("{line}\n").as_bytes());
+}
+
+pub(crate) fn write_out(text: &str) -> Result<(), Failure> {
     let mut output = io::stdout().lock();
     let written = output
         .write_all(text.as_bytes())
         .and_then(|()| output.flush());
     written.map_err(|error| match error.kind() {
-        io::ErrorKind::BrokenPipe => Failure::new(
-            OUTPUT_CLOSED,
-            Exit::Other,
-            "Nobody reads the output any more.",
-            "The program that read it has ended.",
-            "Nothing needs to be done.",
-        ),
-        kind => Failure::new(
-            "output",
-            Exit::Other,
-            "The output can't be written.",
-            format!("The system says: {kind}."),
-            "Look at the program or the file that the output goes to.",
-        ),
+        io::ErrorKind::BrokenPipe => Failure::new(OUTPUT_CLOSED, Exit::Other),
+        _ => Failure::new("output", Exit::Other).with_system(&error),
     })
 }
 
-fn to_json(object: &impl Serialize) -> Result<String, Failure> {
-    serde_json::to_string(object).map_err(|_| {
-        Failure::bug(
-            "The result can't be written as JSON.",
-            "It has no JSON form",
-        )
-    })
+/// One line of JSON with keys in snake case, and with nothing raw that a terminal would act on.
+pub(crate) fn to_json(object: &impl Serialize) -> String {
+    let mut json =
+        serde_json::Serializer::with_formatter(Vec::new(), ScriptFormat { is_key: false });
+    // Reports have only string keys, and a vector takes every write.
+    let _ = object.serialize(&mut json);
+    String::from_utf8_lossy(&json.into_inner()).into_owned()
+}
+
+struct ScriptFormat {
+    is_key: bool,
+}
+
+impl serde_json::ser::Formatter for ScriptFormat {
+    fn begin_object_key<W: io::Write + ?Sized>(
+        &mut self,
+        writer: &mut W,
+        first: bool,
+    ) -> io::Result<()> {
+        self.is_key = true;
+        writer.write_all(if first { b"" } else { b"," })
+    }
+
+    fn end_object_key<W: io::Write + ?Sized>(&mut self, _: &mut W) -> io::Result<()> {
+        self.is_key = false;
+        Ok(())
+    }
+
+    fn write_string_fragment<W: io::Write + ?Sized>(
+        &mut self,
+        writer: &mut W,
+        fragment: &str,
+    ) -> io::Result<()> {
+        if self.is_key {
+            return writer.write_all(separate_words(fragment, '_').as_bytes());
+        }
+        fragment
+            .chars()
+            .try_for_each(|character| match is_unsafe(character) {
+                // All of these are in the Basic Multilingual Plane.
+                true => write!(writer, "\\u{:04x}", u32::from(character)),
+                false => writer.write_all(character.encode_utf8(&mut [0; 4]).as_bytes()),
+            })
+    }
 }

@@ -1,116 +1,88 @@
-//! Questions to the person at the terminal, and lines typed by them or by a script.
-//!
-//! The input is read on a thread of its own, so that an unanswered question never stops
-//! anything else; the thread ends with the process.
+//! Questions with two answers, for a person at the terminal or for a script.
 
-use std::io::BufRead as _;
+use serde_json::Value;
 
-use tokio::sync::mpsc;
+use crate::failure::{Exit, Failure};
+use crate::input::Lines;
+use crate::output::Output;
+use crate::texts;
 
-/// Lines waiting to be taken; typing further ahead waits.
-const LINES_WAITING_MAX: usize = 64;
-
-/// The lines of the input.
-pub(crate) struct Lines {
-    receiver: mpsc::Receiver<String>,
-}
-
-impl Lines {
-    /// Starts to read the input.
-    pub(crate) fn of_input() -> Self {
-        let (sender, receiver) = mpsc::channel(LINES_WAITING_MAX);
-        std::thread::spawn(move || {
-            for line in std::io::stdin().lock().lines() {
-                let Ok(line) = line else { break };
-                if sender.blocking_send(line).is_err() {
-                    break;
-                }
-            }
-        });
-        Self { receiver }
-    }
-
-    /// The next line; `None` once the input has ended. Loses nothing when dropped early.
-    pub(crate) async fn next(&mut self) -> Option<String> {
-        self.receiver.recv().await
-    }
-}
-
-/// What the person said.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
-    /// The first of the two answers.
-    Yes,
-    /// The second.
-    No,
-    /// Something else; the question is asked again.
-    Unclear,
-}
-
-/// A question with two answers, each named by a word that its first letter stands for.
+/// A question. Each answer is a word or its first letter.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Question {
-    /// Stable name, for scripts.
+    /// The stable name, for scripts.
     pub(crate) code: &'static str,
-    /// The question itself.
-    pub(crate) text: &'static str,
-    /// The answer that goes on.
-    pub(crate) yes: &'static str,
-    /// The answer that doesn't.
-    pub(crate) no: &'static str,
-}
-
-/// A question that is answered by one of some answers, or by another one of their kind.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Choice<'a> {
-    /// Stable name, for scripts.
-    pub(crate) code: &'static str,
-    /// The question as a prompt, with what there is to choose from.
-    pub(crate) text: &'a str,
-    /// What there is to choose from, as scripts answer.
-    pub(crate) answers: &'a [String],
+    /// Its text is `question-<id>`.
+    pub(crate) id: &'static str,
+    /// The answer that goes on, and the one that doesn't.
+    pub(crate) answers: [&'static str; 2],
 }
 
 impl Question {
-    /// Understands a typed line.
-    pub(crate) fn understand(&self, line: &str) -> Answer {
-        let line = line.trim().to_lowercase();
-        let is = |word: &str| {
-            let first = word.chars().next().map(String::from).unwrap_or_default();
-            line == word || line == first
-        };
-        if is(self.yes) {
-            Answer::Yes
-        } else if is(self.no) {
-            Answer::No
-        } else {
-            Answer::Unclear
+    /// A question that is answered with yes or no.
+    pub(crate) const fn new(code: &'static str) -> Self {
+        Self {
+            code,
+            id: code,
+            answers: ["yes", "no"],
         }
     }
 
-    /// The question as a prompt.
     pub(crate) fn prompt(&self) -> String {
-        format!("{} [{}/{}] ", self.text, self.yes, self.no)
+        let [yes, no] = self.answers;
+        format!(
+            "{} [{yes}/{no}]",
+            texts::text(&format!("question-{}", self.id), &Value::Null)
+        )
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    pub(crate) fn ask(&self, output: Output) -> Result<(), Failure> {
+        output.ask(self.code, &self.prompt(), &self.answers)
+    }
 
-    #[test]
-    fn an_answer_is_a_word_or_its_first_letter() {
-        let question = Question {
-            code: "words",
-            text: "The same?",
-            yes: "same",
-            no: "different",
-        };
-        assert_eq!(question.understand("Same\n"), Answer::Yes);
-        assert_eq!(question.understand(" d "), Answer::No);
-        // Enter alone must never be a yes.
-        assert_eq!(question.understand(""), Answer::Unclear);
-        assert_eq!(question.understand("sa"), Answer::Unclear);
-        assert_eq!(question.prompt(), "The same? [same/different] ");
+    /// Whether a line is the first answer; `None` if it is neither.
+    pub(crate) fn understand(&self, line: &str) -> Option<bool> {
+        let line = line.trim().to_lowercase();
+        let is_meant = |word: &&str| line == *word || word.get(..1) == Some(&line);
+        self.answers
+            .iter()
+            .position(is_meant)
+            .map(|index| index == 0)
+    }
+
+    /// Waits for the answer after [`Self::ask`], and asks again until it is clear. Cancel safe.
+    pub(crate) async fn answer(
+        &self,
+        lines: &mut Option<Lines>,
+        output: Output,
+    ) -> Result<bool, Failure> {
+        let lines = lines.get_or_insert_with(Lines::of_input);
+        loop {
+            let line = lines.next(output).await;
+            match self.understand(&line.ok_or_else(|| Failure::new("no-answer", Exit::Refused))?) {
+                Some(answer) => return Ok(answer),
+                None => self.ask(output)?,
+            }
+        }
+    }
+
+    /// Asks before something that can't be undone, unless `--yes` has answered.
+    pub(crate) async fn confirm(
+        &self,
+        yes: bool,
+        lines: &mut Option<Lines>,
+        output: Output,
+    ) -> Result<(), Failure> {
+        if yes {
+            return Ok(());
+        }
+        self.ask(output)?;
+        let refused = Failure::new("not-confirmed", Exit::Refused);
+        match self.answer(lines, output).await {
+            Ok(true) => Ok(()),
+            Ok(false) => Err(refused),
+            Err(failure) if failure.exit == Exit::Refused => Err(refused.with("reason", "ended")),
+            Err(failure) => Err(failure),
+        }
     }
 }

@@ -15,12 +15,17 @@ pub(crate) fn one_line(text: &str) -> String {
     safe
 }
 
-/// Makes `text` safe and keeps its lines, each further one indented, so that no line of a
+/// Makes `text` safe and keeps its tabs and lines, each further one indented, so that no line of a
 /// message can pass for a message of its own.
 pub(crate) fn lines(text: &str) -> String {
     let text = text.trim_end_matches(['\n', '\r']).replace("\r\n", "\n");
     text.split('\n')
-        .map(one_line)
+        .map(|line| {
+            line.split('\t')
+                .map(one_line)
+                .collect::<Vec<_>>()
+                .join("\t")
+        })
         .collect::<Vec<_>>()
         .join(INDENT)
 }
@@ -28,16 +33,17 @@ pub(crate) fn lines(text: &str) -> String {
 fn push_safe(safe: &mut String, character: char) {
     if character == '\t' {
         safe.push(' ');
-    } else if character.is_control() || turns_text(character) {
+    } else if is_unsafe(character) {
         safe.extend(character.escape_unicode());
     } else {
         safe.push(character);
     }
 }
 
-/// Characters that change the direction or the place of what follows.
-fn turns_text(character: char) -> bool {
-    matches!(character,
+/// Whether a character is a command to a terminal, or changes the direction or place of what follows.
+pub(crate) fn is_unsafe(character: char) -> bool {
+    character.is_control()
+        || matches!(character,
         '\u{061c}' | '\u{200e}' | '\u{200f}' | '\u{2028}' | '\u{2029}'
         | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }

@@ -1,6 +1,6 @@
 //! Putting the app together and running it.
 //!
-//! Owns the order at the start: log, renderer, runtime, single instance, window, controller.
+//! Owns the order at the start: log, renderer, runtime, single instance, window, session.
 //! The window is on the screen before anything is opened, and its thread never waits for a
 //! file, a key or a socket.
 
@@ -10,30 +10,28 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::Context as _;
-use sealpost_engine::clock::SystemClock;
-use sealpost_engine::discovery::{self, Discovery};
-use sealpost_engine::keys::KeychainStore;
-use sealpost_protocol::{limit, name};
 use sealpost_relay::process::exit;
 use sha2::{Digest as _, Sha256};
 use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
 
-use crate::catalogue::{CurrentCatalogue, Language};
 use crate::commands;
-use crate::controller::{Controller, Setup};
 use crate::desktop::Desktop;
 use crate::notification::board::Answer;
 use crate::notification::server;
-use crate::notification::words::Words;
 #[cfg(target_os = "macos")]
 use crate::options::LINK_START;
 use crate::options::{IDENTIFIER, Options, PRODUCT_NAME};
 use crate::second_start::{self, Doorbell, Request, Watchdog};
 use crate::start_at_login::LoginEntry;
 use crate::tray::TrayChoice;
-use crate::view::Place;
 use crate::window_frame::FrameFile;
-use crate::{local_address, log, rendering, screen_lock, tray};
+use crate::{rendering, screen_lock, tray};
+use sealpost_client::log;
+use sealpost_client::notification::words::Words;
+use sealpost_client::texts::{CurrentCatalogue, Language};
+use sealpost_client::view::Place;
+use sealpost_client::window::WindowSession;
+use sealpost_client::{Mode, Setup};
 
 /// Runs the app until it is quit.
 ///
@@ -42,7 +40,7 @@ use crate::{local_address, log, rendering, screen_lock, tray};
 /// What keeps the window from being made at all. Everything else has a screen.
 pub fn run(options: Options) -> anyhow::Result<()> {
     // The app's own relay uses SQLite, too, and may come first.
-    sealpost_engine::settle_cipher();
+    sealpost_client::settle_cipher();
     log::start(options.log_level);
     rendering::prepare();
     let data_dir = options
@@ -64,7 +62,7 @@ pub fn run(options: Options) -> anyhow::Result<()> {
         .plugin(single_instance(&instance, Arc::clone(&doorbell)))
         .plugin(tauri_plugin_clipboard_manager::init())
         .plugin(tauri_plugin_dialog::init())
-        .invoke_handler(commands::handler())
+        .invoke_handler(commands::handle)
         .setup(move |app| {
             // Whoever gets here is the first start.
             if let Some(watchdog) = &watchdog {
@@ -158,77 +156,65 @@ fn set_up(
     data_dir: PathBuf,
     doorbell: &Doorbell,
 ) -> tauri::Result<()> {
-    let catalogue = Arc::new(CurrentCatalogue::new(Language::of_system()));
-    let frame_file = FrameFile::new(&data_dir, &options.profile);
-    let login_entry = LoginEntry::of_this_run(options);
-    let desktop = Desktop::new(app, Arc::clone(&catalogue), login_entry, frame_file);
-    let desktop = Arc::new(desktop);
     let handle = tauri::async_runtime::handle();
     let _inside_the_runtime = handle.inner().enter();
-    let controller = Controller::new(Setup {
-        data_dir,
-        profile: options.profile.clone(),
+    let frame_file = FrameFile::new(&data_dir, &options.profile);
+    let setup = Setup {
         relay_host: options.relay_host.clone(),
-        local_addresses: Arc::new(local_address::reachable),
-        discovery: Discovery::idle(),
-        announces: !discovery::is_switched_off(),
-        usual_ports: (limit::RECEIVE_PORT, limit::PUSH_PORT),
-        usual_web_port: limit::WEB_PORT,
-        suggested_device_name: suggested_device_name(),
-        keychain: Arc::new(KeychainStore::new()),
-        clock: Arc::new(SystemClock),
-        catalogue,
-        window: Arc::<Desktop>::clone(&desktop),
-        notice_patience: NOTICE_PATIENCE,
-    });
+        ..Setup::new(data_dir, options.profile.clone(), Mode::Resident)
+    };
+    let login_entry = LoginEntry::of_this_run(options);
+    let desktop = Desktop::new(app, Arc::clone(&setup.catalogue), login_entry, frame_file);
+    let desktop = Arc::new(desktop);
+    let session = WindowSession::new(setup, Arc::<Desktop>::clone(&desktop), NOTICE_PATIENCE);
     app.manage(Arc::clone(&desktop));
-    app.manage(controller.clone());
+    app.manage(session.clone());
     // Before the window is seen.
-    let ending = end_on_signal(controller.clone());
+    let ending = end_on_signal(session.clone());
     let hidden = options.hidden && options.invitation.is_none();
     desktop.open_window(hidden)?;
-    controller.handle_hidden(hidden);
-    connect(&controller, &desktop);
-    let (watching, telling) = (controller.clone(), Arc::clone(&desktop));
+    session.handle_hidden(hidden);
+    connect(&session, &desktop);
+    let (watching, telling) = (session.clone(), Arc::clone(&desktop));
     desktop.watch_page(move || give_page_up(&watching, &telling));
     if let Some(link) = &options.invitation {
-        controller.open_invitation(link);
+        session.open_invitation(link);
     }
-    let answering = controller.clone();
+    let answering = session.clone();
     doorbell.answer(move |request| match request {
         Request::Open(link) => answering.open_invitation(&link),
         Request::Show => answering.show(),
         Request::Nothing => {}
     });
     tokio::spawn(ending);
-    tokio::spawn(restart_if_blank(controller.clone(), Arc::clone(&desktop)));
+    tokio::spawn(restart_if_blank(session.clone(), Arc::clone(&desktop)));
     tokio::spawn(async move {
         // Without a tray a hidden window could not be found again.
-        if !controller.ask_for_tray().await && hidden {
+        if !session.ask_for_tray().await && hidden {
             desktop.show_minimised();
-            controller.handle_hidden(false);
+            session.handle_hidden(false);
         }
-        controller.start().await;
+        session.start().await;
         // Nobody would know that a hidden app waits for them.
-        if hidden && controller.needs_attention().await {
-            controller.show();
+        if hidden && session.needs_attention().await {
+            session.show();
         }
     });
     Ok(())
 }
 
-/// Leads what the person does outside of the window to the controller.
-fn connect(controller: &Controller, desktop: &Arc<Desktop>) {
-    let chooser = controller.clone();
+/// Leads what the person does outside of the window to the session.
+fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
+    let chooser = session.clone();
     desktop.add_tray(move |choice| choose(chooser.clone(), choice));
-    let answered = controller.clone();
+    let answered = session.clone();
     desktop.add_board(move |answer| match answer {
         Answer::Chosen(subject) => answered.answer_notification(subject),
         Answer::Gone(subject) => answered.forget_notification(&subject),
     });
-    let (locked, handle) = (controller.clone(), tokio::runtime::Handle::current());
+    let (locked, handle) = (session.clone(), tokio::runtime::Handle::current());
     screen_lock::watch(move || handle.block_on(locked.handle_screen_lock()));
-    let (asking, desktop) = (controller.clone(), Arc::clone(desktop));
+    let (asking, desktop) = (session.clone(), Arc::clone(desktop));
     let handle = tokio::runtime::Handle::current();
     // It waits on the bus for as long as the app runs.
     let watch = std::thread::Builder::new().name("tray-host".to_owned());
@@ -253,53 +239,53 @@ const EXIT_PATIENCE: Duration = Duration::from_secs(4);
 const BLANK_PATIENCE: Duration = Duration::from_secs(5);
 
 /// Starts the app once more with the other renderer when its window stays empty.
-async fn restart_if_blank(controller: Controller, desktop: Arc<Desktop>) {
+async fn restart_if_blank(session: Arc<WindowSession>, desktop: Arc<Desktop>) {
     if !rendering::has_fallback() {
         return;
     }
-    let is_alive = || controller.is_window_alive();
+    let is_alive = || session.is_window_alive();
     if rendering::stays_blank(desktop.until_shown(), BLANK_PATIENCE, is_alive).await {
         tracing::warn!("the window stays empty: once more with the other renderer");
-        restart_with_other_renderer(&controller, !desktop.is_hidden()).await;
+        restart_with_other_renderer(&session, !desktop.is_hidden()).await;
     }
 }
 
-async fn restart_with_other_renderer(controller: &Controller, is_shown: bool) {
+async fn restart_with_other_renderer(session: &Arc<WindowSession>, is_shown: bool) {
     static HAS_BEGUN: AtomicBool = AtomicBool::new(false);
     // A window that stays empty and a page that ends may both ask for it.
     if HAS_BEGUN.swap(true, Ordering::Relaxed) {
         return;
     }
-    controller.close().await;
+    session.close().await;
     rendering::restart_with_fallback(is_shown);
-    controller.quit().await;
+    session.quit().await;
 }
 
 /// The page can't be shown, however often it is loaded.
-fn give_page_up(controller: &Controller, desktop: &Desktop) {
+fn give_page_up(session: &Arc<WindowSession>, desktop: &Desktop) {
     if !rendering::has_fallback() {
         return desktop.tell_page_lost();
     }
-    let (controller, is_shown) = (controller.clone(), !desktop.is_hidden());
+    let (session, is_shown) = (session.clone(), !desktop.is_hidden());
     tauri::async_runtime::spawn(
-        async move { restart_with_other_renderer(&controller, is_shown).await },
+        async move { restart_with_other_renderer(&session, is_shown).await },
     );
 }
 
-fn choose(controller: Controller, choice: TrayChoice) {
+fn choose(session: Arc<WindowSession>, choice: TrayChoice) {
     tauri::async_runtime::spawn(async move {
         match choice {
-            TrayChoice::Show => controller.show(),
-            TrayChoice::Pair => controller.lead_to_pairing().await,
-            TrayChoice::Issues => controller.lead_to(Place::Issues, None),
-            TrayChoice::Quit => controller.quit().await,
+            TrayChoice::Show => session.show(),
+            TrayChoice::Pair => session.lead_to_pairing().await,
+            TrayChoice::Issues => session.lead_to(Place::Issues, None),
+            TrayChoice::Quit => session.quit().await,
             TrayChoice::SwitchMute => {
-                let _ = controller.switch_mute().await;
+                let _ = session.switch_mute().await;
             }
             TrayChoice::SwitchRelay => {
                 // What goes wrong is shown with the relay in the window.
-                if controller.switch_relay().await.is_err() {
-                    controller.lead_to(Place::Relay, None);
+                if session.switch_relay().await.is_err() {
+                    session.lead_to(Place::Relay, None);
                 }
             }
         }
@@ -307,8 +293,8 @@ fn choose(controller: Controller, choice: TrayChoice) {
 }
 
 fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
-    let (Some(controller), Some(desktop)) = (
-        app.try_state::<Controller>(),
+    let (Some(session), Some(desktop)) = (
+        app.try_state::<Arc<WindowSession>>(),
         app.try_state::<Arc<Desktop>>(),
     ) else {
         return;
@@ -316,16 +302,16 @@ fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
     match event {
         WindowEvent::CloseRequested { api, .. } => {
             api.prevent_close();
-            let controller = controller.inner().clone();
-            tauri::async_runtime::spawn(async move { controller.handle_window_closed().await });
+            let session = session.inner().clone();
+            tauri::async_runtime::spawn(async move { session.handle_window_closed().await });
         }
-        WindowEvent::Focused(is_focused) => controller.handle_focus(*is_focused),
+        WindowEvent::Focused(is_focused) => session.handle_focus(*is_focused),
         WindowEvent::DragDrop(DragDropEvent::Enter { paths, .. }) if !paths.is_empty() => {
-            controller.handle_drag(true);
+            session.handle_drag(true);
         }
-        WindowEvent::DragDrop(DragDropEvent::Leave) => controller.handle_drag(false),
+        WindowEvent::DragDrop(DragDropEvent::Leave) => session.handle_drag(false),
         WindowEvent::DragDrop(DragDropEvent::Drop { paths, .. }) if !paths.is_empty() => {
-            controller.handle_drop(paths.clone());
+            session.handle_drop(paths.clone());
         }
         WindowEvent::Moved(_) | WindowEvent::Resized(_) => desktop.note_frame(),
         _ => {}
@@ -336,7 +322,7 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, doorbell: &Doorbell) {
     if let Some(request) = request_of(&event) {
         return doorbell.ring(request);
     }
-    let Some(controller) = app.try_state::<Controller>() else {
+    let Some(session) = app.try_state::<Arc<WindowSession>>() else {
         return;
     };
     match event {
@@ -345,13 +331,13 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, doorbell: &Doorbell) {
             code: None, api, ..
         } => {
             api.prevent_exit();
-            let controller = controller.inner().clone();
-            tauri::async_runtime::spawn(async move { controller.quit().await });
+            let session = session.inner().clone();
+            tauri::async_runtime::spawn(async move { session.quit().await });
         }
         // Quit on macOS and the end of a session on Windows don't ask first.
-        RunEvent::Exit if !controller.is_closed() => {
+        RunEvent::Exit if !session.is_closed() => {
             app.state::<Arc<Desktop>>().store_frame();
-            let closing = async { tokio::time::timeout(EXIT_PATIENCE, controller.close()).await };
+            let closing = async { tokio::time::timeout(EXIT_PATIENCE, session.close()).await };
             if tauri::async_runtime::block_on(closing).is_err() {
                 tracing::warn!("the app ends before everything is closed");
             }
@@ -385,7 +371,7 @@ fn request_of(_event: &RunEvent) -> Option<Request> {
 /// Ends the app in order when the system asks for it. A signal counts from this call on, also
 /// where the future is polled later.
 #[cfg(unix)]
-fn end_on_signal(controller: Controller) -> impl Future<Output = ()> {
+fn end_on_signal(session: Arc<WindowSession>) -> impl Future<Output = ()> {
     use tokio::signal::unix::{SignalKind, signal};
 
     let signals = [SignalKind::terminate(), SignalKind::interrupt()].map(signal);
@@ -397,23 +383,16 @@ fn end_on_signal(controller: Controller) -> impl Future<Output = ()> {
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
         }
-        controller.quit().await;
+        session.quit().await;
     }
 }
 
 /// Ends the app in order when the system asks for it.
 #[cfg(not(unix))]
-async fn end_on_signal(controller: Controller) {
+async fn end_on_signal(session: Arc<WindowSession>) {
     if tokio::signal::ctrl_c().await.is_ok() {
-        controller.quit().await;
+        session.quit().await;
     }
-}
-
-/// The computer's name, without the domain that some systems append.
-fn suggested_device_name() -> String {
-    let host = gethostname::gethostname().to_string_lossy().into_owned();
-    let name = host.split('.').next().unwrap_or_default();
-    name::clean(name).unwrap_or_else(|| PRODUCT_NAME.to_owned())
 }
 
 #[cfg(test)]

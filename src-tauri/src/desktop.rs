@@ -15,23 +15,23 @@ use tauri_plugin_clipboard_manager::ClipboardExt as _;
 use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 use tokio::sync::Notify;
 
-use crate::app_error::{AppError, AppErrorCode};
 use crate::browser;
-use crate::catalogue::CurrentCatalogue;
-use crate::notification::Subject;
 use crate::notification::board::{Answer, Board};
 use crate::notification::server;
-use crate::notification::words::Words;
 use crate::options::PRODUCT_NAME;
 use crate::start_at_login::LoginEntry;
 use crate::tray::{self, Tray, TrayChoice};
-use crate::view::{
+use crate::web_process;
+use crate::window_frame::{self, Frame, FrameFile};
+use sealpost_client::notification::Subject;
+use sealpost_client::notification::words::Words;
+use sealpost_client::texts::CurrentCatalogue;
+use sealpost_client::view::{
     AppView, FILE_DRAG_EVENT, FileDrag, MESSAGES_EVENT, MessagesChanged, RELAY_TEST_EVENT,
     RelayTestView, Theme, VIEW_EVENT,
 };
-use crate::web_process;
-use crate::window::{Closing, FileProposal, LoginStart, TrayView, Window};
-use crate::window_frame::{self, Frame, FrameFile};
+use sealpost_client::window::{Closing, FileProposal, LoginStart, TrayView, Window};
+use sealpost_client::{Error, ErrorCode};
 
 /// The label of the only window, which the capabilities name.
 const WINDOW_LABEL: &str = "main";
@@ -101,7 +101,7 @@ impl Desktop {
 
     /// Puts the icon into the tray, where there can be one.
     pub fn add_tray(&self, on_choice: impl Fn(TrayChoice) + Send + Sync + 'static) {
-        if let Some(tray) = Tray::new(&self.app, &self.catalogue.get(), on_choice) {
+        if let Some(tray) = Tray::new(&self.app, self.catalogue.get(), on_choice) {
             // It is added once, while the app is set up.
             let _ = self.tray.set(tray);
         }
@@ -265,7 +265,7 @@ impl Window for Desktop {
                 return;
             };
             if let Some(tray) = desktop.tray.get() {
-                tray.update(view, &desktop.catalogue.get());
+                tray.update(view, desktop.catalogue.get());
             }
         });
     }
@@ -330,23 +330,23 @@ impl Window for Desktop {
         let _ = window.set_min_size(Some(least));
     }
 
-    fn set_start_at_login(&self, start: LoginStart) -> Result<(), AppError> {
+    fn set_start_at_login(&self, start: LoginStart) -> Result<(), Error> {
         let entry = self.login_entry.as_ref();
-        let refused = || AppError::from(AppErrorCode::StartAtLoginUnavailable);
+        let refused = || Error::from(ErrorCode::StartAtLoginUnavailable);
         entry.ok_or_else(refused)?.set(start).map_err(|_| refused())
     }
 
-    fn mend_start_at_login(&self, start: LoginStart) -> Result<bool, AppError> {
+    fn mend_start_at_login(&self, start: LoginStart) -> Result<bool, Error> {
         let entry = self.login_entry.as_ref();
-        let refused = || AppError::from(AppErrorCode::StartAtLoginUnavailable);
+        let refused = || Error::from(ErrorCode::StartAtLoginUnavailable);
         entry
             .ok_or_else(refused)?
             .mend(start)
             .map_err(|_| refused())
     }
 
-    fn open_link(&self, url: &str) -> Result<(), AppError> {
-        browser::open(url).map_err(|_| AppErrorCode::LinkRefused.into())
+    fn open_link(&self, url: &str) -> Result<(), Error> {
+        browser::open(url).map_err(|_| ErrorCode::LinkRefused.into())
     }
 
     fn choose_new_file(&self, proposal: &FileProposal) -> Option<PathBuf> {
@@ -359,11 +359,11 @@ impl Window for Desktop {
         dialog.blocking_pick_file()?.into_path().ok()
     }
 
-    fn copy_text(&self, text: &str) -> Result<(), AppError> {
+    fn copy_text(&self, text: &str) -> Result<(), Error> {
         self.app
             .clipboard()
             .write_text(text)
-            .map_err(|_| AppErrorCode::ClipboardUnavailable.into())
+            .map_err(|_| ErrorCode::ClipboardUnavailable.into())
     }
 
     fn clipboard_image(&self) -> Option<RgbaImage> {

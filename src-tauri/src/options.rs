@@ -6,16 +6,13 @@ use std::ffi::OsStr;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
+use clap::Parser;
 use clap::error::{ContextKind, ErrorKind};
-use clap::{Parser, ValueEnum};
+use sealpost_client::log::LogLevel;
 use sealpost_protocol::limit;
-use tracing::Level;
 
-/// The name of the app's folder, the same as `identifier` in tauri.conf.json.
-pub const IDENTIFIER: &str = "app.sealpost.desktop";
-
-/// The product's name, which is the same in all languages.
-pub const PRODUCT_NAME: &str = "Sealpost";
+pub use sealpost_client::PRODUCT_NAME;
+pub use sealpost_client::profile::{APP_PROFILE as DEFAULT_PROFILE, IDENTIFIER};
 
 /// The name of the app's icon in the system's themes: packages name it like the program.
 pub const ICON_NAME: &str = "sealpost-app";
@@ -27,9 +24,6 @@ pub const DESKTOP_ENTRY: &str = PRODUCT_NAME;
 
 /// How links of invitations start, whose scheme the packages register.
 pub const LINK_START: &str = "trueseal:";
-
-/// The profile that is opened when none is named.
-pub const DEFAULT_PROFILE: &str = "default";
 
 /// Private messages between a person's own devices and small groups.
 #[derive(Clone, Parser)]
@@ -96,11 +90,9 @@ impl Options {
 
     /// The folder of the profiles; nothing when the system names no home.
     pub fn data_dir(&self) -> Option<PathBuf> {
-        self.data_dir.clone().or_else(|| {
-            let directories = directories::BaseDirs::new()?;
-            // On Windows this is the folder that doesn't roam: a database must not.
-            Some(directories.data_local_dir().join(IDENTIFIER))
-        })
+        self.data_dir
+            .clone()
+            .or_else(sealpost_client::profile::default_data_dir)
     }
 }
 
@@ -127,37 +119,6 @@ fn unknown_before_link<T: AsRef<OsStr>>(all: &[T], error: &clap::Error) -> Optio
         is_short || text.split('=').next() == Some(&unknown)
     };
     before.iter().rposition(is_unknown)
-}
-
-/// How much is logged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum LogLevel {
-    /// Nothing.
-    Off,
-    /// Faults of the program and losses of data.
-    Error,
-    /// What is unusual but works.
-    Warn,
-    /// Start, stop and recovery.
-    Info,
-    /// Decisions.
-    Debug,
-    /// Every frame.
-    Trace,
-}
-
-impl LogLevel {
-    /// The level as the tracing library has it; nothing for `off`.
-    pub fn level(self) -> Option<Level> {
-        match self {
-            Self::Off => None,
-            Self::Error => Some(Level::ERROR),
-            Self::Warn => Some(Level::WARN),
-            Self::Info => Some(Level::INFO),
-            Self::Debug => Some(Level::DEBUG),
-            Self::Trace => Some(Level::TRACE),
-        }
-    }
 }
 
 /// What `--version` says.
@@ -272,6 +233,6 @@ mod tests {
         assert_eq!(options.data_dir(), Some(PathBuf::from("/somewhere")));
         assert!(options.hidden);
         assert_eq!(options.relay_host.as_deref(), Some("127.0.0.1"));
-        assert_eq!(options.log_level.level(), Some(Level::TRACE));
+        assert_eq!(options.log_level.level(), Some(tracing::Level::TRACE));
     }
 }

@@ -7,9 +7,6 @@
 //! Windows and macOS tell it by a message to a window procedure and by a callback of C, which
 //! code without `unsafe` can't be, so there the settings don't offer it (decision 225).
 
-/// Whether this system tells it. Some desktops still don't.
-pub const IS_TOLD: bool = cfg!(target_os = "linux");
-
 /// Calls back whenever the screen is locked, for as long as the app runs.
 #[cfg(target_os = "linux")]
 pub fn watch(on_lock: impl Fn() + Clone + Send + 'static) {

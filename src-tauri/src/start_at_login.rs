@@ -25,7 +25,7 @@ use self::launch_agent::LaunchAgents as Place;
 #[cfg(windows)]
 use self::run_value::RunValues as Place;
 use crate::options::{DEFAULT_PROFILE, Options};
-use crate::window::LoginStart;
+use sealpost_client::window::LoginStart;
 
 /// The entry of a profile and where the system keeps it.
 pub struct LoginEntry {

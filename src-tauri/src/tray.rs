@@ -17,9 +17,9 @@ use tauri::menu::{CheckMenuItem, IsMenuItem, Menu, MenuEvent, MenuItem, Predefin
 use tauri::tray::{TrayIcon, TrayIconBuilder};
 use tauri::{AppHandle, Wry};
 
-use crate::catalogue::Catalogue;
 use crate::options::PRODUCT_NAME;
-use crate::window::{TrayStatus, TrayView};
+use sealpost_client::texts::Catalogue;
+use sealpost_client::window::{TrayStatus, TrayView};
 
 use icon::{IconState, Mark};
 
@@ -304,7 +304,7 @@ pub fn watch_host(_on_change: impl Fn()) {}
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalogue::Language;
+    use sealpost_client::texts::Language;
 
     #[test]
     fn every_line_of_the_menu_has_words_in_each_language() {

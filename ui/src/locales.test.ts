@@ -77,7 +77,7 @@ describe("the keys that the window uses", () => {
 
   // Delivery issues are compared with the engine's codes by tests/tests/system/delivery_issues.rs.
   it("are all there is, but for what has a code, and what Rust shows", () => {
-    const rust = sources("src-tauri/src", /\.rs$/);
+    const rust = sources("src-tauri/src", /\.rs$/) + sources("client/src", /\.rs$/);
     const idle = [...english.keys()].filter((key) => {
       const [id = ""] = key.split(".");
       return !/^(error|issue|relay-test|cause)-/.test(id) && !windowCode.includes(`"${id}"`) && !rust.includes(`"${id}"`);

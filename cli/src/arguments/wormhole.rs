@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 
-use super::KeepCommand;
+use super::kept_wormhole::KeepCommand;
 
 /// Arguments of `wormhole`.
 #[derive(Debug, Subcommand)]

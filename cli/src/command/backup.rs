@@ -1,65 +1,117 @@
-//! `backup`: writes all groups into one file under a passphrase.
+//! `backup` and `restore`: all groups in one file under a passphrase.
 
-use rand_core::OsRng;
-use sealpost_engine::backup::{Contents, make, portable_settings};
-use sealpost_engine::clock::{Clock as _, SystemClock};
-use tokio::runtime::Handle;
+use std::path::PathBuf;
+use std::time::Duration;
 
-use crate::arguments::{Backup, Global};
-use crate::backup_passphrase;
-use crate::data_work;
-use crate::device::Device;
-use crate::explanation::backup_error;
+use sealpost_client::rpc::Connection;
+use sealpost_client::view::{self, GroupView};
+use sealpost_client::{Error, ErrorCode};
+use tokio::time::{sleep, timeout};
+
+use crate::arguments::{Backup, Restore};
 use crate::failure::{Exit, Failure};
-use crate::output::Output;
+use crate::interrupt::interrupted;
+use crate::invocation::{Invocation, POLL_INTERVAL};
+use crate::output::{Output, print_status};
+use crate::passphrase::BACKUP;
 use crate::report::Report;
 
-pub(super) async fn run(global: &Global, backup: &Backup, output: Output) -> Result<(), Failure> {
-    let device = Device::open(global)?;
-    let passphrase = backup_passphrase::new(&backup.passphrase)?;
-    let (mut groups, mut left_out) = (Vec::new(), 0_usize);
-    for namespace in device.namespaces()? {
-        match device.open_group(&namespace, None).await {
-            Ok(group) => groups.push(group),
-            Err(failure) => {
-                left_out += 1;
-                output.fail(&failure);
-            }
+/// How often progress is shown. A job that ends sooner shows none.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+
+pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failure> {
+    let groups = cli.groups(None).await?;
+    let passphrase = BACKUP.choose(backup.passphrase.passphrase_file.as_deref())?;
+    for group in groups {
+        if let Err(error) = group.view().await {
+            cli.output.fail(&error.into());
         }
     }
-    let contents = Contents {
-        groups: groups.clone(),
-        left_out,
-        device_name: Some(device.name()),
-        settings: portable_settings(device.profile()),
-        now_ms: SystemClock.now_ms(),
-    };
-    let (file, runtime) = (backup.file.clone(), Handle::current());
-    let made = data_work::run(output, move |progress| {
-        let rng = &mut OsRng;
-        make(&contents, &file, &passphrase, progress, &runtime, rng)
-    })
-    .await;
-    for group in groups {
-        group.close().await;
-    }
-    let made = made?.map_err(|error| backup_error(error, &global.profile))?;
-    output.say(&Report::Backup {
-        groups: made.groups,
-        messages: made.messages,
+    let path = std::path::absolute(&backup.file).unwrap_or_else(|_| backup.file.clone());
+    let api = cli.api().await?;
+    let written = follow(api, api.write_backup(file(path, &passphrase)), cli.output).await?;
+    written.file.ok_or_else(cancelled)?;
+    cli.output.print(Report::Backup {
+        groups: written.groups,
+        messages: written.messages,
     })?;
-    if left_out > 0 {
-        return Err(incomplete(left_out));
+    match written.left_out {
+        0 => Ok(()),
+        count => Err(Failure::new("backup-incomplete", Exit::Data).with("count", count)),
     }
-    Ok(())
 }
 
-fn incomplete(left_out: usize) -> Failure {
-    Failure::new(
-        "backup-incomplete",
-        Exit::Data,
-        "The backup doesn't hold every group.",
-        format!("Groups that could not be opened: {left_out}; see above."),
-        "`sealpost export` prints what can be read of them.",
-    )
+pub(super) async fn restore(cli: &Invocation, restore: &Restore) -> Result<(), Failure> {
+    let api = cli.api().await?;
+    let passphrase = BACKUP.existing(restore.passphrase.passphrase_file.as_deref())?;
+    // Another process has another working folder, and another `/dev/stdin`.
+    let path = match api.is_holder().await {
+        true => restore.file.clone(),
+        false => restore.file.canonicalize().map_err(|error| {
+            Failure::from(Error::new(ErrorCode::FileUnreadable)).with_system(&error)
+        })?,
+    };
+    let restored = follow(api, api.read_backup(file(path, &passphrase)), cli.output).await?;
+    if !restored.is_done {
+        return Err(cancelled());
+    }
+    let groups = restored
+        .ids
+        .iter()
+        .filter_map(|id| GroupView::number(id))
+        .collect();
+    cli.output.print(Report::Restored {
+        groups,
+        messages: restored.messages,
+        made_at_ms: restored.made_at_ms,
+    })
+}
+
+pub(super) fn cancelled() -> Failure {
+    Failure::new("interrupted", Exit::Interrupted)
+}
+
+fn file(path: PathBuf, passphrase: &str) -> view::BackupFile {
+    view::BackupFile {
+        path: path.into(),
+        passphrase: view::Passphrase {
+            passphrase: passphrase.to_owned(),
+        },
+    }
+}
+
+/// Shows a job's progress. An interrupt cancels the job and waits for it, so that nothing is left.
+async fn follow<T>(
+    api: &Connection,
+    job: impl Future<Output = Result<T, Error>>,
+    output: Output,
+) -> Result<T, Failure> {
+    let end = interrupted();
+    let mut is_line_open = false;
+    let watch = async {
+        tokio::pin!(end);
+        while timeout(PROGRESS_INTERVAL, &mut end).await.is_err() {
+            if let Ok(Some(view::DataWorkView {
+                done,
+                total: Some(total),
+                ..
+            })) = api.data_work().await
+            {
+                is_line_open |= output.progress(done, total);
+            }
+        }
+        // Again and again: the job may not have begun yet.
+        loop {
+            let _ = api.cancel_data_work().await;
+            sleep(POLL_INTERVAL).await;
+        }
+    };
+    let outcome = tokio::select! {
+        outcome = job => outcome,
+        never = watch => never,
+    };
+    if is_line_open {
+        print_status("");
+    }
+    Ok(outcome?)
 }

@@ -5,14 +5,14 @@
 //! the code.
 
 use sealpost_engine::link::RelayUrl;
+use serde_json::{Value, json};
 
-use super::relays;
-use crate::explanation::relay_url_error;
+use super::hand_over::read_url;
 use crate::failure::{Exit, Failure};
+use crate::input::Lines;
 use crate::interrupt::interrupted;
 use crate::output::Output;
-use crate::question::{Choice, Lines};
-use crate::terminal_text::one_line;
+use crate::texts;
 
 const CODE: &str = "code_relay";
 
@@ -22,58 +22,49 @@ struct Candidate {
     web: RelayUrl,
 }
 
-/// Asks which relay it is; without lines to read, for scripts, it has to be given.
-pub(super) async fn choose(lines: Option<&mut Lines>, output: Output) -> Result<RelayUrl, Failure> {
-    let Some(lines) = lines else {
-        return Err(web_needed());
-    };
-    output.note("looking", "Looking for relays on this network…");
-    let looked = tokio::select! {
-        looked = relays::look(None) => looked,
-        () = interrupted() => return Err(web_needed()),
-    };
-    let candidates: Vec<Candidate> = looked
-        .found
-        .into_iter()
-        .filter_map(|relay| {
-            let name = relay.name;
-            relay.web.map(|web| Candidate { name, web })
-        })
-        .collect();
-    let answers: Vec<String> = candidates.iter().map(|one| one.web.to_text()).collect();
-    let text = question(&candidates);
-    loop {
-        output.ask_which(&Choice {
-            code: CODE,
-            text: &text,
-            answers: &answers,
-        })?;
-        let line = tokio::select! {
-            line = lines.next() => line,
-            () = interrupted() => None,
-        };
-        let line = line.ok_or_else(web_needed)?;
-        match understood(&line, &candidates) {
-            Ok(url) => return Ok(url),
-            Err(failure) => output.note(failure.code, &format!("{} {}", failure.what, failure.why)),
+/// Asks which relay it is. Without an input to read, as with `--yes`, it has to be given.
+pub(super) async fn choose(
+    lines: Option<&mut Option<Lines>>,
+    output: Output,
+) -> Result<RelayUrl, Failure> {
+    let needed = || Failure::new("web-needed", Exit::Input);
+    let lines = lines
+        .ok_or_else(needed)?
+        .get_or_insert_with(Lines::of_input);
+    output.note("looking", "looking", &Value::Null);
+    let ask = async {
+        let found = super::relays::look(None).await.found.into_iter();
+        let candidates: Vec<_> = found
+            .filter_map(|relay| {
+                Some(Candidate {
+                    web: relay.web?,
+                    name: relay.name,
+                })
+            })
+            .collect();
+        let answers: Vec<String> = candidates.iter().map(|one| one.web.to_text()).collect();
+        loop {
+            output.ask(CODE, &question(&candidates), &answers)?;
+            match understood(&lines.next(output).await.ok_or_else(needed)?, &candidates) {
+                Ok(url) => return Ok(url),
+                Err(failure) => output.warn(&failure, "plain"),
+            }
         }
+    };
+    tokio::select! {
+        chosen = ask => chosen,
+        () = interrupted() => Err(needed()),
     }
 }
 
-/// What is asked, with what there is to pick.
 fn question(candidates: &[Candidate]) -> String {
-    if candidates.is_empty() {
-        return "No relay that takes codes announces itself here.\n\
-                Name or address of the relay that the code is from: "
-            .to_owned();
-    }
-    let mut text = "Relays on this network:\n".to_owned();
-    for (number, Candidate { name, web }) in (1..).zip(candidates) {
-        let line = format!("  {number}  {}, {}\n", one_line(name), web.to_spoken());
-        text.push_str(&line);
-    }
-    text.push_str("Which one is the code from? Its number, or another one's name or address: ");
-    text
+    let relays = (1..).zip(candidates).map(
+        |(number, one)| json!({ "number": number, "name": one.name, "web": one.web.to_spoken() }),
+    );
+    texts::text(
+        "question-code-relay",
+        &json!({ "relays": relays.collect::<Vec<_>>() }),
+    )
 }
 
 /// The relay that a line names.
@@ -85,30 +76,11 @@ fn understood(line: &str, candidates: &[Candidate]) -> Result<RelayUrl, Failure>
     });
     match picked {
         Some(candidate) => Ok(candidate.web.clone()),
-        None if line.bytes().all(|byte| byte.is_ascii_digit()) => Err(no_such_number()),
-        None => RelayUrl::read_typed(line).map_err(relay_url_error),
+        None if line.bytes().all(|byte| byte.is_ascii_digit()) => {
+            Err(Failure::new("no-such-relay", Exit::Input))
+        }
+        None => read_url(line),
     }
-}
-
-fn no_such_number() -> Failure {
-    Failure::new(
-        "no-such-relay",
-        Exit::Input,
-        "No relay of the list was named.",
-        "The list has none with this number.",
-        "Type a number of the list, or the name or address of a relay.",
-    )
-}
-
-fn web_needed() -> Failure {
-    Failure::new(
-        "web-needed",
-        Exit::Input,
-        "It isn't known which relay the code is for.",
-        "A typed code names none.",
-        "Give the relay with --web, as in --web 192.0.2.7; `sealpost relays` lists those in this \
-         network. The code was not tried, and is still good.",
-    )
 }
 
 #[cfg(test)]

@@ -1,86 +1,128 @@
-//! `members`: the devices of a group, and who came and went.
+//! `members`, `compare` and `remove`: the devices of a group.
 
-use sealpost_engine::core::event::Member;
-use sealpost_engine::core::membership::Cohesion;
-use sealpost_engine::history::PAGE_ROWS_MAX;
+use sealpost_client::view::{self, CohesionView, GroupView, ManifestView, MemberView};
+use sealpost_client::{Error, ErrorCode};
 
-use crate::arguments::{Global, Members};
-use crate::device::Device;
-use crate::explanation::engine_error;
-use crate::failure::Failure;
+use crate::arguments::{InGroup, Members, Remove};
+use crate::failure::{Exit, Failure};
+use crate::invocation::{Invocation, pick};
 use crate::open_group::OpenGroup;
-use crate::output::Output;
-use crate::report::{MembershipReport, NoteReport, Report};
+use crate::question::Question;
+use crate::report::Report;
 
-pub(super) async fn run(global: &Global, members: &Members, output: Output) -> Result<(), Failure> {
-    let device = Device::open(global)?;
-    let group = OpenGroup::find(&device, members.group.group.as_deref()).await?;
-    let outcome = if members.history {
-        history(&group, members, output).await
-    } else {
-        list(&group, output).await
-    };
-    group.close().await;
-    outcome
+pub(super) async fn run(cli: &Invocation, args: &Members) -> Result<(), Failure> {
+    let group = cli.group(args.group.group.as_ref()).await?;
+    if args.history {
+        return history(&group, args).await;
+    }
+    let view = group.view().await?;
+    cli.output.print_all(
+        sorted(&view)
+            .into_iter()
+            .map(report)
+            .chain(membership(&view)),
+    )
 }
 
-/// All members in the order of their ids, then the list as a whole: what can be compared with
-/// another device's.
-async fn list(group: &OpenGroup, output: Output) -> Result<(), Failure> {
-    let mut reports: Vec<_> = sorted_members(group)
-        .into_iter()
-        .map(|(member, is_me)| Report::Member {
-            id: member.id.as_str().to_owned(),
-            name: member.name.as_str().to_owned(),
-            is_me,
+/// Prints the codes that show whether two members hold each other's real keys.
+pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
+    let group = cli.group(args.group.as_ref()).await?;
+    let members = group.view().await?.members;
+    if members.is_empty() {
+        return Err(Failure::new("nobody-to-compare", Exit::Group));
+    }
+    for MemberView { id, name, .. } in members {
+        let code = group
+            .api
+            .compare_code(view::MemberIn {
+                group: group.id.clone(),
+                member: id.clone(),
+            })
+            .await?
+            .code;
+        cli.output.print(Report::CompareCode { id, name, code })?;
+    }
+    Ok(())
+}
+
+pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failure> {
+    let group = cli.group(args.confirmed.group.group.as_ref()).await?;
+    let member = match pick(group.view().await?.members, Some(&args.member), |one| {
+        (&one.id, &one.name)
+    }) {
+        Ok(member) => member,
+        Err(0) => return Err(Error::new(ErrorCode::MemberUnknown).into()),
+        Err(_) => return Err(Failure::new("member-ambiguous", Exit::Input)),
+    };
+    cli.output.print(report(&member))?;
+    Question::new("remove")
+        .confirm(args.confirmed.yes, &mut None, cli.output)
+        .await?;
+    group
+        .api
+        .remove_member(view::MemberIn {
+            group: group.id.clone(),
+            member: member.id.clone(),
         })
-        .collect();
-    reports.extend(membership(group).await?.map(Report::Membership));
-    output.say_all(&reports)
+        .await?;
+    cli.output.print(Report::Removed {
+        id: member.id,
+        name: member.name,
+        told: group.flush().await,
+    })
 }
 
-/// The list of members as a whole; nothing outside a group.
-pub(super) async fn membership(group: &OpenGroup) -> Result<Option<MembershipReport>, Failure> {
-    let Some(manifest) = group.engine.manifest() else {
-        return Ok(None);
-    };
-    let cohesion = group.engine.cohesion().await.map_err(engine_error)?;
+/// The member list as a whole, to compare with another device's; nothing outside a group.
+pub(super) fn membership(view: &GroupView) -> Option<Report> {
+    let ManifestView { version, hash } = view.manifest.clone()?;
     // A device that its own list lacks is no member for the others either.
-    let lacks_me = matches!(cohesion, Some(Cohesion::Unlisted | Cohesion::AdmissionVoid));
-    let ids = sorted_members(group)
+    let lacks_me = matches!(
+        view.cohesion,
+        CohesionView::Unlisted | CohesionView::AdmissionVoid
+    );
+    let listed = sorted(view)
         .into_iter()
-        .filter(|(_, is_me)| !(*is_me && lacks_me))
-        .map(|(member, _)| member.id.as_str().to_owned())
-        .collect();
-    let cohesion = cohesion.unwrap_or(Cohesion::Whole);
-    Ok(Some(MembershipReport::new(manifest, ids, cohesion)))
+        .filter(|member| !(member.is_me && lacks_me));
+    let members = listed.map(|member| member.id.clone()).collect();
+    Some(Report::Membership {
+        version,
+        hash,
+        members,
+        cohesion: view.cohesion,
+    })
 }
 
-/// All members with this device, in the order of their ids.
-fn sorted_members(group: &OpenGroup) -> Vec<(Member, bool)> {
-    let others = group.engine.members().into_iter();
-    let others = others.map(|member| (member, false));
-    let mut all: Vec<_> = others.chain([(group.engine.me(), true)]).collect();
-    all.sort_by(|(a, _), (b, _)| a.id.as_str().cmp(b.id.as_str()));
+fn sorted(view: &GroupView) -> Vec<&MemberView> {
+    let mut all: Vec<_> = view.members.iter().chain([&view.me]).collect();
+    all.sort_by_key(|member| &member.id);
     all
 }
 
-async fn history(group: &OpenGroup, members: &Members, output: Output) -> Result<(), Failure> {
-    let mut left = members.limit.unwrap_or(usize::MAX);
-    let mut before = members.before;
+fn report(member: &MemberView) -> Report {
+    Report::Member {
+        id: member.id.clone(),
+        name: member.name.clone(),
+        is_me: member.is_me,
+    }
+}
+
+async fn history(group: &OpenGroup<'_>, args: &Members) -> Result<(), Failure> {
+    let (mut left, mut before) = (args.limit.unwrap_or(usize::MAX), args.before);
     while left > 0 {
+        let limit = u32::try_from(left).unwrap_or(u32::MAX);
         let page = group
-            .engine
-            .membership_history(before, left.min(PAGE_ROWS_MAX));
-        let page = page.await.map_err(engine_error)?;
-        let Some(last) = page.last() else { break };
-        before = Some(last.position);
-        left = left.saturating_sub(page.len());
-        let lines: Vec<_> = page
-            .into_iter()
-            .map(|stored| Report::MembershipNote(NoteReport::of(stored)))
-            .collect();
-        output.say_all(&lines)?;
+            .api
+            .membership_history(view::ReadHistory {
+                group: group.id.clone(),
+                before,
+                limit,
+            })
+            .await?;
+        left = page.next.map_or(0, |_| left - page.entries.len());
+        before = page.next;
+        group
+            .output
+            .print_all(page.entries.into_iter().map(Report::from))?;
     }
     Ok(())
 }

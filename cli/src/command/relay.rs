@@ -1,19 +1,21 @@
-//! `relay run`: the stand-alone relay's library in this process; `relay test` is `doctor`.
+//! `relay run`: the stand-alone relay's library in this process.
 //!
-//! The relay that runs keeps its key and its store in the profile's folder, apart from the groups, and needs
-//! neither the profile's keys nor its lock: a device and its relay can run side by side.
+//! The relay keeps its key and its store in the profile's folder, and needs neither the profile's
+//! keys nor its lock: a device and its relay can run side by side.
 
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use sealpost_engine::discovery::is_switched_off;
-use sealpost_relay::{Config, Relay, SystemClock, TlsFiles, WebConfig, everywhere, key_file};
+use sealpost_client::{Error, ErrorCode, authority};
+use sealpost_relay::key_file::{self, KeyFileError};
+use sealpost_relay::{Config, Relay, SystemClock, TlsFiles, WebConfig, everywhere};
+use serde_json::json;
 
-use crate::arguments::{Global, Relay as RelayCommand, RelayRun};
-use crate::device::{computer_name, profile_dir};
-use crate::explanation::{address_error, relay_key_error, relay_start_error};
-use crate::failure::Failure;
+use crate::arguments::RelayRun;
+use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
+use crate::invocation::Invocation;
 use crate::output::Output;
 use crate::report::Report;
 
@@ -24,60 +26,66 @@ const KEY_FILE: &str = "keypair.hex";
 /// The relay's store in its folder.
 const STORE_FILE: &str = "inbox.db";
 
-pub(super) async fn run(
-    global: &Global,
-    relay: &RelayCommand,
-    output: Output,
-) -> Result<(), Failure> {
-    match relay {
-        RelayCommand::Run(run) => run_until_interrupted(global, run, output).await,
-        RelayCommand::Test(test) => super::doctor::run(global, test, output).await,
-    }
-}
-
-async fn run_until_interrupted(
-    global: &Global,
-    run: &RelayRun,
-    output: Output,
-) -> Result<(), Failure> {
-    let relay = start(&profile_dir(global)?.join(FOLDER), run).await?;
-    let host = run.host.clone().unwrap_or_else(computer_name);
+pub(super) async fn run(cli: &Invocation, run: &RelayRun) -> Result<(), Failure> {
+    let (setup, output, end) = (cli.setup()?, cli.output, interrupted());
+    let relay = start(
+        &setup.directory().join(FOLDER),
+        run,
+        setup.announces,
+        output,
+    )
+    .await?;
+    let host = run
+        .host
+        .clone()
+        .unwrap_or_else(sealpost_client::profile::host_name);
+    let scheme = run.tls_cert.as_ref().map_or("http", |_| "https");
     let address = match relay.address(&host) {
         Ok(address) => address.to_text(),
         Err(error) => {
             relay.stop().await;
-            return Err(address_error(error));
+            return Err(Error::from(error).into());
         }
     };
     let ports = relay.ports();
-    let running = output.say(&Report::RelayRunning {
+    let running = output.print(Report::RelayRunning {
         address,
         receive_port: ports.receive,
         push_port: ports.push,
         health_port: ports.health,
         web_port: ports.web,
-        web_url: ports.web.map(|port| web_url(run, &host, port)),
+        web_url: ports
+            .web
+            .map(|port| format!("{scheme}://{}", authority(&host, port))),
     });
     if running.is_ok() {
-        interrupted().await;
+        end.await;
     }
     relay.stop().await;
-    running.and_then(|()| output.say(&Report::RelayStopped))
+    running.and_then(|()| output.print(Report::RelayStopped))
 }
 
-/// The address of the web door. An IPv6 address stands in brackets.
-fn web_url(run: &RelayRun, host: &str, port: u16) -> String {
-    let scheme = run.tls_cert.as_ref().map_or("http", |_| "https");
-    let brackets = if host.contains(':') {
-        ("[", "]")
-    } else {
-        ("", "")
-    };
-    format!("{scheme}://{}{host}{}:{port}", brackets.0, brackets.1)
-}
-
-async fn start(folder: &Path, run: &RelayRun) -> Result<Relay, Failure> {
-    let key = key_file::load_or_create(&folder.join(KEY_FILE)).map_err(relay_key_error)?;
+async fn start(
+    folder: &Path,
+    run: &RelayRun,
+    announces: bool,
+    output: Output,
+) -> Result<Relay, Failure> {
+    let path = folder.join(KEY_FILE);
+    let is_new = !path.exists();
+    let key = key_file::load_or_create(&path).map_err(|error| match error {
+        KeyFileError::Write(_) | KeyFileError::Read(io::ErrorKind::NotADirectory) => {
+            Error::new(ErrorCode::RelayDataNotWritable).into()
+        }
+        _ => Failure::new("relay-key", Exit::Relay).with("system", error.to_string()),
+    })?;
+    if is_new {
+        output.note(
+            "relay-key-created",
+            "relay-key-created",
+            &json!({ "path": path.display().to_string() }),
+        );
+    }
     let files = run.tls_cert.clone().zip(run.tls_key.clone());
     let tls = files.map(|(cert, key)| TlsFiles { cert, key });
     let config = Config {
@@ -90,11 +98,11 @@ async fn start(folder: &Path, run: &RelayRun) -> Result<Relay, Failure> {
             tls,
             ..WebConfig::server(everywhere(port))
         }),
-        announce: run.announce && !is_switched_off(),
+        announce: run.announce && announces,
         announce_name: run.announce_name.clone(),
         ..Config::default()
     };
     Relay::start(config, key, Arc::new(SystemClock))
         .await
-        .map_err(relay_start_error)
+        .map_err(|error| Error::from(error).into())
 }

@@ -23,10 +23,9 @@ const WAIT_MAX: Duration = Duration::from_secs(365 * 24 * 3_600);
 pub(super) async fn run(relays: &Relays, output: Output) -> Result<(), Failure> {
     let Looked { found, is_blocked } = look(relays.wait.map(Duration::from_secs)).await;
     if found.is_empty() {
-        return Err(none(is_blocked));
+        return Err(Failure::new("relays-none", Exit::TimedOut).with("blocked", is_blocked));
     }
-    let reports: Vec<Report> = found.iter().map(report).collect();
-    output.say_all(&reports)
+    output.print_all(found.iter().map(report))
 }
 
 /// What was found.
@@ -96,22 +95,6 @@ fn report(found: &FoundRelay) -> Report {
         address: found.relay.to_text(),
         web: found.web.as_ref().map(|web| web.to_text()),
     }
-}
-
-fn none(is_blocked: bool) -> Failure {
-    let why = if is_blocked {
-        "There is no network on which anything could be heard, or looking is switched off."
-    } else {
-        "Nothing announces itself: no relay is here, or this network keeps devices from \
-         hearing each other."
-    };
-    Failure::new(
-        "relays-none",
-        Exit::InVain,
-        "No relay was found on this network.",
-        why,
-        "Use a relay's address or an invitation instead; neither needs this.",
-    )
 }
 
 #[cfg(test)]

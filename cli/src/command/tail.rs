@@ -1,158 +1,155 @@
-//! `tail`: prints what is stored after a position, and then what comes.
+//! `tail`: prints what is stored after a position, and then what arrives.
 //!
-//! Invariant: each message is printed once, in the order of its position, because it is
-//! read from the store by the position of the last one printed, whatever the events say. A
-//! reader that starts again after its last position misses nothing and sees nothing twice.
+//! Invariant: each message is printed once and in order, because it is read by the position of the
+//! last one printed, whatever the events say. That also holds across a change of the holder.
 
-use sealpost_engine::core::event::Event;
-use sealpost_engine::core::status::Connection;
+use sealpost_client::event::Event;
+use sealpost_client::view::{self, ConnectionState, ConnectionView, GroupView};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::members::membership;
 use super::messages::print_after;
-use super::pair::say_of_pairing;
-use super::send::{note_held, write};
-use crate::arguments::{Global, Tail};
-use crate::device::Device;
-use crate::explanation::engine_error;
+use super::pair::admission_report;
+use super::send::queue;
+use crate::arguments::Tail;
 use crate::failure::Failure;
+use crate::input::{Lines, next_text, skip_too_large};
 use crate::interrupt::interrupted;
-use crate::open_group::{Happening, LOOK_INTERVAL, OpenGroup, trouble};
-use crate::output::Output;
-use crate::question::Lines;
-use crate::report::{MembershipReport, Report};
-use crate::terminal_text::one_line;
+use crate::invocation::{Invocation, POLL_INTERVAL};
+use crate::open_group::OpenGroup;
+use crate::report::Report;
 
-pub(super) async fn run(global: &Global, tail: &Tail, output: Output) -> Result<(), Failure> {
-    let device = Device::open(global)?;
-    let mut group = OpenGroup::find(&device, tail.group.group.as_deref()).await?;
-    let outcome = follow(&mut group, tail, output).await;
-    group.close().await;
-    outcome
-}
-
-async fn follow(group: &mut OpenGroup, tail: &Tail, output: Output) -> Result<(), Failure> {
-    group.receive()?;
-    let mut lines = tail.stdin.then(Lines::of_input);
-    let mut printed = tail.after;
-    let mut has_new = true;
-    let mut is_hold_said = false;
-    let mut told = None;
+pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
+    let group = cli.group(args.group.group.as_ref()).await?;
+    let output = cli.output;
+    let mut follower = Follower {
+        group: &group,
+        args,
+        printed: args.after,
+        members: None,
+        connection: None,
+    };
+    let mut lines = args.stdin.then(Lines::of_input);
+    let mut is_hold_noted = false;
     let end = interrupted();
     tokio::pin!(end);
+    follower.handle(Event::Resync).await?;
     loop {
-        if tail.members {
-            say_members(group, &mut told, output).await?;
-        }
-        if std::mem::take(&mut has_new) {
-            let last = print_after(&group.engine, printed, output).await?;
-            // Nobody has read what was skipped over with `--after`.
-            if last > printed {
-                printed = last;
-                let marked = group.engine.mark_read(printed).await;
-                marked.map_err(engine_error)?;
-            }
-        }
         tokio::select! {
-            happening = group.next() => match happening {
-                Some(Happening::Event(Event::MessageStored { .. })) => has_new = true,
-                Some(happening) => say(happening, output)?,
-                None => return Ok(()),
-            },
-            line = next_line(&mut lines) => match line {
-                Some(line) => {
-                    send_line(group, &line, output).await?;
-                    if group.holds_texts() && !std::mem::replace(&mut is_hold_said, true) {
-                        note_held(output);
-                    }
+            event = group.next_event() => follower.handle(event).await?,
+            line = next_text(&mut lines, output) => {
+                let queued = skip_too_large(queue(&group, line).await, output)?;
+                if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
+                    output.note("words-open", "held", &Value::Null);
                 }
-                None => lines = None,
-            },
-            // No event tells that the same members stand in another list.
-            () = sleep(LOOK_INTERVAL), if tail.members => {}
+            }
+            // No event reports that the same members are in another list.
+            () = sleep(POLL_INTERVAL), if args.members => follower.print_members().await?,
             () = &mut end => return Ok(()),
         }
     }
 }
 
-/// Prints the list of members if it isn't the one that was told last.
-async fn say_members(
-    group: &OpenGroup,
-    told: &mut Option<MembershipReport>,
-    output: Output,
-) -> Result<(), Failure> {
-    let list = membership(group).await?;
-    if *told != list {
-        if let Some(list) = &list {
-            output.say(&Report::Membership(list.clone()))?;
-        }
-        *told = list;
-    }
-    Ok(())
+/// What has been printed.
+struct Follower<'a> {
+    group: &'a OpenGroup<'a>,
+    args: &'a Tail,
+    printed: u64,
+    members: Option<Report>,
+    connection: Option<ConnectionView>,
 }
 
-/// The next line to send; waits for ever where there is no input, or no more of it.
-async fn next_line(lines: &mut Option<Lines>) -> Option<String> {
-    match lines {
-        Some(lines) => lines.next().await,
-        None => std::future::pending().await,
-    }
-}
-
-/// Writes one line. A line that can't be sent is reported and the next one goes on.
-async fn send_line(group: &OpenGroup, line: &str, output: Output) -> Result<(), Failure> {
-    if line.trim().is_empty() {
-        return Ok(());
-    }
-    match write(group, line, output).await {
-        Ok(_) => Ok(()),
-        Err(failure) if failure.code == "text-too-large" => {
-            output.fail(&failure);
-            Ok(())
+impl Follower<'_> {
+    async fn handle(&mut self, event: Event) -> Result<(), Failure> {
+        let output = self.group.output;
+        match event {
+            Event::Resync => {
+                self.group.receive().await?;
+                self.print_members().await?;
+                self.print_messages().await?;
+                // A holder that was connected before reports no change.
+                let GroupView {
+                    connection,
+                    connection_error,
+                    ..
+                } = self.group.view().await?;
+                match connection.state == ConnectionState::Connected || connection_error.is_some() {
+                    true => self.print_connection(connection, connection_error),
+                    false => Ok(()),
+                }
+            }
+            Event::Changed => self.print_members().await,
+            Event::Message { position, .. } if position > self.printed => {
+                self.print_messages().await
+            }
+            Event::Connection {
+                connection, error, ..
+            } => self.print_connection(connection, error),
+            Event::Issue {
+                code, message_id, ..
+            } => output.print(Report::Issue {
+                issue: code,
+                message_id,
+            }),
+            Event::Status { status, reason, .. } => output.print(Report::Status { status, reason }),
+            Event::GroupDeleted { .. } => Err(Error::new(ErrorCode::GroupUnknown).into()),
+            Event::RelayFound { host, .. } => {
+                output.note("relay-found", "relay-found", &json!({ "host": host }));
+                Ok(())
+            }
+            event => output.print_all(admission_report(event)),
         }
-        Err(failure) => Err(failure),
     }
-}
 
-fn say(happening: Happening, output: Output) -> Result<(), Failure> {
-    match happening {
-        Happening::Issue(issue) => output.say(&Report::Issue {
-            issue: issue.code(),
-            message_id: issue.message().map(|id| id.to_text()),
-        }),
-        Happening::RelayFound(again) => {
-            let host = one_line(again.places.current().host());
-            output.note(
-                "relay-found",
-                &format!("The relay was found again at {host}."),
-            );
-            Ok(())
+    async fn print_messages(&mut self) -> Result<(), Failure> {
+        let position = print_after(self.group, self.printed).await?;
+        // Nobody has read what `--after` skipped.
+        if std::mem::replace(&mut self.printed, position) < position {
+            self.group
+                .api
+                .mark_read(view::MarkRead {
+                    group: self.group.id.clone(),
+                    position,
+                })
+                .await?;
         }
-        Happening::Event(Event::ConnectionChanged(connection)) => {
-            say_connection(connection, output)
-        }
-        Happening::Event(Event::StatusChanged { status, reason }) => output.say(&Report::Status {
-            status: status.code(),
-            reason: reason.map(|reason| reason.code()),
-        }),
-        Happening::Event(event) => say_of_pairing(&event, output),
+        Ok(())
     }
-}
 
-/// A person gets only what needs attention, and not on the output; a script gets all of it.
-fn say_connection(connection: Connection, output: Output) -> Result<(), Failure> {
-    if output.is_json() {
-        let reason = match connection {
-            Connection::Disconnected(reason) => reason.map(|reason| reason.code()),
-            _ => None,
+    async fn print_members(&mut self) -> Result<(), Failure> {
+        if self.args.members {
+            let members = membership(&self.group.view().await?);
+            if std::mem::replace(&mut self.members, members.clone()) != members {
+                self.group.output.print_all(members)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A script gets every change, and a person only what needs attention.
+    fn print_connection(
+        &mut self,
+        connection: ConnectionView,
+        error: Option<Error>,
+    ) -> Result<(), Failure> {
+        let output = self.group.output;
+        if self.connection.replace(connection) == Some(connection) {
+            return Ok(());
+        }
+        if let Some(error) = error.filter(|_| !output.json) {
+            output.warn(&error.into(), "plain");
+        }
+        let state = match connection.state {
+            ConnectionState::Connecting => "connecting",
+            ConnectionState::Connected => "connected",
+            ConnectionState::Disconnected => "disconnected",
+            ConnectionState::Unsupported => "relayVersionUnsupported",
         };
-        return output.say(&Report::Connection {
-            state: connection.code(),
-            reason,
-        });
+        output.print_all(output.json.then_some(Report::Connection {
+            state,
+            reason: connection.reason,
+        }))
     }
-    if let Some(failure) = trouble(connection) {
-        output.note(failure.code, &format!("{} {}", failure.what, failure.why));
-    }
-    Ok(())
 }

@@ -109,7 +109,7 @@ mod tests {
     use super::*;
     use crate::options::DEFAULT_PROFILE;
     use crate::start_at_login::LoginEntry;
-    use crate::window::LoginStart;
+    use sealpost_client::window::LoginStart;
 
     fn entry(folder: &Path, program: &str) -> LoginEntry {
         LoginEntry {

@@ -20,7 +20,7 @@ struct CrateRule {
     sentence: &'static str,
 }
 
-const CRATE_RULES: [CrateRule; 9] = [
+const CRATE_RULES: [CrateRule; 10] = [
     CrateRule {
         name: "sealpost-protocol",
         may_use: &[],
@@ -40,14 +40,30 @@ const CRATE_RULES: [CrateRule; 9] = [
         sentence: "the relay knows only the protocol, and nothing of the engine",
     },
     CrateRule {
-        name: "sealpost-cli",
+        name: "sealpost-client",
         may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay"],
+        tests_may_use: &["sealpost-testkit"],
+        sentence: "the client is shared by all front ends, and knows none of them",
+    },
+    CrateRule {
+        name: "sealpost-cli",
+        may_use: &[
+            "sealpost-client",
+            "sealpost-protocol",
+            "sealpost-engine",
+            "sealpost-relay",
+        ],
         tests_may_use: &["sealpost-testkit"],
         sentence: "the command-line client stands on the engine and the relay, not on the app",
     },
     CrateRule {
         name: "sealpost",
-        may_use: &["sealpost-protocol", "sealpost-engine", "sealpost-relay"],
+        may_use: &[
+            "sealpost-client",
+            "sealpost-protocol",
+            "sealpost-engine",
+            "sealpost-relay",
+        ],
         tests_may_use: &["sealpost-testkit"],
         sentence: "the app is a shell around the engine and the relay, and uses no other program",
     },
@@ -159,7 +175,8 @@ const IMPURE: [(&str, &str); 19] = [
 ];
 
 /// Folders that hold the project's own code.
-const CODE: [&str; 11] = [
+const CODE: [&str; 12] = [
+    "client",
     "protocol",
     "engine",
     "relay",
@@ -226,6 +243,7 @@ fn no_source_imports_where_it_must_not() {
         ("protocol", "sealpost-protocol"),
         ("engine", "sealpost-engine"),
         ("relay", "sealpost-relay"),
+        ("client", "sealpost-client"),
         ("cli", "sealpost-cli"),
         ("src-tauri", "sealpost"),
         ("testkit", "sealpost-testkit"),
@@ -238,7 +256,8 @@ fn no_source_imports_where_it_must_not() {
         for file in files_below(folder, &["rs"]) {
             let code = code_of(&file);
             for other in [
-                "protocol", "engine", "relay", "cli", "app", "testkit", "tests", "bench", "fuzz",
+                "protocol", "engine", "relay", "client", "cli", "app", "testkit", "tests", "bench",
+                "fuzz",
             ] {
                 let is_own = folder == other || (folder == "src-tauri" && other == "app");
                 let allowed = rule.allows(&format!("sealpost-{other}"), is_test(&file));

@@ -2,7 +2,7 @@
 import type { AppErrorCode } from "./AppErrorCode";
 
 /**
- * An error that the window can put into words.
+ * Why a command failed, or what keeps something from working.
  */
 export type AppError = { 
 /**

@@ -30,10 +30,6 @@ authorName: string,
  */
 via: string | null, 
 /**
- * The text; null when this version can't show the message.
- */
-text: string | null, 
-/**
  * The author's clock when it was sent.
  */
 sentAtMs: number, 
@@ -44,4 +40,8 @@ storedAtMs: number,
 /**
  * What is known about an own message on its way.
  */
-delivery: DeliveryView | null, };
+delivery: DeliveryView | null, } & ({ "kind": "text", 
+/**
+ * The text.
+ */
+text: string, } | { "kind": "unknown" });

@@ -9,6 +9,6 @@ export type TestRelay = { "kind": "group",
  */
 group: string, } | { "kind": "address", 
 /**
- * Its address as text.
+ * Its address, or an invitation that names it.
  */
 address: string, };

@@ -16,8 +16,8 @@ use zbus::blocking::{Connection, MessageIterator};
 use zbus::zvariant::{DynamicType, Value};
 
 use super::{End, OnEnd};
-use crate::notification::words::Words;
 use crate::options::{DESKTOP_ENTRY, ICON_NAME, PRODUCT_NAME};
+use sealpost_client::notification::words::Words;
 
 /// The name of the server and of its interface.
 const NAME: &str = "org.freedesktop.Notifications";

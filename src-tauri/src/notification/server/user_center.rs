@@ -9,7 +9,7 @@ use std::thread;
 use mac_usernotifications::{Action, Notification, block_on};
 
 use super::{End, OnEnd};
-use crate::notification::words::Words;
+use sealpost_client::notification::words::Words;
 
 /// The only button; a click on the rest of it means the same.
 const OPEN: &str = "open";

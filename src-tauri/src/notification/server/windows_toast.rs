@@ -14,8 +14,8 @@ use windows::core::{HSTRING, IInspectable, Ref};
 
 use super::{End, OnEnd};
 use crate::notification::toast;
-use crate::notification::words::Words;
 use crate::options::IDENTIFIER;
+use sealpost_client::notification::words::Words;
 
 /// All toasts of the app; a tag means something in its group only.
 const GROUP: &str = "messages";

@@ -1,0 +1,68 @@
+//! `init` and `daemon`: creating a profile, and holding it without a window.
+
+use sealpost_client::rpc::socket_path;
+use sealpost_client::{Setup, view};
+
+use crate::arguments::{Daemon, Init, KeyStoreChoice};
+use crate::failure::{Exit, Failure};
+use crate::interrupt::interrupted;
+use crate::invocation::Invocation;
+use crate::passphrase::KEY_FILE;
+use crate::report::Report;
+
+pub(super) async fn init(cli: &Invocation, init: &Init) -> Result<(), Failure> {
+    let setup = cli.setup()?;
+    let choice = init.key_store.map(|choice| match choice {
+        KeyStoreChoice::Keychain => view::KeyStoreChoice::Keychain,
+        KeyStoreChoice::Passphrase => view::KeyStoreChoice::Passphrase,
+        KeyStoreChoice::File => view::KeyStoreChoice::File,
+    });
+    let mut chosen = None;
+    sealpost_client::profile::create(&setup, choice, || {
+        Ok::<_, Failure>(chosen.insert(KEY_FILE.choose(None)?).clone())
+    })?;
+    let suggested = setup.suggested_device_name.clone();
+    let api = cli.connect(setup, chosen).await?;
+    let before = api.profile().await?;
+    if choice.is_some_and(|choice| choice != before.key_store) {
+        return Err(Failure::new("key-store-chosen", Exit::Profile));
+    }
+    let name = init
+        .name
+        .clone()
+        .or(before.device_name)
+        .unwrap_or(suggested);
+    api.set_device_name(view::SetDeviceName { name }).await?;
+    cli.output.print(Report::Profile {
+        profile: cli.profile.clone(),
+        device_name: api.profile().await?.device_name.unwrap_or_default(),
+        key_store: match before.key_store {
+            view::KeyStoreChoice::Keychain => "keychain",
+            view::KeyStoreChoice::Passphrase => "passphrase file",
+            view::KeyStoreChoice::File => "key file",
+        },
+    })
+}
+
+pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failure> {
+    let setup = Setup {
+        relay_host: daemon.relay_host.clone(),
+        ..cli.setup()?
+    };
+    let socket = socket_path(&setup.directory()).display().to_string();
+    let state = cli.connect(setup, None).await?.state().await?;
+    let end = interrupted();
+    for error in [state.failure, state.relay.failure, state.phones.failure]
+        .into_iter()
+        .flatten()
+    {
+        cli.output.warn(&error.into(), "plain");
+    }
+    cli.output.print(Report::DaemonRunning {
+        profile: cli.profile.clone(),
+        socket,
+    })?;
+    end.await;
+    cli.close().await;
+    cli.output.print(Report::DaemonStopped)
+}

@@ -1,0 +1,145 @@
+//! Standard input, whole or line by line. Nothing is cut or dropped without an error, and memory
+//! is bounded.
+
+use std::io::{self, BufRead, Read as _};
+
+use sealpost_client::{Error, ErrorCode};
+use sealpost_relay::command_line::{decode_text, without_bom};
+use tokio::sync::mpsc;
+
+use crate::failure::{Exit, Failure};
+use crate::output::Output;
+
+/// The most that is read as one text: what a wormhole can carry, which is more than a message can.
+const TEXT_BYTES_MAX: u64 = 2_000_000;
+
+/// How many lines are read ahead.
+const LINES_AHEAD: usize = 8;
+
+/// The text of a message: the argument, or for `-` the input without its final line breaks.
+pub(crate) fn message(argument: &str) -> Result<String, Failure> {
+    let text = exact(argument)?;
+    match argument {
+        "-" => not_empty(without_bom(&text).trim_end_matches(['\n', '\r']).to_owned()),
+        _ => Ok(text),
+    }
+}
+
+/// The argument, or for `-` the whole input.
+pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
+    if argument != "-" {
+        return not_empty(argument.to_owned());
+    }
+    let mut bytes = Vec::new();
+    io::stdin()
+        .take(TEXT_BYTES_MAX + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|error| unreadable(&error))?;
+    if bytes.len() as u64 > TEXT_BYTES_MAX {
+        return Err(too_large());
+    }
+    not_empty(decode_text(&bytes).map_err(|error| not_utf8(error.line))?)
+}
+
+/// The lines of the input. They are read on a thread of their own, which ends with the process.
+pub(crate) struct Lines(mpsc::Receiver<Result<String, Failure>>);
+
+impl Lines {
+    pub(crate) fn of_input() -> Self {
+        let (sender, receiver) = mpsc::channel(LINES_AHEAD);
+        std::thread::spawn(move || {
+            let mut input = io::stdin().lock();
+            for number in 1.. {
+                match read_line(&mut input, number) {
+                    Ok(Some(line)) if sender.blocking_send(line.clone()).is_ok() => {}
+                    Ok(_) => return,
+                    Err(error) => return drop(sender.blocking_send(Err(unreadable(&error)))),
+                }
+            }
+        });
+        Self(receiver)
+    }
+
+    /// The next line; one that can't be read is reported and skipped. Cancel safe.
+    pub(crate) async fn next(&mut self, output: Output) -> Option<String> {
+        loop {
+            match self.0.recv().await? {
+                Ok(line) => return Some(line),
+                Err(failure) => output.fail(&failure),
+            }
+        }
+    }
+}
+
+/// The next line to send. Never returns without an input, or after its end. Cancel safe.
+pub(crate) async fn next_text(lines: &mut Option<Lines>, output: Output) -> String {
+    while let Some(input) = lines {
+        match input.next(output).await {
+            Some(line) if line.trim().is_empty() => {}
+            Some(line) => return line,
+            None => *lines = None,
+        }
+    }
+    std::future::pending().await
+}
+
+/// Reports that a line is too long to send, so that the stream goes on. Other failures end it.
+pub(crate) fn skip_too_large<T>(
+    sent: Result<T, Failure>,
+    output: Output,
+) -> Result<Option<T>, Failure> {
+    match sent {
+        Err(failure) if failure.code == "text-too-large" => {
+            output.fail(&failure);
+            Ok(None)
+        }
+        sent => sent.map(Some),
+    }
+}
+
+/// One line without its line break; `None` at the end of the input.
+fn read_line(
+    input: &mut impl BufRead,
+    number: usize,
+) -> io::Result<Option<Result<String, Failure>>> {
+    let mut line = Vec::new();
+    if input
+        .by_ref()
+        .take(TEXT_BYTES_MAX + 1)
+        .read_until(b'\n', &mut line)?
+        == 0
+    {
+        return Ok(None);
+    }
+    if line.len() as u64 > TEXT_BYTES_MAX && !line.ends_with(b"\n") {
+        input.skip_until(b'\n')?;
+        return Ok(Some(Err(too_large())));
+    }
+    // The lines of UTF-16 would pass for UTF-8 with a NUL after each letter.
+    let text = String::from_utf8(line)
+        .ok()
+        .filter(|text| !text.contains('\0'));
+    let text = text.map(|text| without_bom(&text).trim_end_matches(['\n', '\r']).to_owned());
+    Ok(Some(text.ok_or_else(|| not_utf8(number))))
+}
+
+fn not_empty(text: String) -> Result<String, Failure> {
+    match text.trim().is_empty() {
+        true => Err(Error::new(ErrorCode::MessageEmpty).into()),
+        false => Ok(text),
+    }
+}
+
+fn too_large() -> Failure {
+    Failure::new("text-too-large", Exit::Input)
+        .with("source", "input")
+        .with("max", TEXT_BYTES_MAX)
+}
+
+fn not_utf8(line: usize) -> Failure {
+    Failure::new("text-not-utf8", Exit::Input).with("line", line)
+}
+
+fn unreadable(error: &io::Error) -> Failure {
+    Failure::new("input-unreadable", Exit::Input).with_system(error)
+}

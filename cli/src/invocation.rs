@@ -1,0 +1,166 @@
+//! One run of the program: its profile, its output, and its connection to the profile's holder.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use sealpost_client::profile::{self, APP_PROFILE};
+use sealpost_client::rpc::Connection;
+use sealpost_client::{Mode, Setup, view};
+use sealpost_protocol::name;
+use tokio::sync::OnceCell;
+use tokio::time::timeout;
+use zeroize::Zeroizing;
+
+use crate::arguments::{Command, Global};
+use crate::failure::{Exit, Failure};
+use crate::open_group::OpenGroup;
+use crate::output::Output;
+use crate::passphrase;
+
+/// The profile of the command line.
+const DEFAULT_PROFILE: &str = "cli";
+
+/// How often state that no event reports is read again.
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+pub(crate) struct Invocation {
+    pub(crate) output: Output,
+    pub(crate) profile: String,
+    data_dir: Option<PathBuf>,
+    mode: Mode,
+    api: OnceCell<Connection>,
+}
+
+impl Invocation {
+    pub(crate) fn new(global: Global, command: &Command, output: Output) -> Self {
+        let data_dir = global.data_dir.or_else(profile::default_data_dir);
+        let exists = |name| {
+            data_dir
+                .as_ref()
+                .is_some_and(|folder| profile::exists(&folder.join(name)))
+        };
+        let profile = global.profile.unwrap_or_else(|| {
+            let uses_app =
+                !command.needs_own_profile() && !exists(DEFAULT_PROFILE) && exists(APP_PROFILE);
+            if uses_app {
+                APP_PROFILE
+            } else {
+                DEFAULT_PROFILE
+            }
+            .to_owned()
+        });
+        Self {
+            output,
+            profile,
+            data_dir,
+            mode: command.mode(),
+            api: OnceCell::new(),
+        }
+    }
+
+    pub(crate) fn setup(&self) -> Result<Setup, Failure> {
+        let data_dir = self
+            .data_dir
+            .clone()
+            .ok_or_else(|| Failure::new("data-dir-unknown", Exit::Data))?;
+        profile::check_name(&self.profile)?;
+        Ok(Setup::new(data_dir, self.profile.clone(), self.mode))
+    }
+
+    /// The connection to the profile. It is made at the first call, so that a command checks its
+    /// arguments and reads its input before it holds anything.
+    pub(crate) async fn api(&self) -> Result<&Connection, Failure> {
+        match self.api.get() {
+            Some(api) => Ok(api),
+            None => self.connect(self.setup()?, None).await,
+        }
+    }
+
+    /// Connects with a setup of the caller's, and with a passphrase if that is known.
+    pub(crate) async fn connect(
+        &self,
+        setup: Setup,
+        known: Option<Zeroizing<String>>,
+    ) -> Result<&Connection, Failure> {
+        let known = known.map_or_else(
+            || passphrase::from_variable(passphrase::KEY_FILE.variable),
+            |known| Ok(Some(known)),
+        )?;
+        let ask = move || {
+            known
+                .clone()
+                .or_else(|| passphrase::KEY_FILE.prompt("current").ok())
+        };
+        Ok(self
+            .api
+            .get_or_try_init(|| Connection::open(setup, Box::new(ask)))
+            .await?)
+    }
+
+    /// The group that the user named, or the only one.
+    pub(crate) async fn group(&self, name: Option<&String>) -> Result<OpenGroup<'_>, Failure> {
+        let id = self
+            .api()
+            .await?
+            .find_group(view::FindGroup {
+                name: name.cloned(),
+            })
+            .await?;
+        self.group_with_id(id).await
+    }
+
+    pub(crate) async fn group_with_id(&self, id: String) -> Result<OpenGroup<'_>, Failure> {
+        Ok(OpenGroup {
+            api: self.api().await?,
+            output: self.output,
+            id,
+        })
+    }
+
+    /// The group that the user named, or all.
+    pub(crate) async fn groups(
+        &self,
+        name: Option<&String>,
+    ) -> Result<Vec<OpenGroup<'_>>, Failure> {
+        if name.is_some() {
+            return Ok(vec![self.group(name).await?]);
+        }
+        let (api, output) = (self.api().await?, self.output);
+        Ok(api
+            .list_groups()
+            .await?
+            .into_iter()
+            .map(|id| OpenGroup { api, output, id })
+            .collect())
+    }
+
+    pub(crate) async fn close(&self) {
+        if let Some(api) = self.api.get() {
+            api.close().await;
+        }
+    }
+}
+
+/// Waits for any event, and no longer than [`POLL_INTERVAL`].
+pub(crate) async fn pause(api: &Connection) {
+    let _ = timeout(POLL_INTERVAL, api.next_event()).await;
+}
+
+/// The item whose id is `wanted`, or else the only one with that name; without `wanted`, the only
+/// item. `describe` gives an item's id and name. The error is the number of candidates.
+pub(crate) fn pick<T>(
+    mut items: Vec<T>,
+    wanted: Option<&str>,
+    describe: fn(&T) -> (&str, &str),
+) -> Result<T, usize> {
+    if let Some(wanted) = wanted {
+        let name = name::clean(wanted);
+        match items.iter().any(|item| describe(item).0 == wanted) {
+            true => items.retain(|item| describe(item).0 == wanted),
+            false => items.retain(|item| name.as_deref() == Some(describe(item).1)),
+        }
+    }
+    <[T; 1]>::try_from(items)
+        .map(|[only]| only)
+        .map_err(|items| items.len())
+}

@@ -1,0 +1,232 @@
+//! Backups, restores and exports of a profile. The file formats are the engine's.
+//!
+//! Each job holds the lifecycle lock, because a group that closed meanwhile would be missing. A job
+//! is listed from the moment it is asked for, so that whatever closes the profile can cancel it.
+
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use rand_core::OsRng;
+use sealpost_engine::backup::{self, BackupError, Contents, Progress, portable_settings};
+use sealpost_engine::export::{Export, Scratch, write_text};
+use sealpost_engine::namespace::Namespace;
+use tokio::runtime::Handle;
+use tokio::time::timeout;
+use zeroize::Zeroizing;
+
+use crate::context::{Context, blocking, lock};
+use crate::error::{Error, ErrorCode};
+use crate::groups::Groups;
+use crate::passphrase;
+use crate::settings::Settings as _;
+use crate::view::{BackedUp, DataWork, DataWorkView, Exported, RestoredBackup};
+
+/// How often subscribers see a job's progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+
+pub(crate) struct Backups {
+    context: Arc<Context>,
+    groups: Arc<Groups>,
+    /// The jobs in the order in which they run.
+    jobs: Mutex<Vec<Arc<(DataWork, Progress)>>>,
+}
+
+/// A job, listed until this is dropped.
+struct Job<'a> {
+    backups: &'a Backups,
+    entry: Arc<(DataWork, Progress)>,
+}
+
+/// A readable copy of a group's database, which is deleted when this is dropped.
+pub(crate) struct OpenedExport {
+    pub(crate) export: Export,
+    _scratch: Scratch,
+}
+
+impl Backups {
+    pub(crate) fn new(context: Arc<Context>, groups: Arc<Groups>) -> Self {
+        Self {
+            context,
+            groups,
+            jobs: Mutex::default(),
+        }
+    }
+
+    /// Writes a backup of all groups that can be opened.
+    pub(crate) async fn write(&self, path: PathBuf, passphrase: &str) -> Result<BackedUp, Error> {
+        let passphrase = passphrase::prepare(passphrase)?;
+        let job = self.begin(DataWork::Backup);
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, _) = self.context.opened()?;
+        self.groups.load_all().await?;
+        let groups: Vec<_> = self
+            .groups
+            .engines()
+            .into_iter()
+            .map(|(_, engine)| engine)
+            .collect();
+        let left_out = profile.groups()?.len().saturating_sub(groups.len());
+        let contents = Contents {
+            groups,
+            left_out,
+            device_name: profile.device_name(),
+            settings: portable_settings(&profile),
+            now_ms: self.context.now_ms(),
+        };
+        let (file, runtime) = (path.display().to_string(), Handle::current());
+        let written = job.run(move |progress| {
+            backup::make(
+                &contents,
+                &path,
+                &passphrase,
+                progress,
+                &runtime,
+                &mut OsRng,
+            )
+        });
+        Ok(written
+            .await?
+            .map_or_else(BackedUp::default, |counts| BackedUp {
+                file: Some(file),
+                groups: counts.groups,
+                messages: counts.messages,
+                left_out: left_out as u64,
+            }))
+    }
+
+    /// Restores a backup beside the groups that are there.
+    pub(crate) async fn restore(
+        &self,
+        path: PathBuf,
+        passphrase: &str,
+    ) -> Result<RestoredBackup, Error> {
+        let job = self.begin(DataWork::Restore);
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let unlocked = self.context.opened_data()?;
+        let ((profile, keys), passphrase) =
+            (unlocked.clone(), Zeroizing::new(passphrase.to_owned()));
+        let restored = job.run(move |progress| {
+            let restore =
+                |form: &str| backup::restore(&profile, &*keys, &path, form, progress, &mut OsRng);
+            passphrase::try_forms(&passphrase, BackupError::WrongPassphrase, restore)
+        });
+        let Some(restored) = restored.await? else {
+            return Ok(RestoredBackup::default());
+        };
+        self.context.apply_preferences(unlocked.0.preferences());
+        for namespace in restored
+            .groups
+            .iter()
+            .filter(|_| self.context.is_resident())
+        {
+            // It is stored, and the view says why it doesn't open.
+            let _ = self.groups.load(&unlocked, namespace.clone()).await;
+        }
+        self.groups.update_stage();
+        Ok(RestoredBackup {
+            ids: restored
+                .groups
+                .iter()
+                .map(|id| id.as_str().to_owned())
+                .collect(),
+            made_at_ms: restored.made_at_ms,
+            is_done: true,
+            groups: restored.counts.groups,
+            messages: restored.counts.messages,
+        })
+    }
+
+    /// Writes what can be read of all groups as text, also of those that don't open.
+    pub(crate) async fn export_text(&self, path: PathBuf) -> Result<Exported, Error> {
+        let job = self.begin(DataWork::Export);
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, keys) = self.context.opened_data()?;
+        let (groups, now_ms) = (profile.groups()?, self.context.now_ms());
+        let file = path.display().to_string();
+        let written =
+            job.run(move |progress| write_text(&profile, &*keys, &groups, &path, progress, now_ms));
+        Ok(written
+            .await?
+            .map_or_else(Exported::default, |read| Exported {
+                file: Some(file),
+                groups: read.groups,
+                messages: read.messages,
+                damaged: read.damaged,
+            }))
+    }
+
+    /// Copies what can be read of one group, without changing its database.
+    pub(crate) async fn open_export(&self, group: &str) -> Result<OpenedExport, Error> {
+        let (profile, keys) = self.context.opened_data()?;
+        let namespace = Namespace::parse(group).map_err(|_| ErrorCode::GroupUnknown)?;
+        let now_ms = self.context.now_ms();
+        blocking(move || {
+            let scratch = Scratch::make(&mut OsRng).map_err(|error| {
+                Error::new(ErrorCode::FileUnwritable)
+                    .with_word("system", error.kind())
+                    .with_reason("scratch")
+            })?;
+            let export = Export::read(&profile, &*keys, &namespace, scratch.path(), now_ms)?;
+            Ok(OpenedExport {
+                export,
+                _scratch: scratch,
+            })
+        })
+        .await?
+    }
+
+    /// Cancels every job; nothing of them stays.
+    pub(crate) fn cancel(&self) {
+        lock(&self.jobs).iter().for_each(|job| job.1.cancel());
+    }
+
+    /// The job that runs.
+    pub(crate) fn view(&self) -> Option<DataWorkView> {
+        let job = Arc::clone(lock(&self.jobs).first()?);
+        let (done, total) = job.1.so_far();
+        Some(DataWorkView {
+            kind: job.0,
+            done,
+            total,
+        })
+    }
+
+    fn begin(&self, kind: DataWork) -> Job<'_> {
+        let entry = Arc::new((kind, Progress::default()));
+        lock(&self.jobs).push(Arc::clone(&entry));
+        self.context.changed();
+        Job {
+            backups: self,
+            entry,
+        }
+    }
+}
+
+impl Job<'_> {
+    /// Runs the work on a blocking thread. `None` if it was cancelled.
+    async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Progress) -> Result<T, BackupError> + Send + 'static,
+    ) -> Result<Option<T>, Error> {
+        let progress = self.entry.1.clone();
+        // A job that was cancelled while it waited doesn't even derive the key.
+        let mut work = std::pin::pin!(blocking(move || progress
+            .check()
+            .and_then(|()| work(&progress))));
+        loop {
+            match timeout(PROGRESS_INTERVAL, &mut work).await {
+                Err(_) => self.backups.context.changed(),
+                Ok(Ok(Err(BackupError::Cancelled))) => return Ok(None),
+                Ok(outcome) => return Ok(Some(outcome??)),
+            }
+        }
+    }
+}
+
+impl Drop for Job<'_> {
+    fn drop(&mut self) {
+        lock(&self.backups.jobs).retain(|job| !Arc::ptr_eq(job, &self.entry));
+        self.backups.context.changed();
+    }
+}

@@ -1,0 +1,102 @@
+//! Starting and joining a group, with the device's name and the embedded relay.
+
+use sealpost_engine::core::error::EngineError;
+use sealpost_protocol::name;
+
+use super::Client;
+use crate::error::{Error, ErrorCode};
+use crate::groups::read_address;
+use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::view::{CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartGroup};
+
+impl Client {
+    /// Starts a group under a default name and opens its first pairing window.
+    pub(crate) async fn start_group(&self, args: StartGroup) -> Result<OpenedGroup, Error> {
+        self.add_group(async {
+            let name = device_name(&args.device_name)?;
+            let (profile, _) = self.context.opened()?;
+            let relay = self.chosen_relay(&args.relay).await?;
+            self.set_device_name(&name).await?;
+            let group = self
+                .groups
+                .create(self.groups.unused_group_name(), relay)
+                .await?;
+            if matches!(args.relay, RelayChoice::ThisComputer) {
+                profile.list(GROUPS_ON_RELAY_HERE, &group)?;
+            }
+            self.groups.start_pairing(&group).await?;
+            Ok(group)
+        })
+        .await
+    }
+
+    pub(crate) async fn create_group(&self, args: CreateGroup) -> Result<OpenedGroup, Error> {
+        let relay = read_address(&args.address)?;
+        let name = name::clean(&args.name).ok_or(EngineError::GroupNameEmpty)?;
+        self.add_group(self.groups.create(name, relay)).await
+    }
+
+    pub(crate) async fn join_group(&self, args: JoinGroup) -> Result<OpenedGroup, Error> {
+        self.add_group(async {
+            let name = device_name(&args.device_name)?;
+            self.groups.load_all().await?;
+            let (relay, token) = self
+                .groups
+                .check_invitation(&args.invitation, args.relay_address.as_deref())?;
+            self.set_device_name(&name).await?;
+            self.groups.join(relay, token).await
+        })
+        .await
+    }
+
+    /// Fails if `join_group` would refuse the invitation. Stores nothing.
+    pub(crate) async fn check_invitation(&self, args: JoinGroup) -> Result<(), Error> {
+        self.groups.ensure_all_open().await?;
+        self.groups
+            .check_invitation(&args.invitation, args.relay_address.as_deref())
+            .map(drop)
+    }
+
+    /// Takes this device's part of a group to another relay. The other devices stay where they are.
+    pub(crate) async fn set_group_relay(&self, args: SetGroupRelay) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.groups.engine(&args.group)?;
+        let relay = self.chosen_relay(&args.relay).await?;
+        let is_embedded = matches!(args.relay, RelayChoice::ThisComputer);
+        self.groups.set_relay(&args.group, relay, is_embedded).await
+    }
+
+    /// Stores the device's name. A relay that is running is announced under it.
+    pub(crate) async fn set_device_name(&self, name: &str) -> Result<(), Error> {
+        let (name, (profile, _)) = (device_name(name)?, self.context.opened()?);
+        if profile.device_name().as_ref() != Some(&name) {
+            profile.set_device_name(&name)?;
+            self.relay.announce().await;
+        }
+        Ok(())
+    }
+
+    /// If the first group fails for the keychain, the window goes back to the screen that offers a
+    /// passphrase instead.
+    async fn add_group(
+        &self,
+        add: impl Future<Output = Result<String, Error>>,
+    ) -> Result<OpenedGroup, Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let added = add.await;
+        if added
+            .as_ref()
+            .is_err_and(|error| error.code == ErrorCode::KeychainUnusable)
+            && self.context.is_resident()
+            && self.groups.ids().is_empty()
+            && let Some(profile) = self.context.profile()
+        {
+            self.open_key_store(profile).await;
+        }
+        Ok(OpenedGroup { group: added? })
+    }
+}
+
+fn device_name(typed: &str) -> Result<String, Error> {
+    name::clean(typed).ok_or_else(|| ErrorCode::NameEmpty.into())
+}

@@ -1,0 +1,168 @@
+//! Unlocking and locking the profile, and moving its keys to another store.
+
+use std::fs;
+use std::sync::Arc;
+
+use sealpost_engine::keys::{KeyStore, PassphraseFileStore};
+use sealpost_engine::profile::{KeyStoreKind, Profile};
+
+use super::Client;
+use crate::context::{Stage, blocking};
+use crate::error::{Error, ErrorCode};
+use crate::keys::{self, may_choose_passphrase};
+use crate::passphrase;
+use crate::view::{AppView, ChangePassphrase, KeychainTrouble, Passphrase};
+
+impl Client {
+    /// Asks the keychain once more.
+    pub(crate) async fn try_keychain_again(&self) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let profile = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
+        self.open_key_store(profile).await;
+        Ok(())
+    }
+
+    /// Uses a key file under a passphrase, for a profile that has no keys yet.
+    pub(crate) async fn choose_passphrase(&self, args: Passphrase) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let profile = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
+        if !may_choose_passphrase(&profile) {
+            return Err(ErrorCode::Closed.into());
+        }
+        let chosen = Arc::clone(&profile);
+        let store =
+            blocking(move || keys::create_passphrase_file(&chosen, &args.passphrase)).await??;
+        self.open((profile, store)).await;
+        Ok(())
+    }
+
+    pub(crate) async fn unlock(&self, args: Passphrase) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let profile = self.waiting_profile(|stage| matches!(stage, Stage::Passphrase))?;
+        let locked = Arc::clone(&profile);
+        let store =
+            blocking(move || keys::open_passphrase_file(&locked, &args.passphrase)).await??;
+        self.open((profile, Arc::new(store))).await;
+        Ok(())
+    }
+
+    /// Closes the groups and forgets their keys. The embedded relay goes on: it can read nothing.
+    /// A key file without a passphrase can't be locked, because that would protect nothing.
+    pub(crate) async fn lock(&self) -> Result<(), Error> {
+        self.backups.cancel();
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let stage = match self.context.opened()?.0.key_store() {
+            Some(KeyStoreKind::KeyFile) => return Err(ErrorCode::NotAvailable.into()),
+            Some(KeyStoreKind::PassphraseFile) => Stage::Passphrase,
+            None | Some(KeyStoreKind::Keychain) => Stage::Keychain(KeychainTrouble::Locked),
+        };
+        self.shut(stage).await;
+        Ok(())
+    }
+
+    /// Protects the keys with another passphrase. Keys in the keychain move into a file.
+    pub(crate) async fn change_passphrase(
+        &self,
+        args: ChangePassphrase,
+        shown: AppView,
+    ) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, _) = self.context.opened()?;
+        let passphrase = passphrase::prepare(&args.passphrase)?;
+        let keychain = Arc::clone(&self.context.setup.keychain);
+        self.reopen_after(shown, move || match profile.key_store() {
+            Some(KeyStoreKind::PassphraseFile) => {
+                let store = keys::open_passphrase_file(&profile, &args.current)?;
+                store.change_passphrase(&passphrase)?;
+                Ok(Arc::new(store))
+            }
+            Some(KeyStoreKind::KeyFile) => Err(ErrorCode::NotAvailable.into()),
+            None | Some(KeyStoreKind::Keychain) => {
+                let path = profile.key_file_path();
+                // Left by an attempt that ended before the profile named it.
+                let _ = fs::remove_file(&path);
+                let store = PassphraseFileStore::create(&path, &passphrase)?;
+                keys::move_keys(&profile, &*keychain, &store, KeyStoreKind::PassphraseFile)?;
+                Ok(Arc::new(store))
+            }
+        })
+        .await
+    }
+
+    /// Moves the keys back into the keychain.
+    pub(crate) async fn remove_passphrase(
+        &self,
+        args: Passphrase,
+        shown: AppView,
+    ) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, _) = self.context.opened()?;
+        if profile.key_store() != Some(KeyStoreKind::PassphraseFile) {
+            return Err(ErrorCode::NotAvailable.into());
+        }
+        let keychain = Arc::clone(&self.context.setup.keychain);
+        self.reopen_after(shown, move || {
+            keychain.check()?;
+            let file = keys::open_passphrase_file(&profile, &args.passphrase)?;
+            keys::move_keys(&profile, &file, &*keychain, KeyStoreKind::Keychain)?;
+            // A file that stays still needs its passphrase.
+            let _ = fs::remove_file(profile.key_file_path());
+            Ok(keychain as Arc<dyn KeyStore>)
+        })
+        .await
+    }
+
+    /// Opens the profile's key store, or stops in the stage that says what it needs.
+    pub(super) async fn open_key_store(&self, profile: Arc<Profile>) {
+        let (asked, keychain) = (
+            Arc::clone(&profile),
+            Arc::clone(&self.context.setup.keychain),
+        );
+        if matches!(profile.key_store(), None | Some(KeyStoreKind::Keychain)) {
+            // Known before the user has typed anything, and before anything is written.
+            let checked = Arc::clone(&keychain);
+            return match blocking(move || checked.check()).await {
+                Ok(Ok(())) => self.open((profile, keychain)).await,
+                Ok(Err(error)) => self.context.set_stage(Stage::Keychain(error.into())),
+                Err(error) => self.context.set_stage(Stage::Failed(error)),
+            };
+        }
+        match blocking(move || keys::open(&asked, keychain, None))
+            .await
+            .flatten()
+        {
+            Ok(keys) => self.open((profile, keys)).await,
+            Err(error) if error.code == ErrorCode::PassphraseNeeded => {
+                self.context.set_stage(Stage::Passphrase)
+            }
+            Err(error) => self.context.set_stage(Stage::Failed(error)),
+        }
+    }
+
+    /// Closes the groups, which each hold the key store that they were opened with, and opens them
+    /// with the store that `work` returns, or with the old one if it fails. Subscribers see `shown`
+    /// meanwhile: without groups it would look like a first start.
+    async fn reopen_after(
+        &self,
+        shown: AppView,
+        work: impl FnOnce() -> Result<Arc<dyn KeyStore>, Error> + Send + 'static,
+    ) -> Result<(), Error> {
+        let (profile, before) = self.context.opened()?;
+        self.context.access().frozen_view = Some(shown);
+        self.close_stores().await;
+        let outcome = blocking(work).await.flatten();
+        self.open((profile, outcome.clone().unwrap_or(before)))
+            .await;
+        self.context.access().frozen_view = None;
+        self.context.changed();
+        outcome.map(drop)
+    }
+
+    fn waiting_profile(&self, waits: impl Fn(&Stage) -> bool) -> Result<Arc<Profile>, Error> {
+        let profile = self
+            .context
+            .profile()
+            .filter(|_| waits(&self.context.stage()));
+        profile.ok_or_else(|| ErrorCode::Closed.into())
+    }
+}

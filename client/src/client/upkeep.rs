@@ -1,0 +1,117 @@
+//! What the client does by itself: after every change, and on a timer.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use sealpost_engine::engine::Engine;
+use sealpost_protocol::control_message::DeviceInfo;
+use tokio::time::sleep;
+
+use super::Client;
+
+/// The shortest time between two refreshes.
+const REFRESH_INTERVAL: Duration = Duration::from_millis(50);
+
+const TICK: Duration = Duration::from_secs(1);
+
+/// Every how many ticks this computer's addresses are read.
+const TICKS_PER_ADDRESSES: u32 = 5;
+
+/// Every how many ticks a database that another program holds is tried again.
+const TICKS_PER_REOPENING: u32 = 3;
+
+/// A jump of the clock by more than this means that the computer slept.
+const SLEPT_MS: u64 = 30_000;
+
+/// Starts the tasks, which end with the client.
+pub(super) fn spawn(client: &Arc<Client>) {
+    let (this, mut changes) = (Arc::downgrade(client), client.context.watch());
+    tokio::spawn(async move {
+        while changes.changed().await.is_ok() {
+            let Some(client) = this.upgrade() else { return };
+            client.refresh().await;
+            drop(client);
+            sleep(REFRESH_INTERVAL).await;
+        }
+    });
+    let (this, mut discovery) = (
+        Arc::downgrade(&client.context),
+        client.context.setup.discovery.clone(),
+    );
+    tokio::spawn(async move {
+        loop {
+            discovery.changed().await;
+            let Some(context) = this.upgrade() else {
+                return;
+            };
+            context.changed();
+        }
+    });
+    tokio::spawn(tick(Arc::downgrade(client)));
+    // Apart from the other timer, because each attempt waits for the other program.
+    let this = Arc::downgrade(client);
+    tokio::spawn(async move {
+        loop {
+            sleep(TICK * TICKS_PER_REOPENING).await;
+            let Some(client) = this.upgrade() else { return };
+            client.reopen_groups().await;
+        }
+    });
+}
+
+async fn tick(this: Weak<Client>) {
+    let mut last_ms = None;
+    for tick in (0..TICKS_PER_ADDRESSES).cycle() {
+        let Some(client) = this.upgrade() else { return };
+        let now_ms = client.context.now_ms();
+        let slept = last_ms
+            .replace(now_ms)
+            .is_some_and(|last| now_ms.saturating_sub(last) > SLEPT_MS);
+        if slept {
+            // After a sleep the connections are dead and the timers late.
+            for (_, engine) in client.groups.engines() {
+                engine.wake();
+                engine.reconnect();
+            }
+        }
+        client.groups.close_expired_windows().await;
+        client.relay.refresh_stats();
+        if slept || tick == 0 {
+            client.refresh_addresses().await;
+            client.groups.poll();
+        }
+        drop(client);
+        sleep(TICK).await;
+    }
+}
+
+impl Client {
+    /// Does what follows from the changes since the last call.
+    pub(crate) async fn refresh(&self) {
+        let _refreshing = self.refreshing.lock().await;
+        self.codes.end_stale_invitation();
+        self.groups.dismiss_stale_issues().await;
+        self.groups.save_ends().await;
+        self.groups.delete_copies_of_joined_groups();
+        // Any other client doesn't know its phones and relay, and would report that it has none.
+        if self.context.is_resident() {
+            let hosted = self.relay.users(&self.groups);
+            let info = |group: &str, engine: &Engine| {
+                let relay = engine.relay().filter(|_| hosted.contains(group));
+                let phones = self.phones.names_in(group)?;
+                Some(DeviceInfo::new(
+                    relay.map(|relay| *relay.public_key()),
+                    phones.iter().map(String::as_str),
+                ))
+            };
+            self.groups.publish_device_info(info).await;
+            self.phones.wake_feed();
+        }
+    }
+
+    pub(crate) async fn reopen_groups(&self) {
+        self.groups.reopen_held().await;
+        // The relay may have moved while they were held.
+        self.follow_address().await;
+    }
+}

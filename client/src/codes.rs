@@ -1,0 +1,431 @@
+//! The codes that are read out and typed: for an invitation, and for a text.
+//!
+//! Owns the hand-overs that go on, and where they are valid. What is said to the other side, and
+//! how it ends, are the engine's ([`sealpost_engine::core::hand_over`]). Nothing of a code is kept:
+//! what was begun and is gone with the program is said at the next start.
+//!
+//! Invariants:
+//! - a code that stands for an invitation is gone with the window of that invitation, whoever
+//!   or whatever closes it;
+//! - what a person takes is theirs only while they wait for it: what has arrived behind their
+//!   back leads nowhere, and touches nothing that was begun meanwhile;
+//! - a text that is given and one that is taken have nothing to do with each other.
+
+mod invitation;
+mod text;
+mod view;
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::time::Duration;
+
+use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
+use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+use sealpost_engine::link::RelayUrl;
+use sealpost_engine::wormhole::{Courier, Standing};
+use sealpost_protocol::wormhole::WormholeCode;
+use tokio::sync::watch;
+use tokio::time::sleep;
+use zeroize::Zeroizing;
+
+use crate::context::{Context, lock};
+use crate::error::{Error, ErrorCode};
+use crate::groups::Groups;
+use crate::relay::{EmbeddedRelay, web_url};
+use crate::settings::Settings as _;
+use crate::view::LostCode;
+
+/// How long it is waited until the other side could be told.
+const TOLD_PATIENCE: Duration = Duration::from_secs(5);
+
+pub(crate) struct Codes {
+    context: Arc<Context>,
+    groups: Arc<Groups>,
+    relay: Arc<EmbeddedRelay>,
+    this: Weak<Self>,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    given: Option<HandedOver>,
+    taken: Option<HandedOver>,
+    text_given: Option<HandedOver>,
+    text_taken: Option<HandedOver>,
+    lost: Option<LostCode>,
+}
+
+/// Where a code is good.
+struct Place {
+    /// Where this device goes.
+    url: RelayUrl,
+    /// What the other device is told.
+    told: RelayUrl,
+    /// Whether it is the relay on this computer.
+    is_here: bool,
+}
+
+/// Something that is handed over. Gives it up when dropped.
+struct HandedOver {
+    window: Option<OfWindow>,
+    gives: bool,
+    courier: Courier,
+    standing: watch::Receiver<Standing>,
+    told: RelayUrl,
+    is_here: bool,
+    expires_at_ms: u64,
+    /// Why the app itself ended it.
+    failure: Option<Error>,
+    /// Whoever waits for it notices when it is dropped.
+    hold: watch::Sender<()>,
+}
+
+/// The pairing window whose invitation a code stands for.
+struct OfWindow {
+    group: String,
+    invitation: Zeroizing<String>,
+}
+
+/// What a person took, for as long as they wait for it.
+struct Taken {
+    parcel: Parcel,
+    waited_for: WaitedFor,
+}
+
+/// Tells a hand-over from any that has come in its place.
+#[derive(Clone)]
+struct WaitedFor {
+    standing: watch::Receiver<Standing>,
+    held: watch::Receiver<()>,
+}
+
+impl WaitedFor {
+    fn of(one: &HandedOver) -> Self {
+        Self {
+            standing: one.standing.clone(),
+            held: one.hold.subscribe(),
+        }
+    }
+}
+
+impl HandedOver {
+    /// Whether its end is still open.
+    fn goes_on(&self) -> bool {
+        self.failure.is_none() && self.standing.borrow().end().is_none()
+    }
+
+    /// Whether it is this one that somebody waits for.
+    fn is(&self, waited_for: &WaitedFor) -> bool {
+        self.standing.same_channel(&waited_for.standing)
+    }
+}
+
+/// Which of them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Which {
+    Given,
+    Taken,
+    TextGiven,
+    TextTaken,
+}
+
+impl Which {
+    const ALL: [Self; 4] = [Self::Given, Self::Taken, Self::TextGiven, Self::TextTaken];
+}
+
+impl State {
+    fn all(&self) -> impl Iterator<Item = &HandedOver> {
+        let all = [&self.given, &self.taken, &self.text_given, &self.text_taken];
+        all.into_iter().flatten()
+    }
+
+    fn place_of(&mut self, which: Which) -> &mut Option<HandedOver> {
+        match which {
+            Which::Given => &mut self.given,
+            Which::Taken => &mut self.taken,
+            Which::TextGiven => &mut self.text_given,
+            Which::TextTaken => &mut self.text_taken,
+        }
+    }
+
+    fn begun(&self) -> Option<LostCode> {
+        let goes_on = |one: &Option<HandedOver>| one.as_ref().is_some_and(HandedOver::goes_on);
+        let begun = [
+            (LostCode::Given, &self.given),
+            (LostCode::Taken, &self.taken),
+            (LostCode::Text, &self.text_given),
+            (LostCode::Text, &self.text_taken),
+        ];
+        let mut begun = begun.into_iter().filter(|(_, one)| goes_on(one));
+        begun.next().map(|(lost, _)| lost)
+    }
+}
+
+impl Codes {
+    pub(crate) fn new(
+        context: Arc<Context>,
+        groups: Arc<Groups>,
+        relay: Arc<EmbeddedRelay>,
+    ) -> Arc<Self> {
+        Arc::new_cyclic(|this| Self {
+            context,
+            groups,
+            relay,
+            this: this.clone(),
+            state: Mutex::default(),
+        })
+    }
+
+    /// Where a code is valid on the embedded relay. The caller holds the lifecycle lock.
+    fn code_place_here(&self) -> Result<Place, Error> {
+        let relay = self.relay.running().ok_or(ErrorCode::CodeDoorClosed)?;
+        let port = self.relay.open_code_port(&relay)?;
+        let own = match self.relay.listen_address(port).ip() {
+            ip if ip.is_loopback() => ip,
+            _ => IpAddr::V4(Ipv4Addr::LOCALHOST),
+        };
+        let address = self.relay.address().ok_or(ErrorCode::RelayAddressInvalid)?;
+        Ok(Place {
+            url: web_url(&own.to_string(), port)?,
+            told: web_url(address.host(), port)?,
+            is_here: true,
+        })
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    /// Begins to hand something over in the stead of what was before, and looks after it.
+    fn hand_over(
+        &self,
+        which: Which,
+        place: Place,
+        window: Option<OfWindow>,
+        until_ms: u64,
+        begin: impl FnOnce(RelayUrl, u64) -> Courier,
+    ) -> WaitedFor {
+        let Place { url, told, is_here } = place;
+        let courier = begin(url, until_ms.saturating_sub(self.context.now_ms()));
+        let standing = courier.watch();
+        let hold = watch::Sender::new(());
+        let one = HandedOver {
+            window,
+            gives: courier.standing().code.is_none(),
+            courier,
+            standing,
+            told,
+            is_here,
+            expires_at_ms: until_ms,
+            failure: None,
+            hold,
+        };
+        let waited_for = WaitedFor::of(&one);
+        let mut state = self.state();
+        state.lost = None;
+        *state.place_of(which) = Some(one);
+        drop(state);
+        self.note_begun();
+        tokio::spawn(follow(self.this.clone(), waited_for.standing.clone()));
+        self.context.changed();
+        waited_for
+    }
+
+    /// What a person gives.
+    fn give(
+        &self,
+        which: Which,
+        place: Place,
+        window: Option<OfWindow>,
+        until_ms: u64,
+        parcel: Parcel,
+    ) {
+        let clock = Arc::clone(&self.context.setup.clock);
+        self.hand_over(which, place, window, until_ms, |url, life_ms| {
+            Courier::give(parcel, url, Some(life_ms), clock)
+        });
+    }
+
+    /// What a person takes: waits until it is here, or why it isn't.
+    async fn take(
+        &self,
+        which: Which,
+        place: Place,
+        code: WormholeCode,
+        contents: Contents,
+    ) -> Result<Taken, Error> {
+        let clock = Arc::clone(&self.context.setup.clock);
+        let until_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
+        let mut waited_for = self.hand_over(which, place, None, until_ms, |url, life_ms| {
+            Courier::take(contents, code, url, Some(life_ms), clock)
+        });
+        let over =
+            |standing: &Standing| standing.stage == Stage::Arrived || standing.end().is_some();
+        let seen = match waited_for.standing.wait_for(over).await {
+            Ok(seen) => seen.clone(),
+            // Whoever looked after it has gone: the app is closing.
+            Err(_) => return Err(ErrorCode::CodeCancelled.into()),
+        };
+        match (seen.end(), seen.arrived) {
+            // It may have been given up in the same moment.
+            (None, Some(_)) if !self.is_held(which, &waited_for) => {
+                Err(ErrorCode::CodeCancelled.into())
+            }
+            (None, Some(parcel)) => Ok(Taken { parcel, waited_for }),
+            (Some(HandOverEnd::TimedOut), _) => {
+                Err(Error::new(ErrorCode::CodeExpired).with_word("kind", "typed"))
+            }
+            (end, _) => Err(Error::from(end.unwrap_or(HandOverEnd::Damaged))),
+        }
+    }
+
+    /// Tells the other side that what it gave is here, and waits until it could be told.
+    ///
+    /// # Errors
+    ///
+    /// `code-cancelled` if it was given up meanwhile, or before.
+    async fn tell_taken(&self, which: Which, waited_for: &WaitedFor) -> Result<(), Error> {
+        {
+            let mut state = self.state();
+            let one = state.place_of(which).as_ref();
+            let one = one.filter(|one| one.is(waited_for));
+            let one = one.ok_or(ErrorCode::CodeCancelled)?;
+            one.courier.keep();
+        }
+        let WaitedFor { standing, held } = &mut waited_for.clone();
+        let told = async { while standing.changed().await.is_ok() {} };
+        let given_up = async { while held.changed().await.is_ok() {} };
+        tokio::select! {
+            () = told => {}
+            () = given_up => {}
+            () = sleep(TOLD_PATIENCE) => {}
+        }
+        if self.is_held(which, waited_for) {
+            Ok(())
+        } else {
+            Err(ErrorCode::CodeCancelled.into())
+        }
+    }
+
+    /// Whether nobody has given it up, and nothing has come in its place.
+    fn is_held(&self, which: Which, waited_for: &WaitedFor) -> bool {
+        let mut state = self.state();
+        let one = state.place_of(which).as_ref();
+        one.is_some_and(|one| one.is(waited_for))
+    }
+
+    /// Takes one of them off the screen; what goes on is given up.
+    fn drop_code(&self, which: Which) {
+        self.drop_code_if(which, |_| true);
+    }
+
+    /// The same, if it is the one that is meant. Returns whether it was.
+    fn drop_code_if(&self, which: Which, is_meant: impl FnOnce(&HandedOver) -> bool) -> bool {
+        let dropped = self.state().place_of(which).take_if(|one| is_meant(one));
+        let is_news = dropped.is_some();
+        drop(dropped);
+        if is_news {
+            self.note_begun();
+            self.context.changed();
+        }
+        is_news
+    }
+
+    /// The relay on this computer stops: codes that are valid there are spent.
+    pub(crate) fn end_codes_here(&self) {
+        let mut is_news = false;
+        let mut state = self.state();
+        for which in Which::ALL {
+            let place = state.place_of(which);
+            if let Some(one) = place.as_mut().filter(|one| one.is_here && one.goes_on()) {
+                one.failure = Some(ErrorCode::CodeDoorClosed.into());
+                one.courier.cancel();
+                is_news = true;
+            }
+        }
+        drop(state);
+        if is_news {
+            self.note_begun();
+            self.context.changed();
+        }
+    }
+
+    /// Everything is closed: what goes on is gone, and that is said later.
+    pub(crate) fn lose_codes(&self) {
+        let mut state = self.state();
+        let lost = state.begun();
+        let codes = std::mem::replace(
+            &mut *state,
+            State {
+                lost,
+                ..State::default()
+            },
+        );
+        drop(state);
+        drop(codes);
+    }
+
+    /// What an earlier run had begun is said, once.
+    pub(crate) fn find_lost_code(&self) {
+        let Some(profile) = self.context.profile() else {
+            return;
+        };
+        if let Some(lost) = profile.code_begun() {
+            let _ = profile.set_code_begun(None);
+            self.state().lost = Some(lost);
+        }
+    }
+
+    /// Puts away what was said of a code that is gone.
+    pub(crate) fn dismiss_lost_code(&self) -> Result<(), Error> {
+        self.state().lost = None;
+        self.note_begun();
+        self.context.changed();
+        Ok(())
+    }
+
+    fn still_has(&self, standing: &watch::Receiver<Standing>) -> bool {
+        let state = self.state();
+        let mut all = state.all();
+        all.any(|one| one.standing.same_channel(standing))
+    }
+
+    /// Keeps whether something is going on, for a program that is ended in the middle.
+    fn note_begun(&self) {
+        let begun = self.state().begun();
+        let Some(profile) = self.context.profile() else {
+            return;
+        };
+        if profile.code_begun() != begun {
+            // What can't be kept is only not said later.
+            let _ = profile.set_code_begun(begun);
+        }
+    }
+}
+
+/// Tells the window whenever a hand-over moves.
+async fn follow(codes: Weak<Codes>, mut standing: watch::Receiver<Standing>) {
+    loop {
+        let changed = standing.changed().await;
+        let Some(codes) = codes.upgrade() else { return };
+        codes.context.changed();
+        let is_over = changed.is_err() || standing.borrow_and_update().end().is_some();
+        if is_over {
+            // What was lost with everything else stays noted.
+            if codes.still_has(&standing) {
+                codes.note_begun();
+            }
+            return;
+        }
+    }
+}
+
+/// Reads name or address of a relay.
+fn read_place(typed: &str) -> Result<Place, Error> {
+    let url = RelayUrl::read_typed(typed)?;
+    Ok(Place {
+        told: url.clone(),
+        url,
+        is_here: false,
+    })
+}

@@ -1,0 +1,185 @@
+//! A code that stands for the invitation of a group, on both sides.
+
+use sealpost_engine::core::hand_over::{Contents, Parcel};
+use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+use sealpost_engine::discovery::FoundRelay;
+use sealpost_engine::link::RelayUrl;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::invitation::Invitation;
+use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_protocol::wormhole::code::{self, CodeError};
+use zeroize::Zeroizing;
+
+use super::{Codes, OfWindow, Place, Taken, Which, read_place};
+use crate::error::{Error, ErrorCode};
+use crate::view::{CodeReading, ReadCode, StartCode, TakeCode, TakenInvitation};
+
+/// How many words are offered to go on with.
+const WORDS_OFFERED: usize = 4;
+
+/// From how many letters on words are offered.
+const LETTERS_MIN: usize = 2;
+
+impl Codes {
+    /// Makes a code for the open pairing window of a group.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `pairing-closed`, `relay-needed`, `code-relay-invalid`,
+    /// `code-door-closed`, and what keeps the relay's door from opening.
+    pub(crate) async fn start_code(&self, args: StartCode) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let engine = self.groups.engine(&args.group)?;
+        let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
+        let relay = engine.relay().ok_or(ErrorCode::RelayNeeded)?;
+        let link = Zeroizing::new(self.groups.invitation(&args.group)?);
+        let is_here = self.relay.public_key() == Some(*relay.public_key());
+        let place = match &args.relay {
+            Some(typed) => read_place(typed)?,
+            None if is_here => self.code_place_here()?,
+            None => {
+                let announced = announced_web(&relay, &self.context.setup.discovery.found());
+                let url = match announced {
+                    Some(url) => url,
+                    None => {
+                        RelayUrl::of_relay(&relay).map_err(|_| ErrorCode::RelayAddressInvalid)?
+                    }
+                };
+                Place {
+                    told: url.clone(),
+                    url,
+                    is_here: false,
+                }
+            }
+        };
+        let longest_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
+        let until_ms = window.closes_at_ms().min(longest_ms);
+        let parcel = Parcel::Invitation(link.clone());
+        let of = OfWindow {
+            group: args.group,
+            invitation: link,
+        };
+        self.give(Which::Given, place, Some(of), until_ms, parcel);
+        // It may have closed meanwhile, and said so before there was a code to end.
+        if self.end_stale_invitation() {
+            return Err(ErrorCode::PairingClosed.into());
+        }
+        Ok(())
+    }
+
+    /// Ends the code for an invitation that its group no longer shows. Returns whether it did.
+    pub(crate) fn end_stale_invitation(&self) -> bool {
+        self.drop_code_if(Which::Given, |given| {
+            let window = given.window.as_ref();
+            window
+                .is_some_and(|of| self.groups.invitation(&of.group).as_ref() != Ok(&of.invitation))
+        })
+    }
+
+    /// Exchanges a code for the invitation that it stands for. Answers once that is here, and
+    /// the other device knows.
+    ///
+    /// # Errors
+    ///
+    /// `code-invalid`, `code-relay-invalid`, and each way in which it can come to nothing;
+    /// `code-cancelled` also where it was given up with the invitation here.
+    pub(crate) async fn take_code(&self, args: TakeCode) -> Result<TakenInvitation, Error> {
+        let typed = WormholeCode::read_typed(&args.code)?;
+        let place = read_place(&args.relay)?;
+        let host = place.url.host().to_owned();
+        let taken = self.take(Which::Taken, place, typed.code, Contents::Invitation);
+        let Taken { parcel, waited_for } = taken.await?;
+        self.tell_taken(Which::Taken, &waited_for).await?;
+        if !self.drop_code_if(Which::Taken, |taken| taken.is(&waited_for)) {
+            return Err(ErrorCode::CodeCancelled.into());
+        }
+        let invitation = parcel.text().to_owned();
+        let relay = Invitation::parse(&invitation)
+            .ok()
+            .and_then(|read| read.relay);
+        Ok(TakenInvitation {
+            invitation,
+            is_same_relay: relay.is_some_and(|relay| relay.host().eq_ignore_ascii_case(&host)),
+        })
+    }
+
+    /// Gives up the code that was typed.
+    pub(crate) fn cancel_taking(&self) -> Result<(), Error> {
+        self.drop_code(Which::Taken);
+        Ok(())
+    }
+
+    /// Reads what was typed so far as a code. Nothing is connected.
+    ///
+    /// # Errors
+    ///
+    /// None; what is wrong stands in the answer.
+    pub(crate) fn read_code(&self, args: &ReadCode) -> Result<CodeReading, Error> {
+        if !code::is_typed(&args.text) {
+            return Ok(CodeReading {
+                is_code: false,
+                code: None,
+                corrected: false,
+                failure: None,
+                place: 0,
+                words: Vec::new(),
+            });
+        }
+        Ok(reading(&args.text, args.any))
+    }
+}
+
+/// Where a relay says on this network that its web door is.
+fn announced_web(relay: &RelayAddress, found: &[FoundRelay]) -> Option<RelayUrl> {
+    let same = |one: &&FoundRelay| one.relay.public_key() == relay.public_key();
+    found.iter().find(same)?.web.clone()
+}
+
+fn reading(text: &str, any: bool) -> CodeReading {
+    let (place, words) = offered(text);
+    let read = if any {
+        WormholeCode::read_any(text)
+    } else {
+        WormholeCode::read_typed(text)
+    };
+    let (code, corrected, failure) = match read {
+        Ok(typed) => (Some(typed.code), !typed.corrected.is_empty(), None),
+        Err(error) => (None, false, Some(error)),
+    };
+    let near = match &failure {
+        Some(CodeError::Word { place, near }) => Some((*place, near.clone())),
+        _ => None,
+    };
+    // A word that can't be one is more urgent than the one being typed.
+    let (place, words) = match near {
+        Some((wrong, near)) if !near.is_empty() && (wrong != place || words.is_empty()) => {
+            (wrong, near)
+        }
+        _ => (place, words),
+    };
+    CodeReading {
+        is_code: true,
+        code: code.map(|code| code.to_text().to_string()),
+        corrected,
+        failure: failure.map(Error::from),
+        place,
+        words: words.into_iter().map(str::to_owned).collect(),
+    }
+}
+
+/// The place of the word that is being typed, and what it may become; nothing behind a word
+/// that is complete.
+fn offered(text: &str) -> (usize, Vec<&'static str>) {
+    let parts: Vec<&str> = code::parts(text).collect();
+    let place = parts.len().saturating_sub(2);
+    let begun = parts.last().copied().unwrap_or_default();
+    let is_typing = parts.len() > 1 && text.ends_with(char::is_alphabetic);
+    if !is_typing || begun.chars().count() < LETTERS_MIN {
+        return (place, Vec::new());
+    }
+    let mut words = code::completions(begun, WORDS_OFFERED);
+    if words == [begun.to_lowercase()] {
+        words.clear();
+    }
+    (place, words)
+}

@@ -1,0 +1,76 @@
+//! A text that is handed over by a code, to or from every Magic Wormhole client.
+//!
+//! Stores nothing. A text that was received is shown, and only then is the other side told.
+
+use sealpost_engine::core::hand_over::{Contents, Parcel};
+use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+use sealpost_protocol::wormhole::WormholeCode;
+use zeroize::Zeroizing;
+
+use super::{Codes, Taken, WaitedFor, Which, read_place};
+use crate::error::{Error, ErrorCode};
+use crate::view::{ReceivedText, SendText, TakeCode};
+
+impl Codes {
+    /// Makes a code for a text.
+    ///
+    /// # Errors
+    ///
+    /// `message-empty`, `code-relay-invalid`, `code-door-closed`, and what keeps the relay's
+    /// door from opening.
+    pub(crate) async fn send_text(&self, args: SendText) -> Result<(), Error> {
+        if args.text.is_empty() {
+            return Err(ErrorCode::MessageEmpty.into());
+        }
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let place = match &args.relay {
+            Some(typed) => read_place(typed)?,
+            None => self.code_place_here()?,
+        };
+        let parcel = Parcel::Text(Zeroizing::new(args.text.clone()));
+        let until_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
+        self.give(Which::TextGiven, place, None, until_ms, parcel);
+        Ok(())
+    }
+
+    /// Takes the text that a code stands for. The other side is told once it is shown:
+    /// [`Self::text_shown`].
+    ///
+    /// # Errors
+    ///
+    /// `code-invalid`, `code-relay-invalid`, and each way in which it can come to nothing.
+    pub(crate) async fn receive_text(&self, args: TakeCode) -> Result<ReceivedText, Error> {
+        let read = WormholeCode::read_any(&args.code);
+        let code = read?.code;
+        let place = read_place(&args.relay)?;
+        let taken = self.take(Which::TextTaken, place, code, Contents::Text);
+        let Taken { parcel, .. } = taken.await?;
+        let text = parcel.text().to_owned();
+        Ok(ReceivedText { text })
+    }
+
+    /// The text is on the screen: the other side is told.
+    ///
+    /// # Errors
+    ///
+    /// None; a text that was put away meanwhile is told or not, as far as it had come.
+    pub(crate) async fn text_shown(&self) -> Result<(), Error> {
+        let taken = self.state().text_taken.as_ref().map(WaitedFor::of);
+        if let Some(taken) = taken {
+            let _ = self.tell_taken(Which::TextTaken, &taken).await;
+        }
+        Ok(())
+    }
+
+    /// Takes the text that is given back, or what is said of its end off the screen.
+    pub(crate) fn cancel_text(&self) -> Result<(), Error> {
+        self.drop_code(Which::TextGiven);
+        Ok(())
+    }
+
+    /// Gives up the text that is taken, or forgets the one that was.
+    pub(crate) fn cancel_receiving(&self) -> Result<(), Error> {
+        self.drop_code(Which::TextTaken);
+        Ok(())
+    }
+}

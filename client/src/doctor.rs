@@ -1,0 +1,229 @@
+//! The relay test in named steps. The steps and the diagnosis are the engine's.
+
+use std::sync::Arc;
+
+use sealpost_engine::core::diagnosis::ClockWitnesses;
+use sealpost_engine::core::status::Status;
+use sealpost_engine::link::RelayUrl;
+use sealpost_engine::relay_test::{
+    Cause, MendedAt, RelayExam, RelayStep, RelayStepReport, RelayStepState, System,
+};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::invitation::{Invitation, extract_link};
+
+use crate::client::Client;
+use crate::error::{Error, ErrorCode, connection_error};
+use crate::groups::read_address;
+use crate::view::{
+    RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
+    RelayTestView,
+};
+
+/// How many of the newest messages are compared with this computer's clock.
+const CLOCK_MESSAGES: usize = 200;
+
+/// Whether a relay answers with the key in its address. Shows it no key of this device.
+pub async fn probe(relay: &RelayAddress) -> Option<Error> {
+    connection_error(sealpost_engine::probe_relay(relay).await)
+}
+
+/// A relay test that is ready to run.
+pub struct RelayTest(RelayExam);
+
+impl RelayTest {
+    /// The test of a relay by its address, or by an invitation that names it. Needs no profile.
+    ///
+    /// # Errors
+    ///
+    /// `relay-address-invalid`, `code-relay-invalid`.
+    pub fn of_address(text: &str, web: Option<&str>) -> Result<Self, Error> {
+        let web = web.map(RelayUrl::read_typed).transpose()?;
+        let invited = Invitation::parse(extract_link(text))
+            .ok()
+            .and_then(|found| found.relay);
+        let relay = invited.map_or_else(|| read_address(text), Ok)?;
+        Ok(Self(RelayExam {
+            web,
+            ..RelayExam::of(relay)
+        }))
+    }
+
+    /// The test of a group's relay, over which a member also delivers to itself.
+    pub(crate) async fn of_group(
+        client: &Client,
+        group: &str,
+        web: Option<&str>,
+    ) -> Result<Self, Error> {
+        let web = web.map(RelayUrl::read_typed).transpose()?;
+        let engine = client.groups.engine(group)?;
+        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
+        let is_member = engine.status() == Status::Member;
+        if is_member {
+            client.groups.receive(Some(group)).await?;
+        }
+        let mut witnesses = ClockWitnesses::default();
+        for message in engine
+            .messages_before(None, CLOCK_MESSAGES)
+            .await?
+            .iter()
+            .filter(|message| !message.own)
+        {
+            witnesses.handle(&message.author, message.sent_at_ms, message.stored_at_ms);
+        }
+        Ok(Self(RelayExam {
+            relay: relay.current().clone(),
+            web,
+            messages_off_ms: witnesses.off_ms(client.context.now_ms()),
+            clock: Arc::clone(&client.context.setup.clock),
+            own: is_member.then_some(engine),
+        }))
+    }
+
+    /// Runs the test and reports all steps after each change.
+    pub async fn run(self, run: u32, mut report: impl FnMut(&RelayTestView) + Send) {
+        let mut view = beginning(run);
+        // The result is in the steps.
+        let _ = sealpost_engine::test_relay(&self.0, |step| {
+            take(&mut view, step, &self.0);
+            report(&view);
+        })
+        .await;
+        finish(&mut view);
+        report(&view);
+    }
+}
+
+fn beginning(run: u32) -> RelayTestView {
+    RelayTestView {
+        run,
+        steps: RelayStep::ALL.map(name_of).map(waiting).to_vec(),
+        done: false,
+    }
+}
+
+const fn name_of(step: RelayStep) -> RelayTestStepName {
+    match step {
+        RelayStep::Clock => RelayTestStepName::Clock,
+        RelayStep::LookUp => RelayTestStepName::LookUp,
+        RelayStep::Connect => RelayTestStepName::Connect,
+        RelayStep::Protocol => RelayTestStepName::Protocol,
+        RelayStep::Key => RelayTestStepName::Key,
+        RelayStep::PushPort => RelayTestStepName::PushPort,
+        RelayStep::Push => RelayTestStepName::Push,
+        RelayStep::Receive => RelayTestStepName::Receive,
+        RelayStep::Own => RelayTestStepName::Own,
+        RelayStep::Web => RelayTestStepName::Web,
+    }
+}
+
+fn waiting(name: RelayTestStepName) -> RelayTestStep {
+    RelayTestStep {
+        name,
+        state: RelayTestState::Waiting,
+        ms: None,
+        code: None,
+        cause: None,
+    }
+}
+
+fn cause_view(cause: Cause, exam: &RelayExam) -> RelayTestCause {
+    let commands = exam.mends(cause, System::here()).into_iter();
+    let commands = commands.map(|remedy| RelayTestCommand {
+        system: remedy.system.code().to_owned(),
+        command: remedy.command,
+    });
+    let all_commands: Vec<_> = commands.collect();
+    let mut error = Error::new(ErrorCode::RelayTestFailed).with_reason(cause.code());
+    let (mut ahead_ms, mut clock_of, mut other_program) = (None, None, None);
+    match cause {
+        Cause::ClockOff { ahead_ms: ms, of } => {
+            (ahead_ms, clock_of) = (Some(ms), Some(of.code().to_owned()))
+        }
+        Cause::OtherProgram { program, .. } => other_program = Some(program.code().to_owned()),
+        Cause::Version { min, max } => {
+            error = error.with_number("min", min).with_number("max", max)
+        }
+        _ => {}
+    }
+    let minutes =
+        |ms: i64| i32::try_from(ms / 60_000).unwrap_or(if ms < 0 { i32::MIN } else { i32::MAX });
+    RelayTestCause {
+        code: cause.code().to_owned(),
+        door: cause.door().map(|door| door.code().to_owned()),
+        program: other_program,
+        clock_ahead_minutes: ahead_ms.map(minutes),
+        clock_of,
+        at_relay: cause.mended_at() == MendedAt::Relay,
+        commands: all_commands
+            .iter()
+            .filter(|one| one.system == System::here().code())
+            .cloned()
+            .collect(),
+        all_commands,
+        clock_ahead_ms: ahead_ms,
+        error: Some(error),
+    }
+}
+
+/// Takes over what the engine says of a step.
+fn take(view: &mut RelayTestView, report: RelayStepReport, exam: &RelayExam) {
+    let name = name_of(report.step);
+    let Some(step) = view.steps.iter_mut().find(|step| step.name == name) else {
+        return;
+    };
+    let (state, took, code) = match report.state {
+        RelayStepState::Running => (RelayTestState::Running, None, None),
+        RelayStepState::Passed { took } => (RelayTestState::Ok, Some(took), None),
+        RelayStepState::Failed {
+            took,
+            failure,
+            cause,
+        } => {
+            step.cause = Some(cause_view(cause, exam));
+            (RelayTestState::Failed, Some(took), Some(failure.code()))
+        }
+        RelayStepState::Skipped => (RelayTestState::Skipped, None, None),
+    };
+    step.state = state;
+    step.ms = took.map(|took| u32::try_from(took.as_millis()).unwrap_or(u32::MAX));
+    step.code = code.map(str::to_owned);
+}
+
+/// What was not reached will not be reached any more.
+fn finish(view: &mut RelayTestView) {
+    view.done = true;
+    for step in &mut view.steps {
+        if matches!(
+            step.state,
+            RelayTestState::Waiting | RelayTestState::Running
+        ) {
+            step.state = RelayTestState::Skipped;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_engine::relay_test::Door;
+    use sealpost_protocol::key::NoiseSecret;
+
+    use super::*;
+
+    #[test]
+    fn remedies_name_the_blocked_ports_for_every_system() {
+        let key = NoiseSecret::from_bytes([7; 32]).public();
+        let relay = RelayAddress::new(key, "192.168.1.7", 7700, 7701).unwrap();
+        let RelayTest(exam) =
+            RelayTest::of_address(&relay.to_text(), Some("192.168.1.7:9000")).unwrap();
+        for (door, command) in [
+            (Door::Push, "sudo ufw allow 7700,7701/tcp"),
+            (Door::Web, "sudo ufw allow 9000/tcp"),
+        ] {
+            let commands = cause_view(Cause::Firewall(door), &exam).all_commands;
+            assert!(commands.iter().any(|one| one.command.contains(command)));
+            for system in ["linux", "windows", "macos"] {
+                assert!(commands.iter().any(|one| one.system == system));
+            }
+        }
+    }
+}

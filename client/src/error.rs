@@ -1,0 +1,321 @@
+//! The one error type of all front ends: a code and arguments, never sentences.
+//!
+//! Each code has three sentences (what happened, why, what to do) in `locales/*.ftl` under
+//! `error-<code>`. An error never carries a key, a name, an address, a path or a text.
+
+mod groups;
+mod links;
+mod profile;
+
+use std::collections::BTreeMap;
+use std::{fmt, io};
+
+use sealpost_engine::core::status::{ConnectFailure, Connection};
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+/// Why a command failed, or what keeps something from working.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[ts(rename = "AppError")]
+pub struct Error {
+    /// What happened.
+    pub code: ErrorCode,
+    /// The numbers and fixed words that the sentences need.
+    #[ts(type = "Record<string, string | number>")]
+    pub args: BTreeMap<String, ErrorArgument>,
+    /// The exact cause, where a code has several.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[ts(skip)]
+    pub reason: String,
+}
+
+/// A number or a fixed word in an error's sentences.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum ErrorArgument {
+    /// A number.
+    Number(u64),
+    /// A word of a fixed list; never anything a person or a peer wrote.
+    Word(String),
+}
+
+/// Everything that can go wrong in a way of its own for the person.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, TS)]
+#[serde(rename_all = "kebab-case")]
+#[ts(rename = "AppErrorCode")]
+pub enum ErrorCode {
+    /// This device is in a group or on its way into one already.
+    AlreadyInGroup,
+    /// The local API can't be served, or the connection to it is unusable.
+    ApiUnavailable,
+    /// The backup isn't what was written; `kind` says how.
+    BackupDamaged,
+    /// The file is no backup.
+    BackupForeign,
+    /// There is no room for the backup, or for what is in it.
+    BackupNoRoom,
+    /// The backup is written, but its folder can't be synced.
+    BackupNotSynced,
+    /// A file that is no backup is in the place of the backup.
+    BackupOccupied,
+    /// The passphrase doesn't open the backup.
+    BackupPassphraseWrong,
+    /// The backup has format `found` and this version knows `known`.
+    BackupTooNew,
+    /// There are more groups than the `max` that a backup holds.
+    BackupTooManyGroups,
+    /// A file is in the place of a backup in which groups would be missing.
+    BackupWouldReplace,
+    /// The clipboard holds neither text nor an image.
+    ClipboardEmpty,
+    /// The text could not be put on the clipboard.
+    ClipboardUnavailable,
+    /// The app is closing.
+    Closed,
+    /// The window refused a paste or a drop; `kind` says of what.
+    InputRefused,
+    /// The code was given up here.
+    CodeCancelled,
+    /// More than two used the code.
+    CodeCrowded,
+    /// The relay on this computer is off, or its web port has changed.
+    CodeDoorClosed,
+    /// Nobody came with the code in time.
+    CodeExpired,
+    /// What was typed is no code; `part` says where.
+    CodeInvalid,
+    /// The code stands for something else than a text.
+    CodeNotAText,
+    /// The other device can't use what it was given.
+    CodeRefusedThere,
+    /// What was typed names no relay; `part` says where.
+    CodeRelayInvalid,
+    /// The relay takes no codes; `kind` says why.
+    CodeRelayRefuses,
+    /// The relay isn't reached; `kind` says why.
+    CodeRelayUnreached,
+    /// Somebody came with the code and fell silent.
+    CodeSilent,
+    /// The text is longer than the relay takes.
+    CodeTextTooLarge,
+    /// What the code stands for can't be used here.
+    CodeUnusable,
+    /// The two codes were not the same.
+    CodeWrong,
+    /// The file can't be read; `kind` says why.
+    FileUnreadable,
+    /// The file can't be written; `kind` says why.
+    FileUnwritable,
+    /// More than one group could be meant.
+    GroupAmbiguous,
+    /// This group is full; `max` members.
+    GroupFull,
+    /// A group's name is empty or longer than `max` bytes.
+    GroupNameInvalid,
+    /// This device is still in the group; `status` says how.
+    GroupNotOver,
+    /// There is no such group in this profile.
+    GroupUnknown,
+    /// This group has removed `max` devices and lets nobody in any more.
+    GroupWornOut,
+    /// The picture holds no pairing code.
+    ImageHoldsNoCode,
+    /// The file is not a picture that can be read.
+    ImageUnreadable,
+    /// A fault of the program itself.
+    Internal,
+    /// The request is not one that the API understands.
+    InvalidRequest,
+    /// The invitation can't be read; `part` says where.
+    InvitationInvalid,
+    /// The invitation is one of this device's own.
+    InvitationIsOwn,
+    /// The key file can't be read or written; `kind` says why.
+    KeyFileUnusable,
+    /// The keychain can't be used; `kind` says how.
+    KeychainUnusable,
+    /// One of the keys of the device that asks belongs to a member.
+    KeysMismatch,
+    /// The keys are of a newer version of this app: format `found`, and it knows `known`.
+    KeysTooNew,
+    /// A link has ended, or can't deliver at the moment.
+    LinkProblem,
+    /// Only addresses that begin with http or https are opened.
+    LinkRefused,
+    /// The program that holds the profile is locked.
+    Locked,
+    /// News of the group that the change needs is still on its way.
+    ManifestAwaited,
+    /// The group has no such member.
+    MemberUnknown,
+    /// There is nothing in the message.
+    MessageEmpty,
+    /// The message has `size` bytes and `max` are allowed.
+    MessageTooLarge,
+    /// There is no such message in the group any more.
+    MessageUnknown,
+    /// The device's name is empty.
+    NameEmpty,
+    /// This version can't do that yet.
+    NotAvailable,
+    /// There is too little memory to derive a key from a passphrase.
+    NoMemory,
+    /// The group doesn't list this device at the moment.
+    NotListed,
+    /// Not possible in the group's `status`.
+    NotMember,
+    /// The pairing window is closed.
+    PairingClosed,
+    /// The caller has to give the profile's passphrase first.
+    PassphraseNeeded,
+    /// A passphrase needs `min` characters.
+    PassphraseTooShort,
+    /// The passphrase doesn't open the key file.
+    PassphraseWrong,
+    /// Another program uses `port`, at which phones find this computer.
+    PhonePortInUse,
+    /// The pairing with a phone is over.
+    PhonePairingOver,
+    /// There is no such phone.
+    PhoneUnknown,
+    /// What is known of the phones can't be opened again; `kind` says why.
+    PhonesLost,
+    /// This computer is in no network in which a phone could reach it.
+    PhonesNeedNetwork,
+    /// The relay on this computer doesn't run, and phones come in through it.
+    PhonesNeedRelay,
+    /// There are as many phones as there can be: `max`.
+    PhonesTooMany,
+    /// The links to the phones can't be read or written; `kind` says why.
+    PhonesUnusable,
+    /// The profile's own file can't be understood.
+    ProfileDamaged,
+    /// Another program has this profile open.
+    ProfileInUse,
+    /// No profile of this name was created.
+    ProfileMissing,
+    /// Not a name for a profile.
+    ProfileNameInvalid,
+    /// The data directory can't be written; `kind` says why.
+    ProfileNotWritable,
+    /// The profile has format `found` and this version knows `known`.
+    ProfileTooNew,
+    /// The relay's address can't be read; `part` says where.
+    RelayAddressInvalid,
+    /// The relay's folder can't be written.
+    RelayDataNotWritable,
+    /// The pairing token names no relay and none was given.
+    RelayNeeded,
+    /// The two ports have to be different numbers from 1 to 65,535.
+    RelayPortsInvalid,
+    /// This user may not open `port`.
+    RelayPortForbidden,
+    /// Another program uses `port`.
+    RelayPortInUse,
+    /// The relay's own data can't be opened.
+    RelayStoreUnusable,
+    /// A step of the relay test failed.
+    RelayTestFailed,
+    /// A group's relay can't be reached.
+    RelayUnreachable,
+    /// The group has removed the device that asks before.
+    RemovedBefore,
+    /// The device that asked is no longer waiting.
+    RequestUnknown,
+    /// The entry that starts the app at login can't be written; `kind` says why.
+    StartAtLoginUnavailable,
+    /// The group's data can't be read or written; `kind` says why.
+    Storage,
+    /// The group's data is of a newer version of this app.
+    StoreTooNew,
+    /// The members of the group can't change any more.
+    VersionsExhausted,
+    /// A lasting wormhole has ended, or can't be used at the moment.
+    WormholeProblem,
+}
+
+impl Error {
+    /// An error whose sentences need nothing.
+    pub fn new(code: ErrorCode) -> Self {
+        Self {
+            code,
+            args: BTreeMap::new(),
+            reason: String::new(),
+        }
+    }
+
+    /// Adds a number.
+    #[must_use]
+    pub fn with_number(mut self, name: &str, number: impl TryInto<u64>) -> Self {
+        let number = ErrorArgument::Number(number.try_into().unwrap_or(u64::MAX));
+        self.args.insert(name.to_owned(), number);
+        self
+    }
+
+    /// Adds a word of a fixed list.
+    #[must_use]
+    pub fn with_word(mut self, name: &str, word: impl fmt::Display) -> Self {
+        self.args
+            .insert(name.to_owned(), ErrorArgument::Word(word.to_string()));
+        self
+    }
+
+    /// Sets the reason.
+    #[must_use]
+    pub fn with_reason(mut self, reason: &str) -> Self {
+        reason.clone_into(&mut self.reason);
+        self
+    }
+
+    /// Puts the name of a library error's variant in front of the reason: `Token(Check)` becomes
+    /// `token.check` in two calls. The names are stable because the libraries' enums are.
+    #[must_use]
+    pub(crate) fn caused_by(mut self, cause: impl fmt::Debug) -> Self {
+        let mut name = format!("{cause:?}");
+        name.truncate(name.find(['(', ' ']).unwrap_or(name.len()));
+        if let Some(first) = name.get_mut(..1) {
+            first.make_ascii_lowercase();
+        }
+        self.reason = match self.reason.as_str() {
+            "" => name,
+            inner => format!("{name}.{inner}"),
+        };
+        self
+    }
+
+    fn with_versions(self, found: impl TryInto<u64>, known: impl TryInto<u64>) -> Self {
+        self.with_number("found", found).with_number("known", known)
+    }
+
+    fn with_system(self, kind: io::ErrorKind) -> Self {
+        self.with_word("system", kind)
+    }
+}
+
+/// Why a connection to a relay isn't there, unless it is only starting.
+pub(crate) fn connection_error(connection: Connection) -> Option<Error> {
+    match connection {
+        Connection::Connecting
+        | Connection::Connected
+        | Connection::Disconnected(None | Some(ConnectFailure::NoHandler)) => None,
+        Connection::Disconnected(Some(failure)) => Some(failure.into()),
+        Connection::RelayVersionUnsupported { min, max } => {
+            let error = Error::new(ErrorCode::RelayUnreachable).with_reason("version");
+            Some(error.with_number("min", min).with_number("max", max))
+        }
+    }
+}
+
+impl From<ErrorCode> for Error {
+    fn from(code: ErrorCode) -> Self {
+        Self::new(code)
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{:?}", self.code)
+    }
+}
+
+impl std::error::Error for Error {}

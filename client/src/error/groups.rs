@@ -1,0 +1,148 @@
+//! Errors of groups, their invitations and their relays.
+
+use sealpost_engine::core::error::{EngineError, StorageFault};
+use sealpost_engine::core::status::ConnectFailure;
+use sealpost_engine::engine::OpenError;
+use sealpost_engine::keys::KeyStoreError;
+use sealpost_protocol::address::AddressError;
+use sealpost_protocol::invitation::InvitationError;
+use sealpost_protocol::limit;
+use sealpost_protocol::token::{TEXT_CHARS, TokenError};
+use sealpost_relay::{StartError, StoreOpenError};
+
+use super::{Error, ErrorCode};
+
+impl From<StorageFault> for Error {
+    fn from(fault: StorageFault) -> Self {
+        Self::new(ErrorCode::Storage)
+            .with_word("kind", fault.code())
+            .caused_by(fault)
+    }
+}
+
+impl From<OpenError> for Error {
+    fn from(error: OpenError) -> Self {
+        match error {
+            OpenError::KeyStore(error) => error.into(),
+            OpenError::KeysMissing => Self::from(KeyStoreError::Damaged).with_reason(error.code()),
+            OpenError::Storage(fault) => fault.into(),
+            OpenError::StoreTooNew { found, known } => Self::new(ErrorCode::StoreTooNew)
+                .with_word("kind", "named")
+                .with_versions(found, known),
+        }
+    }
+}
+
+impl From<EngineError> for Error {
+    fn from(error: EngineError) -> Self {
+        let with_max = |code, max: usize| Self::new(code).with_number("max", max);
+        match error {
+            EngineError::InvalidRelayAddress => ErrorCode::RelayAddressInvalid.into(),
+            EngineError::Storage(fault) => fault.into(),
+            EngineError::Closed => ErrorCode::Closed.into(),
+            EngineError::NotMember { status } => {
+                Self::new(ErrorCode::NotMember).with_word("status", status.code())
+            }
+            EngineError::AlreadyInGroup => ErrorCode::AlreadyInGroup.into(),
+            EngineError::InvalidPairingToken => ErrorCode::InvitationIsOwn.into(),
+            EngineError::PairingClosed => ErrorCode::PairingClosed.into(),
+            EngineError::RemovedBefore => ErrorCode::RemovedBefore.into(),
+            EngineError::KeysMismatch => ErrorCode::KeysMismatch.into(),
+            EngineError::GroupFull { max } => with_max(ErrorCode::GroupFull, max),
+            EngineError::GroupWornOut { max } => with_max(ErrorCode::GroupWornOut, max),
+            EngineError::NotListed => ErrorCode::NotListed.into(),
+            EngineError::ManifestAwaited => ErrorCode::ManifestAwaited.into(),
+            EngineError::VersionsExhausted => ErrorCode::VersionsExhausted.into(),
+            EngineError::PayloadTooLarge { max } => with_max(ErrorCode::MessageTooLarge, max),
+            EngineError::StoreTooNew => Self::new(ErrorCode::StoreTooNew).caused_by(error),
+            EngineError::GroupNameEmpty => {
+                with_max(ErrorCode::GroupNameInvalid, limit::NAME_BYTES_MAX)
+            }
+            EngineError::MemberNotFound => ErrorCode::MemberUnknown.into(),
+            EngineError::InvalidNamespace | EngineError::MessageHandlerAlreadySet => {
+                Self::new(ErrorCode::Internal).caused_by(error)
+            }
+        }
+    }
+}
+
+impl From<ConnectFailure> for Error {
+    fn from(failure: ConnectFailure) -> Self {
+        Self::new(ErrorCode::RelayUnreachable).caused_by(failure)
+    }
+}
+
+impl From<StartError> for Error {
+    fn from(error: StartError) -> Self {
+        let at = |code, port| Self::new(code).with_word("listener", port);
+        match error {
+            StartError::PortInUse { port, number } => {
+                at(ErrorCode::RelayPortInUse, port).with_number("port", number)
+            }
+            StartError::PortForbidden { port, number } => {
+                at(ErrorCode::RelayPortForbidden, port).with_number("port", number)
+            }
+            StartError::Store(StoreOpenError::NotWritable(_)) => {
+                ErrorCode::RelayDataNotWritable.into()
+            }
+            StartError::Store(error) => Self::new(ErrorCode::RelayStoreUnusable)
+                .with_word("system", error)
+                .caused_by(error),
+            StartError::AddressUnavailable { port } => {
+                let unavailable =
+                    at(ErrorCode::RelayAddressInvalid, port).with_word("part", "host");
+                unavailable.with_word("system", error).with_reason("listen")
+            }
+            StartError::Listen { port, .. } => at(ErrorCode::Internal, port)
+                .with_word("system", error)
+                .with_reason("listen"),
+            StartError::Config(_) | StartError::Certificate(_) | StartError::WebOpen => {
+                Self::new(ErrorCode::Internal).with_word("system", error)
+            }
+        }
+    }
+}
+
+impl From<AddressError> for Error {
+    fn from(error: AddressError) -> Self {
+        let part = match error {
+            AddressError::Empty => "empty",
+            AddressError::Scheme => "scheme",
+            AddressError::KeyMissing | AddressError::Key | AddressError::WeakKey => "key",
+            AddressError::Host => "host",
+            AddressError::ReceivePort | AddressError::PushPort => "port",
+            AddressError::Character => "wrapped",
+            AddressError::Path
+            | AddressError::PercentEncoding
+            | AddressError::Query
+            | AddressError::Fragment => "query",
+            AddressError::TooLong { .. } => "length",
+        };
+        Self::new(ErrorCode::RelayAddressInvalid)
+            .with_word("part", part)
+            .caused_by(error)
+    }
+}
+
+impl From<InvitationError> for Error {
+    fn from(error: InvitationError) -> Self {
+        let code = ErrorCode::InvitationInvalid;
+        let part = |part| Self::new(code).with_word("part", part);
+        let found = match error {
+            InvitationError::Empty => part("empty"),
+            InvitationError::TooLong { .. } => part("length"),
+            InvitationError::TokenMissing => part("token"),
+            InvitationError::Address(error) => Self {
+                code,
+                ..error.into()
+            },
+            InvitationError::Token(error @ TokenError::Appended) => part("query").caused_by(error),
+            InvitationError::Token(error @ TokenError::Length { chars }) => part("token")
+                .with_number("found", chars)
+                .with_number("needed", TEXT_CHARS)
+                .caused_by(error),
+            InvitationError::Token(error) => part("token").caused_by(error),
+        };
+        found.caused_by(error)
+    }
+}

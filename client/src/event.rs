@@ -1,0 +1,101 @@
+//! What a client reports to its subscribers. An event follows the commit that it reports.
+
+use serde::{Deserialize, Serialize};
+
+use crate::error::Error;
+use crate::view::{
+    ConnectionView, DroppedAdmissionView, GroupStatus, RelayTestView, StaleRequestView,
+    StatusReason,
+};
+
+/// Something that happened. On the socket, each is a JSON-RPC notification.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(
+    tag = "method",
+    content = "params",
+    rename_all = "snake_case",
+    rename_all_fields = "camelCase"
+)]
+#[expect(missing_docs, reason = "the variants' docs describe their fields")]
+pub enum Event {
+    /// A message was stored. On the socket, `params.message` holds it.
+    Message { group: String, position: u64 },
+    /// The delivery state of an own message changed.
+    MessageChanged { group: String, id: String },
+    /// A message was deleted on this device.
+    MessageDeleted { group: String, position: u64 },
+    /// Everything up to a position was read.
+    Read { group: String, position: u64 },
+    /// A delivery issue was raised.
+    Issue {
+        group: String,
+        code: String,
+        message_id: Option<String>,
+        needs_attention: bool,
+    },
+    /// No group has a delivery issue any more.
+    IssuesCleared,
+    /// This device's status in a group changed.
+    Status {
+        group: String,
+        status: GroupStatus,
+        reason: Option<StatusReason>,
+    },
+    /// The connection to a group's relay changed.
+    Connection {
+        group: String,
+        connection: ConnectionView,
+        error: Option<Error>,
+    },
+    /// A group's relay was found at another host of the local network.
+    RelayFound { group: String, host: String },
+    /// A device asked to join with an invitation that is closed.
+    StaleRequest {
+        group: String,
+        request: StaleRequestView,
+    },
+    /// A device that this one admitted is not in the group after all.
+    AdmissionDropped {
+        group: String,
+        admission: DroppedAdmissionView,
+    },
+    /// A group's history was deleted on this device.
+    GroupDeleted { group: String },
+    /// A relay test that this subscriber started has advanced.
+    RelayTest(RelayTestView),
+    /// The settings changed.
+    SettingsChanged,
+    /// The keys are available.
+    Unlocked,
+    /// The keys are gone: the client was locked or is closing.
+    Locked,
+    /// Any state may have changed. Read again what you show.
+    Changed,
+    /// Events were lost, because the subscriber was too slow or the holder changed.
+    Resync,
+}
+
+impl Event {
+    /// The group that the event is about, if it is about one.
+    pub fn group(&self) -> Option<&str> {
+        match self {
+            Self::Message { group, .. }
+            | Self::MessageChanged { group, .. }
+            | Self::MessageDeleted { group, .. }
+            | Self::Read { group, .. }
+            | Self::Issue { group, .. }
+            | Self::Status { group, .. }
+            | Self::Connection { group, .. }
+            | Self::RelayFound { group, .. }
+            | Self::StaleRequest { group, .. }
+            | Self::AdmissionDropped { group, .. }
+            | Self::GroupDeleted { group } => Some(group),
+            _ => None,
+        }
+    }
+}
+
+/// Receives events on the thread that publishes them, so it must not block.
+pub(crate) trait Listener: Send + Sync {
+    fn handle(&self, event: &Event);
+}

@@ -1,0 +1,206 @@
+//! The groups of a profile: one engine each, and what the client remembers beside it.
+//!
+//! The rules of delivery, pairing and membership are the engine's. The modules below translate
+//! between them and the API, one topic each.
+
+mod deletion;
+mod device_info;
+mod events;
+mod issues;
+mod joining;
+mod membership;
+mod messages;
+mod opening;
+mod pairing;
+mod rejoin;
+mod search;
+#[cfg(test)]
+pub(crate) mod tests;
+mod view;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+
+use sealpost_engine::core::diagnosis::ClockWitnesses;
+use sealpost_engine::discovery::Finder;
+use sealpost_engine::engine::{Engine, OpenError};
+use sealpost_engine::namespace::Namespace;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::DeviceInfo;
+use sealpost_protocol::invitation::extract_link;
+use sealpost_protocol::key::MemberId;
+
+use self::device_info::Published;
+use self::issues::StaleIssues;
+use self::view::Counted;
+use crate::context::{Context, lock};
+use crate::error::{Error, ErrorCode};
+use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::view::{DroppedAdmissionView, PairingClosed, StaleRequestView, StatusReason};
+
+pub(crate) use self::pairing::DrawnCode;
+
+/// How many bytes of a key are shown for comparing by eye.
+const SHORT_KEY_BYTES: usize = 8;
+
+pub(crate) struct Groups {
+    context: Arc<Context>,
+    this: Weak<Self>,
+    state: Mutex<State>,
+    /// Held while group ends are written, so that nobody goes on before they are on disk.
+    saving_ends: tokio::sync::Mutex<()>,
+    /// Held while counts are read, so that nobody shows those from before.
+    counting: tokio::sync::Mutex<()>,
+}
+
+#[derive(Default)]
+struct State {
+    /// By namespace, which sorts in the order of creation.
+    open: BTreeMap<String, Group>,
+    /// The groups that couldn't be opened, and why.
+    unopened: BTreeMap<Namespace, OpenError>,
+    /// How groups ended, or that they go on, as far as that isn't on disk yet.
+    unsaved_ends: BTreeMap<String, Option<StatusReason>>,
+    /// Groups that were joined and whose restored copies are yet to be deleted.
+    newly_joined: Vec<String>,
+}
+
+struct Group {
+    engine: Engine,
+    state: GroupState,
+}
+
+/// What the client remembers of an open group, beside its engine.
+#[derive(Default)]
+struct GroupState {
+    /// Looks for its relay while that is silent, where the person wants it.
+    finder: Option<Finder>,
+    /// Where its relay was found again, until the person has read that.
+    found_again: Option<String>,
+    /// Why the last pairing window closed.
+    pairing_closed: Option<PairingClosed>,
+    /// What last changed this device's place in the group.
+    status_reason: Option<StatusReason>,
+    /// The picture of the open window's code, which is drawn once.
+    drawn_code: Option<DrawnCode>,
+    /// The device that last asked with a code that is used up.
+    stale_request: Option<StaleRequestView>,
+    /// The device whose admission by this one came to nothing last.
+    dropped_admission: Option<DroppedAdmissionView>,
+    /// What the times in received messages say of this computer's clock.
+    clock: ClockWitnesses,
+    /// Whether the window was last told that it is off.
+    clock_shown_off: bool,
+    /// What was typed and not sent.
+    draft: String,
+    /// What was counted in its store.
+    counted: Counted,
+    /// Whether nothing has happened since it was counted.
+    counted_is_current: bool,
+    /// How many delivery issues there are.
+    issue_count: u64,
+    /// What the members panel says of each member beside its name.
+    members: BTreeMap<MemberId, KnownMember>,
+    /// Whether that was asked for since the members changed.
+    members_known: bool,
+    /// The latest device info of each member.
+    device_infos: BTreeMap<MemberId, DeviceInfo>,
+    /// The device info that this device last sent in this run.
+    published: Option<Published>,
+    /// The first message that was stored since the view was last built.
+    stored_from: Option<u64>,
+    /// Whether messages are fetched from the relay.
+    is_receiving: bool,
+    /// The delivery issues that only repeat a stale request.
+    stale_issues: StaleIssues,
+}
+
+/// What is known of a member beside its name.
+#[derive(Clone, Default)]
+struct KnownMember {
+    added_by: Option<String>,
+    added_at_ms: Option<u64>,
+    last_message_at_ms: Option<u64>,
+}
+
+impl Groups {
+    pub(crate) fn new(context: Arc<Context>) -> Arc<Self> {
+        Arc::new_cyclic(|this| Self {
+            context,
+            this: this.clone(),
+            state: Mutex::default(),
+            saving_ends: tokio::sync::Mutex::default(),
+            counting: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// The engine of an open group.
+    pub(crate) fn engine(&self, group: &str) -> Result<Engine, Error> {
+        let engine = self
+            .state()
+            .open
+            .get(group)
+            .map(|group| group.engine.clone());
+        engine.ok_or_else(|| ErrorCode::GroupUnknown.into())
+    }
+
+    /// The ids and engines of all open groups.
+    pub(crate) fn engines(&self) -> Vec<(String, Engine)> {
+        let state = self.state();
+        let groups = state.open.iter();
+        groups
+            .map(|(id, group)| (id.clone(), group.engine.clone()))
+            .collect()
+    }
+
+    pub(crate) fn ids(&self) -> BTreeSet<String> {
+        self.state().open.keys().cloned().collect()
+    }
+
+    /// Takes this device's part of a group to another relay.
+    pub(crate) async fn set_relay(
+        &self,
+        group: &str,
+        relay: RelayAddress,
+        is_embedded: bool,
+    ) -> Result<(), Error> {
+        let (profile, _) = self.context.opened()?;
+        self.engine(group)?.set_relay(relay).await?;
+        self.context.changed();
+        Ok(match is_embedded {
+            true => profile.list(GROUPS_ON_RELAY_HERE, group),
+            false => profile.unlist(GROUPS_ON_RELAY_HERE, group),
+        }?)
+    }
+
+    /// Reads or changes what is remembered of a group, if it is open.
+    fn with<T>(&self, group: &str, access: impl FnOnce(&mut GroupState) -> T) -> Option<T> {
+        self.state()
+            .open
+            .get_mut(group)
+            .map(|group| access(&mut group.state))
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+}
+
+/// Reads a relay address, also from the text around it.
+///
+/// # Errors
+///
+/// `relay-address-invalid`.
+pub fn read_address(text: &str) -> Result<RelayAddress, Error> {
+    Ok(RelayAddress::parse(extract_link(text))?)
+}
+
+/// The beginning of a key in groups of four hexadecimal digits.
+pub(crate) fn fingerprint(key: impl Iterator<Item = u8>) -> String {
+    let bytes: Vec<u8> = key.take(SHORT_KEY_BYTES).collect();
+    let pairs: Vec<String> = bytes
+        .chunks(2)
+        .map(|pair| pair.iter().map(|byte| format!("{byte:02x}")).collect())
+        .collect();
+    pairs.join(" ")
+}

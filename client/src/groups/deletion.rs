@@ -1,0 +1,75 @@
+//! The end of a group's data on this computer.
+//!
+//! Owns the one place in the app that deletes messages for good. The data goes first and the
+//! key after it: a crash between the two leaves a key of nothing, never data without a key.
+
+use sealpost_engine::core::status::Status;
+use sealpost_engine::keys::KeyItemName;
+use sealpost_engine::namespace::Namespace;
+use sealpost_engine::profile::database_path;
+
+use super::Groups;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode};
+use crate::event::Event;
+use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::view::InGroup;
+
+/// What SQLite keeps beside a database.
+const BESIDE: [&str; 3] = ["-wal", "-shm", "-journal"];
+
+impl Groups {
+    /// Deletes all that this computer keeps of a group that is over.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`; `group-not-over` while this device is in the group; `storage`.
+    pub(crate) async fn delete_group_history(&self, args: InGroup) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.delete_ended_group(args.group).await
+    }
+
+    /// The same for a caller that holds the lifecycle lock.
+    pub(crate) async fn delete_ended_group(&self, group: String) -> Result<(), Error> {
+        let (profile, keys) = self.context.opened()?;
+        let engine = self.engine(&group)?;
+        if engine.status() != Status::NotJoined {
+            return Err(
+                Error::new(ErrorCode::GroupNotOver).with_word("status", engine.status().code())
+            );
+        }
+        let namespace = Namespace::parse(&group).map_err(|_| ErrorCode::GroupUnknown)?;
+        engine.close().await;
+        let removed = self.state().open.remove(&group);
+        drop(removed);
+        self.state().unsaved_ends.remove(&group);
+        self.context.publish(&Event::GroupDeleted {
+            group: group.clone(),
+        });
+        blocking(move || -> Result<(), Error> {
+            let database = database_path(profile.directory(), &namespace);
+            for end in BESIDE {
+                let mut path = database.clone().into_os_string();
+                path.push(end);
+                remove_file(path.as_ref())?;
+            }
+            remove_file(&database)?;
+            keys.remove(&KeyItemName::group(&profile.id(), &namespace))?;
+            profile.set_group_end(&group, None)?;
+            profile.unlist(GROUPS_ON_RELAY_HERE, &group)?;
+            Ok(())
+        })
+        .await??;
+        self.context.changed();
+        Ok(())
+    }
+}
+
+fn remove_file(path: &std::path::Path) -> Result<(), Error> {
+    match std::fs::remove_file(path) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+            Err(Error::new(ErrorCode::Storage).with_word("kind", "unavailable"))
+        }
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,249 @@
+//! What the engines report: remembered for the views, and published as the client's events.
+
+use std::sync::Arc;
+
+use sealpost_engine::core::event::{AdmissionDropped, Event as EngineEvent, Spent};
+use sealpost_engine::core::status::StatusReason as EngineReason;
+use sealpost_engine::discovery::{Finder, FoundAgain};
+use sealpost_engine::engine::Engine;
+
+use super::Groups;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode, connection_error};
+use crate::event::Event;
+use crate::settings::Settings as _;
+use crate::view::{DroppedAdmissionView, DroppedReason, SpentCode, StaleRequestView, StatusReason};
+
+impl Groups {
+    pub(super) fn listen(&self, group: &str, engine: &Engine) {
+        // Dropping a subscription ends nothing; closing the engine does.
+        engine.on_event(self.callback(group, Self::handle_event));
+        engine.on_delivery_issue(self.callback(group, Self::handle_issue));
+        if self.context.is_resident() {
+            self.start_receiving(group, engine);
+        }
+    }
+
+    /// Fetches messages from the relay for one group, or for all.
+    pub(crate) async fn receive(&self, group: Option<&str>) -> Result<(), Error> {
+        match group {
+            Some(group) => self.start_receiving(group, &self.engine(group)?),
+            None => {
+                self.ensure_all_open().await?;
+                for (group, engine) in self.engines() {
+                    self.start_receiving(&group, &engine);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn start_receiving(&self, group: &str, engine: &Engine) {
+        if self.with(group, |group| {
+            std::mem::replace(&mut group.is_receiving, true)
+        }) != Some(false)
+        {
+            return;
+        }
+        let (this, group) = (self.this.clone(), group.to_owned());
+        // The engine stores the message itself. This fails only if the engine is closed.
+        let _ = engine.on_message(move |message| {
+            let (this, group) = (this.clone(), group.clone());
+            Box::pin(async move {
+                if let Some(this) = this.upgrade() {
+                    this.record_device_info(&group, message).await;
+                }
+                Ok(())
+            })
+        });
+    }
+
+    /// Looks for a group's relay on the local network while it is silent, if the user allows it.
+    pub(super) fn finder(&self, group: &str, engine: &Engine) -> Option<Finder> {
+        let setup = &self.context.setup;
+        self.context.preferences().find_relays.then(|| {
+            let found = self.callback(group, Self::handle_relay_found);
+            Finder::begin(
+                engine.clone(),
+                setup.discovery.clone(),
+                Arc::clone(&setup.clock),
+                found,
+            )
+        })
+    }
+
+    /// Starts or stops the finders after the setting has changed.
+    pub(crate) fn update_finders(&self) {
+        let is_wanted = self.context.preferences().find_relays;
+        for (group, engine) in self.engines() {
+            if self.with(&group, |group| group.finder.is_some()) != Some(is_wanted) {
+                let finder = self.finder(&group, &engine);
+                self.with(&group, |group| group.finder = finder);
+            }
+        }
+    }
+
+    /// The user has read that a group's relay was found again.
+    pub(crate) fn note_found_again(&self, group: &str) -> Result<(), Error> {
+        self.with(group, |group| group.found_again = None)
+            .ok_or(ErrorCode::GroupUnknown)?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// A callback for an engine that doesn't keep the client alive.
+    fn callback<T>(&self, group: &str, handle: fn(&Self, &str, T)) -> impl Fn(T) + use<T> {
+        let (this, group) = (self.this.clone(), group.to_owned());
+        move |value| {
+            if let Some(this) = this.upgrade() {
+                handle(&this, &group, value);
+            }
+        }
+    }
+
+    fn handle_relay_found(&self, id: &str, found: FoundAgain) {
+        let host = found.places.current().host().to_owned();
+        self.with(id, |group| group.found_again = Some(host.clone()));
+        self.context.publish(&Event::RelayFound {
+            group: id.to_owned(),
+            host,
+        });
+    }
+
+    pub(crate) fn handle_event(&self, id: &str, event: EngineEvent) {
+        let group = id.to_owned();
+        let event = match event {
+            EngineEvent::MessageStored { position } => {
+                self.with(id, |group| {
+                    group.counted_is_current = false;
+                    group.stored_from.get_or_insert(position);
+                });
+                Event::Message { group, position }
+            }
+            EngineEvent::MessageChanged { id } => Event::MessageChanged {
+                group,
+                id: id.to_text(),
+            },
+            EngineEvent::StatusChanged { status, reason } => {
+                let reason = reason.map(StatusReason::from);
+                if let Some(reason) = reason {
+                    self.note_status_reason(id, reason);
+                }
+                Event::Status {
+                    group,
+                    status: status.into(),
+                    reason,
+                }
+            }
+            EngineEvent::ConnectionChanged(connection) => Event::Connection {
+                group,
+                connection: connection.into(),
+                error: connection_error(connection),
+            },
+            EngineEvent::StaleRequest { name, spent } => {
+                let request = StaleRequestView {
+                    name: name.as_str().to_owned(),
+                    spent: spent.into(),
+                };
+                self.with(id, |group| {
+                    group.stale_issues.expect();
+                    group.stale_request = Some(request.clone());
+                });
+                Event::StaleRequest { group, request }
+            }
+            EngineEvent::AdmissionDropped { name, reason } => {
+                let admission = DroppedAdmissionView {
+                    name: name.as_str().to_owned(),
+                    reason: reason.into(),
+                };
+                self.with(id, |group| {
+                    group.dropped_admission = Some(admission.clone())
+                });
+                Event::AdmissionDropped { group, admission }
+            }
+            EngineEvent::MembersChanged(_) => {
+                self.with(id, |group| group.members_known = false);
+                return self.recount(id);
+            }
+            EngineEvent::PairingChanged
+            | EngineEvent::JoinRequested(_)
+            | EngineEvent::GroupRenamed => return self.context.changed(),
+        };
+        self.context.publish(&event);
+    }
+
+    /// Called by the engine, which must not wait for a file: [`Self::save_ends`] writes it.
+    fn note_status_reason(&self, group: &str, reason: StatusReason) {
+        self.with(group, |group| group.status_reason = Some(reason));
+        let mut state = self.state();
+        if reason == StatusReason::Joined {
+            state.newly_joined.push(group.to_owned());
+        }
+        let end = Some(reason).filter(|reason| reason.is_end());
+        state.unsaved_ends.insert(group.to_owned(), end);
+    }
+
+    /// Stores how groups ended. After a restart the engine only knows that the device is in none.
+    pub(crate) async fn save_ends(&self) {
+        let _saving = self.saving_ends.lock().await;
+        let ends = std::mem::take(&mut self.state().unsaved_ends);
+        if let Some(profile) = self.context.profile().filter(|_| !ends.is_empty()) {
+            // What can't be stored is still shown until the program exits.
+            let _ = blocking(move || {
+                for (group, end) in ends {
+                    let _ = profile.set_group_end(&group, end);
+                }
+            })
+            .await;
+        }
+    }
+}
+
+impl StatusReason {
+    /// Whether the device was in the group before and isn't any more.
+    pub fn is_end(self) -> bool {
+        match self {
+            Self::Left
+            | Self::Removed
+            | Self::AdmissionVoid
+            | Self::GroupFull
+            | Self::Destroyed
+            | Self::StoreReset
+            | Self::Restored => true,
+            Self::Created | Self::Joined => false,
+        }
+    }
+}
+
+impl From<Spent> for SpentCode {
+    fn from(spent: Spent) -> Self {
+        match spent {
+            Spent::Accepted => Self::Accepted,
+            Spent::Closed => Self::Closed,
+        }
+    }
+}
+
+impl From<AdmissionDropped> for DroppedReason {
+    fn from(reason: AdmissionDropped) -> Self {
+        match reason {
+            AdmissionDropped::GroupFull => Self::GroupFull,
+            AdmissionDropped::Removed => Self::Removed,
+        }
+    }
+}
+
+impl From<EngineReason> for StatusReason {
+    fn from(reason: EngineReason) -> Self {
+        match reason {
+            EngineReason::Created => Self::Created,
+            EngineReason::Joined => Self::Joined,
+            EngineReason::Left => Self::Left,
+            EngineReason::Removed => Self::Removed,
+            EngineReason::AdmissionVoid => Self::AdmissionVoid,
+            EngineReason::GroupFull => Self::GroupFull,
+            EngineReason::Destroyed => Self::Destroyed,
+            EngineReason::StoreReset => Self::StoreReset,
+        }
+    }
+}

@@ -1,0 +1,255 @@
+//! Creating a group, asking to join one, and giving a join up.
+//!
+//! A group in which nothing ever happened is not deleted but kept as spare, and the next new group
+//! takes its place. Callers of `create` and `join` hold the lifecycle lock.
+
+use rand_core::OsRng;
+use sealpost_engine::core::status::Status;
+use sealpost_engine::engine::Engine;
+use sealpost_engine::namespace::Namespace;
+use sealpost_engine::profile::KeyStoreKind;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::invitation::{Invitation, extract_link};
+use sealpost_protocol::token::PairingToken;
+
+use super::{Groups, fingerprint, read_address};
+use crate::error::{Error, ErrorCode};
+use crate::settings::{SPARE_GROUPS, Settings as _};
+use crate::view::{InGroup, InvitationPreview};
+
+impl Groups {
+    /// Creates a group with only this device in it, and returns its id.
+    pub(crate) async fn create(&self, name: String, relay: RelayAddress) -> Result<String, Error> {
+        let group = self.open_new(relay).await?;
+        if let Err(error) = self.engine(&group)?.rename_group(name).await {
+            // The first error says more than a second one.
+            let _ = self.retire_group(&group).await;
+            return Err(error.into());
+        }
+        Ok(group)
+    }
+
+    /// Stores a request to join, in place of one that waits for the same inviter.
+    pub(crate) async fn join(
+        &self,
+        relay: RelayAddress,
+        token: PairingToken,
+    ) -> Result<String, Error> {
+        let waiting = self.waiting_for(&token);
+        let group = match &waiting {
+            Some(group) => {
+                self.engine(group)?.set_relay(relay).await?;
+                group.clone()
+            }
+            None => self.open_new(relay).await?,
+        };
+        if let Err(error) = self.engine(&group)?.join(token).await {
+            if waiting.is_none() {
+                self.retire_group(&group).await?;
+            }
+            return Err(error.into());
+        }
+        self.context.changed();
+        Ok(group)
+    }
+
+    /// What an invitation names, for the user to confirm. Connects to nothing.
+    pub(crate) fn read_invitation(&self, text: &str) -> Result<InvitationPreview, Error> {
+        let invitation = Invitation::parse(extract_link(text))?;
+        if self.is_own_token(&invitation.token) {
+            return Err(ErrorCode::InvitationIsOwn.into());
+        }
+        let relay = invitation.relay.as_ref();
+        Ok(InvitationPreview {
+            relay_host: relay.map(|relay| relay.host().to_owned()),
+            relay_text: relay.map(RelayAddress::to_text),
+            needs_relay: relay.is_none(),
+            relay_words: relay
+                .map(|relay| fingerprint(relay.public_key().as_bytes().iter().copied())),
+        })
+    }
+
+    /// Takes a group off the list if this device isn't in it and it has no message.
+    pub(crate) async fn discard(&self, group: &str) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        if is_unused(&self.engine(group)?).await? {
+            self.retire_group(group).await?;
+            self.state().unsaved_ends.insert(group.to_owned(), None);
+            self.save_ends().await;
+        }
+        Ok(())
+    }
+
+    /// Retires the groups that a killed program had created and not yet used.
+    pub(super) async fn retire_blank(&self) -> Result<(), Error> {
+        self.load_all().await?;
+        for (group, engine) in self.engines() {
+            if engine.group_name().is_none()
+                && engine
+                    .membership_history(None, 1)
+                    .await
+                    .is_ok_and(|notes| notes.is_empty())
+                && is_unused(&engine).await == Ok(true)
+            {
+                self.retire_group(&group).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Opens an engine under a spare or a fresh namespace. With the first group the choice of the
+    /// keychain is stored, because there are keys in it from then on.
+    async fn open_new(&self, relay: RelayAddress) -> Result<String, Error> {
+        if !self.context.is_resident() {
+            self.retire_blank().await?;
+        }
+        let unlocked = self.context.opened()?;
+        let profile = &unlocked.0;
+        let spare = profile.listed(SPARE_GROUPS);
+        let namespace = match spare.iter().find_map(|id| Namespace::parse(id).ok()) {
+            Some(namespace) => namespace,
+            None => profile.new_namespace(&mut OsRng)?,
+        };
+        let group = namespace.as_str().to_owned();
+        if spare.contains(&group) {
+            profile.unlist(SPARE_GROUPS, &group)?;
+        }
+        if let Err(error) = self.open(&unlocked, namespace, Some(relay)).await {
+            let _ = profile.list(SPARE_GROUPS, &group);
+            return Err(error.into());
+        }
+        if profile.key_store().is_none() {
+            profile.set_key_store(KeyStoreKind::Keychain)?;
+        }
+        Ok(group)
+    }
+
+    /// Reads an invitation that this device can ask to join with. `address` is the relay for one
+    /// that names none.
+    pub(crate) fn check_invitation(
+        &self,
+        text: &str,
+        address: Option<&str>,
+    ) -> Result<(RelayAddress, PairingToken), Error> {
+        let Invitation { relay, token } = Invitation::parse(extract_link(text))?;
+        let relay = match (relay, address) {
+            (Some(relay), _) => relay,
+            (None, Some(address)) => read_address(address)?,
+            (None, None) => return Err(ErrorCode::RelayNeeded.into()),
+        };
+        if self.is_own_token(&token) {
+            return Err(ErrorCode::InvitationIsOwn.into());
+        }
+        if self.is_in_group_of(&token) {
+            return Err(ErrorCode::AlreadyInGroup.into());
+        }
+        Ok((relay, token))
+    }
+
+    /// Takes the request to join back.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn cancel_join(&self, args: InGroup) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.engine(&args.group)?.cancel_join().await?;
+        self.retire_if_unused(&args.group).await
+    }
+
+    /// Keeps that the words are the same on both screens.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn words_same(&self, args: InGroup) -> Result<(), Error> {
+        self.engine(&args.group)?.confirm_words().await?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Takes the request to join back, or leaves the group, because the words differ.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn words_different(&self, args: InGroup) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.engine(&args.group)?.refuse_words().await?;
+        self.retire_if_unused(&args.group).await
+    }
+
+    /// Whether a token is that of a pairing window of this device.
+    fn is_own_token(&self, token: &PairingToken) -> bool {
+        self.state()
+            .open
+            .values()
+            .any(|group| group.engine.me().keys == token.keys())
+    }
+
+    /// Whether the device that made a token is in a group with this one already. Devices
+    /// have other keys in each group, so it is that very group.
+    fn is_in_group_of(&self, token: &PairingToken) -> bool {
+        let keys = token.keys();
+        self.engines()
+            .iter()
+            .any(|(_, engine)| engine.members().iter().any(|member| member.keys == keys))
+    }
+
+    /// The group whose join waits for the device that made a token.
+    fn waiting_for(&self, token: &PairingToken) -> Option<String> {
+        let keys = token.keys();
+        let waits = |engine: &Engine| {
+            let join = engine.pairing().join;
+            engine.status() == Status::PendingJoin && join.is_some_and(|join| join.admitter == keys)
+        };
+        let engines = self.engines().into_iter();
+        let mut waiting = engines.filter(|(_, engine)| waits(engine));
+        waiting.next().map(|(group, _)| group)
+    }
+
+    /// Puts a group aside that this device is in no more, if nothing ever happened in it.
+    async fn retire_if_unused(&self, group: &str) -> Result<(), Error> {
+        let engine = self.engine(group)?;
+        let has_past = self.context.opened()?.0.group_end(group).is_some();
+        if !has_past && is_unused(&engine).await? {
+            self.retire_group(group).await?;
+        }
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Closes a group and keeps it as spare.
+    pub(super) async fn retire_group(&self, group: &str) -> Result<(), Error> {
+        let (profile, _) = self.context.opened()?;
+        profile.list(SPARE_GROUPS, group)?;
+        let retired = self.state().open.remove(group);
+        if let Some(retired) = retired {
+            retired.engine.close().await;
+        }
+        self.context.changed();
+        Ok(())
+    }
+
+    /// The default name for a new group, numbered if another group has it.
+    pub(crate) fn unused_group_name(&self) -> String {
+        let engines = self.engines().into_iter();
+        let taken: Vec<String> = engines
+            .filter_map(|(_, engine)| engine.group_name())
+            .collect();
+        let first = self
+            .context
+            .setup
+            .catalogue
+            .get()
+            .text("group-default-name");
+        let numbered =
+            (2..=taken.len().saturating_add(1)).map(|number| format!("{first} {number}"));
+        let mut names = std::iter::once(first.clone()).chain(numbered);
+        names.find(|name| !taken.contains(name)).unwrap_or_default()
+    }
+}
+
+async fn is_unused(engine: &Engine) -> Result<bool, Error> {
+    Ok(engine.status() == Status::NotJoined && engine.messages_before(None, 1).await?.is_empty())
+}

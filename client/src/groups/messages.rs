@@ -1,0 +1,176 @@
+//! The messages of a group, in the order of their arrival.
+
+use rand_core::OsRng;
+use sealpost_engine::core::error::EngineError;
+use sealpost_engine::engine::Engine;
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::message_id::MessageId;
+
+use super::Groups;
+use super::membership::page_rows;
+use crate::error::{Error, ErrorCode};
+use crate::event::Event;
+use crate::timeline::{Content, message_view};
+use crate::view::{
+    MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter, OutboxView,
+    ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage, read_client_id,
+};
+
+impl Groups {
+    /// Queues a text to every other member, or keeps it as long as there was none.
+    ///
+    /// # Errors
+    ///
+    /// `message-empty`, `message-too-large`, `not-member`, `group-unknown`, `storage`.
+    pub(crate) async fn send_message(&self, args: SendMessage) -> Result<SentMessage, Error> {
+        if args.text.trim().is_empty() {
+            return Err(ErrorCode::MessageEmpty.into());
+        }
+        let engine = self.engine(&args.group)?;
+        let size = args.text.len();
+        let mut message = AppMessage::new(AppMessageKind::Text(args.text), &mut OsRng);
+        if let Some(id) = &args.id {
+            message.id = read_client_id(id)?;
+        }
+        let id = engine
+            .write_once(message)
+            .await
+            .map_err(|error| match error {
+                EngineError::PayloadTooLarge { .. } => Error::from(error).with_number("size", size),
+                _ => error.into(),
+            })?;
+        Ok(SentMessage { id: id.to_text() })
+    }
+
+    /// Some consecutive messages, oldest first.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn messages(&self, args: ReadMessages) -> Result<MessagePage, Error> {
+        let limit = page_rows(args.limit);
+        let engine = self.engine(&args.group)?;
+        // One more than asked for says whether there are older ones.
+        let mut rows = engine.messages_before(args.before, limit + 1).await?;
+        let more = rows.len() > limit;
+        if more {
+            rows.remove(0);
+        }
+        Ok(MessagePage {
+            messages: rows.into_iter().map(message_view).collect(),
+            more,
+        })
+    }
+
+    /// The messages after a position, oldest first.
+    pub(crate) async fn messages_after(
+        &self,
+        args: MessagesAfter,
+    ) -> Result<Vec<MessageView>, Error> {
+        let rows = self
+            .engine(&args.group)?
+            .messages_after(args.after, page_rows(args.limit))
+            .await?;
+        Ok(rows.into_iter().map(message_view).collect())
+    }
+
+    /// What waits for the relay, and why.
+    pub(crate) async fn outbox(&self, args: ReadOutbox) -> Result<OutboxView, Error> {
+        let engine = self.engine(&args.group)?;
+        let message = match args.message.as_deref().and_then(MessageId::parse) {
+            Some(id) => engine.message(id).await?,
+            None => None,
+        };
+        Ok(OutboxView {
+            copies: engine.outbox_copies().await?,
+            is_kept: engine.is_group_of_one(),
+            is_held: engine.pairing().join.is_some_and(|join| !join.confirmed),
+            error: engine.push_failure().map(Error::from),
+            delivery: message.and_then(|message| message_view(message).delivery),
+        })
+    }
+
+    /// The whole text of a message, to be copied.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`; `message-unknown` when it is gone or can't be shown.
+    pub(crate) async fn message_text(&self, args: MessageIn) -> Result<MessageText, Error> {
+        let engine = self.engine(&args.group)?;
+        let before = Some(args.position.saturating_add(1));
+        let found = engine.messages_before(before, 1).await?;
+        let found = found.into_iter().find(|row| row.position == args.position);
+        let content = Content::from(found.ok_or(ErrorCode::MessageUnknown)?.content);
+        let text = content
+            .plain_text()
+            .ok_or(ErrorCode::MessageUnknown)?
+            .to_owned();
+        Ok(MessageText { text })
+    }
+
+    /// Sends a message once more to those at whom it failed.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `not-member`, `storage`; `message-unknown` when it is gone or failed
+    /// at nobody.
+    pub(crate) async fn retry_message(&self, args: RetryMessage) -> Result<(), Error> {
+        let id = MessageId::parse(&args.id).ok_or(ErrorCode::MessageUnknown)?;
+        let retried = self.engine(&args.group)?.retry(id).await;
+        retried.map_err(|error| match error {
+            EngineError::MemberNotFound => ErrorCode::MessageUnknown.into(),
+            other => Error::from(other),
+        })?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Deletes a message on this device.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn delete_message(&self, args: MessageIn) -> Result<(), Error> {
+        let engine = self.engine(&args.group)?;
+        engine.delete_message(args.position).await?;
+        self.recount(&args.group);
+        let MessageIn { group, position } = args;
+        self.context
+            .publish(&Event::MessageDeleted { group, position });
+        Ok(())
+    }
+
+    /// Keeps what was typed and not sent.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn save_draft(&self, args: SaveDraft) -> Result<(), Error> {
+        let engine = self.engine(&args.group)?;
+        engine.set_draft(args.text).await?;
+        self.load_draft(&args.group, &engine).await;
+        Ok(())
+    }
+
+    /// Takes over the draft as the engine keeps it, which may be shorter than it was typed.
+    pub(crate) async fn load_draft(&self, group: &str, engine: &Engine) {
+        let Ok(draft) = engine.draft().await else {
+            return;
+        };
+        self.with(group, |group| group.draft = draft);
+        self.context.changed();
+    }
+
+    /// Keeps that everything up to a position was seen.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, `storage`.
+    pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
+        self.engine(&args.group)?.mark_read(args.position).await?;
+        self.recount(&args.group);
+        let MarkRead { group, position } = args;
+        self.context.publish(&Event::Read { group, position });
+        Ok(())
+    }
+}

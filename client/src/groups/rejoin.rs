@@ -1,0 +1,134 @@
+//! Joining a group again in the entry that holds its history.
+//!
+//! A restored backup may hold part of the same history in a second entry. Entries are matched by
+//! their message ids, and only a restored one is ever deleted.
+
+use std::collections::BTreeSet;
+
+use sealpost_engine::core::status::Status;
+use sealpost_engine::engine::Engine;
+use sealpost_engine::history::PAGE_ROWS_MAX;
+use sealpost_protocol::message_id::MessageId;
+
+use super::Groups;
+use crate::error::{Error, ErrorCode};
+use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
+
+/// The history of a group that has ended on this device.
+struct EndedHistory {
+    group: String,
+    is_restored: bool,
+    messages: BTreeSet<MessageId>,
+}
+
+impl EndedHistory {
+    /// An empty history is part of every other one, so it is taken for a copy of none.
+    fn is_restored_copy_of(&self, messages: &BTreeSet<MessageId>) -> bool {
+        self.is_restored && !self.messages.is_empty() && self.messages.is_subset(messages)
+    }
+}
+
+impl Groups {
+    /// Asks to join with a new invitation, in a group that has ended here or whose join is pending.
+    /// For a restored copy, the join uses the entry that holds more of the same history.
+    ///
+    /// # Errors
+    ///
+    /// `group-unknown`, and those of `join_group`.
+    pub(crate) async fn rejoin_group(&self, args: RejoinGroup) -> Result<OpenedGroup, Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.load_all().await?;
+        let (relay, token) =
+            self.check_invitation(&args.invitation, args.relay_address.as_deref())?;
+        let group = match self.engine(&args.group)?.status() {
+            Status::NotJoined => self.original_of(&args.group).await?.unwrap_or(args.group),
+            Status::PendingJoin => args.group,
+            _ => return Err(ErrorCode::AlreadyInGroup.into()),
+        };
+        let engine = self.engine(&group)?;
+        if engine
+            .relay()
+            .is_none_or(|old| old.public_key() != relay.public_key())
+        {
+            self.context
+                .opened()?
+                .0
+                .unlist(GROUPS_ON_RELAY_HERE, &group)?;
+        }
+        engine.set_relay(relay).await?;
+        engine.join(token).await?;
+        self.context.changed();
+        Ok(OpenedGroup { group })
+    }
+
+    /// Starts deleting the restored copies of each group that was joined since the last call.
+    pub(crate) fn delete_copies_of_joined_groups(&self) {
+        for group in std::mem::take(&mut self.state().newly_joined) {
+            let Some(this) = self.this.upgrade() else {
+                return;
+            };
+            // A copy that can't be deleted stays in the list, where the user can delete it.
+            tokio::spawn(async move { this.delete_copies_of(&group).await });
+        }
+    }
+
+    async fn delete_copies_of(&self, group: &str) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let ended = self.ended_histories().await?;
+        if ended.is_empty() {
+            return Ok(());
+        }
+        let messages = message_ids(&self.engine(group)?).await?;
+        for copy in ended {
+            if copy.group != group && copy.is_restored_copy_of(&messages) {
+                self.delete_ended_group(copy.group).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The entry with the most messages of which `group` is a restored copy.
+    async fn original_of(&self, group: &str) -> Result<Option<String>, Error> {
+        let ended = self.ended_histories().await?;
+        let Some(copy) = ended.iter().find(|one| one.group == group) else {
+            return Ok(None);
+        };
+        let original = ended
+            .iter()
+            .filter(|one| copy.is_restored_copy_of(&one.messages))
+            .max_by_key(|one| (!one.is_restored, one.messages.len(), one.group == group));
+        Ok(original.map(|one| one.group.clone()))
+    }
+
+    /// The histories of all ended groups, or none unless one of them was restored.
+    async fn ended_histories(&self) -> Result<Vec<EndedHistory>, Error> {
+        let (profile, _) = self.context.opened()?;
+        let is_restored = |group: &str| profile.group_end(group) == Some(StatusReason::Restored);
+        let mut ended = self.engines();
+        ended.retain(|(_, engine)| engine.status() == Status::NotJoined);
+        let mut histories = Vec::new();
+        if ended.iter().any(|(group, _)| is_restored(group)) {
+            for (group, engine) in ended {
+                histories.push(EndedHistory {
+                    is_restored: is_restored(&group),
+                    messages: message_ids(&engine).await?,
+                    group,
+                });
+            }
+        }
+        Ok(histories)
+    }
+}
+
+async fn message_ids(engine: &Engine) -> Result<BTreeSet<MessageId>, Error> {
+    let (mut ids, mut after) = (BTreeSet::new(), 0);
+    loop {
+        let page = engine.messages_after(after, PAGE_ROWS_MAX).await?;
+        let Some(last) = page.last() else {
+            return Ok(ids);
+        };
+        after = last.position;
+        ids.extend(page.iter().map(|message| message.id));
+    }
+}

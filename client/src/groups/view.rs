@@ -1,0 +1,338 @@
+//! The groups as subscribers see them, built from the engines each time.
+//!
+//! What has to be read from a store is cached until it changes: counting fifty thousand unread
+//! messages takes longer than all the rest.
+
+use sealpost_engine::core::event::{
+    JoinProgress as EngineProgress, JoinRequest, Member, PairingState, PairingWindow,
+};
+use sealpost_engine::core::membership::Cohesion;
+use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
+use sealpost_engine::engine::Engine;
+use sealpost_engine::history::StoredMessage;
+use sealpost_engine::namespace::Namespace;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::RefusalReason;
+
+use super::membership::known_members;
+use super::pairing::{DrawnCode, request_text};
+use super::{Group, GroupState, Groups, fingerprint};
+use crate::error::{Error, ErrorCode, connection_error};
+use crate::view::{
+    CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,
+    JoinProgress, JoinRefusal, JoinRequestView, JoinView, ManifestView, MemberView, PairingView,
+    StatusReason,
+};
+
+/// How many of the newest messages are looked at after a burst.
+const NEW_MESSAGES_MAX: usize = 500;
+
+/// What of a group has to be asked from its store.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Counted {
+    unread: u64,
+    read_position: u64,
+    last_position: u64,
+    pub(crate) cohesion: CohesionView,
+}
+
+impl Groups {
+    /// The views of all open groups.
+    pub(crate) async fn views(&self) -> Vec<GroupView> {
+        let mut views = Vec::new();
+        for group in self.ids() {
+            views.extend(self.view(&group).await);
+        }
+        views
+    }
+
+    pub(crate) async fn view(&self, id: &str) -> Result<GroupView, Error> {
+        self.read_store(id, &self.engine(id)?).await;
+        let now_ms = self.context.now_ms();
+        let mut state = self.state();
+        let group = state.open.get_mut(id).ok_or(ErrorCode::GroupUnknown)?;
+        Ok(group_view(id.to_owned(), group, now_ms))
+    }
+
+    /// Marks what was counted in a group's store as stale.
+    pub(super) fn recount(&self, group: &str) {
+        self.with(group, |group| group.counted_is_current = false);
+        self.context.changed();
+    }
+
+    /// Notices what changes without an event: a group's cohesion, and a clock that was corrected.
+    pub(crate) fn poll(&self) {
+        let now_ms = self.context.now_ms();
+        for id in self.ids() {
+            let is_stale = |group: &mut GroupState| {
+                group.counted.cohesion != CohesionView::Whole
+                    || (group.clock_shown_off && group.clock.off_ms(now_ms).is_none())
+            };
+            if self.with(&id, is_stale) == Some(true) {
+                self.recount(&id);
+            }
+        }
+    }
+
+    /// Each flag is set before its read, so that a change during the read clears it again.
+    async fn read_store(&self, id: &str, engine: &Engine) {
+        let _counting = self.counting.lock().await;
+        if self.with(id, |group| {
+            std::mem::replace(&mut group.members_known, true)
+        }) == Some(false)
+        {
+            let members = known_members(engine).await;
+            self.with(id, |group| group.members = members);
+        }
+        if let Some(from) = self.with(id, |group| group.stored_from.take()).flatten() {
+            let rows = engine
+                .messages_after(from.saturating_sub(1), NEW_MESSAGES_MAX)
+                .await;
+            self.with(id, |group| {
+                rows.iter().flatten().for_each(|row| group.observe(row))
+            });
+        }
+        if self.with(id, |group| {
+            std::mem::replace(&mut group.counted_is_current, true)
+        }) == Some(false)
+        {
+            let counted = count(engine).await;
+            self.with(id, |group| group.counted = counted);
+        }
+    }
+}
+
+impl GroupState {
+    fn observe(&mut self, row: &StoredMessage) {
+        self.members
+            .entry(row.author.clone())
+            .or_default()
+            .last_message_at_ms = Some(row.stored_at_ms);
+        if !row.own {
+            self.clock
+                .handle(&row.author, row.sent_at_ms, row.stored_at_ms);
+        }
+    }
+}
+
+impl GroupView {
+    /// The number of the group with this id; it follows the order of creation.
+    pub fn number(id: &str) -> Option<u32> {
+        Namespace::parse(id).ok()?.place()
+    }
+
+    /// Whether `wanted` is a group's id or its number.
+    pub fn is_called(id: &str, wanted: &str) -> bool {
+        id == wanted
+            || wanted
+                .trim()
+                .parse()
+                .is_ok_and(|number| Self::number(id) == Some(number))
+    }
+
+    /// Whether this device can admit others to the group.
+    pub(crate) fn admits(&self) -> bool {
+        matches!(self.status, GroupStatus::New | GroupStatus::Member)
+    }
+}
+
+impl From<Connection> for ConnectionView {
+    fn from(connection: Connection) -> Self {
+        let (state, reason) = match connection {
+            Connection::Connecting => (ConnectionState::Connecting, None),
+            Connection::Connected => (ConnectionState::Connected, None),
+            Connection::Disconnected(failure) => (ConnectionState::Disconnected, failure),
+            Connection::RelayVersionUnsupported { .. } => (ConnectionState::Unsupported, None),
+        };
+        Self {
+            state,
+            reason: reason.and_then(connect_reason),
+        }
+    }
+}
+
+impl From<Status> for GroupStatus {
+    fn from(status: Status) -> Self {
+        match status {
+            Status::NotJoined => Self::NotJoined,
+            Status::PendingJoin => Self::PendingJoin,
+            Status::Member => Self::Member,
+            Status::Leaving => Self::Leaving,
+            Status::Destroying => Self::Destroying,
+        }
+    }
+}
+
+/// A device that is in no group has either started this one and admitted nobody yet, or was in it
+/// before. A group that an earlier version restored is recognised by its reason.
+fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
+    match engine.status() {
+        Status::NotJoined if reason.is_none() && engine.is_group_of_one() => GroupStatus::New,
+        status => status.into(),
+    }
+}
+
+/// A store that can't be read now counts as having nothing new; its error shows elsewhere.
+async fn count(engine: &Engine) -> Counted {
+    // In this order, so that reading up to `last_position` clears every message that was counted.
+    let unread = engine.unread().await.unwrap_or_default();
+    let newest = engine.messages_before(None, 1).await.unwrap_or_default();
+    Counted {
+        unread,
+        read_position: engine.read_position().await.unwrap_or_default(),
+        last_position: newest.last().map_or(0, |message| message.position),
+        cohesion: cohesion_view(engine.cohesion().await.ok().flatten()),
+    }
+}
+
+/// Nothing is wrong outside a group.
+pub(crate) fn cohesion_view(cohesion: Option<Cohesion>) -> CohesionView {
+    match cohesion {
+        None | Some(Cohesion::Whole) => CohesionView::Whole,
+        Some(Cohesion::Unlisted) => CohesionView::Unlisted,
+        Some(Cohesion::AdmissionVoid) => CohesionView::AdmissionVoid,
+        Some(Cohesion::CutOff) => CohesionView::CutOff,
+    }
+}
+
+/// The client adds what the relay and the phones contribute.
+fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
+    let relay_owner = group.relay_owner();
+    let Group {
+        engine,
+        state: group,
+    } = group;
+    let clock_off_ms = group.clock.off_ms(now_ms);
+    group.clock_shown_off = clock_off_ms.is_some();
+    let counted = group.counted;
+    let relay = engine.relay();
+    let PairingState { window, join } = engine.pairing();
+    GroupView {
+        id,
+        name: engine.group_name().unwrap_or_default(),
+        status: group_status(engine, group.status_reason),
+        status_reason: group.status_reason,
+        connection: engine.connection().into(),
+        connection_error: connection_error(engine.connection()),
+        relay_address: engine
+            .relay_places()
+            .map(|places| places.current().to_text()),
+        manifest: engine.manifest().map(|(version, hash)| ManifestView {
+            version,
+            hash: hex::encode(hash.as_bytes()),
+        }),
+        relay_host: relay
+            .as_ref()
+            .map(|relay| relay.host().to_owned())
+            .unwrap_or_default(),
+        relay_found_host: engine
+            .relay_places()
+            .filter(|places| places.current() != places.for_others())
+            .map(|places| places.current().host().to_owned()),
+        found_again: group.found_again.clone(),
+        relay_is_here: false,
+        relay_owner,
+        me: member_view(&engine.me(), true, group),
+        members: engine
+            .members()
+            .iter()
+            .map(|member| member_view(member, false, group))
+            .collect(),
+        max_body_bytes: u32::try_from(engine.max_payload_bytes()).unwrap_or(u32::MAX),
+        unread: counted.unread,
+        last_position: counted.last_position,
+        read_position: counted.read_position,
+        issue_count: group.issue_count,
+        draft: group.draft.clone(),
+        clock_off_ms,
+        cohesion: counted.cohesion,
+        pairing_closed: group.pairing_closed,
+        stale_request: group.stale_request.clone(),
+        dropped_admission: group.dropped_admission.clone(),
+        join: join.map(|join| JoinView {
+            words: join.words.map(Vec::from).unwrap_or_default(),
+            confirmed: join.confirmed,
+            progress: join_progress(join.progress),
+            refusal: engine.join_refusal().map(refusal_view),
+        }),
+        pairing: window.and_then(|window| pairing_view(&mut group.drawn_code, &window, relay)),
+    }
+}
+
+/// Shows the open window; its code is drawn again only when it is another one.
+fn pairing_view(
+    drawn: &mut Option<DrawnCode>,
+    window: &PairingWindow,
+    relay: Option<RelayAddress>,
+) -> Option<PairingView> {
+    let link = DrawnCode::link(window, relay)?;
+    if drawn.as_ref().is_none_or(|drawn| drawn.link != link) {
+        *drawn = DrawnCode::new(link);
+    }
+    let drawn = drawn.as_ref()?;
+    Some(PairingView {
+        link: drawn.link.clone(),
+        qr_svg: drawn.svg.clone(),
+        expires_at_ms: window.closes_at_ms(),
+        requests: window.requests.iter().map(request_view).collect(),
+    })
+}
+
+fn request_view(request: &JoinRequest) -> JoinRequestView {
+    JoinRequestView {
+        id: request_text(request.id),
+        name: request.name.as_str().to_owned(),
+        words: request.words.to_vec(),
+        looks_like: request
+            .looks_like
+            .as_ref()
+            .map(|name| name.as_str().to_owned()),
+    }
+}
+
+fn join_progress(progress: EngineProgress) -> JoinProgress {
+    match progress {
+        EngineProgress::Queued => JoinProgress::Queued,
+        EngineProgress::Sending => JoinProgress::Sending,
+        EngineProgress::OnRelay => JoinProgress::OnRelay,
+        EngineProgress::Refused => JoinProgress::Refused,
+        EngineProgress::Admitted => JoinProgress::Admitted,
+    }
+}
+
+fn refusal_view(reason: RefusalReason) -> JoinRefusal {
+    match reason {
+        RefusalReason::Used => JoinRefusal::Used,
+        RefusalReason::Declined => JoinRefusal::Declined,
+        _ => JoinRefusal::Closed,
+    }
+}
+
+fn member_view(member: &Member, is_me: bool, group: &GroupState) -> MemberView {
+    let known = group.members.get(&member.id).cloned().unwrap_or_default();
+    MemberView {
+        id: member.id.as_str().to_owned(),
+        name: member.name.as_str().to_owned(),
+        fingerprint: fingerprint(member.keys.signing.as_bytes().iter().copied()),
+        is_me,
+        phones: group.phones_of(&member.id),
+        added_by: known.added_by,
+        added_at_ms: known.added_at_ms,
+        last_message_at_ms: known.last_message_at_ms,
+    }
+}
+
+fn connect_reason(failure: ConnectFailure) -> Option<ConnectReason> {
+    match failure {
+        ConnectFailure::NameNotFound => Some(ConnectReason::NameNotFound),
+        ConnectFailure::Refused => Some(ConnectReason::Refused),
+        ConnectFailure::NoAnswer => Some(ConnectReason::NoAnswer),
+        ConnectFailure::SomethingElse => Some(ConnectReason::SomethingElse),
+        ConnectFailure::WrongKey => Some(ConnectReason::WrongKey),
+        ConnectFailure::Unavailable => Some(ConnectReason::Unavailable),
+        ConnectFailure::Lost => Some(ConnectReason::Lost),
+        ConnectFailure::NoRelay => Some(ConnectReason::NoRelay),
+        // The group isn't receiving, which is no fault.
+        ConnectFailure::NoHandler => None,
+    }
+}

@@ -1,0 +1,53 @@
+//! A Sealpost profile with its keys, groups, phones and relay, for every front end.
+//!
+//! The window uses a [`window::WindowSession`]. Any other program uses an [`rpc::Connection`], which
+//! reaches whoever holds the profile, or opens it itself. Both have the commands of [`api`], whose
+//! arguments and results are in [`view`] and whose only error type is [`Error`].
+//!
+//! No rule of delivery, pairing, membership or storage is here: those are the engine's and the
+//! relay's. Nothing that identifies anybody is logged.
+
+pub mod api;
+mod backups;
+mod client;
+mod codes;
+mod context;
+pub mod doctor;
+mod error;
+pub mod event;
+mod groups;
+mod keys;
+mod links;
+pub mod log;
+mod network;
+pub mod notification;
+pub mod passphrase;
+mod phones;
+pub mod profile;
+mod qr_code;
+mod relay;
+pub mod rpc;
+mod session;
+mod settings;
+mod support;
+#[cfg(test)]
+mod tests;
+pub mod texts;
+pub mod timeline;
+pub mod view;
+pub mod window;
+mod wormholes;
+
+pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
+pub use sealpost_engine::{settle_cipher, utc};
+
+pub use self::context::{Mode, Setup};
+pub use self::error::{Error, ErrorArgument, ErrorCode};
+pub use self::groups::read_address;
+pub use self::keys::Keychain;
+pub use self::links::read_link_code;
+pub use self::relay::authority;
+pub use self::session::Session;
+
+/// The product's name, which is the same in all languages.
+pub const PRODUCT_NAME: &str = "Sealpost";

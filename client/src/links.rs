@@ -1,0 +1,307 @@
+//! The profile's links to other devices: their store, and messages that a caller exchanges over
+//! them itself. Phones use the same store; see `phones`.
+
+use std::sync::Arc;
+
+use sealpost_engine::core::link::pairing::PairingPhase;
+use sealpost_engine::link::{
+    Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, LinkTrouble,
+    Links, LinksError, LinksOptions, PairingOptions, RelayUrl, SentRow,
+};
+use sealpost_protocol::link::code::PairingCode;
+use sealpost_protocol::link::key::Role;
+use sealpost_protocol::link::payload::PayloadId;
+
+use crate::context::Context;
+use crate::error::{Error, ErrorCode};
+use crate::view::{
+    LinkArrived, LinkBody, LinkMessageIds, LinkPairingView, LinkSent, LinkSummary, LinkView,
+    LinksView, NotePassedOver, OnLink, PhonePairingStep, RenamePhone, SendLink, SentMessage,
+    read_client_id,
+};
+
+pub(crate) struct LinkStore {
+    context: Arc<Context>,
+    links: tokio::sync::Mutex<Option<Links>>,
+}
+
+/// How many messages one call returns.
+const PAGE_ROWS: usize = 100;
+
+impl LinkStore {
+    pub(crate) fn new(context: Arc<Context>) -> Arc<Self> {
+        Arc::new(Self {
+            context,
+            links: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// The links, whose store is opened or created at the first call.
+    pub(crate) async fn open(&self) -> Result<Links, Error> {
+        let mut slot = self.links.lock().await;
+        if let Some(links) = &*slot {
+            return Ok(links.clone());
+        }
+        let (profile, key_store) = self.context.opened_data()?;
+        let links = Links::open(LinksOptions {
+            directory: profile.directory().to_owned(),
+            profile_id: profile.id(),
+            key_store,
+            clock: Arc::clone(&self.context.setup.clock),
+        })
+        .await?;
+        let (mut events, context) = (links.subscribe(), Arc::clone(&self.context));
+        tokio::spawn(async move {
+            while events.next().await.is_some() {
+                context.changed();
+            }
+        });
+        Ok(slot.insert(links).clone())
+    }
+
+    pub(crate) async fn close(&self) {
+        if let Some(links) = self.links.lock().await.take() {
+            links.close().await;
+        }
+    }
+
+    /// Lists the links. Creates no store, and so no key.
+    pub(crate) async fn list(&self) -> Result<LinksView, Error> {
+        if !Links::exist(&self.context.setup.directory()) {
+            return Ok(LinksView {
+                links: Vec::new(),
+                erasing: 0,
+            });
+        }
+        let links = self.open().await?;
+        Ok(LinksView {
+            links: links.list().iter().map(link_view).collect(),
+            erasing: links.erasing(),
+        })
+    }
+
+    /// Starts a pairing in which this device shows the code.
+    pub(crate) async fn start(&self, relay: &str) -> Result<OnLink, Error> {
+        let relay = RelayUrl::parse(relay.trim())?;
+        let options = PairingOptions {
+            place: LinkPlace::At(relay.clone()),
+            shown_url: relay,
+            my_name: self.context.device_name(),
+        };
+        let name = self.open().await?.start_pairing(options).await?.name;
+        Ok(OnLink {
+            link: name.as_str().to_owned(),
+        })
+    }
+
+    pub(crate) async fn join(&self, code: &str) -> Result<OnLink, Error> {
+        let name = self
+            .open()
+            .await?
+            .join(code, &self.context.device_name())
+            .await?;
+        Ok(OnLink {
+            link: name.as_str().to_owned(),
+        })
+    }
+
+    /// Confirms a pairing's digits, or cancels it.
+    pub(crate) async fn end_pairing(&self, link: &str, confirm: bool) -> Result<(), Error> {
+        let (links, name) = self.find(link).await?;
+        Ok(match confirm {
+            true => links.confirm_digits(&name).await,
+            false => links.cancel_pairing(&name).await,
+        }?)
+    }
+
+    pub(crate) async fn rename(&self, args: RenamePhone) -> Result<(), Error> {
+        let (links, name) = self.find(&args.phone).await?;
+        Ok(links.rename(&name, &args.name).await?)
+    }
+
+    pub(crate) async fn note_passed_over(&self, args: NotePassedOver) -> Result<(), Error> {
+        let (links, name) = self.find(&args.phone).await?;
+        Ok(links.note_passed_over(&name, args.count).await?)
+    }
+
+    pub(crate) async fn send(&self, args: SendLink) -> Result<SentMessage, Error> {
+        let (links, name) = self.find(&args.link).await?;
+        let id = args.id.as_deref().map(read_client_id).transpose()?;
+        let content = args
+            .key
+            .map_or(LinkContent::Message, |key| LinkContent::State { key });
+        let id = links
+            .send(
+                &name,
+                content,
+                args.text.into_bytes(),
+                id.map(PayloadId::from_bytes),
+            )
+            .await?;
+        Ok(SentMessage { id: id.to_text() })
+    }
+
+    pub(crate) async fn outbox(&self, link: &str) -> Result<Vec<LinkSent>, Error> {
+        let (links, name) = self.find(link).await?;
+        let sent = |row: SentRow| {
+            let (state, reason) = match row.progress {
+                LinkProgress::OnRelay => ("on_relay", None),
+                LinkProgress::Failed(reason) => ("failed", Some(reason.code().to_owned())),
+                progress => (progress.code(), None),
+            };
+            LinkSent {
+                link: link.to_owned(),
+                message_id: row.id.to_text(),
+                state: state.to_owned(),
+                reason,
+                body: link_body(row.content, row.body),
+                queued_at_ms: row.queued_at_ms,
+            }
+        };
+        Ok(links.outbox(&name).await?.into_iter().map(sent).collect())
+    }
+
+    pub(crate) async fn inbox(&self, link: &str) -> Result<Vec<LinkArrived>, Error> {
+        let (links, name) = self.find(link).await?;
+        let arrived = |row: Arrived| LinkArrived {
+            link: link.to_owned(),
+            position: row.position,
+            message_id: row.id.to_text(),
+            body: link_body(row.content, row.body),
+            sealed_at_ms: row.sealed_at_ms,
+        };
+        Ok(links
+            .arrived(&name, 0, PAGE_ROWS)
+            .await?
+            .into_iter()
+            .map(arrived)
+            .collect())
+    }
+
+    /// Forgets messages that arrived and were handled.
+    pub(crate) async fn acknowledge(&self, args: LinkMessageIds) -> Result<(), Error> {
+        let (links, name) = self.find(&args.link).await?;
+        for id in args.ids.iter().filter_map(|id| PayloadId::parse(id)) {
+            links.handled(&name, id).await?;
+        }
+        Ok(())
+    }
+
+    /// Takes messages that failed off the outbox.
+    pub(crate) async fn dismiss(&self, args: LinkMessageIds) -> Result<(), Error> {
+        let (links, name) = self.find(&args.link).await?;
+        for id in args.ids.iter().filter_map(|id| PayloadId::parse(id)) {
+            links.dismiss_failed(&name, id).await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn find(&self, link: &str) -> Result<(Links, LinkName), Error> {
+        let name = LinkName::parse(link).filter(|_| Links::exist(&self.context.setup.directory()));
+        let name = name.ok_or(LinksError::UnknownLink)?;
+        let links = self.open().await?;
+        links.info(&name).ok_or(LinksError::UnknownLink)?;
+        Ok((links, name))
+    }
+}
+
+/// What a link's pairing code names: the relay's URL, and the name of the device that shows it.
+///
+/// # Errors
+///
+/// `link-problem` or `code-relay-invalid`, with the part that is wrong.
+pub fn read_link_code(url: &str) -> Result<(String, Option<String>), Error> {
+    let code = PairingCode::parse(url)?;
+    Ok((
+        RelayUrl::parse(code.base_url())?.to_text(),
+        code.name().map(str::to_owned),
+    ))
+}
+
+pub(crate) const fn pairing_step(phase: PairingPhase) -> PhonePairingStep {
+    match phase {
+        PairingPhase::Claiming => PhonePairingStep::Preparing,
+        PairingPhase::Waiting => PhonePairingStep::Code,
+        PairingPhase::Exchanging => PhonePairingStep::Contacted,
+        PairingPhase::Comparing => PhonePairingStep::Compare,
+        PairingPhase::Finishing | PairingPhase::Done | PairingPhase::Failed(_) => {
+            PhonePairingStep::Finishing
+        }
+    }
+}
+
+fn link_view(link: &LinkInfo) -> LinkView {
+    let problem = |reason| Some(Error::new(ErrorCode::LinkProblem).with_reason(reason));
+    let trouble = link.trouble.map(Error::from);
+    let (mut reason, mut pairing) = (None, None);
+    let error = match &link.state {
+        LinkState::Ended(end) => {
+            reason = Some(end.code().to_owned());
+            Some((*end).into())
+        }
+        LinkState::Lost => problem("lost"),
+        LinkState::Unconfirmed { .. } => {
+            trouble.or_else(|| problem(link.last_contact_ms.map_or("unheard", |_| "unconfirmed")))
+        }
+        LinkState::Active => trouble,
+        LinkState::Pairing(info) => {
+            pairing = Some(LinkPairingView {
+                step: pairing_step(info.phase),
+                url: info.url.as_ref().map(|url| url.as_str().to_owned()),
+                digits: info.digits.clone(),
+                expires_at_ms: info.expires_at_ms,
+            });
+            trouble
+        }
+    };
+    let id = link.name.as_str().to_owned();
+    let summary = LinkSummary {
+        name: if link.peer_name.is_empty() {
+            &id
+        } else {
+            &link.peer_name
+        }
+        .clone(),
+        link: id,
+        role: if link.role == Role::A { "a" } else { "b" }.to_owned(),
+        state: link.state.code().to_owned(),
+        reason,
+        trouble: link.trouble.map(|trouble| trouble.code().to_owned()),
+        relay: match &link.place {
+            LinkPlace::Here => None,
+            LinkPlace::At(url) => Some(url.to_text()),
+        },
+        last_contact_ms: link.last_contact_ms,
+        waiting: link.waiting,
+        arrived: link.arrived,
+        passed_over: link.passed_over,
+        passed_over_at_ms: link.passed_over_at_ms,
+    };
+    let is_over = matches!(link.state, LinkState::Lost | LinkState::Ended(_));
+    LinkView {
+        summary,
+        error,
+        is_stalled: is_over || link.trouble.is_some_and(LinkTrouble::is_of_relay),
+        has_looked: link.has_looked,
+        pairing,
+    }
+}
+
+fn link_body(content: LinkContent, body: Vec<u8>) -> LinkBody {
+    let key = match content {
+        LinkContent::Message => None,
+        LinkContent::State { key } => Some(key),
+    };
+    match String::from_utf8(body) {
+        Ok(text) => LinkBody {
+            key,
+            text: Some(text),
+            bytes: None,
+        },
+        Err(error) => LinkBody {
+            key,
+            text: None,
+            bytes: Some(hex::encode(error.as_bytes())),
+        },
+    }
+}

@@ -1,0 +1,91 @@
+//! What the app writes to its error output.
+//!
+//! Owns the filter: only Sealpost's own crates speak, because only they promise to write
+//! nothing that identifies anybody. Other libraries put addresses and paths into theirs.
+
+use std::io;
+
+use clap::ValueEnum;
+use tracing::Level;
+use tracing_subscriber::EnvFilter;
+
+/// The crates that may write.
+const OWN_CRATES: [&str; 5] = [
+    "sealpost_app",
+    "sealpost_client",
+    "sealpost_engine",
+    "sealpost_protocol",
+    "sealpost_relay",
+];
+
+/// What is written at a level.
+pub fn filter(level: LogLevel) -> EnvFilter {
+    EnvFilter::new(directives(level))
+}
+
+/// Starts writing.
+pub fn start(level: LogLevel) {
+    let subscriber = tracing_subscriber::fmt()
+        .with_env_filter(filter(level))
+        .with_writer(io::stderr)
+        .with_ansi(false)
+        .finish();
+    // Only a test sets one before; then that one stays.
+    let _ = tracing::subscriber::set_global_default(subscriber);
+}
+
+fn directives(level: LogLevel) -> String {
+    let Some(level) = level.level() else {
+        return "off".to_owned();
+    };
+    let own = OWN_CRATES.map(|name| format!("{name}={level}"));
+    format!("off,{}", own.join(","))
+}
+
+/// How much is logged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum LogLevel {
+    /// Nothing.
+    Off,
+    /// Faults of the program and losses of data.
+    Error,
+    /// What is unusual but works.
+    Warn,
+    /// Start, stop and recovery.
+    Info,
+    /// Decisions.
+    Debug,
+    /// Every frame.
+    Trace,
+}
+
+impl LogLevel {
+    /// The level as the tracing library has it; nothing for `off`.
+    pub fn level(self) -> Option<Level> {
+        match self {
+            Self::Off => None,
+            Self::Error => Some(Level::ERROR),
+            Self::Warn => Some(Level::WARN),
+            Self::Info => Some(Level::INFO),
+            Self::Debug => Some(Level::DEBUG),
+            Self::Trace => Some(Level::TRACE),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_crates_are_silent_at_every_level() {
+        assert_eq!(directives(LogLevel::Off), "off");
+        let all = directives(LogLevel::Trace);
+        assert!(all.starts_with("off,sealpost_app=TRACE,"), "{all}");
+        assert!(
+            all.split(',')
+                .skip(1)
+                .all(|directive| directive.starts_with("sealpost_"))
+        );
+    }
+}

@@ -1,0 +1,324 @@
+//! The phones of this profile: pages in a browser that see some of its groups.
+//!
+//! Owns the links of the profile, the switch and the door that phones come in by, a pairing
+//! that is going on, and what each phone sees. The rules of links and pairing are the engine's
+//! ([`sealpost_engine::link`]), what a phone is told is decided by
+//! [`sealpost_engine::core::phone_feed`]; the relay is the one on this computer.
+//!
+//! Invariants:
+//! - the door opens only after every known link has claimed its mailbox (amendment 16), and
+//!   closes with the relay;
+//! - what a phone sees is kept before the phone is let in;
+//! - the links are open while the groups are, and closed with them.
+
+mod feed;
+mod pairing;
+mod port;
+mod transport;
+mod view;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+
+use pairing::{Pairing, SwitchedOn};
+use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::link::{LinkName, LinkState, Links};
+use sealpost_engine::profile::Profile;
+use sealpost_protocol::message_id::MessageId;
+use tokio::sync::Notify;
+use transport::InProcessTransport;
+
+use self::port::Door;
+use crate::context::{Context, blocking, lock};
+use crate::error::{Error, ErrorCode};
+use crate::event::{Event, Listener};
+use crate::groups::Groups;
+use crate::links::LinkStore;
+use crate::relay::EmbeddedRelay;
+use crate::settings::{PhonesSettings, Settings as _};
+use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, SetPhoneSharing};
+
+/// Of how many messages of a group it is remembered that they changed, until the phones are
+/// told. Beyond that only the newest messages are told.
+const CHANGED_IDS_MAX: usize = 256;
+
+pub(crate) struct Phones {
+    context: Arc<Context>,
+    groups: Arc<Groups>,
+    relay: Arc<EmbeddedRelay>,
+    store: Arc<LinkStore>,
+    this: Weak<Self>,
+    state: Mutex<State>,
+    /// Wakes the task that sends the phones what they see.
+    feed_due: Arc<Notify>,
+}
+
+#[derive(Default)]
+struct State {
+    links: Option<Links>,
+    /// The way to the relay, while it runs.
+    transport: Option<Arc<InProcessTransport>>,
+    settings: PhonesSettings,
+    door: Door,
+    /// Why the links can't be used.
+    failure: Option<Error>,
+    pairing: Option<Pairing>,
+    closed: Option<PhonePairingClosed>,
+    switched_on: SwitchedOn,
+    /// The messages that the phones haven't been told of, by group.
+    changes: BTreeMap<String, BTreeSet<MessageId>>,
+}
+
+impl State {
+    /// Takes note that a group has new rows, or that a row changed.
+    fn note_rows(&mut self, group: &str, changed: Option<MessageId>) {
+        if self.links.is_none() {
+            return;
+        }
+        let ids = self.changes.entry(group.to_owned()).or_default();
+        if ids.len() < CHANGED_IDS_MAX {
+            ids.extend(changed);
+        }
+    }
+
+    /// What a phone sees; nothing if that isn't known.
+    fn sharing(&self, phone: &LinkName) -> Sharing {
+        let known = self.settings.phones.get(phone.as_str());
+        known.map(|known| known.sharing.clone()).unwrap_or_default()
+    }
+}
+
+impl Listener for Phones {
+    fn handle(&self, event: &Event) {
+        match event {
+            Event::Message { group, .. } => self.state().note_rows(group, None),
+            Event::MessageChanged { group, id } => {
+                self.state().note_rows(group, MessageId::parse(id))
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Phones {
+    pub(crate) fn new(
+        context: &Arc<Context>,
+        groups: Arc<Groups>,
+        relay: Arc<EmbeddedRelay>,
+        store: Arc<LinkStore>,
+    ) -> Arc<Self> {
+        let phones = Arc::new_cyclic(|this| Self {
+            context: Arc::clone(context),
+            groups,
+            relay,
+            store,
+            this: this.clone(),
+            state: Mutex::default(),
+            feed_due: Arc::default(),
+        });
+        context.listen(phones.this.clone());
+        phones
+    }
+
+    /// Has the phones brought up to date.
+    pub(crate) fn wake_feed(&self) {
+        self.feed_due.notify_one();
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    /// The names of the phones that see a group; `None` while the links aren't open.
+    pub(crate) fn names_in(&self, group: &str) -> Option<Vec<String>> {
+        let state = self.state();
+        let Some(links) = &state.links else {
+            return state.settings.phones.is_empty().then(Vec::new);
+        };
+        let phones = links.list().into_iter().filter(|info| {
+            let is_paired = !matches!(info.state, LinkState::Pairing(_) | LinkState::Ended(_));
+            is_paired && state.sharing(&info.name).shows(group)
+        });
+        Some(phones.map(|info| info.peer_name).collect())
+    }
+
+    /// Chooses which groups a phone sees.
+    ///
+    /// # Errors
+    ///
+    /// `phone-unknown`, `phone-pairing-over`, what keeps the profile from being written.
+    pub(crate) async fn set_phone_sharing(&self, args: SetPhoneSharing) -> Result<(), Error> {
+        let Some(phone) = args.phone else {
+            return self.share_with_newcomer(args.sharing);
+        };
+        let (_, phone) = self.phone(&phone)?;
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let sharing = self.sharing_of(&args.sharing);
+        self.change_phones(|settings| {
+            let known = settings
+                .phones
+                .entry(phone.as_str().to_owned())
+                .or_default();
+            known.sharing = sharing;
+        })?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Ends the link to a phone; what it shows is gone there as soon as it looks.
+    ///
+    /// # Errors
+    ///
+    /// `phone-unknown`, `phones-unusable`, what keeps the profile from being written.
+    pub(crate) async fn unpair_phone(&self, args: OfPhone) -> Result<(), Error> {
+        let (links, phone) = self.store.find(&args.phone).await?;
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.end_phone(&links, &phone).await
+    }
+
+    async fn end_phone(&self, links: &Links, phone: &LinkName) -> Result<(), Error> {
+        let state = links.info(phone).map(|info| info.state);
+        match state {
+            Some(LinkState::Ended(_)) => links.dismiss(phone).await?,
+            Some(_) => links.unpair(phone).await?,
+            None => {}
+        }
+        if self
+            .context
+            .opened()?
+            .0
+            .phones()
+            .phones
+            .contains_key(phone.as_str())
+        {
+            self.change_phones(|settings| drop(settings.phones.remove(phone.as_str())))?;
+        }
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Gives up all phones where their data is lost, so that they can be paired again. Data that
+    /// has come back meanwhile is used as it is.
+    ///
+    /// # Errors
+    ///
+    /// `phones-unusable`, `phone-port-in-use`, what keeps the keychain from being used.
+    pub(crate) async fn start_phones_anew(&self) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, _) = self.context.opened()?;
+        let mut opened = self.make_links(&profile).await;
+        if matches!(&opened, Err(error) if error.code == ErrorCode::PhonesLost) {
+            let directory = profile.directory().to_owned();
+            blocking(move || Links::retire(&directory)).await??;
+            opened = self.make_links(&profile).await;
+        }
+        self.context.changed();
+        opened?;
+        self.let_phones_in(&profile).await;
+        self.door_answer()
+    }
+
+    /// Opens the links of the profile, if it has ever had one, and lets its phones in.
+    pub(crate) async fn open(&self, profile: &Arc<Profile>) {
+        self.state().settings = profile.phones();
+        if Links::exist(profile.directory()) {
+            // What went wrong is shown where the phones are, and keeps nobody from the rest.
+            let _ = self.make_links(profile).await;
+        }
+        self.let_phones_in(profile).await;
+    }
+
+    /// The links of the profile, which are opened if they aren't yet.
+    async fn make_links(&self, profile: &Profile) -> Result<Links, Error> {
+        if let Some(links) = self.state().links.clone() {
+            return Ok(links);
+        }
+        if !self.context.is_resident() {
+            // The feed would tell the phones that the groups that aren't open are gone.
+            return Err(ErrorCode::PhonesNeedRelay.into());
+        }
+        let links = self.take_links(self.store.open().await)?;
+        self.end_left_pairings(&links).await;
+        self.forget_strangers(profile, &links);
+        let bell = Arc::clone(&self.feed_due);
+        let events = links.subscribe();
+        tokio::spawn(pairing::follow(self.this.clone(), links.clone(), events));
+        tokio::spawn(feed::run(self.this.clone(), links.clone(), bell));
+        Ok(links)
+    }
+
+    /// Forgets what was to be shown to phones that never came: the program stopped while they
+    /// were being paired.
+    fn forget_strangers(&self, profile: &Profile, links: &Links) {
+        let known: BTreeSet<LinkName> = links.list().into_iter().map(|info| info.name).collect();
+        let is_known =
+            |name: &String| LinkName::parse(name).is_some_and(|name| known.contains(&name));
+        let mut settings = profile.phones();
+        let before = settings.phones.len();
+        settings.phones.retain(|name, _| is_known(name));
+        if settings.phones.len() != before && profile.set_phones(&settings).is_ok() {
+            self.state().settings = settings;
+        }
+    }
+
+    fn take_links(&self, opened: Result<Links, Error>) -> Result<Links, Error> {
+        let mut state = self.state();
+        let slot = &mut *state;
+        slot.failure = opened.as_ref().err().cloned();
+        let links = opened?;
+        slot.links = Some(links.clone());
+        if let Some(transport) = slot.transport.clone() {
+            links.set_here(Some(transport));
+        }
+        Ok(links)
+    }
+
+    /// Lets go of the links, which their store then closes.
+    pub(crate) fn detach(&self) {
+        let mut state = self.state();
+        state.pairing = None;
+        state.changes.clear();
+        state.links = None;
+    }
+
+    /// The links, and what the link to a phone is called.
+    fn phone(&self, id: &str) -> Result<(Links, LinkName), Error> {
+        let links = self.state().links.clone();
+        let links = links.ok_or(ErrorCode::PhoneUnknown)?;
+        let phone = LinkName::parse(id).filter(|name| links.info(name).is_some());
+        Ok((links, phone.ok_or(ErrorCode::PhoneUnknown)?))
+    }
+
+    /// Changes what is kept of the phones; on disk first.
+    fn change_phones(&self, change: impl FnOnce(&mut PhonesSettings)) -> Result<(), Error> {
+        let (profile, _) = self.context.opened()?;
+        let mut settings = profile.phones();
+        change(&mut settings);
+        profile.set_phones(&settings)?;
+        self.state().settings = settings;
+        self.feed_due.notify_one();
+        Ok(())
+    }
+
+    /// What the window means by a choice of groups.
+    fn sharing_of(&self, chosen: &PhoneSharingView) -> Sharing {
+        let shown = chosen.groups.iter().cloned().collect();
+        Sharing::new(
+            chosen.later,
+            &shown,
+            self.groups.ids().iter().map(String::as_str),
+        )
+    }
+}
+
+/// The choice of groups as the window shows it.
+fn sharing_view(groups: &BTreeSet<String>, sharing: &Sharing) -> PhoneSharingView {
+    PhoneSharingView {
+        groups: groups
+            .iter()
+            .filter(|group| sharing.shows(group))
+            .cloned()
+            .collect(),
+        later: sharing.later,
+    }
+}

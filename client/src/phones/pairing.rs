@@ -1,0 +1,418 @@
+//! The pairing with a phone, on this computer's side.
+//!
+//! Owns its beginning and how its end is told: five minutes after it began, when the person
+//! answered or left its screen, when the phone did, or when the code leads nowhere any more.
+//! Who may be paired, the digits and the keys are the engine's.
+
+use std::collections::BTreeSet;
+use std::sync::Weak;
+
+use sealpost_engine::core::link::pairing::PairingFailure;
+use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::link::{
+    LinkEnd, LinkInfo, LinkName, LinkPlace, LinkState, Links, LinksEvent, LinksEvents,
+    PairingOptions,
+};
+
+use super::feed::PACE;
+use super::{Phones, State, sharing_view};
+use crate::error::{Error, ErrorCode};
+use crate::groups::DrawnCode;
+use crate::links::pairing_step;
+use crate::relay::web_url;
+use crate::settings::PhoneSettings;
+use crate::view::{
+    PhonePairingClosed, PhonePairingStep, PhonePairingView, PhoneSharingView, StartPhonePairing,
+};
+
+/// A pairing that is going on.
+pub(crate) struct Pairing {
+    link: LinkName,
+    sharing: Sharing,
+    /// The host and port in the code.
+    address: String,
+    /// The phone that the new one takes the place of.
+    instead_of: Option<LinkName>,
+    /// The picture of the code, which is drawn once.
+    drawn: Option<DrawnCode>,
+}
+
+/// What was switched on only to show a code, and is switched off again if no phone comes.
+#[derive(Default)]
+pub(crate) struct SwitchedOn {
+    relay: bool,
+    pub(crate) port: bool,
+}
+
+/// Follows the links until they are closed: what the window shows of them and of a pairing doesn't
+/// wait for what phones are told.
+pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: LinksEvents) {
+    while let Some(event) = events.next().await {
+        let Some(phones) = phones.upgrade() else {
+            return;
+        };
+        if let LinksEvent::Changed(_) = event {
+            phones.follow_pairing(&links).await;
+            phones.context.changed();
+        }
+        drop(phones);
+        tokio::time::sleep(PACE).await;
+    }
+}
+
+impl Phones {
+    /// Shows a code to a phone. One that is shown stays: it may be on its way to a phone. The
+    /// caller holds the lifecycle lock, and says whether it started the relay for this.
+    pub(crate) async fn start_pairing(
+        &self,
+        args: StartPhonePairing,
+        started_relay: bool,
+    ) -> Result<(), Error> {
+        self.state().switched_on.relay |= started_relay;
+        if self.state().pairing.is_some() {
+            return Ok(());
+        }
+        let (profile, _) = self.context.opened()?;
+        let host = self.relay.host();
+        let host = host.ok_or(ErrorCode::PhonesNeedNetwork)?;
+        let instead_of = match args.instead_of {
+            Some(phone) => Some(self.phone(&phone)?.1),
+            None => None,
+        };
+        let links = self.make_links(&profile).await?;
+        let was_off = !self.state().settings.on;
+        self.state().switched_on.port |= was_off;
+        self.change_phones(|settings| settings.on = true)?;
+        self.let_phones_in(&profile).await;
+        self.door_answer()?;
+        let shown_url =
+            web_url(&host, self.state().settings.port).map_err(|_| ErrorCode::PhonesNeedNetwork)?;
+        let address = shown_url.authority();
+        let started = links.start_pairing(PairingOptions {
+            place: LinkPlace::Here,
+            shown_url,
+            my_name: profile.device_name().unwrap_or_default(),
+        });
+        let started = started.await?;
+        let link = started.name;
+        // Shown once its mailbox is made. Its link may have moved already, and not move again.
+        let drawn = DrawnCode::new(started.url.as_str().to_owned());
+        {
+            let mut state = self.state();
+            let sharing = match &instead_of {
+                Some(phone) => state.sharing(phone),
+                // Everything that there is, to be narrowed while the code is scanned.
+                None => Sharing::new(true, &self.groups.ids(), []),
+            };
+            state.closed = None;
+            state.pairing = Some(Pairing {
+                link,
+                sharing,
+                address,
+                instead_of,
+                drawn,
+            });
+        }
+        self.follow_pairing(&links).await;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Switches off what was switched on for a code that no phone has used; with `cancel`, also takes
+    /// the code back. Returns whether the caller, who holds the lifecycle lock, should stop the relay.
+    pub(crate) async fn switch_off_unused(&self, cancel: bool) -> Result<bool, Error> {
+        let step = self.view().pairing.map(|pairing| pairing.step);
+        let switched_on = std::mem::take(&mut self.state().switched_on);
+        if cancel {
+            self.end_pairing(PhonePairingClosed::Cancelled).await;
+        }
+        // A phone that has used the code learns through the port that the pairing is over.
+        let is_unused = matches!(
+            step,
+            None | Some(PhonePairingStep::Preparing | PhonePairingStep::Code)
+        );
+        if is_unused && switched_on.port {
+            self.change_phones(|settings| settings.on = false)?;
+            self.close_door().await;
+            self.context.changed();
+        }
+        Ok(is_unused && switched_on.relay && !self.is_relay_used())
+    }
+
+    /// Whether a group or a phone depends on the embedded relay.
+    pub(crate) fn is_relay_used(&self) -> bool {
+        !self.state().settings.phones.is_empty() || !self.relay.users(&self.groups).is_empty()
+    }
+
+    /// Lets the phone in whose digits are the same.
+    ///
+    /// # Errors
+    ///
+    /// `phone-pairing-over`, `phones-unusable`, what keeps the profile from being written.
+    pub(crate) async fn confirm_phone(&self) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (links, link) = self.pairing()?;
+        let kept = {
+            let state = self.state();
+            let pairing = state.pairing.as_ref();
+            pairing.map(|pairing| PhoneSettings {
+                sharing: pairing.sharing.clone(),
+                address: Some(pairing.address.clone()),
+            })
+        };
+        // Before it is let in: what it sees must not depend on when this program stops.
+        self.change_phones(|settings| {
+            let name = link.as_str().to_owned();
+            settings.phones.insert(name, kept.unwrap_or_default());
+        })?;
+        links.confirm_digits(&link).await?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Turns the phone away, because the digits differ.
+    ///
+    /// # Errors
+    ///
+    /// `phone-pairing-over`.
+    pub(crate) async fn decline_phone(&self) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.pairing()?;
+        self.end_pairing(PhonePairingClosed::Declined).await;
+        Ok(())
+    }
+
+    /// Takes over which groups the phone that is being paired will see.
+    pub(crate) fn share_with_newcomer(&self, chosen: PhoneSharingView) -> Result<(), Error> {
+        let sharing = self.sharing_of(&chosen);
+        let mut state = self.state();
+        let pairing = state.pairing.as_mut();
+        pairing.ok_or(ErrorCode::PhonePairingOver)?.sharing = sharing;
+        drop(state);
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Ends the pairing that is going on, if there is one.
+    pub(crate) async fn end_pairing(&self, reason: PhonePairingClosed) {
+        let (links, pairing) = {
+            let mut state = self.state();
+            (state.links.clone(), state.pairing.take())
+        };
+        let (Some(links), Some(pairing)) = (links, pairing) else {
+            return;
+        };
+        // What isn't being paired any more needs no end.
+        let _ = links.cancel_pairing(&pairing.link).await;
+        let is_paired = links
+            .info(&pairing.link)
+            .is_some_and(|info| is_phone(&info));
+        if !is_paired {
+            let name = pairing.link.as_str();
+            let _ = self.change_phones(|settings| drop(settings.phones.remove(name)));
+        } else if let Some(old) = &pairing.instead_of {
+            // What can't be removed now stays on the list.
+            let _ = self.end_phone(&links, old).await;
+        }
+        self.note_pairing_end(if is_paired {
+            PhonePairingClosed::Paired
+        } else {
+            reason
+        });
+    }
+
+    /// The code leads to an address that this computer doesn't have any more.
+    pub(crate) async fn end_pairing_at_other_address(&self) {
+        let is_gone = {
+            let state = self.state();
+            let port = state.settings.port;
+            let host = self.relay.host();
+            let now = host.and_then(|host| web_url(&host, port).ok());
+            let pairing = state.pairing.as_ref();
+            pairing.is_some_and(|pairing| now.is_none_or(|now| now.authority() != pairing.address))
+        };
+        if is_gone {
+            self.end_pairing(PhonePairingClosed::AddressChanged).await;
+        }
+    }
+
+    /// Ends what an earlier run of the program had begun: its code is on no screen any more.
+    /// One that the person has confirmed goes on.
+    pub(crate) async fn end_left_pairings(&self, links: &Links) {
+        for info in links.list() {
+            if let LinkState::Pairing(pairing) = &info.state
+                && !pairing.is_confirmed
+                && info.place == LinkPlace::Here
+            {
+                let _ = links.cancel_pairing(&info.name).await;
+            }
+        }
+    }
+
+    /// Takes note of how far the pairing has come, after its link has moved.
+    pub(crate) async fn follow_pairing(&self, links: &Links) {
+        let followed = {
+            let state = self.state();
+            let pairing = state.pairing.as_ref();
+            pairing.map(|pairing| (pairing.link.clone(), pairing.instead_of.clone()))
+        };
+        let Some((link, instead_of)) = followed else {
+            return;
+        };
+        let end = match links.info(&link).map(|info| info.state) {
+            Some(LinkState::Pairing(_)) => return,
+            Some(LinkState::Ended(end)) => {
+                let _ = links.dismiss(&link).await;
+                pairing_end(end)
+            }
+            Some(_) => PhonePairingClosed::Paired,
+            None => PhonePairingClosed::PhoneGaveUp,
+        };
+        let is_current = {
+            let mut state = self.state();
+            let pairing = &mut state.pairing;
+            pairing.take_if(|pairing| pairing.link == link).is_some()
+        };
+        if end == PhonePairingClosed::Paired {
+            if let Some(old) = instead_of {
+                // What can't be removed now stays on the list.
+                let _ = self.end_phone(links, &old).await;
+            }
+        } else {
+            let _ = self.change_phones(|settings| drop(settings.phones.remove(link.as_str())));
+        }
+        // Another pairing may have begun meanwhile.
+        if is_current {
+            self.note_pairing_end(end);
+        }
+    }
+
+    fn note_pairing_end(&self, end: PhonePairingClosed) {
+        let mut state = self.state();
+        state.closed = Some(end);
+        if end == PhonePairingClosed::Paired {
+            state.switched_on = SwitchedOn::default();
+        }
+        drop(state);
+        self.context.changed();
+    }
+
+    fn pairing(&self) -> Result<(Links, LinkName), Error> {
+        let state = self.state();
+        let links = state.links.clone();
+        let link = state.pairing.as_ref().map(|pairing| pairing.link.clone());
+        links
+            .zip(link)
+            .ok_or_else(|| ErrorCode::PhonePairingOver.into())
+    }
+}
+
+/// Whether a link is one to a phone that was paired.
+pub(crate) fn is_phone(info: &LinkInfo) -> bool {
+    !matches!(info.state, LinkState::Pairing(_))
+}
+
+fn pairing_end(end: LinkEnd) -> PhonePairingClosed {
+    match end {
+        LinkEnd::Pairing(failure) => match failure {
+            PairingFailure::Expired => PhonePairingClosed::Expired,
+            PairingFailure::Cancelled => PhonePairingClosed::Cancelled,
+            PairingFailure::PeerCancelled => PhonePairingClosed::PhoneGaveUp,
+            PairingFailure::TwoDevices => PhonePairingClosed::TwoDevices,
+            PairingFailure::Mismatch => PhonePairingClosed::Mismatch,
+            PairingFailure::WrongToken | PairingFailure::Refused => PhonePairingClosed::Failed,
+        },
+        LinkEnd::ByPeer => PhonePairingClosed::PhoneGaveUp,
+        LinkEnd::ClaimsClosed | LinkEnd::Storage(_) => PhonePairingClosed::Failed,
+    }
+}
+
+/// What the window shows of the pairing.
+pub(super) fn pairing_view(
+    state: &State,
+    groups: &BTreeSet<String>,
+    info: &LinkInfo,
+) -> Option<PhonePairingView> {
+    let pairing = state.pairing.as_ref()?;
+    let LinkState::Pairing(stage) = &info.state else {
+        return None;
+    };
+    let url = stage.url.as_ref();
+    let drawn = pairing.drawn.as_ref();
+    let drawn = drawn.filter(|drawn| url.is_some_and(|url| url.as_str() == drawn.link));
+    let step = match pairing_step(stage.phase) {
+        PhonePairingStep::Code if drawn.is_none() && url.is_some() => PhonePairingStep::Preparing,
+        PhonePairingStep::Code if drawn.is_none() => PhonePairingStep::Contacted,
+        step => step,
+    };
+    Some(PhonePairingView {
+        step,
+        link: drawn.map(|drawn| drawn.link.clone()),
+        qr_svg: drawn.map(|drawn| drawn.svg.clone()),
+        expires_at_ms: stage.expires_at_ms,
+        name: Some(info.peer_name.clone()).filter(|name| !name.is_empty()),
+        digits: stage.digits.clone(),
+        sharing: sharing_view(groups, &pairing.sharing),
+        instead_of: pairing
+            .instead_of
+            .as_ref()
+            .map(|phone| phone.as_str().to_owned()),
+    })
+}
+
+impl Pairing {
+    /// What its link is called.
+    pub(crate) fn link(&self) -> &LinkName {
+        &self.link
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tests::App;
+    use crate::view::StartPhonePairing;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_code_is_drawn_when_its_pairing_begins() {
+        let data = tempfile::tempdir().unwrap();
+        let app = App::fresh(data.path(), "default").await;
+        app.start_group().await;
+        let args = StartPhonePairing { instead_of: None };
+        app.controller.start_phone_pairing(args).await.unwrap();
+        // Its link may tell nothing more until the code is over.
+        let state = app.controller.client.phones.state();
+        let pairing = state.pairing.as_ref();
+        assert!(pairing.is_some_and(|pairing| pairing.drawn.is_some()));
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn the_end_of_a_pairing_takes_no_other_one_away() {
+        let data = tempfile::tempdir().unwrap();
+        let app = App::fresh(data.path(), "default").await;
+        app.start_group().await;
+        let begin = || {
+            let args = StartPhonePairing { instead_of: None };
+            app.controller.start_phone_pairing(args)
+        };
+        begin().await.unwrap();
+        let links = app.controller.client.phones.state().links.clone().unwrap();
+        let first = app.controller.client.phones.pairing().unwrap().1;
+        links.cancel_pairing(&first).await.unwrap();
+        // Its end is dealt with while the next one begins.
+        let followed = app.controller.client.phones.follow_pairing(&links);
+        let next = async {
+            app.controller.client.phones.state().pairing = None;
+            begin().await
+        };
+        let ((), next) = tokio::join!(followed, next);
+        next.unwrap();
+        let second = app
+            .controller
+            .client
+            .phones
+            .pairing()
+            .expect("it goes on")
+            .1;
+        assert_ne!(first, second);
+    }
+}

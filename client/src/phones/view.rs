@@ -1,0 +1,125 @@
+//! The phones as the window shows them.
+
+use std::collections::BTreeSet;
+
+use sealpost_engine::link::{LinkEnd, LinkInfo, LinkState, LinkTrouble, Links};
+
+use super::pairing::{is_phone, pairing_view};
+use super::{Phones, State, sharing_view};
+use crate::relay::authority;
+use crate::view::{PhoneState, PhoneTrouble, PhoneView, PhonesView};
+
+impl Phones {
+    /// Builds what the window shows of the phones.
+    pub(crate) fn view(&self) -> PhonesView {
+        let groups = self.groups.ids();
+        let runs = self.relay.public_key().is_some();
+        let state = &*self.state();
+        let (door, failure) = state.door.view(state.settings.on, runs);
+        let links = state.links.as_ref().map(Links::list).unwrap_or_default();
+        let newcomer = state.pairing.as_ref().and_then(|pairing| {
+            let info = links.iter().find(|info| info.name == *pairing.link());
+            pairing_view(state, &groups, info?)
+        });
+        let addresses = self.own_hosts(state);
+        let phones = links.iter().filter(|info| is_phone(info));
+        PhonesView {
+            on: state.settings.on,
+            door,
+            failure: state.failure.clone().or(failure),
+            port: state.settings.port,
+            host: self.relay.host(),
+            pairing: newcomer,
+            pairing_closed: state.closed,
+            phones: phones
+                .map(|info| phone_view(state, &groups, info, &addresses))
+                .collect(),
+        }
+    }
+
+    /// Where phones may find this computer; empty while that isn't known.
+    fn own_hosts(&self, state: &State) -> BTreeSet<String> {
+        let port = state.settings.port;
+        let chosen = self.context.setup.relay_host.clone();
+        let hosts = chosen.into_iter().chain(self.relay.addresses());
+        hosts.map(|host| authority(&host, port)).collect()
+    }
+}
+
+fn phone_view(
+    state: &State,
+    groups: &BTreeSet<String>,
+    info: &LinkInfo,
+    own: &BTreeSet<String>,
+) -> PhoneView {
+    let kept = state.settings.phones.get(info.name.as_str());
+    let address = kept.and_then(|kept| kept.address.clone());
+    let (shown, since_ms) = phone_state(&info.state);
+    PhoneView {
+        id: info.name.as_str().to_owned(),
+        name: info.peer_name.clone(),
+        state: shown,
+        since_ms,
+        last_contact_ms: info.last_contact_ms,
+        waiting: info.waiting,
+        trouble: info.trouble.and_then(trouble),
+        passed_over: info.passed_over,
+        passed_over_at_ms: info.passed_over_at_ms,
+        address_gone: address.filter(|address| !own.is_empty() && !own.contains(address)),
+        sharing: sharing_view(groups, &state.sharing(&info.name)),
+    }
+}
+
+fn phone_state(state: &LinkState) -> (PhoneState, Option<u64>) {
+    match state {
+        LinkState::Pairing(_) | LinkState::Active => (PhoneState::Linked, None),
+        LinkState::Unconfirmed { since_ms } => (PhoneState::Unconfirmed, Some(*since_ms)),
+        LinkState::Lost => (PhoneState::Lost, None),
+        LinkState::Ended(LinkEnd::ByPeer) => (PhoneState::UnpairedThere, None),
+        LinkState::Ended(_) => (PhoneState::Broken, None),
+    }
+}
+
+/// That the relay isn't there is said once, for all phones.
+fn trouble(trouble: LinkTrouble) -> Option<PhoneTrouble> {
+    match trouble {
+        LinkTrouble::NotReached(_) => None,
+        LinkTrouble::Blocked => Some(PhoneTrouble::Full),
+        LinkTrouble::Behind => Some(PhoneTrouble::Behind),
+        LinkTrouble::Misbehaves => Some(PhoneTrouble::Misbehaves),
+        LinkTrouble::Misconfigured => Some(PhoneTrouble::Misconfigured),
+        LinkTrouble::Refused => Some(PhoneTrouble::Refused),
+        LinkTrouble::WrongToken => Some(PhoneTrouble::WrongToken),
+        LinkTrouble::NewerPeer => Some(PhoneTrouble::Newer),
+        LinkTrouble::Storage(_) => Some(PhoneTrouble::Storage),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_engine::core::error::StorageFault;
+    use sealpost_engine::link::LinkFailure;
+
+    use super::*;
+
+    #[test]
+    fn each_trouble_of_a_link_is_told_apart() {
+        let troubles = [
+            LinkTrouble::Blocked,
+            LinkTrouble::Behind,
+            LinkTrouble::Misbehaves,
+            LinkTrouble::Misconfigured,
+            LinkTrouble::Refused,
+            LinkTrouble::WrongToken,
+            LinkTrouble::NewerPeer,
+            LinkTrouble::Storage(StorageFault::Full),
+        ];
+        let shown: BTreeSet<_> = troubles
+            .into_iter()
+            .map(|one| format!("{:?}", trouble(one).expect("it is shown")))
+            .collect();
+        assert_eq!(shown.len(), troubles.len());
+        let away = LinkTrouble::NotReached(LinkFailure::RelayOff);
+        assert_eq!(trouble(away), None, "that is said once for all phones");
+    }
+}

@@ -1,0 +1,115 @@
+//! Where profiles are, and how one is created.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use sealpost_engine::keys::KeyStoreError;
+use sealpost_engine::namespace::Namespace;
+use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
+use sealpost_protocol::name;
+use zeroize::Zeroizing;
+
+use crate::context::Setup;
+use crate::error::Error;
+use crate::keys;
+use crate::view::KeyStoreChoice;
+
+/// The name of the data folder, the same as `identifier` in `tauri.conf.json`.
+pub const IDENTIFIER: &str = "app.sealpost.desktop";
+
+/// The profile that the app opens unless another one is named.
+pub const APP_PROFILE: &str = "default";
+
+/// What a profile's folder can hold before there is a profile.
+const NOT_A_PROFILE: [&str; 2] = ["relay", "lock"];
+
+/// This user's folder of profiles, unless the user has no home.
+pub fn default_data_dir() -> Option<PathBuf> {
+    // On Windows this is the folder that doesn't roam: a database must not.
+    Some(
+        directories::BaseDirs::new()?
+            .data_local_dir()
+            .join(IDENTIFIER),
+    )
+}
+
+/// This computer's host name.
+pub fn host_name() -> String {
+    gethostname::gethostname().to_string_lossy().into_owned()
+}
+
+/// This computer's name as a device name, without the domain that some systems append.
+pub(crate) fn computer_name() -> String {
+    let name = host_name().split('.').next().and_then(name::clean);
+    name.unwrap_or_else(|| crate::PRODUCT_NAME.to_owned())
+}
+
+/// Checks a profile's name.
+///
+/// # Errors
+///
+/// `profile-name-invalid`.
+pub fn check_name(name: &str) -> Result<(), Error> {
+    Namespace::parse(name)
+        .map(drop)
+        .map_err(|_| ProfileError::InvalidName.into())
+}
+
+/// Whether a folder holds a profile. One that can't be read does, so that opening it says why.
+pub fn exists(directory: &Path) -> bool {
+    let is_data =
+        |entry: fs::DirEntry| !NOT_A_PROFILE.iter().any(|name| entry.file_name() == *name);
+    match fs::read_dir(directory) {
+        Ok(mut entries) => entries.any(|entry| entry.map_or(true, is_data)),
+        Err(error) => error.kind() != io::ErrorKind::NotFound,
+    }
+}
+
+/// Creates a profile and its key store, unless it has one or another program holds it. Without
+/// a choice the keys go to the keychain, or to a key file where there is none.
+///
+/// # Errors
+///
+/// The profile or the key store can't be created, or `new_passphrase` fails.
+pub fn create<E: From<Error>>(
+    setup: &Setup,
+    choice: Option<KeyStoreChoice>,
+    new_passphrase: impl FnOnce() -> Result<Zeroizing<String>, E>,
+) -> Result<(), E> {
+    let profile = match Profile::open(&setup.data_dir, &setup.profile) {
+        Ok(profile) if profile.key_store().is_none() => profile,
+        Ok(_) | Err(ProfileError::InUse { .. }) => return Ok(()),
+        Err(error) => return Err(Error::from(error).into()),
+    };
+    let created = match choice {
+        Some(KeyStoreChoice::Passphrase) => {
+            keys::create_passphrase_file(&profile, &new_passphrase()?).map(drop)
+        }
+        Some(KeyStoreChoice::File) => keys::create_key_file(&profile),
+        Some(KeyStoreChoice::Keychain) | None => match setup.keychain.check() {
+            Ok(()) => profile
+                .set_key_store(KeyStoreKind::Keychain)
+                .map_err(Error::from),
+            // Only if there is none at all, as under cron. A locked one is still the user's choice.
+            Err(KeyStoreError::Missing) if choice.is_none() => keys::create_key_file(&profile),
+            Err(error) => Err(error.into()),
+        },
+    };
+    Ok(created?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_with_a_relay_only_is_no_profile() {
+        let folder = tempfile::tempdir().unwrap();
+        let profile = folder.path().join("p");
+        assert!(!exists(&profile));
+        fs::create_dir_all(profile.join("relay")).unwrap();
+        assert!(!exists(&profile));
+        fs::write(profile.join("profile.json"), "").unwrap();
+        assert!(exists(&profile));
+    }
+}

@@ -1,0 +1,375 @@
+//! The embedded relay: the stand-alone relay's library, run in this process.
+//!
+//! Its ports are chosen once (the usual ones, or free ones if those are taken) and then stay, because
+//! groups and invitations name them. A relay whose key is gone is reported, and never started with a
+//! new one. Callers of `start` and `stop` hold the lifecycle lock.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use rand_core::OsRng;
+use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
+use sealpost_engine::link::RelayUrl;
+use sealpost_engine::profile::Profile;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_relay::{
+    Config, MailboxLimits, Numbers, Relay, StartError, SystemClock, WebConfig, everywhere,
+};
+
+use crate::context::{Context, Unlocked, blocking, lock};
+use crate::error::{Error, ErrorCode};
+use crate::groups::Groups;
+use crate::settings::{GROUPS_ON_RELAY_HERE, RelaySettings, Settings as _};
+use crate::view::{RelayState, RelayView};
+
+/// How long a relay that stops waits for writes in progress: quitting waits for it too.
+const DRAIN: Duration = Duration::from_secs(2);
+
+/// The file of the relay's store in its folder.
+const STORE_FILE: &str = "inbox.db";
+
+pub(crate) struct EmbeddedRelay {
+    context: Arc<Context>,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    phase: Phase,
+    /// The addresses of this computer, best first.
+    addresses: Vec<String>,
+    numbers: Numbers,
+}
+
+/// How far the relay is.
+#[derive(Default)]
+enum Phase {
+    #[default]
+    Off,
+    Starting,
+    On(Arc<Relay>),
+    Failed(Error),
+}
+
+impl EmbeddedRelay {
+    pub(crate) fn new(context: Arc<Context>) -> Arc<Self> {
+        Arc::new(Self {
+            context,
+            state: Mutex::default(),
+        })
+    }
+
+    /// Starts the relay unless it runs, and returns whether it was started.
+    pub(crate) async fn start(&self, (profile, keys): &Unlocked) -> Result<bool, Error> {
+        if self.public_key().is_some() {
+            return Ok(false);
+        }
+        self.set_phase(Phase::Starting);
+        let relay = self.start_relay(profile, keys).await;
+        let relay = relay.inspect_err(|error| self.set_phase(Phase::Failed(error.clone())))?;
+        // The first code that is asked for tries again, and reports the error.
+        let _ = self.open_code_port(&relay);
+        self.set_phase(Phase::On(Arc::new(relay)));
+        self.announce().await;
+        Ok(true)
+    }
+
+    /// Stops the relay. What it stores stays.
+    pub(crate) async fn stop(&self) {
+        self.state().numbers = Numbers::default();
+        let phase = std::mem::take(&mut self.state().phase);
+        if let Phase::On(relay) = phase
+            && let Some(relay) = Arc::into_inner(relay)
+        {
+            relay.stop().await;
+        }
+        self.context.changed();
+    }
+
+    /// Announces the running relay under this device's name, or stops that, as the user chose.
+    /// A relay that can't be announced still serves.
+    pub(crate) async fn announce(&self) {
+        let Some(relay) = self.running() else { return };
+        let name = self
+            .context
+            .profile()
+            .and_then(|profile| profile.device_name());
+        if !(self.context.preferences().announce_relay && self.context.setup.announces) {
+            relay.stop_announcing().await;
+        } else if let Err(error) = relay.announce(name.as_deref()) {
+            tracing::debug!(%error, "the relay is not announced");
+        }
+        self.context.changed();
+    }
+
+    pub(crate) fn refresh_stats(&self) {
+        if let Some(numbers) = self.with_running(Relay::numbers)
+            && std::mem::replace(&mut self.state().numbers, numbers) != numbers
+        {
+            self.context.changed();
+        }
+    }
+
+    /// Reads this computer's addresses again, and returns whether they changed.
+    pub(crate) async fn refresh_addresses(&self) -> bool {
+        let find = Arc::clone(&self.context.setup.local_addresses);
+        let addresses = blocking(move || find()).await.unwrap_or_default();
+        self.set_addresses(addresses.clone()) != addresses
+    }
+
+    /// Returns the previous addresses.
+    pub(crate) fn set_addresses(&self, addresses: Vec<String>) -> Vec<String> {
+        std::mem::replace(&mut self.state().addresses, addresses)
+    }
+
+    pub(crate) fn running(&self) -> Option<Arc<Relay>> {
+        match &self.state().phase {
+            Phase::On(relay) => Some(Arc::clone(relay)),
+            Phase::Off | Phase::Starting | Phase::Failed(_) => None,
+        }
+    }
+
+    /// The running relay's key.
+    pub(crate) fn public_key(&self) -> Option<NoisePublic> {
+        self.with_running(Relay::public_key)
+    }
+
+    /// The addresses of this computer, best first.
+    pub(crate) fn addresses(&self) -> Vec<String> {
+        self.state().addresses.clone()
+    }
+
+    /// What the code for a phone names as this computer; nothing without a network.
+    pub(crate) fn host(&self) -> Option<String> {
+        self.context
+            .setup
+            .relay_host
+            .clone()
+            .or_else(|| self.addresses().into_iter().next())
+    }
+
+    /// The running relay's address, as invitations name it.
+    pub(crate) fn address(&self) -> Option<RelayAddress> {
+        let host = self
+            .host()
+            .unwrap_or_else(|| Ipv4Addr::LOCALHOST.to_string());
+        self.with_running(|relay| relay.address(&host).ok())?
+    }
+
+    /// The relay's present address, if a group knows it under one that is gone.
+    pub(crate) fn moved_address(&self, known: &RelayAddress) -> Option<RelayAddress> {
+        let (key, ports) = self.with_running(|relay| (relay.public_key(), relay.ports()))?;
+        let addresses = self.addresses();
+        let is_gone = !addresses.is_empty()
+            && self.context.setup.relay_host.is_none()
+            && known.ip().is_some()
+            && !addresses.iter().any(|address| address == known.host());
+        let is_moved = (known.receive_port(), known.push_port()) != (ports.receive, ports.push);
+        self.address()
+            .filter(|_| *known.public_key() == key && (is_gone || is_moved))
+    }
+
+    /// The groups that use this relay, whether or not it runs.
+    pub(crate) fn users(&self, groups: &Groups) -> BTreeSet<String> {
+        let listed = self
+            .context
+            .profile()
+            .map(|profile| profile.listed(GROUPS_ON_RELAY_HERE));
+        let key = self.public_key();
+        let mut engines = groups.engines();
+        engines.retain(|(id, engine)| {
+            listed.as_ref().is_some_and(|listed| listed.contains(id))
+                || engine
+                    .relay()
+                    .is_some_and(|at| Some(*at.public_key()) == key)
+        });
+        engines.into_iter().map(|(id, _)| id).collect()
+    }
+
+    pub(crate) fn view(&self) -> RelayView {
+        let settings = self.context.profile().and_then(|profile| profile.relay());
+        let State {
+            phase,
+            addresses,
+            numbers,
+        } = &*self.state();
+        let (state, relay, failure) = match phase {
+            Phase::Off => (RelayState::Off, None, None),
+            Phase::Starting => (RelayState::Starting, None, None),
+            Phase::On(relay) => (RelayState::On, Some(relay), None),
+            Phase::Failed(error) => (RelayState::Failed, None, Some(error.clone())),
+        };
+        let chosen = self
+            .context
+            .setup
+            .relay_host
+            .as_ref()
+            .map(std::slice::from_ref);
+        let hosts = chosen.unwrap_or(addresses).iter();
+        RelayView {
+            state,
+            failure,
+            addresses: hosts
+                .filter_map(|host| Some(relay?.address(host).ok()?.to_text()))
+                .collect(),
+            receive_port: settings.map_or(0, |settings| settings.receive_port),
+            push_port: settings.map_or(0, |settings| settings.push_port),
+            waiting_blobs: numbers.blobs,
+            waiting_inboxes: numbers.inboxes,
+            stored_bytes: numbers.bytes,
+            devices: numbers.receive_sessions,
+            first_expiry_ms: numbers.first_expiry_ms,
+            is_announced: relay.is_some_and(|relay| relay.is_announced()),
+        }
+    }
+
+    /// Opens the port for short codes unless it is open, and returns its number.
+    ///
+    /// It is open whenever the relay runs, because other members get their codes there too. It is
+    /// the standard web port if that is free, so that this computer's name is enough to reach it.
+    /// Phones use another port, and can't reach their links through this one.
+    pub(crate) fn open_code_port(&self, relay: &Relay) -> Result<u16, StartError> {
+        if let Some(port) = relay.wormhole_port() {
+            return Ok(port);
+        }
+        let open = |port| relay.open_wormhole_port(self.web_config(port));
+        match open(self.context.setup.usual_web_port) {
+            Err(StartError::PortInUse { .. } | StartError::PortForbidden { .. }) => open(0),
+            opened => opened,
+        }
+    }
+
+    /// The configuration of a web port, which also answers to the host name in invitations.
+    pub(crate) fn web_config(&self, port: u16) -> WebConfig {
+        let host = self.context.setup.relay_host.clone();
+        let name = host.filter(|host| host.parse::<IpAddr>().is_err());
+        WebConfig::bundled(self.listen_address(port), name.into_iter().collect())
+    }
+
+    /// Reads the running relay without a clone of it, which would keep `stop` from owning it.
+    fn with_running<T>(&self, read: impl FnOnce(&Relay) -> T) -> Option<T> {
+        match &self.state().phase {
+            Phase::On(relay) => Some(read(relay)),
+            Phase::Off | Phase::Starting | Phase::Failed(_) => None,
+        }
+    }
+
+    fn set_phase(&self, phase: Phase) {
+        self.state().phase = phase;
+        self.context.changed();
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    async fn start_relay(
+        &self,
+        profile: &Arc<Profile>,
+        keys: &Arc<dyn KeyStore>,
+    ) -> Result<Relay, Error> {
+        let settings = profile.relay();
+        let key = load_key(profile, keys, settings.is_some()).await?;
+        let relay = match settings {
+            Some(settings) => {
+                self.serve(profile, &key, settings.receive_port, settings.push_port)
+                    .await?
+            }
+            None => self.serve_first(profile, &key).await?,
+        };
+        let ports = relay.ports();
+        let settings = RelaySettings {
+            on: true,
+            receive_port: ports.receive,
+            push_port: ports.push,
+        };
+        if let Err(error) = profile.set_relay(settings) {
+            relay.stop().await;
+            return Err(error.into());
+        }
+        self.refresh_addresses().await;
+        Ok(relay)
+    }
+
+    /// The usual ports, or free ones where another program has one of those.
+    async fn serve_first(&self, profile: &Profile, key: &NoiseSecret) -> Result<Relay, Error> {
+        let (receive_port, push_port) = self.context.setup.usual_ports;
+        match self.serve(profile, key, receive_port, push_port).await {
+            Err(error) if error.code == ErrorCode::RelayPortInUse => {
+                self.serve(profile, key, 0, 0).await
+            }
+            answer => answer,
+        }
+    }
+
+    async fn serve(
+        &self,
+        profile: &Profile,
+        key: &NoiseSecret,
+        receive_port: u16,
+        push_port: u16,
+    ) -> Result<Relay, Error> {
+        let config = Config {
+            store_path: profile.relay_directory().join(STORE_FILE),
+            listen_receive: self.listen_address(receive_port),
+            listen_push: self.listen_address(push_port),
+            listen_health: None,
+            shutdown_drain: DRAIN,
+            mailboxes: MailboxLimits::BUNDLED,
+            ..Config::default()
+        };
+        let key = NoiseSecret::from_bytes(*key.as_bytes());
+        Ok(Relay::start(config, key, Arc::new(SystemClock)).await?)
+    }
+
+    /// Every interface, unless invitations are to name this computer's own loopback address.
+    pub(crate) fn listen_address(&self, port: u16) -> SocketAddr {
+        let chosen = self.context.setup.relay_host.as_deref();
+        match chosen.and_then(|host| host.parse::<IpAddr>().ok()) {
+            Some(address) if address.is_loopback() => SocketAddr::new(address, port),
+            _ => everywhere(port),
+        }
+    }
+}
+
+/// Loads the relay's key, or makes it for a relay that has never run.
+async fn load_key(
+    profile: &Arc<Profile>,
+    keys: &Arc<dyn KeyStore>,
+    has_run: bool,
+) -> Result<NoiseSecret, Error> {
+    let (id, keys) = (profile.id(), Arc::clone(keys));
+    blocking(move || {
+        let name = KeyItemName::relay(&id);
+        match keys.load(&name)? {
+            Some(item) => item.relay_key(&id),
+            None if has_run => Err(KeyStoreError::Damaged),
+            None => {
+                let key = NoiseSecret::generate(&mut OsRng);
+                keys.save(&name, &KeyItem::from_relay_key(&id, &key))?;
+                Ok(key)
+            }
+        }
+    })
+    .await?
+    .map_err(Error::from)
+}
+
+/// The URL of a web port at a host name or an IP address.
+pub(crate) fn web_url(host: &str, port: u16) -> Result<RelayUrl, Error> {
+    Ok(RelayUrl::parse(&format!(
+        "http://{}",
+        authority(host, port)
+    ))?)
+}
+
+/// Host and port as a URL has them: an IPv6 address is in brackets.
+pub fn authority(host: &str, port: u16) -> String {
+    match host.contains(':') {
+        true => format!("[{host}]:{port}"),
+        false => format!("{host}:{port}"),
+    }
+}

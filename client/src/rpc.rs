@@ -1,0 +1,39 @@
+//! The API as JSON-RPC 2.0 on a local socket, one message per line. See `docs/api.md`.
+//!
+//! One program holds a profile's lock, and it serves all others. [`Connection`] finds that holder
+//! or becomes it, and does so again when the holder goes away.
+
+mod channel;
+mod connection;
+mod server;
+mod socket;
+
+use serde_json::Value;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use crate::error::{Error, ErrorCode};
+
+pub(crate) use self::connection::{Acquired, acquire};
+pub use self::connection::{Connection, PassphraseSource};
+pub(crate) use self::server::Server;
+pub use self::socket::path as socket_path;
+
+/// How many events may wait for a slow subscriber before it gets `resync` instead.
+const EVENTS_MAX: usize = 1_024;
+
+/// The last notification of a holder that has answered every request that it ran.
+const CLOSING: &str = "closing";
+
+trait Stream: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Stream for T {}
+
+/// Adds the protocol's version to a message and frames it.
+fn frame(mut message: Value) -> Vec<u8> {
+    message["jsonrpc"] = "2.0".into();
+    format!("{message}\n").into_bytes()
+}
+
+fn unavailable(reason: &str) -> Error {
+    Error::new(ErrorCode::ApiUnavailable).with_reason(reason)
+}

@@ -1,0 +1,306 @@
+//! A program's connection to a profile, whoever holds it.
+//!
+//! If another program holds the profile, calls go to its socket. Otherwise this process opens the
+//! profile, serves others, and calls itself over the same protocol. When a holder goes away, the
+//! next call finds or becomes the new one.
+
+use std::io;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
+use serde_json::{Value, json};
+use tokio::sync::broadcast;
+use tokio::time::{Instant, sleep, timeout};
+use zeroize::Zeroizing;
+
+use super::channel::{Channel, End};
+use super::{EVENTS_MAX, socket, unavailable};
+use crate::client::Client;
+use crate::context::{Mode, Setup, blocking};
+use crate::error::{Error, ErrorCode};
+use crate::event::Event;
+use crate::{keys, profile};
+
+/// How long a holder may take to open its socket, or to answer on it.
+const HOLDER_TIMEOUT: Duration = Duration::from_secs(10);
+
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// How long a program that asked for the profile has to take it before others may.
+const HANDOVER_TIME: Duration = Duration::from_millis(500);
+
+/// How often a repeatable call is sent to holders that die before they answer.
+const ATTEMPTS_MAX: u32 = 5;
+
+/// Gets the profile's passphrase from the user. It is called at most once.
+pub type PassphraseSource = Box<dyn Fn() -> Option<Zeroizing<String>> + Send + Sync>;
+
+/// A connection to a profile. Its methods are the API; see [`crate::api`].
+pub struct Connection {
+    setup: Setup,
+    ask_passphrase: PassphraseSource,
+    passphrase: OnceLock<Option<Zeroizing<String>>>,
+    route: tokio::sync::Mutex<Option<Route>>,
+    events: broadcast::Sender<Event>,
+    incoming: tokio::sync::Mutex<broadcast::Receiver<Event>>,
+}
+
+struct Route {
+    channel: Arc<Channel>,
+    /// The client, if this process is the holder.
+    own: Option<Arc<Client>>,
+}
+
+/// The profile's lock, or a channel to the program that keeps it.
+pub(crate) enum Acquired {
+    Profile(Box<Profile>),
+    Held(Channel),
+}
+
+impl Connection {
+    /// Connects to an existing profile, and subscribes to its events.
+    ///
+    /// # Errors
+    ///
+    /// `profile-missing`, `profile-in-use`, `locked`, `passphrase-needed`, `api-unavailable`, and
+    /// what keeps the profile or its keys from being opened.
+    pub async fn open(setup: Setup, ask_passphrase: PassphraseSource) -> Result<Self, Error> {
+        profile::check_name(&setup.profile)?;
+        if !profile::exists(&setup.directory()) {
+            return Err(ErrorCode::ProfileMissing.into());
+        }
+        let (events, incoming) = broadcast::channel(EVENTS_MAX);
+        let connection = Self {
+            setup,
+            ask_passphrase,
+            passphrase: OnceLock::new(),
+            route: tokio::sync::Mutex::default(),
+            events,
+            incoming: incoming.into(),
+        };
+        connection.channel().await?;
+        Ok(connection)
+    }
+
+    /// The next event. After [`Event::Resync`], make a call: that reconnects. Cancel safe.
+    pub async fn next_event(&self) -> Event {
+        self.incoming
+            .lock()
+            .await
+            .recv()
+            .await
+            .unwrap_or(Event::Resync)
+    }
+
+    /// Whether this process holds the profile.
+    pub async fn is_holder(&self) -> bool {
+        self.route
+            .lock()
+            .await
+            .as_ref()
+            .is_some_and(|route| route.own.is_some())
+    }
+
+    /// Disconnects, and closes the profile if this process holds it.
+    pub async fn close(&self) {
+        if let Some(Route {
+            own: Some(client), ..
+        }) = self.route.lock().await.take()
+        {
+            client.close().await;
+        }
+    }
+
+    pub(crate) async fn call(
+        &self,
+        method: &str,
+        params: &Value,
+        is_repeatable: bool,
+    ) -> Result<Value, Error> {
+        // Without an id, the new holder couldn't recognise a message that it has already.
+        let is_repeatable =
+            is_repeatable && (!method.starts_with("send_") || params["id"].is_string());
+        let mut attempts = 1;
+        loop {
+            let channel = self.channel().await?;
+            match self.call_authenticated(&channel, method, params).await {
+                Ok(outcome) => return outcome,
+                Err(End::Closed | End::Released) => {}
+                Err(End::Lost) if is_repeatable && attempts < ATTEMPTS_MAX => attempts += 1,
+                Err(End::Lost) => return Err(unavailable("lost")),
+            }
+        }
+    }
+
+    async fn call_authenticated(
+        &self,
+        channel: &Channel,
+        method: &str,
+        params: &Value,
+    ) -> Result<Result<Value, Error>, End> {
+        let outcome = channel.call(method, params).await?;
+        if let Err(Error {
+            code: ErrorCode::PassphraseNeeded,
+            ..
+        }) = &outcome
+            && let Some(passphrase) = self.passphrase()
+        {
+            // The method itself was not run, however the connection ends here.
+            let given = json!({ "passphrase": passphrase });
+            return match channel
+                .call("authenticate", &given)
+                .await
+                .map_err(|_| End::Closed)?
+            {
+                Ok(_) => channel.call(method, params).await,
+                refused => Ok(refused),
+            };
+        }
+        Ok(outcome)
+    }
+
+    /// The channel to the holder, which is found again if it has gone.
+    async fn channel(&self) -> Result<Arc<Channel>, Error> {
+        let mut route = self.route.lock().await;
+        loop {
+            let mut not_before = Instant::now();
+            match route
+                .as_ref()
+                .map(|route| (&route.channel, route.channel.end()))
+            {
+                Some((channel, None)) => return Ok(Arc::clone(channel)),
+                Some((_, Some(End::Released))) => not_before += HANDOVER_TIME,
+                _ => {}
+            }
+            if let Some(Route {
+                own: Some(client), ..
+            }) = route.take()
+            {
+                client.close().await;
+            }
+            let Some(new) = self.connect(not_before).await? else {
+                continue;
+            };
+            let channel = Arc::clone(&route.insert(new).channel);
+            // A holder that was stopped, as by Ctrl+Z, accepts connections and never answers.
+            let answered = timeout(HOLDER_TIMEOUT, channel.call("subscribe", &Value::Null)).await;
+            let subscribed = match answered.map_err(|_| ErrorCode::ProfileInUse)? {
+                Ok(Err(error)) if error.code == ErrorCode::PassphraseNeeded => {
+                    self.call_authenticated(&channel, "subscribe", &Value::Null)
+                        .await
+                }
+                answer => answer,
+            };
+            if let Ok(Err(error)) = subscribed {
+                *route = None;
+                return Err(error);
+            }
+        }
+    }
+
+    /// `None` asks for another attempt.
+    async fn connect(&self, not_before: Instant) -> Result<Option<Route>, Error> {
+        let profile = match acquire_with(&self.setup, not_before, &self.events).await? {
+            Acquired::Held(_) if self.setup.mode == Mode::Resident => {
+                return Err(ErrorCode::ProfileInUse.into());
+            }
+            Acquired::Held(channel) => {
+                return Ok(Some(Route {
+                    channel: channel.into(),
+                    own: None,
+                }));
+            }
+            Acquired::Profile(profile) => *profile,
+        };
+        match profile.key_store() {
+            None => return Err(ErrorCode::ProfileMissing.into()),
+            // Others shouldn't wait for the profile while the user types.
+            Some(KeyStoreKind::PassphraseFile) if self.passphrase.get().is_none() => {
+                drop(profile);
+                self.passphrase();
+                return Ok(None);
+            }
+            Some(_) => {}
+        }
+        let (keychain, passphrase) = (
+            Arc::clone(&self.setup.keychain),
+            self.passphrase.get().cloned().flatten(),
+        );
+        let (keys, profile) = blocking(move || {
+            (
+                keys::open(
+                    &profile,
+                    keychain,
+                    passphrase.as_ref().map(|given| given.as_str()),
+                ),
+                profile,
+            )
+        })
+        .await?;
+        let (keys, client) = (keys?, Client::new(self.setup.clone()));
+        if let Err(error) = client.start_unlocked(profile, keys).await {
+            client.close().await;
+            return Err(error);
+        }
+        let channel = Channel::new(client.server.connect(), self.events.clone()).into();
+        Ok(Some(Route {
+            channel,
+            own: Some(client),
+        }))
+    }
+
+    fn passphrase(&self) -> Option<&str> {
+        let given = self.passphrase.get_or_init(&self.ask_passphrase);
+        given.as_ref().map(|given| given.as_str())
+    }
+}
+
+/// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.
+pub(crate) async fn acquire(setup: &Setup) -> Result<Acquired, Error> {
+    acquire_with(setup, Instant::now(), &broadcast::Sender::new(1)).await
+}
+
+async fn acquire_with(
+    setup: &Setup,
+    not_before: Instant,
+    events: &broadcast::Sender<Event>,
+) -> Result<Acquired, Error> {
+    let path = socket::path(&setup.directory());
+    let (mut holder, mut deadline) = (None, Instant::now() + HOLDER_TIMEOUT);
+    loop {
+        if Instant::now() >= not_before {
+            let (data_dir, name) = (setup.data_dir.clone(), setup.profile.clone());
+            match blocking(move || Profile::open(&data_dir, &name)).await? {
+                Ok(profile) => return Ok(Acquired::Profile(profile.into())),
+                Err(ProfileError::InUse { pid }) if pid != holder => {
+                    (holder, deadline) = (pid, Instant::now() + HOLDER_TIMEOUT)
+                }
+                Err(ProfileError::InUse { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        match socket::connect(&path).await {
+            Ok(stream) => {
+                let channel = Channel::new(stream, events.clone());
+                if setup.mode == Mode::Command {
+                    return Ok(Acquired::Held(channel));
+                }
+                if let Ok(Ok(Ok(Value::Bool(false)))) =
+                    tokio::time::timeout_at(deadline, channel.call("release", &Value::Null)).await
+                {
+                    return Ok(Acquired::Held(channel));
+                }
+            }
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+                return Err(unavailable("owner"));
+            }
+            // The holder is starting or closing, or is a version without a socket.
+            Err(_) => {}
+        }
+        if Instant::now() >= deadline {
+            return Err(ProfileError::InUse { pid: holder }.into());
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}

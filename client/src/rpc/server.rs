@@ -1,0 +1,341 @@
+//! The holder's side: accepts connections, checks access, runs requests and forwards events.
+//!
+//! Invariants:
+//! - a locked client runs nothing, and locking ends every connection;
+//! - a profile with a passphrase runs nothing before `authenticate`;
+//! - `closing` is sent only when every request that was read has been answered, so the caller can
+//!   send the others again.
+
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use sealpost_engine::profile::{KeyStoreKind, Profile};
+use serde_json::{Value, json};
+use tokio::io::{
+    AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader, DuplexStream,
+};
+use tokio::sync::broadcast::error::RecvError;
+use tokio::sync::{Semaphore, broadcast, mpsc};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use zeroize::Zeroizing;
+
+use super::socket::{self, Socket};
+use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
+use crate::api::decode;
+use crate::client::Client;
+use crate::context::{Mode, Stage, blocking};
+use crate::error::{Error, ErrorCode};
+use crate::event::{Event, Listener};
+use crate::keys;
+use crate::session::Session;
+use crate::view::{MessagesAfter, Passphrase};
+
+/// The longest request: the longest text of a lasting wormhole with every byte escaped.
+const REQUEST_BYTES_MAX: usize = 16 * 1024 * 1024;
+
+/// How many requests of one connection run at once.
+const REQUESTS_MAX: u32 = 32;
+
+/// How long shutting down waits for running requests, and again for a caller to read the answers.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The pause after `accept` fails, as it does without free file descriptors.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
+
+/// The shortest time between two `changed` events.
+const CHANGED_INTERVAL: Duration = Duration::from_millis(20);
+
+pub(crate) struct Server {
+    client: Weak<Client>,
+    shutdown: CancellationToken,
+    tasks: TaskTracker,
+    /// Whether the shutdown hands the profile to a program that asked for it.
+    is_released: AtomicBool,
+    /// Held while a passphrase is checked, which takes 64 MiB.
+    authenticating: tokio::sync::Mutex<()>,
+}
+
+/// One connection.
+struct Peer {
+    session: Session,
+    /// Whether the caller has given the passphrase, or is this process.
+    is_trusted: AtomicBool,
+    is_subscribed: AtomicBool,
+    events: broadcast::Sender<Event>,
+    locked: CancellationToken,
+}
+
+impl Server {
+    pub(crate) fn new(client: Weak<Client>) -> Self {
+        Self {
+            client,
+            shutdown: CancellationToken::new(),
+            tasks: TaskTracker::new(),
+            is_released: AtomicBool::new(false),
+            authenticating: tokio::sync::Mutex::default(),
+        }
+    }
+
+    /// Serves the socket in the folder of the profile that this process holds.
+    pub(crate) fn listen(&self, directory: &Path) -> Result<(), Error> {
+        let socket = Socket::bind(socket::path(directory));
+        let socket =
+            socket.map_err(|error| unavailable("listen").with_word("system", error.kind()))?;
+        let (client, shutdown) = (self.client.clone(), self.shutdown.clone());
+        self.tasks.spawn(async move {
+            while let Some(accepted) = shutdown.run_until_cancelled(socket.accept()).await {
+                match (accepted, client.upgrade()) {
+                    (_, None) => return,
+                    (Ok(stream), Some(client)) => client.server.serve(stream, false),
+                    (Err(_), _) => sleep(ACCEPT_BACKOFF).await,
+                }
+            }
+        });
+        Ok(())
+    }
+
+    /// A connection for the holder's own process.
+    pub(super) fn connect(&self) -> DuplexStream {
+        let (ours, theirs) = tokio::io::duplex(64 * 1024);
+        self.serve(ours, true);
+        theirs
+    }
+
+    /// Removes the socket, answers the running requests and closes every connection.
+    pub(crate) async fn shut_down(&self) {
+        self.shutdown.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+    }
+
+    fn serve(&self, stream: impl Stream, is_trusted: bool) {
+        let Some(client) = self.client.upgrade() else {
+            return;
+        };
+        let peer = Arc::new_cyclic(|this: &Weak<Peer>| Peer {
+            session: Session::new(client, this.clone()),
+            is_trusted: is_trusted.into(),
+            is_subscribed: false.into(),
+            events: broadcast::Sender::new(EVENTS_MAX),
+            locked: CancellationToken::new(),
+        });
+        self.tasks.spawn(peer.run(stream));
+    }
+}
+
+impl Peer {
+    async fn run(self: Arc<Self>, stream: impl Stream) {
+        let server = &self.session.client.server;
+        let (input, mut output) = tokio::io::split(stream);
+        let (sender, mut outgoing) = mpsc::channel::<Value>(REQUESTS_MAX as usize);
+        let mut writer = tokio::spawn(async move {
+            while let Some(message) = outgoing.recv().await {
+                output.write_all(&frame(message)).await?;
+            }
+            output.shutdown().await
+        });
+        let running = Arc::new(Semaphore::new(REQUESTS_MAX as usize));
+        let all_answered = async || drop(running.acquire_many(REQUESTS_MAX).await);
+        let events = self.events.subscribe();
+        tokio::select! {
+            biased;
+            () = server.shutdown.cancelled() => {}
+            () = self.locked.cancelled() => {}
+            () = self.forward(events, &sender) => {}
+            // A caller that has closed its side for writing still gets its answers.
+            () = async { self.read(input, &sender, &running).await; all_answered().await } => {}
+        }
+        if timeout(DRAIN_TIMEOUT, all_answered()).await.is_ok() {
+            let params = json!({ "released": server.is_released.load(Ordering::SeqCst) });
+            let _ = sender.try_send(json!({ "method": CLOSING, "params": params }));
+        }
+        self.session.close_export();
+        drop(sender);
+        let _ = timeout(DRAIN_TIMEOUT, &mut writer).await;
+        writer.abort();
+    }
+
+    async fn read(
+        self: &Arc<Self>,
+        input: impl tokio::io::AsyncRead + Unpin,
+        sender: &mpsc::Sender<Value>,
+        running: &Arc<Semaphore>,
+    ) {
+        let mut input = BufReader::new(input);
+        while let Ok(permit) = Arc::clone(running).acquire_owned().await {
+            let mut line = Zeroizing::new(Vec::new());
+            match (&mut input)
+                .take(REQUEST_BYTES_MAX as u64)
+                .read_until(b'\n', &mut line)
+                .await
+            {
+                Ok(0) | Err(_) => return,
+                Ok(REQUEST_BYTES_MAX) if !line.ends_with(b"\n") => {
+                    let error = invalid("size").with_number("max", REQUEST_BYTES_MAX);
+                    return drop(sender.send(response(Value::Null, Err(error))).await);
+                }
+                Ok(_) if line.trim_ascii().is_empty() => continue,
+                Ok(_) => {}
+            }
+            let (this, sender) = (Arc::clone(self), sender.clone());
+            // A task of its own, so that the end of the connection interrupts no command.
+            tokio::spawn(async move {
+                if let Some(answer) = this.answer(&line).await {
+                    let _ = sender.send(answer).await;
+                }
+                drop(permit);
+            });
+        }
+    }
+
+    /// The response to a line; none for a notification.
+    async fn answer(&self, line: &[u8]) -> Option<Value> {
+        let Ok(mut request) = serde_json::from_slice::<Value>(line) else {
+            return Some(response(Value::Null, Err(invalid("parse"))));
+        };
+        let params = request
+            .get_mut("params")
+            .map(Value::take)
+            .unwrap_or_default();
+        let id = request.get("id").cloned();
+        let Some(method) = request.get("method").and_then(Value::as_str) else {
+            return Some(response(id.unwrap_or_default(), Err(invalid("request"))));
+        };
+        let outcome = self.call(method, params).await;
+        Some(response(id?, outcome))
+    }
+
+    async fn call(&self, method: &str, params: Value) -> Result<Value, Error> {
+        let client = &self.session.client;
+        if method == "release" {
+            return Ok(self.release().into());
+        }
+        let profile = self.unlocked_profile().await?;
+        let has_passphrase = profile.key_store() == Some(KeyStoreKind::PassphraseFile);
+        if method == "authenticate" {
+            let given: Passphrase = decode(params)?;
+            if has_passphrase {
+                let _one_at_a_time = client.server.authenticating.lock().await;
+                blocking(move || keys::open_passphrase_file(&profile, &given.passphrase)).await??;
+                self.is_trusted.store(true, Ordering::SeqCst);
+            }
+            return Ok(Value::Null);
+        }
+        drop(profile);
+        if !self.is_authorized() {
+            return Err(ErrorCode::PassphraseNeeded.into());
+        }
+        if method == "subscribe" {
+            self.is_subscribed.store(true, Ordering::SeqCst);
+            return Ok(Value::Null);
+        }
+        self.session.call(method, params).await
+    }
+
+    fn is_authorized(&self) -> bool {
+        let kind = self
+            .session
+            .client
+            .context
+            .profile()
+            .and_then(|profile| profile.key_store());
+        self.is_trusted.load(Ordering::SeqCst) || kind != Some(KeyStoreKind::PassphraseFile)
+    }
+
+    /// Waits while the client starts or moves its keys.
+    async fn unlocked_profile(&self) -> Result<Arc<Profile>, Error> {
+        let context = &self.session.client.context;
+        let is_ready = || {
+            let access = context.access();
+            !matches!(access.stage, Stage::Starting) && access.frozen_view.is_none()
+        };
+        let mut changes = context.watch();
+        while !is_ready() && changes.changed().await.is_ok() {}
+        Ok(context.opened_data().map_err(|_| ErrorCode::Locked)?.0)
+    }
+
+    /// Closes the client if it only holds the profile for a command.
+    fn release(&self) -> bool {
+        let client = Arc::clone(&self.session.client);
+        let yields = client.context.setup.mode == Mode::Command;
+        if yields && !client.server.is_released.swap(true, Ordering::SeqCst) {
+            tokio::spawn(async move { client.close().await });
+        }
+        yields
+    }
+
+    /// Sends events, and never returns.
+    async fn forward(&self, mut events: broadcast::Receiver<Event>, sender: &mpsc::Sender<Value>) {
+        let mut changes = self.session.client.context.watch();
+        let mut quiet_until = Instant::now();
+        loop {
+            let event = tokio::select! {
+                biased;
+                event = events.recv() => match event {
+                    Ok(event) => event,
+                    Err(RecvError::Lagged(_) | RecvError::Closed) => Event::Resync,
+                },
+                _ = async { sleep_until(quiet_until).await; changes.changed().await } => {
+                    quiet_until = Instant::now() + CHANGED_INTERVAL;
+                    Event::Changed
+                }
+            };
+            if self.is_subscribed.load(Ordering::SeqCst)
+                && self.is_authorized()
+                && sender.send(self.notification(&event).await).await.is_err()
+            {
+                // The requests that it sent before it left are still run.
+                self.is_subscribed.store(false, Ordering::SeqCst);
+            }
+        }
+    }
+
+    async fn notification(&self, event: &Event) -> Value {
+        let mut notification = json!(event);
+        if let Event::Message { group, position } = event {
+            let next = MessagesAfter {
+                group: group.clone(),
+                after: position.saturating_sub(1),
+                limit: 1,
+            };
+            let page = self.session.messages_after(next).await.unwrap_or_default();
+            notification["params"]["message"] =
+                json!(page.iter().find(|message| message.position == *position));
+        }
+        notification
+    }
+}
+
+impl Listener for Peer {
+    fn handle(&self, event: &Event) {
+        match event {
+            Event::Locked => self.locked.cancel(),
+            _ if self.is_subscribed.load(Ordering::SeqCst) => drop(self.events.send(event.clone())),
+            _ => {}
+        }
+    }
+}
+
+fn invalid(reason: &str) -> Error {
+    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
+}
+
+fn response(id: Value, outcome: Result<Value, Error>) -> Value {
+    let error = match outcome {
+        Ok(result) => return json!({ "id": id, "result": result }),
+        Err(error) => error,
+    };
+    // JSON-RPC 2.0, section 5.1.
+    let number = match (error.code, error.reason.as_str()) {
+        (ErrorCode::InvalidRequest, "parse") => -32700,
+        (ErrorCode::InvalidRequest, "request" | "size") => -32600,
+        (ErrorCode::InvalidRequest, "method") => -32601,
+        (ErrorCode::InvalidRequest, _) => -32602,
+        _ => 1,
+    };
+    json!({ "id": id, "error": { "code": number, "message": error.code, "data": error } })
+}

@@ -1,0 +1,190 @@
+//! One subscriber of a client: a window, or a connection to the socket.
+//!
+//! It owns what only that subscriber sees: its list of nearby relays, its relay test, and the
+//! export that it reads.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, Weak};
+
+use sealpost_engine::profile::Profile;
+use sealpost_protocol::limit;
+
+use crate::backups::OpenedExport;
+use crate::client::Client;
+use crate::context::{Stage, lock};
+use crate::doctor::RelayTest;
+use crate::error::{Error, ErrorCode};
+use crate::event::{Event, Listener};
+use crate::keys::may_choose_passphrase;
+use crate::network::RelayList;
+use crate::timeline::message_view;
+use crate::view::{
+    AppView, ExportView, KeychainView, MessageView, RelayTestStarted, Screen, TestRelay,
+    VersionsView,
+};
+use crate::window::settings_view;
+
+/// A subscriber's handle of a client. Its methods are the API; see [`crate::api`].
+pub struct Session {
+    pub(crate) client: Arc<Client>,
+    listener: Weak<dyn Listener>,
+    relay_list: Mutex<RelayList>,
+    /// The number of the newest relay test; older ones report nothing more.
+    relay_test: Arc<AtomicU32>,
+    export: Mutex<Option<OpenedExport>>,
+}
+
+impl Session {
+    pub(crate) fn new(client: Arc<Client>, listener: Weak<dyn Listener>) -> Self {
+        client.context.listen(listener.clone());
+        Self {
+            client,
+            listener,
+            relay_list: Mutex::default(),
+            relay_test: Arc::default(),
+            export: Mutex::default(),
+        }
+    }
+
+    /// Reads or changes the list of nearby relays.
+    pub(crate) fn relay_list<T>(&self, access: impl FnOnce(&mut RelayList) -> T) -> T {
+        let mut list = lock(&self.relay_list);
+        let result = access(&mut list);
+        list.update(&self.client.context);
+        result
+    }
+
+    pub(crate) async fn start_relay_test(
+        &self,
+        args: TestRelay,
+    ) -> Result<RelayTestStarted, Error> {
+        let test = match args {
+            TestRelay::Group { group, web } => {
+                RelayTest::of_group(&self.client, &group, web.as_deref()).await?
+            }
+            TestRelay::Address { address, web } => RelayTest::of_address(&address, web.as_deref())?,
+        };
+        let (newest, listener) = (Arc::clone(&self.relay_test), self.listener.clone());
+        let run = newest.fetch_add(1, Ordering::Relaxed).wrapping_add(1);
+        tokio::spawn(test.run(run, move |view| {
+            if let Some(listener) = listener
+                .upgrade()
+                .filter(|_| newest.load(Ordering::Relaxed) == run)
+            {
+                listener.handle(&Event::RelayTest(view.clone()));
+            }
+        }));
+        Ok(RelayTestStarted { run })
+    }
+
+    pub(crate) async fn start_export(&self, group: &str) -> Result<ExportView, Error> {
+        self.close_export();
+        let opened = self.client.backups.open_export(group).await?;
+        let export = &opened.export;
+        let view = ExportView {
+            name: export.name.clone(),
+            messages: export.messages,
+            complete: !export.is_damaged,
+        };
+        *lock(&self.export) = Some(opened);
+        Ok(view)
+    }
+
+    pub(crate) fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
+        let opened = lock(&self.export);
+        let page = opened
+            .as_ref()
+            .ok_or(ErrorCode::GroupUnknown)?
+            .export
+            .messages_after(after)?;
+        Ok(page.into_iter().map(message_view).collect())
+    }
+
+    /// Deletes the copy that an export reads.
+    pub(crate) fn close_export(&self) {
+        *lock(&self.export) = None;
+    }
+
+    /// The whole state but for the messages. A window adds its own fields.
+    pub(crate) async fn snapshot(&self) -> AppView {
+        let Client {
+            context,
+            groups,
+            relay,
+            phones,
+            codes,
+            backups,
+            ..
+        } = &*self.client;
+        let mut views = groups.views().await;
+        let (stage, profile) = (context.stage(), context.profile());
+        if let Some(view) = context.access().frozen_view.clone() {
+            return view;
+        }
+        // A group that is still being closed is out of sight already.
+        if matches!(
+            stage,
+            Stage::Keychain(_) | Stage::Passphrase | Stage::Closed
+        ) {
+            views.clear();
+        }
+        let hosted = relay.users(groups);
+        for view in &mut views {
+            view.relay_is_here = hosted.contains(&view.id);
+            view.me.phones = phones.names_in(&view.id).unwrap_or_default();
+        }
+        let (network, found) =
+            self.relay_list(|list| (list.view(context, relay.public_key()), list.found(context)));
+        AppView {
+            screen: screen(&stage, views.is_empty()),
+            keychain: keychain_view(&stage, profile.as_deref()),
+            failure: match stage {
+                Stage::Failed(error) => Some(error),
+                _ => groups.failure(),
+            },
+            device_name: profile
+                .as_deref()
+                .and_then(Profile::device_name)
+                .unwrap_or_default(),
+            suggested_device_name: context.setup.suggested_device_name.clone(),
+            issue_count: views.iter().map(|group| group.issue_count).sum(),
+            groups: views,
+            relay: relay.view(),
+            network,
+            phones: phones.view(),
+            codes: codes.view(&found),
+            versions: VersionsView {
+                app: env!("CARGO_PKG_VERSION").to_owned(),
+                transport: limit::TRANSPORT_VERSION,
+                end_to_end: limit::END_TO_END_VERSION,
+            },
+            language: context.setup.catalogue.language().tag().to_owned(),
+            has_tray: false,
+            settings: settings_view(context),
+            destination: None,
+            data_work: backups.view(),
+            is_data_open: context.opened_data().is_ok(),
+        }
+    }
+}
+
+fn screen(stage: &Stage, without_groups: bool) -> Screen {
+    match stage {
+        Stage::Starting | Stage::Closed => Screen::Starting,
+        Stage::Keychain(_) => Screen::Keychain,
+        Stage::Passphrase => Screen::Passphrase,
+        Stage::Open if without_groups => Screen::FirstStart,
+        Stage::Open => Screen::Ready,
+        Stage::Failed(_) => Screen::Failed,
+    }
+}
+
+fn keychain_view(stage: &Stage, profile: Option<&Profile>) -> Option<KeychainView> {
+    match stage {
+        Stage::Keychain(kind) => Some(KeychainView {
+            kind: *kind,
+            may_choose_passphrase: profile.is_some_and(may_choose_passphrase),
+        }),
+        _ => None,
+    }
+}

@@ -1,0 +1,159 @@
+//! Backups, as the window knows them.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+use super::Passphrase;
+
+/// What is done with the data at the moment, and how far it is.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct DataWorkView {
+    /// What it is.
+    pub kind: DataWork,
+    /// How many messages are done.
+    #[ts(type = "number")]
+    pub done: u64,
+    /// Of how many, once that is known.
+    #[ts(type = "number | null")]
+    pub total: Option<u64>,
+}
+
+/// What may be done with the data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum DataWork {
+    /// A backup is written.
+    Backup,
+    /// A backup is brought back.
+    Restore,
+    /// What can be read is written as text.
+    Export,
+}
+
+/// The answer of `back_up`.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct BackedUp {
+    /// Where it was written; nothing when the person chose no place or cancelled.
+    pub file: Option<String>,
+    /// How many groups it has.
+    #[ts(type = "number")]
+    pub groups: u64,
+    /// How many messages.
+    #[ts(type = "number")]
+    pub messages: u64,
+    /// How many groups can't be opened and are not in it.
+    #[ts(type = "number")]
+    pub left_out: u64,
+}
+
+/// The answer of `export_messages`.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct Exported {
+    /// Where it was written; nothing when the person chose no place or cancelled.
+    pub file: Option<String>,
+    /// Of how many groups it has something.
+    #[ts(type = "number")]
+    pub groups: u64,
+    /// How many messages.
+    #[ts(type = "number")]
+    pub messages: u64,
+    /// Of how many groups a part, or all, can't be read any more.
+    #[ts(type = "number")]
+    pub damaged: u64,
+}
+
+/// The answer of `choose_backup`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct ChosenFile {
+    /// The name of the file; nothing when the person chose none.
+    pub name: Option<String>,
+}
+
+/// The answer of `restore_backup`.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct RestoredBackup {
+    /// The ids of the restored groups.
+    #[ts(skip)]
+    pub ids: Vec<String>,
+    /// When the backup was made.
+    #[ts(skip)]
+    pub made_at_ms: u64,
+    /// Whether it was restored; not when the person cancelled it.
+    pub is_done: bool,
+    /// How many groups came back.
+    #[ts(type = "number")]
+    pub groups: u64,
+    /// How many messages.
+    #[ts(type = "number")]
+    pub messages: u64,
+}
+
+/// The arguments of `write_backup` and `read_backup`.
+#[derive(Serialize, Deserialize)]
+pub struct BackupFile {
+    /// The file's absolute path.
+    pub path: FilePath,
+    /// The backup's passphrase.
+    #[serde(flatten)]
+    pub passphrase: Passphrase,
+}
+
+/// A path. JSON strings can't hold one that isn't Unicode.
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum FilePath {
+    /// A path in Unicode.
+    Text(String),
+    /// Any other, as serde writes an `OsString`.
+    Raw(OsString),
+}
+
+impl From<PathBuf> for FilePath {
+    fn from(path: PathBuf) -> Self {
+        path.into_os_string()
+            .into_string()
+            .map_or_else(Self::Raw, Self::Text)
+    }
+}
+
+impl From<FilePath> for PathBuf {
+    fn from(path: FilePath) -> Self {
+        match path {
+            FilePath::Text(path) => path.into(),
+            FilePath::Raw(path) => path.into(),
+        }
+    }
+}
+
+/// The arguments of `open_export`.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct OpenExport {
+    /// The id of a group, which needn't open any more.
+    pub id: String,
+}
+
+/// What can be read of a group.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct ExportView {
+    /// The group's name.
+    pub name: Option<String>,
+    /// How many messages can be read.
+    pub messages: u64,
+    /// Whether those are all.
+    pub complete: bool,
+}
+
+/// The arguments of `read_export`.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct ReadExport {
+    /// The position to start after.
+    pub after: u64,
+}

@@ -1,0 +1,169 @@
+//! The messages of a group, as the window shows them.
+
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+use crate::error::Error;
+use crate::timeline::Content;
+
+/// Tells that rows of a group's messages are new or changed.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct MessagesChanged {
+    /// The group.
+    pub group: String,
+    /// The lowest position that may have changed.
+    #[ts(type = "number")]
+    pub from: u64,
+}
+
+/// Some consecutive messages of a group, oldest first.
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct MessagePage {
+    /// The messages.
+    pub messages: Vec<MessageView>,
+    /// Whether there are older ones.
+    pub more: bool,
+}
+
+/// One message.
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct MessageView {
+    /// Its place in the order of arrival on this device.
+    #[ts(type = "number")]
+    pub position: u64,
+    /// The Message ID.
+    pub id: String,
+    /// Whether this device wrote it.
+    pub own: bool,
+    /// The author's Member ID.
+    pub author_id: String,
+    /// The author's name when the message was handled.
+    pub author_name: String,
+    /// The author's phone that it was written on, where it was written on one.
+    pub via: Option<String>,
+    /// What it says.
+    #[serde(flatten)]
+    pub content: Content,
+    /// The author's clock when it was sent.
+    #[ts(type = "number")]
+    pub sent_at_ms: u64,
+    /// This device's clock when it was stored.
+    #[ts(type = "number")]
+    pub stored_at_ms: u64,
+    /// What is known about an own message on its way.
+    pub delivery: Option<DeliveryView>,
+    /// The recipients whose copies were taken back, because they or this device left the group.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[ts(skip)]
+    pub withdrawn: Vec<WithdrawnCopy>,
+}
+
+/// What is known about an own message on its way. Never more than that.
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct DeliveryView {
+    /// The state of the least advanced recipient.
+    pub state: DeliveryState,
+    /// For how many recipients the relay has stored it.
+    pub on_relay: u32,
+    /// How many recipients there are; who left the group meanwhile isn't counted.
+    pub total: u32,
+    /// Until when the relay keeps it at most.
+    #[ts(type = "number | null")]
+    pub kept_until_ms: Option<u64>,
+    /// Why it failed.
+    pub reason: Option<FailureReason>,
+    /// The same for each recipient.
+    pub recipients: Vec<RecipientView>,
+}
+
+/// How far a message has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum DeliveryState {
+    /// Kept on this device: nobody else was in the group, and it goes to nobody.
+    Kept,
+    /// In the outbox of this device.
+    Waiting,
+    /// Handed to the connection, not answered yet.
+    Sending,
+    /// Stored by the relay.
+    OnRelay,
+    /// Given up.
+    Failed,
+}
+
+/// Why a message was given up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum FailureReason {
+    /// The relay takes no message of that size.
+    TooLarge,
+    /// The relay could not read it.
+    Malformed,
+    /// It waited for its whole life.
+    Expired,
+}
+
+/// How far a message has come on its way to one recipient.
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct RecipientView {
+    /// The recipient's Member ID.
+    #[ts(skip)]
+    pub member: String,
+    /// The recipient's name.
+    pub name: String,
+    /// How far it has come.
+    pub state: DeliveryState,
+    /// Why it failed.
+    pub reason: Option<FailureReason>,
+}
+
+/// A recipient whose copy was taken back.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct WithdrawnCopy {
+    /// The Member ID.
+    pub member: String,
+    /// Its name when the message was sent.
+    pub name: String,
+}
+
+/// The arguments of `messages_after`.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct MessagesAfter {
+    /// The group.
+    pub group: String,
+    /// The position to start after; 0 for the first message.
+    pub after: u64,
+    /// How many at most.
+    pub limit: u32,
+}
+
+/// The arguments of `outbox`.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct ReadOutbox {
+    /// The group.
+    pub group: String,
+    /// The Message ID of an own message to report on.
+    pub message: Option<String>,
+}
+
+/// What waits for the relay in a group.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OutboxView {
+    /// Copies that the relay doesn't have yet, one per message and recipient.
+    pub copies: u64,
+    /// Whether the group has never had another member, so that texts are only kept here.
+    pub is_kept: bool,
+    /// Whether texts are held until the words of the join are confirmed.
+    pub is_held: bool,
+    /// Why the last attempt to send reached no relay.
+    pub error: Option<Error>,
+    /// How far the message is, unless it is gone or all its copies were taken back.
+    pub delivery: Option<DeliveryView>,
+}

@@ -1,0 +1,100 @@
+//! The commands that only a window has. The socket doesn't serve them.
+
+use serde_json::Value;
+
+use super::session::WindowSession;
+use crate::api::methods;
+use crate::error::Error;
+use crate::qr_code;
+use crate::session::Session;
+use crate::view::*;
+
+/// The commands of the API that count as using the app, for the automatic lock. What the window
+/// does by itself when a message arrives doesn't count.
+const USES: [&str; 5] = [
+    "delete_message",
+    "retry_message",
+    "save_draft",
+    "search",
+    "send_message",
+];
+
+impl WindowSession {
+    /// Runs a command of the window or of the API.
+    ///
+    /// # Errors
+    ///
+    /// The command's own, or `invalid-request`.
+    pub async fn call(&self, method: &str, params: Value) -> Result<Value, Error> {
+        if USES.contains(&method) {
+            self.note_use();
+        }
+        match method {
+            "view" => crate::api::encode(self.view().await),
+            "quit" => {
+                self.quit().await;
+                Ok(Value::Null)
+            }
+            _ if WINDOW_METHODS.contains(&method) => self.dispatch(method, params).await,
+            _ => Session::call(self, method, params).await,
+        }
+    }
+}
+
+methods! {
+    /// The names of the commands that only a window has.
+    WINDOW_METHODS of WindowSession as this;
+
+    /// The window has drawn its first frame.
+    ready() -> () = Ok(this.state().is_alive = true);
+    /// The user has used the window without a command, such as by scrolling.
+    used() -> () = Ok(this.note_use());
+    /// Which group's newest messages the window shows, or the delivery issues.
+    showing(args: Showing) -> () = Ok(this.note_shown(args));
+    /// The window has gone to a destination.
+    arrived(args: Arrived) -> () = Ok(this.note_arrival(args.id));
+    /// Changes some settings; the others stay.
+    set_settings(args: SetSettings) -> () = this.change_settings(args).await;
+    /// Shows no notifications until a time, or shows them again.
+    mute(args: Mute) -> () = this.mute_until(args.until_ms).await;
+
+    /// Asks the keychain once more.
+    try_keychain_again() -> () = this.client.try_keychain_again().await;
+    /// Uses a key file under a passphrase, for a profile that has no keys yet.
+    choose_passphrase(args: Passphrase) -> () = this.client.choose_passphrase(args).await;
+    /// Opens the key file.
+    unlock(args: Passphrase) -> () = this.client.unlock(args).await;
+    /// Closes the groups and forgets their keys.
+    lock() -> () = this.client.lock().await;
+    /// Protects the keys with another passphrase.
+    change_passphrase(args: ChangePassphrase) -> () = this.client.change_passphrase(args, this.snapshot().await).await;
+    /// Moves the keys back into the keychain.
+    remove_passphrase(args: Passphrase) -> () = this.client.remove_passphrase(args, this.snapshot().await).await;
+
+    /// Puts a text on the clipboard.
+    copy_text(args: CopyText) -> () = this.on_desktop(move |window| window.copy_text(&args.text)).await?;
+    /// Opens an http or https URL in the browser.
+    open_link(args: OpenLink) -> () = this.open_in_browser(args).await;
+    /// Reads the QR code in an image that the user opened.
+    read_invitation_image(args: ReadInvitationImage) -> InvitationText =
+        this.on_desktop(move |_| qr_code::read_base64(&args.bytes_base64)).await?.map(|text| InvitationText { text });
+    /// Reads the first QR code in the files that were dropped last.
+    read_dropped_invitation() -> InvitationText = this.read_dropped().await;
+    /// Reads the QR code in the clipboard's image.
+    read_pasted_invitation() -> InvitationText = this.read_pasted().await;
+
+    /// Writes a backup where the user chooses.
+    back_up(args: Passphrase) -> BackedUp = this.save_backup(&args.passphrase).await;
+    /// Asks the user for a backup to restore.
+    choose_backup() -> ChosenFile = this.pick_backup().await;
+    /// Restores the backup that was chosen.
+    restore_backup(args: Passphrase) -> RestoredBackup = this.restore_picked(&args.passphrase).await;
+    /// Writes what can be read of all groups as text, where the user chooses.
+    export_messages() -> Exported = this.save_export().await;
+    /// Saves a group's open invitation as an image.
+    save_qr_image(args: InGroup) -> SavedFile = this.save_invitation(&args.group).await;
+    /// The support bundle as it would be saved.
+    support_bundle() -> SupportBundle = { let has_tray = this.state().has_tray; Ok(this.bundle(has_tray).await) };
+    /// Saves the support bundle where the user chooses.
+    save_support_bundle() -> SavedFile = this.save_bundle().await;
+}

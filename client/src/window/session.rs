@@ -1,0 +1,217 @@
+//! The state of a window, and its life: start, hide, quit.
+
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::time::Duration;
+
+use sealpost_engine::profile::Profile;
+use tokio::sync::Notify;
+use tokio::time::timeout;
+
+use super::attention::Destinations;
+use super::emission::ChangedRows;
+use super::{Closing, TrayStatus, Window};
+use crate::client::Client;
+use crate::context::{Context, Setup, Stage, blocking, lock};
+use crate::error::Error;
+use crate::event::{Event, Listener};
+use crate::notification::Notifications;
+use crate::session::Session;
+use crate::settings::Settings as _;
+use crate::view::AppView;
+
+/// A client with a window. Dereferences to the [`Session`] with the commands of every front end.
+pub struct WindowSession {
+    session: Session,
+    pub(crate) context: Arc<Context>,
+    pub(super) window: Arc<dyn Window>,
+    /// How long exiting waits for the notification that says so.
+    notice_timeout: Duration,
+    state: Mutex<State>,
+    /// Wakes the task that shows notifications.
+    pub(super) notifications_due: Arc<Notify>,
+}
+
+#[derive(Default)]
+pub(super) struct State {
+    pub(super) has_tray: bool,
+    pub(super) is_focused: bool,
+    /// Whether the window has drawn its first frame.
+    pub(super) is_alive: bool,
+    /// When the user last used the window.
+    pub(super) used_at_ms: u64,
+    /// The group whose newest messages the window shows.
+    pub(super) shown_group: Option<String>,
+    pub(super) shows_issues: bool,
+    pub(super) changed_rows: BTreeMap<String, ChangedRows>,
+    pub(super) notifications: Notifications,
+    pub(super) destinations: Destinations,
+    /// The files that were last dropped on the window, until the page asks for them.
+    pub(super) dropped: Vec<PathBuf>,
+    /// The backup that was chosen to be restored.
+    pub(super) chosen_backup: Option<PathBuf>,
+}
+
+impl WindowSession {
+    /// A client that has opened nothing yet. Must be called inside a tokio runtime.
+    pub fn new(setup: Setup, window: Arc<dyn Window>, notice_timeout: Duration) -> Arc<Self> {
+        let client = Client::new(setup);
+        let this = Arc::new_cyclic(|this: &Weak<Self>| Self {
+            context: Arc::clone(&client.context),
+            session: Session::new(client, this.clone()),
+            window,
+            notice_timeout,
+            state: Mutex::default(),
+            notifications_due: Arc::default(),
+        });
+        tokio::spawn(super::attention::run(
+            Arc::downgrade(&this),
+            Arc::clone(&this.notifications_due),
+        ));
+        tokio::spawn(super::auto_lock::run(Arc::downgrade(&this)));
+        tokio::spawn(super::emission::run(
+            Arc::downgrade(&this),
+            this.context.watch(),
+        ));
+        this
+    }
+
+    /// Opens the profile and all that is in it, or shows the screen that says why not.
+    pub async fn start(&self) {
+        self.client.start().await;
+        self.repair_login_entry().await;
+    }
+
+    /// The whole state of the window, but for the messages.
+    pub async fn view(&self) -> AppView {
+        let mut view = self.snapshot().await;
+        let state = self.state();
+        (view.has_tray, view.settings.tray_present) = (state.has_tray, state.has_tray);
+        view.destination = state.destinations.next();
+        view
+    }
+
+    /// Whether the app can't go on without the user.
+    pub async fn needs_attention(&self) -> bool {
+        self.view().await.tray().status == TrayStatus::NeedsAttention
+    }
+
+    /// Brings the window to the front.
+    pub fn show(&self) {
+        self.window.show();
+        self.handle_hidden(false);
+    }
+
+    /// Handles that the window was hidden or shown: a list that nobody sees asks no network.
+    pub fn handle_hidden(&self, is_hidden: bool) {
+        self.relay_list(|list| list.is_hidden = is_hidden);
+    }
+
+    /// Handles that the user closed the window. With a tray it is hidden; without one it could
+    /// never be found again, so the app exits. The first time, a notification says which.
+    pub async fn handle_window_closed(&self) {
+        let profile = self.context.profile();
+        if self.ask_for_tray().await {
+            self.window.hide();
+            self.handle_hidden(true);
+            self.report_closing(profile, Closing::Hidden).await;
+        } else {
+            // Everything is closed before anything waits for the notification service.
+            self.close().await;
+            let _ = timeout(
+                self.notice_timeout,
+                self.report_closing(profile, Closing::Ended),
+            )
+            .await;
+            self.window.exit();
+        }
+    }
+
+    /// Asks whether there is a tray, which comes and goes on some systems.
+    pub async fn ask_for_tray(&self) -> bool {
+        let has_tray = self
+            .on_desktop(|window| window.has_tray())
+            .await
+            .unwrap_or(false);
+        self.state().has_tray = has_tray;
+        self.context.changed();
+        has_tray
+    }
+
+    /// Whether the window has drawn its first frame.
+    pub fn is_window_alive(&self) -> bool {
+        self.state().is_alive
+    }
+
+    /// Switches the embedded relay to what it isn't.
+    ///
+    /// # Errors
+    ///
+    /// Those of `set_relay_running`.
+    pub async fn switch_relay(&self) -> Result<(), Error> {
+        self.client.switch_relay(None).await
+    }
+
+    /// Closes everything and exits.
+    pub async fn quit(&self) {
+        self.close().await;
+        self.window.exit();
+    }
+
+    /// Closes everything, so that all of it is on disk.
+    pub async fn close(&self) {
+        self.client.close().await;
+    }
+
+    /// Whether [`Self::close`] has closed the app, or is closing it.
+    pub fn is_closed(&self) -> bool {
+        matches!(self.context.stage(), Stage::Closed)
+    }
+
+    /// Runs an effect that may block.
+    pub(super) async fn on_desktop<T: Send + 'static>(
+        &self,
+        effect: impl FnOnce(&dyn Window) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let window = Arc::clone(&self.window);
+        blocking(move || effect(&*window)).await
+    }
+
+    pub(super) fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    async fn report_closing(&self, profile: Option<Arc<Profile>>, what: Closing) {
+        // A notification that can't be shown is not worth an error.
+        let _ = self
+            .on_desktop(move |window| {
+                if profile.is_some_and(|profile| profile.closing_is_news(what)) {
+                    window.tell_closed(what);
+                }
+            })
+            .await;
+    }
+}
+
+impl Deref for WindowSession {
+    type Target = Session;
+
+    fn deref(&self) -> &Session {
+        &self.session
+    }
+}
+
+impl Listener for WindowSession {
+    fn handle(&self, event: &Event) {
+        self.note_rows(event);
+        self.update_notifications(event);
+        match event {
+            Event::RelayTest(test) => self.window.emit_relay_test(test),
+            Event::SettingsChanged => self.apply_preferences(),
+            Event::Unlocked => self.note_use(),
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,1200 @@
+### The texts of the command line. It speaks English only, because scripts read its errors too.
+### cli/src/texts.rs explains how the arguments are made.
+
+## Layout
+
+failure =
+    Error: { $what }
+    Why:   { $why }
+    To do: { $action }
+    {"       "}({ $code })
+progress = { $messages } of { $of } messages
+countdown = Valid for { $time }
+other-device = The other device
+-unchanged = Nothing was changed.
+-goes-later = It goes out with the next `sealpost tail` or `sealpost send` that reaches the relay.
+-new-invitation = Ask a member for a new invitation, and run `sealpost join` with it.
+-new-link = Start again with `sealpost link new`.
+-new-wormhole = Create a new one with `sealpost wormhole keep new`, and remove this one with `sealpost wormhole keep end`.
+-held = This device holds it until the four words of its join are compared.
+-held-action = Don't send it again: it is stored. Run `sealpost join` and compare the words.
+system-says = The system says: { $system }.
+doctor-hint = { $source ->
+        [relay-unreachable] {" "}`sealpost doctor` tells what is in the way.
+       *[other] {""}
+    }
+port-name = { $port ->
+        [push] push port
+        [web] web port
+       *[receive] receive port
+    }
+devices = { $members ->
+        [one] 1 device
+       *[other] { $members } devices
+    }
+message-count = { $messages ->
+        [one] 1 message
+       *[other] { $messages } messages
+    }
+reason-suffix = { $has_reason ->
+        [yes] , { $reason }
+       *[no] {""}
+    }
+
+## Questions and prompts
+
+question-accept = Does the other device show the same four words?
+question-code-relay = { $relays_count ->
+        [0] No relay that takes codes announces itself here.
+            Name or address of the relay that the code is from:
+       *[other] Relays on this network:
+            { $relays }Which one is the code from? Its number, or another one's name or address:
+    }
+question-code-relay-relays = {"  "}{ $number }  { $name }, { $web }{"\u000A"}
+question-destroy = Destroy this group for everybody?
+question-digits = Does the other device show the same six digits?
+question-forget = Stop notifying the others? Those who don't know yet will keep listing this device.
+question-forget-destroying = Stop notifying the others that the group has ended? Those who don't know yet will keep using it.
+question-leave = Leave this group? Only another member can admit this device again.
+question-leave_soon = A device was admitted only minutes ago. If another member leaves now too, the devices that the two admitted never learn of each other. It is safer to wait ten minutes. Leave anyway? Only another member can admit this device again.
+question-relay = Connect to this relay?
+question-remove = Remove this device from the group? It keeps what it has, and gets nothing more.
+question-unpair = End this link? Its keys and its unsent messages are deleted.
+question-words = Are these the same four words as on the other screen?
+prompt-current = { $secret ->
+        [backup] Passphrase of the backup:
+       *[keys] Passphrase of the key file:
+    }
+prompt-new = { $secret ->
+        [backup] New passphrase for the backup:
+       *[keys] New passphrase for the key file:
+    }
+prompt-again = The same passphrase again:
+
+## Notes, on stderr
+
+note-held = { -held } { -held-action }
+note-left-soon = A device was admitted only minutes ago. If another member leaves now too, the group can split.
+note-link = { $name }: { $cause }
+note-link-still-valid = { $cause } The invitation's link is still valid.
+note-looking = Looking for relays on this network…
+note-plain = { $cause }
+note-relay-found = The relay was found again at { $host }.
+note-relay-key-created = Created a new relay key in { $path }.
+note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
+        [yes] { $cause }
+       *[no] The relay did not answer in time.
+    }
+note-retrying = { $cause } Sealpost will try again.
+note-waiting = Stored, and waiting for the relay: { $cause }
+note-wormhole-unread = { $count } earlier messages are unread; `sealpost wormhole keep tail` prints them.
+
+## Reports. The value goes to stdout and `.status` to stderr. The arguments are the JSON's fields.
+
+report-profile = This device is called { $device_name } (profile { $profile }; keys in the { $key_store }).
+report-daemon-running =
+    .status = Holding the profile { $profile }. Its socket: { $socket }
+report-daemon-stopped =
+    .status = The daemon stopped.
+report-group = { $number }  { $name }  { $status }  { devices }  { $unread } unread
+report-group-status =
+    { $number }  { $name }  { group-standing }
+    {"    "}Relay: { $has_relay_host ->
+        [yes] { $relay_host }{" "}
+       *[no] {""}
+    }({ $relay }{ $has_relay_reason ->
+        [yes] , { $relay_reason }
+       *[no] {""}
+    })
+    {"    "}{ $unread } unread, { $outbox_copies } copies wait for the relay, { $issues } delivery issues{ $holds_texts ->
+        [yes] {"\u000A    "}Texts stay here until the words of the join are compared: `sealpost join`.
+       *[no] {""}
+    }
+group-standing = { $status ->
+        [notJoined] this device alone; `sealpost pair` lets others in
+        [pendingJoin] waits to be let in
+        [destroying] being destroyed, { devices }
+       *[other] { $status }, { devices }
+    }
+report-renamed = The group is now called { $name }{ $told ->
+        [yes] .
+       *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
+    }
+report-destroy-limits =
+    This ends the group for everybody: each device that is notified ({ $devices } in all) leaves it and takes new keys. Stored messages stay readable on each device.
+    It can't
+    - erase anything on a device that was stolen;
+    - reach a device that stays offline for more than { $reaches_within_days } days, or less if the relay keeps messages for a shorter time;
+    - finish while the relay can't be reached;
+    - be undone. Every member can do it, and so can every former one.
+report-destroyed = { $told ->
+        [yes] The group has ended on this device; the relay will notify the others. Stored messages stay.
+       *[no] The group is ending, but the relay doesn't have the update for all others yet. `sealpost group destroy` tries again; `sealpost forget` stops trying, and whoever wasn't notified keeps using the group.
+    }
+report-left = { $told ->
+        [yes] This device has left the group; the relay will notify the others. Stored messages stay.
+       *[no] This device is leaving the group, but the relay doesn't have the update for the others yet. `sealpost leave` tries again; `sealpost forget` stops trying.
+    }
+report-removed = { $name } is removed{ $told ->
+        [yes] ; the relay will notify the others. It keeps what it has.
+       *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
+    }
+report-forgotten = This computer has forgotten that it was in the group. Whoever wasn't notified still lists it.
+report-member = { $name }  { $id }{ $is_me ->
+        [yes] {"  "}(this device)
+       *[no] {""}
+    }
+report-membership = List { $version }, { $hash }: the same on devices that agree.{ $cohesion ->
+        [unlisted] {"\u000A"}The others don't list this device at the moment. What it sends waits until they do.
+        [admissionVoid] {"\u000A"}The device that admitted this one was removed at the same time, so the others don't count it as a member. Run `sealpost leave` and join again with an invitation from a member.
+        [cutOff] {"\u000A"}The device that admitted this one is gone, and none of the others has been heard from. They may be offline. If it stays so, the group has split: join again with an invitation from one of them.
+       *[whole] {""}
+    }
+report-membership-note = { $seen_at_ms }  { $is_me ->
+        [yes] this device
+       *[no] { $name }
+    } { $what ->
+        [created] made the group
+        [added] was let in{ note-author }
+        [found] was found in the group
+        [left] left
+        [void] is not in the group after all
+       *[removed] was removed{ note-author }
+    }{ $has_version ->
+        [yes] {"  "}(list { $version })
+       *[no] {""}
+    }
+note-author = { $by_me ->
+        [yes] {" "}by this device
+       *[no] { other-author }
+    }
+other-author = { $has_by_name ->
+        [yes] {" "}by { $by_name }
+       *[no] {""}
+    }
+report-compare-code = { $code }  { $name }: the same on its screen
+report-invitation =
+    Invitation, valid for { $in_minutes ->
+        [yes] { in-minutes }
+       *[no] { in-seconds }
+    }:
+
+    { $link }{"\u000A"}
+in-minutes = { $minutes ->
+        [one] 1 minute
+       *[other] { $minutes } minutes
+    }
+in-seconds = { $seconds ->
+        [one] 1 second
+       *[other] { $seconds } seconds
+    }
+report-invitation-cancelled = The invitation is cancelled.
+report-join-request =
+    { $name } asks to join.
+    Words: { $words }{ $has_looks_like ->
+        [yes] {"\u000A"}Careful: its name looks like that of { $looks_like }, which is in the group already. Only the words tell which device this is.
+       *[no] {""}
+    }
+report-stale-request =
+    .status = { $name } asked with an earlier invitation, { $reason ->
+            [accepted] which has admitted another device
+           *[closed] which is closed
+        }. Give it a new one with `sealpost pair`.
+report-admission-dropped =
+    .status = { $name } is not in the group after all: { $reason ->
+            [groupFull] others were admitted at the same time, and the group is full.
+           *[removed] it was removed meanwhile.
+        }
+report-accepted = { $name } is in the group{ $delivered ->
+        [yes] .
+       *[no] , but the relay doesn't have its admission yet. { -goes-later }
+    }
+report-dismissed = { $name } was declined.
+report-relay = Relay: { $host }, ports { $receive_port } and { $push_port }, key { $fingerprint }
+report-words = Words: { $words }
+report-pending = { $on_relay ->
+        [yes] The request is on the relay and waits to be accepted. `sealpost join` resumes it.
+       *[no] The request is stored here, but the relay doesn't have it yet. It goes out while `sealpost join` runs and reaches the relay.
+    }
+report-join-progress =
+    .status = { $state ->
+            [queued] The request waits here until it reaches the relay{ reason-suffix }
+            [sending] The request is on its way to the relay.
+            [on_relay] The request is on the relay. Waiting for somebody to accept it on the other device. If the invitation has closed, ask for a new one and run `sealpost join` with it.
+            [admitted] The other device has admitted this one.
+           *[refused] The relay refused the request.
+        }
+report-joined = This device is in the group, together with { devices }.
+report-cancelled = The join is cancelled.
+report-queued = { $message_id }
+report-kept-here = { $message_id }
+    .status = Kept here: no other device is in the group yet. Devices that join later see what is written from then on.
+report-delivery =
+    .status = on relay for { $on_relay } of { $of }{ $failed ->
+            [0] {""}
+           *[other] , failed for { $failed }
+        }
+report-message = { $position }  { $sent_at_ms }  { $own ->
+        [yes] you
+       *[no] { $author_name }
+    }{ $has_via ->
+        [yes] {" "}· from { $via }
+       *[no] {""}
+    }: { $has_text ->
+        [yes] { $text }
+       *[no] (a message that this version can't show)
+    }{ $has_deliveries ->
+        [yes] { $deliveries }
+       *[no] {""}
+    }
+report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
+        [on_relay] on the relay
+        [withdrawn] taken back, no longer in the group together
+       *[other] { $state }
+    }{ reason-suffix }
+report-issue =
+    .status = Delivery issue: { $explained }
+report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $explained }{ $has_message_id ->
+        [yes] {"\u000A    "}{ $message_id }
+       *[no] {""}
+    }{ $has_from_at_ms ->
+        [yes] {"\u000A    "}{ $from_at_ms } to { $until_at_ms }
+       *[no] {""}
+    }
+report-status =
+    .status = Status: { $status }{ reason-suffix }
+report-backup = The backup is written: { $groups ->
+        [one] 1 group
+       *[other] { $groups } groups
+    }, { message-count }. Nobody can open it without its passphrase, not even you.
+report-restored = The backup of { $made_at_ms } is restored: { $groups_count ->
+        [one] 1 group
+       *[other] { $groups_count } groups
+    }, { message-count }; in `group list`: { $groups }. To be a member again, this device has to be admitted again with `sealpost join`, which creates a group beside the restored one.
+report-export = { $number }  { $name }  { message-count }{ $complete ->
+        [no] ; the rest can no longer be read
+       *[yes] {""}
+    }
+report-relay-running =
+    The relay is running. Its address:
+
+    { $address }
+    { $has_web_url ->
+        [yes] {"\u000A"}For links to phones and other paired devices:{"\u000A\u000A"}{ $web_url }{"\u000A"}
+       *[no] {""}
+    }
+report-relay-stopped = The relay stopped.
+report-found-relay =
+    { $name }
+    {"  "}{ $address }
+report-relay-step = { $label }{ $state ->
+        [skipped] not tested
+       *[other] { $state }
+    }{ $has_took_ms ->
+        [yes] {"  "}{ $took_ms } ms
+       *[no] {""}
+    }
+relay-step = { $step ->
+        [clock] Compare the clock
+        [lookUp] Look its name up
+        [connect] Connect to its receive port
+        [protocol] See that it is a relay
+        [key] See that it is this one
+        [pushPort] Connect to its push port
+        [push] Hand a message over
+        [receive] Get it back
+        [own] Reach this device's own inbox
+       *[web] Reach its web port
+    }
+report-diagnosis = { $ok ->
+        [yes] All is well with this relay.
+       *[no] {"\u000A"}{ remedy-place }:{ $commands }
+    }
+remedy-place = { $mended_at ->
+        [relay] On the relay's computer
+       *[here] On this computer
+    }
+report-diagnosis-commands = {"\u000A    "}({ $system }) { $command }
+report-link = { $link }  { $name }  { $has_problem ->
+        [yes] { $problem }
+       *[no] { link-state }
+    }  { $has_last_contact_ms ->
+        [yes] last seen { $last_contact_ms }
+       *[no] not seen yet
+    }{ $waiting ->
+        [0] {""}
+       *[other] {"  "}{ $waiting } waiting
+    }{ $arrived ->
+        [0] {""}
+       *[other] {"  "}{ $arrived } new
+    }{ $passed_over ->
+        [0] {""}
+       *[other] {"  "}{ $passed_over } unreadable
+    }
+link-state = { $state ->
+        [pairing] is being paired
+       *[other] works
+    }
+link-body = { $has_key ->
+        [yes] {"["}{ $key }]{" "}
+       *[no] {""}
+    }{ $has_text ->
+        [yes] { $text }
+       *[no] (binary data; --json prints it)
+    }
+report-link-code =
+    Scan this with the other device, or open it there. It is valid for 5 minutes and for one device. Only pair on a network that you trust.
+
+    { $url }{"\u000A"}
+report-link-relay = { $name } shows this code. Its relay: { $relay }
+report-link-contact =
+    .status = Another device has used the code.
+report-link-digits = { $name } shows six digits. Here: { $digits }
+report-link-confirmed =
+    .status = Confirmed here. Waiting for the other device.
+report-link-paired = Paired with { $name } (link { $link }).
+report-link-renamed = The other device is now called { $name } here.
+report-link-unpaired = The link to { $name } is gone{ $erased ->
+        [yes] , here and at the relay.
+       *[no] {" "}here. Its relay can't be reached now: for 30 days, each `sealpost link` command tries again to erase the mailbox there.
+    }
+report-link-ended =
+    .status = { $reason ->
+            [byPeer] { $name } has unpaired. The link's keys are deleted.
+           *[other] The pairing with { $name } failed.
+        }
+report-link-queued = { $message_id }
+report-link-sent = { $queued_at_ms }  { $state ->
+        [waiting] waits here
+        [on_relay] on the relay
+        [collected] collected
+       *[failed] failed: { link-failure }
+    }  { link-body }
+link-failure = { $reason ->
+        [tooLarge] too large for the relay
+        [expired] nobody collected it in 30 days
+       *[other] the relay refused it
+    }
+report-link-received =
+    .status = received by the other device  { link-body }
+report-link-message = { $position }  { $sealed_at_ms }  { link-body }
+report-wormhole-code = Code: { $code }
+report-code-corrected =
+    .status = Understood as { $code }.
+report-wormhole-confirmed =
+    .status = The other side is connected.
+report-wormhole-text = { $text }
+report-wormhole-received =
+    .status = The other side has the text.
+report-code-used =
+    .status = The code was used: the other device has the invitation.
+report-code-invitation =
+    The code is used up. Its invitation stays valid while it is open on the other device:
+    { $link }
+report-kept-code = Code: { $code }
+report-kept-made = { $name } is at the other end of { $wormhole }.
+report-kept-wormhole = { $wormhole }  { $name }  { $has_problem ->
+        [yes] { $problem }
+       *[no] { wormhole-state }
+    }  { $pending } pending, { $arrived } unread{ $has_untaken ->
+        [yes] , { $untaken } perhaps never read
+       *[no] {""}
+    }{ $has_missed ->
+        [yes] , { $missed } lost
+       *[no] {""}
+    }
+wormhole-state = { $state ->
+        [byCode] waits for the code
+        [unheard] not seen yet
+        [ending] is being ended
+       *[other] works
+    }
+report-kept-queued =
+    .status = Stored; it is sent until the other side has it.
+report-kept-sent =
+    .status = { $waiting ->
+            [0] { wormhole-sent }
+           *[other] It waits on this computer.
+        }
+wormhole-sent = { $on_relay ->
+        [0] The other side has it.
+       *[other] The relay has it.
+    }
+report-kept-message = { $text }
+report-kept-missed =
+    .status = { $count } messages from the other side are lost: nobody has them any more.
+report-kept-ended = { $told ->
+        [yes] It has ended on both sides.
+       *[no] It has ended here. The other side doesn't know yet.
+    }
+report-kept-moved = The wormhole uses that address from now on.
+
+## Errors: what happened, why, and what to do. A part that is missing under `error-<code>` is taken
+## from `source-<the client's code>`, and then from the window's texts in ../en.ftl.
+
+error-internal =
+    .why = { $has_system ->
+            [yes] { system-says }
+           *[no] This is a bug in the program.
+        }
+    .action = Try again. If it happens again, please report it.
+error-usage = The command line was not understood.
+    .why = { $cause }
+    .action = See `sealpost --help`.
+error-interrupted = Interrupted.
+    .why = The command was asked to stop.
+    .action = { -unchanged }
+error-output = The output can't be written.
+    .why = { system-says }
+    .action = Check the file or program that the output goes to. The command may have taken effect.
+error-output-closed = The output was closed before the command finished.
+    .why = The program that read it has exited.
+    .action = Run the command again, and read its output.
+error-input-unreadable = The input can't be read.
+    .why = { system-says }
+    .action = Check what is redirected into this command.
+error-man-unwritable = The man pages can't be written.
+    .why = { system-says }
+    .action = Name a folder that you can write to.
+error-no-answer = Nobody answered the question.
+    .why = The input has ended.
+    .action = Run this in a terminal, and compare what both screens show.
+error-not-confirmed = Nothing was done.
+    .why = { $reason ->
+            [ended] The input has ended.
+           *[no] The answer was no.
+        }
+    .action = Answer yes, or pass --yes, if you mean it.
+
+## Profiles and keys
+
+error-data-dir-unknown = There is no place for the data.
+    .why = This user has no home folder.
+    .action = Name a folder with --data-dir.
+error-data-not-writable = The data directory can't be written.
+    .why = { $kind ->
+            [permissionDenied] This user may not write there.
+            [readOnly] The disk is read-only.
+            [notADirectory] A part of its path is not a folder.
+            [full] The disk is full.
+            [other] { system-says }
+           *[relay] The relay keeps its key and its messages there.
+        }
+    .action = Make it writable for you, or name another one with --data-dir. { -unchanged }
+error-profile-missing = There is no profile called { $profile }.
+    .why = None was made in this data directory.
+    .action = Make it with `sealpost init`, or check --profile and --data-dir.
+error-profile-in-use = The profile { $profile } is in use.
+    .why = Another program has it open{ $has_pid ->
+            [yes] {" "}(process { $pid })
+           *[no] {""}
+        }.
+    .action = Close that program, or use another profile with --profile. { -unchanged }
+error-profile-name =
+    .action = Choose another name with --profile.
+error-profile-damaged =
+    .why = Its profile.json can't be parsed, or is missing while groups are there.
+error-profile-unreadable = The profile can't be read.
+    .why = { system-says }
+    .action = Check the permissions of the data directory. { -unchanged }
+error-api-unavailable = { $reason ->
+        [lost] The program that held the profile exited before it answered.
+        [owner] The profile's socket belongs to another user.
+       *[listen] The profile's socket can't be created.
+    }
+    .why = { $reason ->
+            [lost] It isn't known whether the command took effect.
+            [owner] Only the user who runs the program that holds a profile may use it.
+           *[listen] { system-says }
+        }
+    .action = { $reason ->
+            [lost] Check, and run the command again if it didn't.
+            [owner] Run this command as that user. { -unchanged }
+           *[listen] Use a data directory on a local disk.
+        }
+error-key-store-chosen = The profile { $profile } already keeps its keys elsewhere.
+    .why = The key store is chosen once.
+    .action = Leave out --key-store, or create another profile with --profile. { -unchanged }
+error-keychain-missing = There is no keychain.
+    .why = No Secret Service answers here, or it stores nothing permanently.
+    .action = Start a Secret Service, or create a profile with a key file: `sealpost init --profile NAME --key-store passphrase`.
+error-keychain-locked = The keychain is locked.
+    .why = It can't be unlocked from here.
+    .action = Unlock it and try again. { -unchanged }
+error-keychain-dismissed = The keychain was not unlocked.
+    .why = Its password prompt was dismissed.
+    .action = Try again and unlock it. { -unchanged }
+error-keychain-failed = The keychain failed.
+    .why = It gave no reason.
+    .action = Try again, and check whether other programs can use it.
+error-keys-damaged = The stored keys are damaged.
+    .why = They differ from what was written.
+    .action = Restore the keychain or the key file from a backup. No new keys were made.
+error-keys-missing = The keys of this group are gone.
+    .why = Its data is here, but the keychain or the key file has no keys for it.
+    .action = Restore the keychain or the key file from a backup. No new keys were made.
+error-keys-of-other-profile = The stored keys belong to another profile.
+    .why = The profile was copied or moved without its keys.
+    .action = Use the profile that they belong to. No new keys were made.
+error-key-file =
+    .why = { system-says }
+    .action = Check that it exists and that you may read and write it.
+error-key-file-exposed =
+    .why = Its mode is { $mode }; only its owner may read it.
+    .action = Run `chmod 600` on the key file, and consider who may have read it.
+error-key-file-there = A key file exists already.
+    .why = A new one would replace its keys.
+    .action = Use it, or create another profile with --profile. { -unchanged }
+error-wrong-passphrase =
+    .action = Try again, or check SEALPOST_PASSPHRASE. { -unchanged }
+error-passphrase-missing = { $secret ->
+        [backup] The backup needs its passphrase.
+       *[keys] The key file needs its passphrase.
+    }
+    .why = There is no terminal to ask at, and the variable for it is not set.
+    .action = { $secret ->
+            [backup] Run this in a terminal, use --passphrase-file, or set SEALPOST_BACKUP_PASSPHRASE.
+           *[keys] Run this in a terminal, or set SEALPOST_PASSPHRASE.
+        }
+error-passphrase-differs = The two passphrases differ.
+    .why = At least one of them was mistyped.
+    .action = Run the command again. Nothing was written.
+error-passphrase-file = The passphrase file can't be used.
+    .why = { $reason ->
+            [encoding] It is not valid UTF-8 or UTF-16.
+            [long] Its first line is longer than { $max } bytes.
+           *[system] { system-says }
+        }
+    .action = Check the file named by --passphrase-file. { -unchanged }
+error-passphrase-not-utf8 = The passphrase can't be used.
+    .why = { $variable } is not valid UTF-8.
+    .action = Set it again in a UTF-8 locale. { -unchanged }
+
+## Backups and stored data
+
+error-backup-incomplete = The backup doesn't hold every group.
+    .why = Groups that could not be opened: { $count }; see above.
+    .action = `sealpost export` prints what can be read of them.
+error-backup-unreadable = The backup can't be read.
+    .why = { system-says }
+    .action = Check the file's name and permissions. { -unchanged }
+error-backup-unwritable =
+    .why = { system-says }
+    .action = Choose another place. Any earlier backup is still there.
+error-scratch = There is no room to read the data in.
+    .why = { system-says }
+    .action = Set TMPDIR to a folder with free space. { -unchanged }
+error-data-unavailable =
+    .why = The system refused, or the disk failed.
+    .action = Check the permissions and the disk of the data directory.
+error-data-in-use =
+    .action = Close that program and try again. { -unchanged }
+error-sequence-exhausted = This device can't send any more.
+    .why = It has used the last sequence number.
+    .action = Join the group again as a new device.
+
+## Groups and members
+
+error-group-none = There is no group yet.
+    .why = This profile has created none and joined none.
+    .action = Create one with `sealpost group new`, or join one with `sealpost join`.
+error-group-unknown = There is no such group.
+    .why = No group of this profile has this name or number.
+    .action = `sealpost group list` shows the groups.
+error-group-needed = It isn't clear which group is meant.
+    .why = This profile has { $count } groups.
+    .action = Name one with --group; `sealpost group list` shows them.
+error-group-ambiguous = It isn't clear which group is meant.
+    .why = More than one group has this name.
+    .action = Use its number with --group; `sealpost group list` shows it.
+error-group-full =
+    .action = Remove a device first with `sealpost remove`.
+error-already-in-group =
+    .action = `sealpost group list` shows the group.
+error-not-a-member =
+    .why = { $status ->
+            [pendingJoin] The other device hasn't admitted it yet.
+            [leaving] It is leaving the group.
+            [destroying] The group is being destroyed.
+           *[other] Nobody else has joined yet, or this device has left or was removed.
+        }
+    .action = { $status ->
+            [pendingJoin] Run `sealpost join` to wait for that.
+            [leaving] `sealpost leave` finishes that; then join a group again.
+            [destroying] `sealpost group destroy` finishes that.
+           *[other] Invite a device with `sealpost pair`, or join with `sealpost join`.
+        }
+error-not-listed =
+    .action = Run `sealpost tail` until the others have been online, then try again.
+error-manifest-awaited =
+    .action = Run `sealpost tail` for a while, then try again.
+error-member-unknown = There is no such member.
+    .why = Nobody else in the group has this id or name.
+    .action = `sealpost members` shows the members. { -unchanged }
+error-member-ambiguous = It isn't clear which device is meant.
+    .why = More than one member has this name.
+    .action = Give its id; `sealpost members` shows it. { -unchanged }
+error-nobody-to-compare = There is nobody to compare with.
+    .why = No other device is in the group.
+    .action = Invite one with `sealpost pair`.
+error-not-leaving = This device is not leaving the group.
+    .why = `forget` only stops the wait for the relay after leaving.
+    .action = Leave first, with `sealpost leave`. { -unchanged }
+error-issue-unknown = There is no such delivery issue.
+    .why = No issue of this group has this number; it may be dismissed already.
+    .action = `sealpost issues` shows the numbers.
+
+## Sending
+
+error-text-empty =
+    .action = Give a text, or - to read it from the input. Nothing was sent.
+error-text-not-utf8 = The input can't be sent.
+    .why = It is not valid UTF-8 (line { $line }).
+    .action = Convert it first, for example with iconv. That text was not sent.
+error-text-too-large = The text is too long.
+    .why = { $has_max ->
+            [yes] The limit is { $max } bytes.
+           *[no] It exceeds the relay's size limit.
+        }
+    .action = Send it in parts. None of it was sent.
+error-send-failed = { $has_reason ->
+        [yes] The message will not arrive.
+       *[no] { recipients-missed }
+    }
+    .why = { $reason ->
+            [tooLarge] It is too large for the relay.
+            [expired] The other device has not collected it for 30 days.
+            [malformed] The relay refused it for good.
+           *[other] The relay refused it for good, or they have left the group.
+        }
+    .action = { $has_reason ->
+            [yes] `sealpost link outbox` shows it; `--dismiss` removes it.
+           *[no] `sealpost messages` shows which and why.
+        }
+recipients-missed = { $of ->
+        [0] The message will not reach any of its recipients.
+       *[other] The message will not reach { $failed } of { $of } devices.
+    }
+error-relay-slow = { $target ->
+        [link] The other device has not confirmed it yet.
+       *[group] The relay has not confirmed it yet.
+    }
+    .why = It may be slow or offline.
+    .action = Wait.
+error-still-waiting = { $target ->
+        [link] The other device does not have the message yet.
+       *[group] The message is not on the relay yet.
+    }
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] The command was interrupted.
+        }
+    .action = Don't send it again: it is stored. { $target ->
+            [link] It goes out while any `sealpost link` command runs; `sealpost link outbox` shows how far it is.
+           *[group] { -goes-later }
+        }
+error-words-open = The message is not on the relay yet.
+    .why = { -held }
+    .action = { -held-action }
+
+## Inviting and joining
+
+error-invitation-expired = The invitation has expired.
+    .why = No device was admitted while it was open.
+    .action = Run `sealpost pair` for a new one. A device that has asked with this one needs the new one too.
+error-invitation-mark = The profile's folder can't be written.
+    .why = { system-says }
+    .action = Check the permissions and the disk of the data directory.
+error-invitation-still-open = The invitation may still be open.
+    .why = The program that shows it doesn't respond.
+    .action = Stop the running `sealpost pair`.
+error-no-invitation-open = No invitation is open.
+    .why = No `sealpost pair` is running for this profile.
+    .action = An invitation that the app shows is closed there.
+error-pairing-cancelled = The invitation is cancelled.
+    .why = { $reason ->
+            [withdrawn] `sealpost pair --cancel` was run.
+            [elsewhere] Another program that uses this profile closed it, or exited.
+           *[interrupted] This command was interrupted.
+        }
+    .action = Run `sealpost pair` again for a new one.
+error-pairing-closed =
+    .action = Run `sealpost pair` again for a new one.
+error-removed-before =
+    .action = On that device, run `sealpost join --cancel` and join with a new invitation, which gives it new keys.
+error-keys-mismatch =
+    .action = { error-removed-before.action }
+source-invitation-invalid =
+    .action = Copy the whole invitation again, or have it sent again. Nothing was changed on this device.
+source-relay-address-invalid =
+    .action = Copy the address again, as `sealpost-relay address` prints it. Nothing was changed on this device.
+error-invitation-unknown = This is not an invitation.
+    .why = An invitation starts with trueseal://, and a pairing code with tsp1_.
+error-invitation-cut = The end of the invitation is missing.
+    .why = It names a relay, but has no pairing code after a #.
+error-address-percent =
+    .why = It contains a percent sign: another program has rewritten it.
+error-address-key-missing =
+    .why = The relay's key and an @ must come before the host.
+error-address-weak-key =
+    .why = This key would protect nothing.
+error-address-path =
+    .why = There is a path after the host; no address has one.
+error-address-fragment =
+    .why = It continues after a #, so it may be an invitation, which belongs to `sealpost join`.
+error-code-missing = The pairing code is missing.
+    .why = Nothing follows the #.
+error-code-prefix = What follows the # is not a pairing code.
+    .why = A pairing code starts with tsp1_.
+error-code-appended = Something was added to the pairing code.
+    .why = Another program appended to it, as some do to track links.
+error-code-character = The pairing code contains a wrong character.
+    .why = It has only letters, digits, - and _.
+error-code-length = The pairing code has the wrong length.
+    .why = It has { $found } characters where { $needed } are needed.
+error-code-check = The pairing code has a mistake in it.
+    .why = At least one character is not what was sent: the check inside the code doesn't fit.
+error-code-weak-key = This pairing code can't be trusted.
+    .why = It carries a key that would protect nothing.
+    .action = Ask for a new invitation. Nothing was changed on this device.
+error-relay-two = It isn't clear which relay is meant.
+    .why = The invitation names one and --relay another.
+    .action = Leave out --relay. { -unchanged }
+error-relay-needed = The pairing code names no relay.
+    .why = It has no relay address in front.
+    .action = Give the address with --relay, or ask for the whole invitation. { -unchanged }
+error-relay-refused-by-you = The join is cancelled.
+    .why = You declined the relay.
+    .action = Nothing was sent, and nothing was changed on this device.
+error-words-different = The join is cancelled.
+    .why = The words differed: somebody may be in between, or another device was admitted.
+    .action = Tell the other person, who should remove any unknown device with `sealpost remove`. Then start with a new invitation.
+error-join-refused = The inviting device refused the request.
+    .why = { $reason ->
+            [used] Another device has already joined with this invitation.
+            [declined] The request was declined there.
+           *[closed] The invitation has expired or was closed.
+        }
+    .action = Run `sealpost join` with a new invitation, or `sealpost join --cancel` to give up.
+error-join-refused-by-relay = The relay refused the request for good.
+    .why = It claims that the request is malformed or too large.
+    .action = Ask whoever runs the relay. { error-join-refused.action }
+error-join-pending = The join stays pending.
+    .why = This command was interrupted before this device was admitted.
+    .action = Run `sealpost join` to resume, with a new invitation if the old one is closed, or `sealpost join --cancel` to give up.
+error-no-join-waiting = No join is waiting.
+    .why = This profile has no pending request.
+    .action = Give an invitation: `sealpost join INVITATION`. To leave a group, run `sealpost leave`.
+error-join-needed = It isn't clear which join is meant.
+    .why = More than one is waiting.
+    .action = Name one with --group; `sealpost group list` shows their numbers.
+error-join-over = This device is not in the group.
+    .why = The join was cancelled, or the group has ended for this device.
+    .action = { -new-invitation }
+error-join-removed = { error-join-over }
+    .why = It was admitted, and then another device removed it.
+    .action = { -new-invitation }
+error-join-void = { error-join-over }
+    .why = The device that admitted it was removed at the same time.
+    .action = { -new-invitation }
+error-join-group-full = { error-join-over }
+    .why = The group was full: others were admitted at the same time.
+    .action = Have somebody remove a device, then ask for a new invitation.
+error-join-destroyed = { error-join-over }
+    .why = The group was destroyed.
+    .action = No action is needed.
+
+## Short codes
+
+error-web-needed = It isn't known which relay the code is for.
+    .why = A short code doesn't name one.
+    .action = Give the relay with --web, as in --web 192.0.2.7; `sealpost relays` lists those on this network. The code is still valid.
+error-no-such-relay = No relay was chosen.
+    .why = The list has none with this number.
+    .action = Type a number from the list, or a relay's name or address.
+error-code-empty =
+    .why = The text is empty.
+error-code-too-long =
+    .why = It is too long.
+error-code-blanks =
+    .why = It contains spaces.
+error-code-wrong = The code was wrong.
+    .why = Somebody mistyped or guessed it, and a code allows one attempt. Nothing was shared.
+    .action = Start again with a new code.
+error-code-crowded = More than two devices used this code.
+    .why = The code is used up.
+    .action = Start again with a new code, and tell it to one person only.
+error-code-expired = The code is no longer valid.
+    .why = It has expired or was already used, or its number is wrong.
+    .action = Start again with a new code.
+error-wormhole-cancelled =
+    .why = This command was interrupted.
+
+## Relays
+
+error-relay-name-not-found = The relay's name is not known.
+    .why = Looking up its host name gave no address.
+    .action = Check this computer's network, and the name in the relay's address.{ doctor-hint }
+error-relay-refused = No relay runs at this address.
+    .why = The computer is there, but nothing listens on the relay's port.
+    .action = Start the relay, or check the ports in its address.{ doctor-hint }
+error-relay-no-answer = The relay doesn't answer.
+    .why = Its computer is off, on another network, or behind a firewall.
+    .action = Check this computer's network and whether the relay runs.{ doctor-hint }
+error-relay-something-else = What answers there is not a relay.
+    .why = { $has_program ->
+            [yes] On the { port-name }, { other-program }.
+           *[no] The port may belong to another program.
+        }
+    .action = Check the host and the ports in the relay's address.{ doctor-hint }
+other-program = { $program ->
+        [http] a web server answers
+        [tls] a TLS server answers
+        [ssh] an SSH server answers
+        [silent] a program accepts the connection and sends nothing
+        [closes] something accepts the connection and closes it: another program, or a relay at its connection limit
+        [otherDoor] the relay's other port answers
+        [otherRelay] another relay answers
+       *[other] an unknown program answers
+    }
+error-relay-wrong-key = This is not the relay that the address names.
+    .why = A relay answers there, but it doesn't hold the key in the address. The address may be mistyped, the relay newly set up, or somebody may be in between.
+    .action = Ask whoever runs the relay for its address. Nothing was sent to this relay.{ doctor-hint }
+error-relay-unavailable = The relay accepts no more devices at the moment.
+    .why = It answers, but refuses new connections for now.
+    .action = Wait a moment; Sealpost tries again.{ doctor-hint }
+error-relay-busy = The relay is busy.
+    .why = It has reached its connection limit, overall or for this network.
+    .action = Wait a minute; Sealpost tries again.
+error-relay-lost = The connection to the relay was lost.
+    .why = The network or the relay went away.
+    .action = No action is needed: Sealpost tries again.{ doctor-hint }
+error-relay-none = This group has no relay.
+    .why = No address was ever given.
+    .action = Join again with an invitation that names a relay.
+error-relay-version = The relay uses another version of the protocol.
+    .why = It supports Transport { $min } to { $max }.
+    .action = Update whichever of the two is older.
+error-relay-certificate = The relay's certificate is not trusted.
+    .why = It has expired, is for another name, or is signed by an unknown authority.
+    .action = Check the name in the address, have the certificate renewed, or install its authority here.
+error-relay-off = The embedded relay isn't running.
+    .why = It runs only in the app and in `sealpost daemon`, and only while it is switched on.
+    .action = Start one of them.
+error-relay-url = This is not the address of a relay's web port.
+    .why = { $part ->
+            [tooLong] It is too long.
+            [scheme] It begins with neither http:// nor https://.
+            [host] Its host is not valid.
+            [port] Its port is not a number from 1 to 65535.
+           *[path] Something follows the host and port that doesn't belong there.
+        }
+    .action = Give it as http://HOST:PORT, as `sealpost relay run --web-port` prints it. { -unchanged }
+error-relays-none = No relay was found on this network.
+    .why = { $blocked ->
+            [yes] There is no network, or discovery is switched off.
+           *[no] No relay announces itself, or this network isolates its devices.
+        }
+    .action = Use a relay's address or an invitation instead.
+error-relay-no-network = This computer has no route to the relay.
+    .why = It is on no network, or on none from which the relay can be reached.
+    .action = Turn on Wi-Fi or plug in the network cable.
+error-relay-wrong-port = The { port-name } in the address is not the relay's.
+    .why = The relay answers on its other port.
+    .action = Compare both ports with the address that the relay prints when it starts.
+error-relay-firewall = A firewall blocks the relay's { port-name }.
+    .why = The relay's computer is there, but connections to this port are dropped or rejected.
+    .action = Open the relay's ports in the firewall of its computer.
+error-relay-firewall-here = This computer blocks Sealpost's connections.
+    .why = The system refused the connection before anything was sent.
+    .action = Allow outgoing connections for Sealpost in this computer's firewall.
+error-relay-isolated = The relay's computer can't be reached on this network.
+    .why = It is off or asleep, or the network isolates its devices, as guest networks do.
+    .action = Wake that computer. If it is awake, use another network on both, or switch “client isolation” off in the router.
+error-relay-no-answer-near = The relay's computer is on this network and doesn't answer.
+    .why = It is off or asleep, its firewall drops connections, or the network isolates its devices.
+    .action = Wake that computer. If it is awake, open the relay's ports in its firewall, and avoid guest networks.
+error-relay-vpn = A VPN diverts traffic meant for the relay.
+    .why = The relay's address is on a local network, but the route there goes into a VPN.
+    .action = Turn off the VPN, or allow the local network in its settings.
+error-relay-behind-vpn = The relay's computer doesn't answer through the VPN.
+    .why = It is off, or isn't on the network behind the VPN.
+    .action = Make sure that it is on. If it is near you, turn off the VPN.
+error-relay-takes-nothing = The relay is full.
+    .why = Its disk or one of its limits is used up.
+    .action = Ask whoever runs it to make room. Your messages wait on this device until then.
+error-relay-delivers-nothing = The relay took a message and didn't deliver it.
+    .why = The test's message was refused or did not come back in time.
+    .action = Test again. If this continues, ask whoever runs the relay to check its log.
+error-relay-web-off = The relay's web port is not open.
+    .why = Its other ports answer, but nothing listens on its web port.
+    .action = Start the relay with `--web-port`, or with `listen_web` in its settings.
+error-clock-off = This computer's clock is { $count } { $unit }{ $count ->
+        [one] {""}
+       *[other] s
+    } { $behind ->
+        [yes] behind
+       *[no] ahead
+    }{ $of ->
+        [here] .
+       *[other] , compared with the relay's.
+    }
+    .why = { $of ->
+            [here] Others agree on what time it is.
+            [relay] The relay's clock shows a time before this program existed.
+           *[either] One of the two is wrong.
+        }
+    .action = Correct the clock that is wrong, and switch on automatic time. Messages that seem older than 60 days are not accepted.
+error-port-in-use = The relay can't start: port { $port } is in use.
+    .why = Another program listens on its { $listener } port.
+    .action = End that program, or choose another port with --{ $listener }-port.
+error-port-forbidden = The relay can't start: port { $port } is not allowed.
+    .why = The system reserves this port.
+    .action = Choose a port above 1023 with --{ $listener }-port.
+error-port-unavailable = The relay can't start: its { $listener } port can't be opened.
+    .why = { system-says }
+    .action = Choose another port with --{ $listener }-port.
+error-relay-key = The relay can't start: its key can't be used.
+    .why = { system-says }
+    .action = Restore the relay's keypair.hex from a backup: no device would know a new key.
+error-relay-running =
+    .why = Another relay uses the same data.
+    .action = Stop that relay, or use another profile with --profile.
+error-relay-store =
+    .why = { system-says }
+    .action = Move the relay's inbox.db away; the messages in it are then lost.
+error-relay-store-too-new =
+    .why = { system-says }
+    .action = Update this program. { -unchanged }
+
+## Links
+
+error-link-none = There is no link yet.
+    .why = This profile is paired with no device.
+    .action = Pair one with `sealpost link new`, or with `sealpost link join` on the other side.
+error-link-unknown = There is no such link.
+    .why = No link of this profile has this name.
+    .action = `sealpost link list` shows the links.
+error-link-needed = It isn't clear which link is meant.
+    .why = This profile has { $count } links.
+    .action = Name one with --link; `sealpost link list` shows them.
+error-link-ambiguous = It isn't clear which link is meant.
+    .why = More than one device has this name.
+    .action = Use the link's id with --link; `sealpost link list` shows it.
+error-link-too-many = There are too many links.
+    .why = A profile has at most { $max }.
+    .action = Remove one first with `sealpost link unpair`.
+error-link-code-empty = This pairing code can't be used.
+    .why = The text is empty.
+    .action = Scan the code again, or copy the whole address. { -unchanged }
+error-link-code-address = { error-link-code-empty }
+    .why = It doesn't begin with http:// or https://.
+    .action = { error-link-code-empty.action }
+error-link-code-page = { error-link-code-empty }
+    .why = The address leads to another page.
+    .action = { error-link-code-empty.action }
+error-link-code-no-fragment = { error-link-code-empty }
+    .why = The part after the # is missing; some programs drop it.
+    .action = { error-link-code-empty.action }
+error-link-code-version = { error-link-code-empty }
+    .why = It is from another version.
+    .action = Update whichever of the two programs is older. { -unchanged }
+error-link-code-id = { error-link-code-empty }
+    .why = Its id is incomplete.
+    .action = { error-link-code-empty.action }
+error-link-code-key = { error-link-code-empty }
+    .why = Its key is incomplete.
+    .action = { error-link-code-empty.action }
+error-link-code-expiry = { error-link-code-empty }
+    .why = Its expiry time is not valid.
+    .action = { error-link-code-empty.action }
+error-link-code-repeated = { error-link-code-empty }
+    .why = A part of it appears twice.
+    .action = { error-link-code-empty.action }
+error-link-code-expired = The pairing code is no longer valid.
+    .why = It is valid for 5 minutes, or the device that showed it has cancelled it.
+    .action = { -new-link }
+error-link-cancelled = The pairing is cancelled.
+    .why = It was stopped on this device.
+    .action = { -new-link }
+error-link-peer-cancelled = The other device has ended the pairing.
+    .why = It was cancelled there, or the digits differed.
+    .action = { -new-link }
+error-link-digits-differ = The digits differ, so the devices were not paired.
+    .why = Somebody may be in between, or the other screen shows another pairing.
+    .action = Start again with `sealpost link new` on a network that you trust.
+error-link-two-devices = Two devices used this code.
+    .why = Somebody else may have seen it. Nothing was sent to either of them.
+    .action = Start again with `sealpost link new`, where nobody sees the screen.
+error-link-mismatch = The other device doesn't follow the pairing protocol.
+    .why = Somebody may be in between, or one of the programs is faulty.
+    .action = { error-link-digits-differ.action }
+error-link-pairing = The link doesn't exist yet.
+    .why = Its pairing is not complete.
+    .action = Compare the digits on both devices first.
+error-link-not-pairing = There are no digits to confirm.
+    .why = The link is paired already, or the pairing is over.
+    .action = `sealpost link list` shows its state.
+error-link-not-ended = The link has not ended.
+    .why = It still works, or waits for the other device.
+    .action = End it with `sealpost link unpair`.
+error-link-ended = { $reason ->
+        [byPeer] The other device has unpaired.
+       *[other] The link has ended.
+    }
+    .why = Its keys are deleted on both sides.
+    .action = Pair the devices again with `sealpost link new`.
+error-link-lost = The relay no longer has a mailbox for this link.
+    .why = The other device unpaired while this one was away, or nothing was sent for 30 days.
+    .action = Pair again with `sealpost link new`, and remove this link with `sealpost link unpair`. Unsent messages are kept until then.
+error-link-unconfirmed = The relay lost this link's mailbox, and the other device hasn't been seen since.
+    .why = Nothing was sent for 30 days, the relay lost its data, or the other device unpaired.
+    .action = Unconfirmed messages are sent again. If the other device isn't seen within 7 days, it has probably unpaired: run `sealpost link unpair`.
+error-link-unheard = The other device hasn't used this link yet.
+    .why = The pairing is complete here; the other device confirms it when it next runs.
+    .action = No action is needed: messages wait for it.
+error-link-blocked = The mailbox is full.
+    .why = The other device has not collected for a while: 64 envelopes wait at the relay.
+    .action = Open the link on the other device. Nothing is lost.
+error-link-behind = Many messages that arrived have not been printed.
+    .why = No more are fetched until they are; the rest waits at the relay.
+    .action = Print them with `sealpost link messages`. Nothing is lost.
+error-link-outbox-full = Too many messages wait for the other device.
+    .why = { $max } wait to be collected.
+    .action = Open the link on the other device, then send again. Nothing was sent.
+error-link-newer-peer = The other device runs a newer version.
+    .why = Some of its messages have a format that this version doesn't know, and were skipped.
+    .action = Update this program, and have them sent again.
+error-link-passed-over = { $count ->
+        [one] 1 envelope on this link could not be read and was skipped.
+       *[other] { $count } envelopes on this link could not be read and were skipped.
+    }
+    .why = They were damaged in transit or forged, which anyone who can change the relay's data can do. Readable messages still arrive.
+    .action = If something is missing, have it sent again; `sealpost link list --seen` resets this count. If it continues, pair again on a network that you trust.
+error-link-wrong-token = The relay says that the mailbox belongs to somebody else.
+    .why = Another token owns it, which doesn't happen by chance.
+    .action = Pair the devices again with `sealpost link new`.
+error-relay-refuses = The relay refuses the request.
+    .why = It should have accepted it.
+    .action = Update whichever of the two programs is older. If this continues, ask whoever runs the relay.
+error-relay-claims-closed = The relay creates no mailboxes for other computers.
+    .why = Only the computer that it runs on may create them.
+    .action = Show the code on that computer, or have its operator set `web.claims` to `open`.
+error-relay-misbehaves = The relay's answers make no sense.
+    .why = Something else may answer at its address, or the relay is faulty.
+    .action = Check the address. If this continues, ask whoever runs the relay.
+error-relay-misconfigured = The relay doesn't accept this address.
+    .why = It serves only the host names that its operator listed.
+    .action = Use the address that its operator gave you, or have this one added.
+error-links-key-missing = The key of the links is gone.
+    .why = Their data is here, but the keychain or the key file has no key for it.
+    .action = Restore the keychain or the key file, or move links.db away and pair again. No new key was made.
+error-links-too-new = The data of the links is from a newer Sealpost.
+error-links-full = The disk is full.
+    .why = The data of the links can't grow.
+    .action = Free some space and try again. Nothing was lost.
+error-links-damaged = The data of the links is damaged.
+    .why = It differs from what was written.
+    .action = Restore the data directory, or move links.db away and pair again. { -unchanged }
+error-links-in-use = The data of the links is in use.
+    .why = Another program has its file open.
+    .action = { error-data-in-use.action }
+error-links-unavailable = The data of the links can't be read or written.
+    .why = { error-data-unavailable.why }
+    .action = { error-data-unavailable.action }
+
+## Lasting wormholes
+
+error-wormhole-none = There is no wormhole yet.
+    .why = This profile keeps none.
+    .action = Create one with `sealpost wormhole keep new`, or with `sealpost wormhole keep join` on the other side.
+error-wormhole-unknown = There is no such wormhole.
+    .why = None of this profile has this name.
+    .action = `sealpost wormhole keep list` shows them.
+error-wormhole-needed = It isn't clear which wormhole is meant.
+    .why = This profile keeps { $count }.
+    .action = Name one with --wormhole; `sealpost wormhole keep list` shows them.
+error-wormhole-ambiguous = It isn't clear which wormhole is meant.
+    .why = More than one other side has this name.
+    .action = Use the wormhole's id with --wormhole; `sealpost wormhole keep list` shows it.
+error-wormhole-too-many = There are too many wormholes.
+    .why = A profile keeps at most { $max }.
+    .action = End one with `sealpost wormhole keep end`.
+error-wormhole-name-empty = This device has no visible name.
+    .why = The other side is told this device's name.
+    .action = Give it one with `sealpost init --name`.
+error-wormhole-not-made = The wormhole doesn't exist yet.
+    .why = The other side has not used the code.
+    .action = Give it the code; `sealpost wormhole keep list` shows the state.
+error-wormhole-not-ended = The wormhole has not ended.
+    .why = It still works, or waits for the other side.
+    .action = End it with `sealpost wormhole keep end`.
+error-wormhole-interrupted = The other side hasn't connected yet.
+    .why = This command was interrupted. The code stays valid for ten minutes.
+    .action = Run `sealpost wormhole keep tail` to keep waiting, or `sealpost wormhole keep end` to give up.
+error-wormhole-unheard = The other side was never heard from.
+    .why = It had the same code, but may not know that the exchange succeeded.
+    .action = Check whether the other side lists it. If not, run `sealpost wormhole keep end --forget` and create a new one.
+error-wormhole-not-received = The other side doesn't have it yet.
+    .why = It was not heard from in time.
+    .action = Nothing is lost: it is sent whenever the wormhole is open on this computer.
+error-wormhole-send-interrupted = It isn't known whether the relay has it.
+    .why = This command was interrupted.
+    .action = { error-wormhole-not-received.action }
+error-wormhole-full = Too much waits for the other side.
+    .why = { $max } messages, or eight million bytes, wait to be fetched.
+    .action = Open the wormhole on the other side, then send again. Nothing was sent.
+error-wormhole-ended = The wormhole has ended.
+    .why = One of the two sides ended it.
+    .action = { -new-wormhole }
+error-wormhole-ended-unread = The wormhole has ended.
+    .why = { $count ->
+            [one] The last message from this side may never have been read.
+           *[other] The last { $count } messages from this side may never have been read.
+        }
+    .action = Ask the other side. { -new-wormhole }
+error-wormhole-stopped = The wormhole has stopped.
+    .why = It can't resume by itself.
+    .action = `sealpost wormhole keep list` says why. Nothing was sent.
+error-wormhole-set-back = The wormhole has stopped; nothing is lost.
+    .why = The data here is older than what the relay has seen: it was restored from a copy, or a second copy of this profile is in use.
+    .action = If the newer data exists, put it back and run `sealpost wormhole keep retry`. Otherwise end the wormhole with `--forget` on both sides and create a new one.
+error-wormhole-crowded = { error-wormhole-set-back }
+    .why = A third party was in its mailbox. It could read nothing.
+    .action = Run `sealpost wormhole keep retry` later; the relay forgets it in time.
+error-wormhole-damaged = What came from the other side can't be read.
+    .why = It was changed in transit, or comes from another kind or version of program.
+    .action = { $source ->
+            [wormhole-problem] Run `sealpost wormhole keep retry`; if that doesn't help, create a new one.
+           *[other] Start again with a new code.
+        }
+error-wormhole-refused = The relay refused the wormhole.
+    .why = It is full, was asked too often, or accepts nothing this large.
+    .action = Try again later, or with a shorter text.
+error-wormhole-unwelcome = This relay is not to be used.
+    .why = It says so itself, or requires something that this program lacks.
+    .action = Use another relay.
+error-mailbox-full = The wormhole's mailbox is full.
+    .why = The other side has to fetch something first.
+    .action = No action is needed: Sealpost tries again.
+error-message-too-long = The relay refuses a message of this wormhole.
+    .why = Message { $number } from this side exceeds its size limit.
+    .action = Have the relay's limits raised, or run `sealpost wormhole keep move`. Nothing is lost; later messages wait.
+error-wormholes-key-missing = The key of the wormholes is gone.
+    .why = { error-links-key-missing.why }
+    .action = { error-keys-missing.action }
+error-wormholes-too-new = The data of the wormholes is from a newer Sealpost.
+    .why = Its format is too new for this version.
+    .action = Update this program. { -unchanged }
+error-wormholes-full = The disk is full.
+    .why = The data of the wormholes can't grow.
+    .action = { error-links-full.action }
+error-wormholes-damaged = The data of the wormholes is damaged.
+    .why = { error-links-damaged.why }
+    .action = Restore the data directory, or move wormholes.db away and create new ones. { -unchanged }
+error-wormholes-in-use = The data of the wormholes is in use.
+    .why = { error-links-in-use.why }
+    .action = { error-data-in-use.action }
+error-wormholes-unavailable = The data of the wormholes can't be read or written.
+    .why = { error-data-unavailable.why }
+    .action = { error-data-unavailable.action }
