@@ -2,6 +2,7 @@
 
 import type { GroupView } from "./bindings/GroupView";
 import type { MessageView } from "./bindings/MessageView";
+import { plainText } from "./content";
 import type { MenuItem } from "./context_menu.svelte";
 import { canPair, canRejoin } from "./groups";
 import { isJoining } from "./joining";
@@ -20,7 +21,7 @@ export function messageMenu(
   target: EventTarget | null,
   show: (dialog: "details" | "delete") => void,
 ): MenuItem[] {
-  const text = copyableText(target) || message.text;
+  const text = copyableText(target) || plainText(message);
   const link = target instanceof Element ? target.closest("a")?.getAttribute("href") : null;
   return [
     text ? copyItem(desk, "copy", t("copy"), text) : null,

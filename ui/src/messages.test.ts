@@ -17,12 +17,12 @@ class Store {
   add(count: number): void {
     const from = this.rows.length + 1;
     for (let position = from; position < from + count; position += 1) {
-      this.rows.push({ position, id: `m${position}`, own: false, authorId: "a", authorName: "A", via: null, text: `${position}`, sentAtMs: 0, storedAtMs: 0, delivery: null });
+      this.rows.push({ position, id: `m${position}`, own: false, authorId: "a", authorName: "A", via: null, kind: "text", text: `${position}`, sentAtMs: 0, storedAtMs: 0, delivery: null });
     }
   }
 
   change(position: number, text: string): void {
-    this.rows = this.rows.map((row) => (row.position === position ? { ...row, text } : row));
+    this.rows = this.rows.map((row) => (row.position === position ? { ...row, kind: "text", text } : row));
   }
 
   get api(): Api {
@@ -95,7 +95,7 @@ describe("the loaded messages", () => {
     await messages.open();
     store.change(7, "changed");
     await messages.handleChanged(7);
-    expect(messages.rows[6]?.text).toBe("changed");
+    expect(messages.rows[6]).toMatchObject({ kind: "text", text: "changed" });
     expect(positions(messages)).toEqual(range(1, 50));
   });
 
@@ -186,7 +186,7 @@ describe("the loaded messages", () => {
     expect(positions(messages)).toEqual(before);
     store.change(1_000, "changed");
     await messages.handleChanged(1_000);
-    expect(messages.rows.find((row) => row.position === 1_000)?.text).toBe("changed");
+    expect(messages.rows.find((row) => row.position === 1_000)).toMatchObject({ kind: "text", text: "changed" });
     expect(positions(messages)).toEqual(before);
   });
 

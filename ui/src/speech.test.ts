@@ -2,10 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { MessageView } from "./bindings/MessageView";
 import { onRelay } from "./samples/messages";
 import { MessageSpeech } from "./speech";
+import { t } from "./text";
 
 function row(position: number, own = false, state: "failed" | "onRelay" = "onRelay"): MessageView {
   const delivery = own ? { ...onRelay(["Anna"], 0), state } : null;
-  return { position, id: `m${position}`, own, authorId: "a", authorName: "Anna", via: null, text: `text ${position}`, sentAtMs: 0, storedAtMs: 0, delivery };
+  return { position, id: `m${position}`, own, authorId: "a", authorName: "Anna", via: null, kind: "text", text: `text ${position}`, sentAtMs: 0, storedAtMs: 0, delivery };
 }
 
 const plain = (text: string): string => text.replace(/[\u2066-\u2069]/g, "");
@@ -24,6 +25,12 @@ describe("what is spoken", () => {
     const speech = new MessageSpeech();
     speech.begin([], false);
     expect(plain(speech.take([{ ...row(1), via: "Moto" }], false).spoken)).toBe("Anna · from Moto: text 1");
+  });
+
+  it("is the placeholder for a message of an unknown kind", () => {
+    const speech = new MessageSpeech();
+    speech.begin([], false);
+    expect(plain(speech.take([{ ...row(1), kind: "unknown" }], false).spoken)).toBe(`Anna: ${t("message-unknown")}`);
   });
 
   it("is one sentence for a flood", () => {

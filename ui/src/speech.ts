@@ -2,6 +2,7 @@
 // Each once; a flood in one sentence. Pure.
 
 import type { MessageView } from "./bindings/MessageView";
+import { plainText, spokenText } from "./content";
 import { cleanName } from "./names";
 import { t } from "./text";
 
@@ -33,7 +34,7 @@ export class MessageSpeech {
     const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !row.own);
     // Back at the end after a jump: what came meanwhile was never seen as new here.
     if (!newer) this.#newest = rows.at(-1)?.position ?? 0;
-    const lines = [...failed.map((row) => t("message-failed-spoken", { text: (row.text ?? "").slice(0, SPOKEN_SIGNS) }))];
+    const lines = [...failed.map((row) => t("message-failed-spoken", { text: (plainText(row) ?? "").slice(0, SPOKEN_SIGNS) }))];
     if (fresh.length > SPOKEN_AT_ONCE) lines.push(t("messages-spoken", { count: fresh.length }));
     else lines.push(...fresh.map(sentence));
     return { spoken: lines.join("\n"), firstFresh: fresh[0]?.position ?? null };
@@ -50,6 +51,6 @@ function authorOf({ authorName, via }: MessageView): string {
 }
 
 function sentence(message: MessageView): string {
-  const text = message.text ?? t("message-unknown");
+  const text = spokenText(message);
   return t("message-spoken", { name: authorOf(message), text: text.slice(0, SPOKEN_SIGNS) });
 }

@@ -136,7 +136,7 @@ describe("a group of 50,000 messages", () => {
     await page.evaluate(() => {
       const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
       const row = sampleApp.rows("many")[12_344];
-      if (row !== undefined) row.text = "the only needle";
+      if (row?.kind === "text") row.text = "the only needle";
     });
     await at(page, "search").click();
     await at(page, "search-field").fill("only needle");

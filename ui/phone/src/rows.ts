@@ -2,6 +2,7 @@
 // written here and isn't among it yet. Pure.
 
 import type { MessageView } from "../../src/bindings/MessageView";
+import { contentFromText, plainText } from "../../src/content";
 import { buildRows, type Row } from "../../src/list/rows";
 import { startOfDay } from "../../src/text";
 import type { KeptMessage } from "./history";
@@ -27,17 +28,17 @@ export function buildConversation(messages: readonly KeptMessage[], texts: reado
   });
 }
 
-function guessHeight({ message: { text }, isFirstOfRun, dayMs }: Row): number {
-  const signs = text ?? "";
+function guessHeight({ message, isFirstOfRun, dayMs }: Row): number {
+  const signs = plainText(message) ?? "";
   const lines = Math.min(24, Math.ceil(signs.length / 36) + signs.split("\n", 24).length - 1);
   return 46 + Math.max(1, lines) * 24 + (isFirstOfRun ? 30 : 0) + (dayMs === null ? 0 : 48);
 }
 
 function ofMessage(message: KeptMessage): MessageView {
   const { position, id, own, author, text, at, via } = message;
-  return { position, id, own, authorId: own ? "" : author, authorName: author, text, sentAtMs: at, storedAtMs: at, via, delivery: null };
+  return { position, id, own, authorId: own ? "" : author, authorName: author, ...contentFromText(text), sentAtMs: at, storedAtMs: at, via, delivery: null };
 }
 
 function ofText({ id, text, atMs }: OwnText, position: number): MessageView {
-  return { position, id, own: true, authorId: "", authorName: "", text, sentAtMs: atMs, storedAtMs: atMs, via: null, delivery: null };
+  return { position, id, own: true, authorId: "", authorName: "", kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, via: null, delivery: null };
 }

@@ -1,6 +1,7 @@
 <!-- Where a message is, recipient by recipient, and what can't be known. -->
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
+  import { plainText } from "../content";
   import { failureAction, recipientSummary, stateOrder } from "../delivery";
   import { cleanName } from "../names";
   import { formatDate, formatMoment, t } from "../text";
@@ -16,6 +17,7 @@
   }
   const { group, message, onclose }: Props = $props();
 
+  const text = $derived(plainText(message));
   const delivery = $derived(message.delivery);
   const recipients = $derived(
     [...(delivery?.recipients ?? [])].sort((one, other) => stateOrder.indexOf(one.state) - stateOrder.indexOf(other.state)),
@@ -45,8 +47,8 @@
   <p class="hint">{t("detail-no-receipt")}</p>
   {#if delivery?.state === "failed"}
     <FailedActions {group} {message} ondeleted={onclose} />
-  {:else if message.text !== null}
-    <div><CopyButton text={message.text} label={t("message-copy")} small /></div>
+  {:else if text !== null}
+    <div><CopyButton {text} label={t("message-copy")} small /></div>
   {/if}
 </Dialog>
 

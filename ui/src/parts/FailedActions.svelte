@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { AppError } from "../bindings/AppError";
   import type { MessageView } from "../bindings/MessageView";
+  import { plainText } from "../content";
   import { useDesk } from "../desk";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
@@ -21,7 +22,8 @@
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let deleting = $state(false);
-  const text = $derived([...(message.text ?? "")].slice(0, NAMED_SIGNS).join(""));
+  const fullText = $derived(plainText(message));
+  const text = $derived([...(fullText ?? "")].slice(0, NAMED_SIGNS).join(""));
 
   async function retry(): Promise<void> {
     failure = await attempt(() => desk.api.retryMessage(group, message.id));
@@ -29,14 +31,14 @@
   }
 
   async function copy(): Promise<void> {
-    failure = await attempt(() => desk.api.copyText(message.text ?? ""));
+    failure = await attempt(() => desk.api.copyText(fullText ?? ""));
     if (failure === null) desk.say(t("copied"));
   }
 </script>
 
 <div class="row">
   <button type="button" class="button small" onclick={retry} aria-label={t("message-retry-of", { text })} data-testid="retry"><Icon name="retry" size="small" />{t("message-retry")}</button>
-  {#if message.text !== null}
+  {#if fullText !== null}
     <button type="button" class="button small" onclick={copy} aria-label={t("message-copy-of", { text })} data-testid="copy-message"><Icon name="copy" size="small" />{t("message-copy")}</button>
   {/if}
   <button type="button" class="button small" onclick={() => (deleting = true)} aria-label={t("message-delete-of", { text })} data-testid="delete-message"><Icon name="trash" size="small" />{t("message-delete")}</button>

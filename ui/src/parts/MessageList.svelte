@@ -4,6 +4,7 @@
 <script lang="ts">
   import { tick, untrack } from "svelte";
   import type { MessageView } from "../bindings/MessageView";
+  import { plainText } from "../content";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
   import type { Row } from "../list/rows";
   import { t } from "../text";
@@ -89,7 +90,7 @@
   }
 
   function guessHeight(row: Row): number {
-    const text = row.message.text ?? "";
+    const text = plainText(row.message) ?? "";
     const lines = Math.min(24, Math.ceil(text.length / 60) + text.split("\n", 24).length - 1);
     return 46 + lines * 24 + (row.isFirstOfRun ? 24 : 0) + (row.dayMs === null ? 0 : 56);
   }

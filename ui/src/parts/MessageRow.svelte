@@ -7,7 +7,7 @@
   import { formatDay, formatMoment, formatTime, isoTime, t } from "../text";
   import DeliveryState from "./DeliveryState.svelte";
   import FailedActions from "./FailedActions.svelte";
-  import MessageText from "./MessageText.svelte";
+  import MessageBody from "./MessageBody.svelte";
 
   interface Props {
     row: Row;
@@ -52,11 +52,7 @@
     {:else}
       <header class="visually-hidden">{message.own ? t("message-mine") : name}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
-    {#if message.text === null}
-      <p class="unknown">{t("message-unknown")}</p>
-    {:else}
-      <MessageText text={message.text} />
-    {/if}
+    <MessageBody {message} />
     <footer>
       <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
       {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
@@ -120,11 +116,6 @@
   .via {
     color: var(--ink-soft);
     font-weight: 500;
-  }
-
-  .unknown {
-    color: var(--ink-soft);
-    font-style: italic;
   }
 
   footer {

@@ -7,6 +7,7 @@ import type { IssueAction } from "../bindings/IssueAction";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
 import type { SearchHit } from "../bindings/SearchHit";
+import { plainText } from "../content";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -86,10 +87,11 @@ export function sampleSearch(text: string, groups: GroupView[], messages: Map<st
 }
 
 function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHit[] {
-  const at = (row.text ?? "").toLowerCase().indexOf(wanted);
+  const text = plainText(row) ?? "";
+  const at = text.toLowerCase().indexOf(wanted);
   if (at === -1) return [];
   const from = Math.max(0, at - 30);
-  const snippet = (row.text ?? "").slice(from, from + SNIPPET_SIGNS);
+  const snippet = text.slice(from, from + SNIPPET_SIGNS);
   return [{
     group: group.id,
     groupName: group.name,

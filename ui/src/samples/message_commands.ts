@@ -4,6 +4,7 @@ import type { IssuePage } from "../bindings/IssuePage";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { MessageView } from "../bindings/MessageView";
 import type { SearchPage } from "../bindings/SearchPage";
+import { plainText } from "../content";
 import { type Args, refusal, type SampleState } from "./app";
 import { pageOf, sampleSearch } from "./lists";
 import { keptHere, onRelay } from "./messages";
@@ -24,7 +25,10 @@ export function messageCommands(app: SampleState) {
       app.messages.set(String(id), app.rows(id).filter((row) => row.position !== position));
       app.emit("messages", { group: id, from: position });
     },
-    message_text: ({ group: id, position }: Args) => ({ text: app.rows(id).find((row) => row.position === position)?.text ?? "" }),
+    message_text: ({ group: id, position }: Args) => {
+      const row = app.rows(id).find((one) => one.position === position);
+      return { text: (row && plainText(row)) ?? "" };
+    },
     save_draft: ({ group: id, text }: Args) => app.change(String(id), { draft: String(text) }),
     showing: ({ group: id, issues }: Args) => {
       app.shown.push(id === null ? null : String(id));

@@ -2,6 +2,7 @@
 
 import type { DeliveryView } from "../bindings/DeliveryView";
 import type { MessageView } from "../bindings/MessageView";
+import { contentFromText } from "../content";
 
 const MINUTE_MS = 60_000;
 
@@ -55,6 +56,7 @@ export function sampleMessages(count: number, me: SampleAuthor, others: SampleAu
       authorId: author.id,
       authorName: author.name,
       via: null,
+      kind: "text",
       text: `${lines[(index * 5 + Math.floor(index / 14)) % lines.length]}`,
       sentAtMs: storedAtMs,
       storedAtMs,
@@ -75,7 +77,7 @@ export function keptMessages(me: SampleAuthor, nowMs: number): MessageView[] {
   ];
   return texts.map(([text, via], index) => {
     const atMs = nowMs - (texts.length - index) * 7 * MINUTE_MS;
-    return { position: index + 1, id: `kept-${index + 1}`, own: true, authorId: me.id, authorName: me.name, via, text, sentAtMs: atMs, storedAtMs: atMs, delivery: keptHere };
+    return { position: index + 1, id: `kept-${index + 1}`, own: true, authorId: me.id, authorName: me.name, via, kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, delivery: keptHere };
   });
 }
 
@@ -102,7 +104,7 @@ export function messagesInEveryState(me: SampleAuthor, others: SampleAuthor[], n
     const author = delivery === null ? (others[0] ?? me) : me;
     const storedAtMs = nowMs - (made.length - index) * 3 * MINUTE_MS;
     const late = index === made.length - 1 ? 50 * 60 * MINUTE_MS : 0;
-    return { position: index + 1, id: `state-${index + 1}`, own: delivery !== null, authorId: author.id, authorName: author.name, via, text, sentAtMs: storedAtMs - late, storedAtMs, delivery };
+    return { position: index + 1, id: `state-${index + 1}`, own: delivery !== null, authorId: author.id, authorName: author.name, via, ...contentFromText(text), sentAtMs: storedAtMs - late, storedAtMs, delivery };
   });
 }
 

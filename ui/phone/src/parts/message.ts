@@ -1,5 +1,6 @@
 // One message or text, with the day, the gap or the line that stands above it.
 
+import { plainText } from "../../../src/content";
 import { cleanName } from "../../../src/names";
 import { formatDay, formatTime, isoTime, t } from "../../../src/text";
 import { bdi, button, type Child, h } from "../dom";
@@ -11,6 +12,7 @@ import { messageText } from "./text";
 
 export function messageRow(row: ConversationRow, place: number, count: number, phone: Phone, ongrow: () => void): HTMLElement {
   const { message, kept, own, isFirstOfRun, isFirstNew, dayMs } = row;
+  const text = plainText(message);
   return h(
     "li",
     { "data-message-id": row.id, "aria-posinset": place, "aria-setsize": count, class: `${message.own ? "own" : ""}${isFirstOfRun ? " first" : ""}`, test: "message" },
@@ -21,7 +23,7 @@ export function messageRow(row: ConversationRow, place: number, count: number, p
       "article",
       { class: "slip" },
       author(row, phone),
-      message.text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(message.text, ongrow),
+      text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, ongrow),
       kept?.cut === true && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop: desktopName(phone.desktop) })),
       h("footer", {}, h("time", { datetime: isoTime(message.storedAtMs) }, formatTime(message.storedAtMs)), state(row, phone)),
       own?.state === "failed" && h("p", { class: "row" }, button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own)), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),

@@ -1,0 +1,30 @@
+// The content of a message as text. Only this module and parts/MessageBody.svelte branch on a
+// message's kind, both exhaustively, so a new kind is a type error in exactly these two files.
+
+import type { MessageView } from "./bindings/MessageView";
+import { t } from "./text";
+
+/** The text that can be copied or searched; null if the message has none. */
+export function plainText(message: MessageView): string | null {
+  switch (message.kind) {
+    case "text":
+      return message.text;
+    case "unknown":
+      return null;
+  }
+}
+
+/** What a screen reader announces for the message's body. */
+export function spokenText(message: MessageView): string {
+  switch (message.kind) {
+    case "text":
+      return message.text;
+    case "unknown":
+      return t("message-unknown");
+  }
+}
+
+/** The content fields of a `MessageView`, for sources that encode an unknown kind as a null text. */
+export function contentFromText(text: string | null): { kind: "text"; text: string } | { kind: "unknown" } {
+  return text === null ? { kind: "unknown" } : { kind: "text", text };
+}
