@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -85,6 +85,13 @@ bench-waits: setup ## how long pairing, reconnecting and the doctor keep a perso
 	@cargo build --quiet --bins --tests
 	@SEALPOST_ENFORCE_TIME_GOALS=1 SEALPOST_PROGRAMS_BUILT=1 SEALPOST_DISCOVERY=off PATH="$(CURDIR)/.tools/bin:$$PATH" \
 		cargo nextest run --profile waits --no-capture
+
+bench-send: setup ## time `sealpost send` with and without a holder, beside release 0.1
+	@scripts/compat build
+	@cargo build --quiet --release --locked --manifest-path target/compat/0.1.0/source/Cargo.toml --target-dir target --package sealpost-cli
+	@cp target/release/sealpost target/release/sealpost-0.1
+	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost --bin sealpost-relay --bin bench-send
+	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-send target/release/sealpost-0.1
 
 bench-membership: setup ## count what one admission sends, beside the published rule
 	@$(SIMULATION) bench-membership

@@ -25,7 +25,7 @@ use tokio::time::timeout;
 use crate::backups::Backups;
 use crate::codes::Codes;
 use crate::context::{Context, Setup, Stage, Unlocked, blocking};
-use crate::error::{Error, ErrorCode};
+use crate::error::Error;
 use crate::event::Event;
 use crate::groups::Groups;
 use crate::links::LinkStore;
@@ -91,12 +91,9 @@ impl Client {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = match acquire(&self.context.setup).await {
             Ok(Acquired::Profile(profile)) => self.hold(*profile),
-            Ok(Acquired::Held(_)) => {
-                return self
-                    .context
-                    .set_stage(Stage::Failed(ErrorCode::ProfileInUse.into()));
+            Ok(Acquired::Held(_, error)) | Err(error) => {
+                return self.context.set_stage(Stage::Failed(error));
             }
-            Err(error) => return self.context.set_stage(Stage::Failed(error)),
         };
         if self.server.listen(profile.directory()).is_err() {
             tracing::warn!("the local API is not available");
@@ -184,6 +181,7 @@ impl Client {
     }
 
     async fn close_stores(&self) {
+        self.codes.end_stale_invitation();
         self.codes.lose_codes();
         self.phones.detach();
         self.links.close().await;

@@ -9,15 +9,6 @@ use clap::ValueEnum;
 use tracing::Level;
 use tracing_subscriber::EnvFilter;
 
-/// The crates that may write.
-const OWN_CRATES: [&str; 5] = [
-    "sealpost_app",
-    "sealpost_client",
-    "sealpost_engine",
-    "sealpost_protocol",
-    "sealpost_relay",
-];
-
 /// What is written at a level.
 pub fn filter(level: LogLevel) -> EnvFilter {
     EnvFilter::new(directives(level))
@@ -35,11 +26,10 @@ pub fn start(level: LogLevel) {
 }
 
 fn directives(level: LogLevel) -> String {
-    let Some(level) = level.level() else {
-        return "off".to_owned();
-    };
-    let own = OWN_CRATES.map(|name| format!("{name}={level}"));
-    format!("off,{}", own.join(","))
+    // A target matches by its prefix, and the names of all own crates begin alike.
+    level
+        .level()
+        .map_or_else(|| "off".to_owned(), |level| format!("off,sealpost={level}"))
 }
 
 /// How much is logged.
@@ -81,11 +71,6 @@ mod tests {
     fn other_crates_are_silent_at_every_level() {
         assert_eq!(directives(LogLevel::Off), "off");
         let all = directives(LogLevel::Trace);
-        assert!(all.starts_with("off,sealpost_app=TRACE,"), "{all}");
-        assert!(
-            all.split(',')
-                .skip(1)
-                .all(|directive| directive.starts_with("sealpost_"))
-        );
+        assert_eq!(all, "off,sealpost=TRACE");
     }
 }

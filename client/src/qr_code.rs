@@ -250,7 +250,7 @@ mod tests {
     fn the_longest_invitation_has_the_code_that_the_window_is_tested_with() {
         let link = longest_invitation();
         let code = draw(&link).expect("every invitation has a code");
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/tests/samples");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ui/tests/samples");
         for (name, content) in [("longest_code.svg", code), ("longest_code.txt", link)] {
             let path = folder.join(name);
             if std::env::var_os("SEALPOST_WRITE_BINDINGS").is_some() {

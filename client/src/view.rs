@@ -58,7 +58,7 @@ pub enum FileDrag {
     Entered,
     /// They left it, or the drag was cancelled.
     Left,
-    /// They were dropped. Their paths stay in the controller.
+    /// They were dropped. Their paths stay in the client.
     Dropped,
 }
 
@@ -95,7 +95,6 @@ pub struct AppView {
     /// What the person chose about the app itself.
     pub settings: SettingsView,
     /// How many delivery issues there are in all groups.
-    #[ts(type = "number")]
     pub issue_count: u64,
     /// Where the window is asked to go: by a notification, the tray or a link. The window
     /// goes there once and then says `arrived`.
@@ -231,24 +230,19 @@ pub struct GroupView {
     /// The words of an admission that this device asked for.
     pub join: Option<JoinView>,
     /// How many messages were not read yet.
-    #[ts(type = "number")]
     pub unread: u64,
     /// The position of the newest message, zero when there is none.
-    #[ts(type = "number")]
     pub last_position: u64,
     /// How long a text may be, in bytes of UTF-8.
     pub max_body_bytes: u32,
     /// The position up to which all was read.
-    #[ts(type = "number")]
     pub read_position: u64,
     /// How many delivery issues there are.
-    #[ts(type = "number")]
     pub issue_count: u64,
     /// What was typed and not sent.
     pub draft: String,
     /// By how much this computer's clock is ahead of everybody else's, where it is off by so
     /// much that it matters.
-    #[ts(type = "number | null")]
     pub clock_off_ms: Option<i64>,
 }
 
@@ -366,10 +360,8 @@ pub struct MemberView {
     /// The name of who admitted it, where this device knows.
     pub added_by: Option<String>,
     /// When this device learned of it.
-    #[ts(type = "number | null")]
     pub added_at_ms: Option<u64>,
     /// When its last message was stored here.
-    #[ts(type = "number | null")]
     pub last_message_at_ms: Option<u64>,
 }
 
@@ -382,7 +374,6 @@ pub struct PairingView {
     /// The same as a QR code: a complete SVG document, dark on light, quiet zone included.
     pub qr_svg: String,
     /// When the app closes the window.
-    #[ts(type = "number")]
     pub expires_at_ms: u64,
     /// Who asks to be admitted.
     pub requests: Vec<JoinRequestView>,
@@ -524,19 +515,14 @@ pub struct RelayView {
     /// The port of push sessions, zero until one was chosen.
     pub push_port: u16,
     /// How many messages wait in it.
-    #[ts(type = "number")]
     pub waiting_blobs: u64,
     /// For how many devices they wait.
-    #[ts(type = "number")]
     pub waiting_inboxes: u64,
     /// How many bytes they take.
-    #[ts(type = "number")]
     pub stored_bytes: u64,
     /// How many devices are connected.
-    #[ts(type = "number")]
     pub devices: u64,
     /// When the first of the waiting messages is given up.
-    #[ts(type = "number | null")]
     pub first_expiry_ms: Option<u64>,
     /// Why it doesn't run, in the state `failed`.
     pub failure: Option<Error>,

@@ -432,7 +432,7 @@ report-kept-moved = The wormhole uses that address from now on.
 ## Errors: what happened, why, and what to do. A part that is missing under `error-<code>` is taken
 ## from `source-<the client's code>`, and then from the window's texts in ../en.ftl.
 
-error-internal =
+error-internal = Something went wrong in Sealpost.
     .why = { $has_system ->
             [yes] { system-says }
            *[no] This is a bug in the program.

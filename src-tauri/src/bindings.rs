@@ -24,6 +24,7 @@ fn allowed_commands() -> BTreeSet<&'static str> {
 fn config(directory: &Path) -> Config {
     Config::new()
         .with_large_int("number")
+        .with_large_int("number")
         .with_out_dir(directory)
 }
 

@@ -4,13 +4,17 @@
 //! others. Until then the same command goes on with them without asking again; `forget` stops
 //! waiting, for a relay that is gone for good.
 
-use sealpost_client::view::GroupStatus;
+use sealpost_client::Error;
+use sealpost_client::event::Event;
+use sealpost_client::view::{GroupStatus, StatusReason};
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 use serde_json::Value;
+use tokio::time::timeout;
 
 use crate::arguments::Confirmed;
 use crate::failure::{Exit, Failure};
-use crate::invocation::Invocation;
+use crate::invocation::{Invocation, POLL_INTERVAL};
+use crate::open_group::OpenGroup;
 use crate::question::Question;
 use crate::report::Report;
 
@@ -31,8 +35,8 @@ pub(super) async fn run(cli: &Invocation, args: &Confirmed) -> Result<(), Failur
         }
         question.confirm(args.yes, &mut None, cli.output).await?;
     }
-    group.api.leave_group(group.args()).await?;
-    let told = group.flush().await;
+    let begun = group.api.leave_group(group.args()).await;
+    let told = finish(&group, begun, StatusReason::Left).await?;
     cli.output.print(Report::Left {
         group: group.id,
         told,
@@ -48,8 +52,8 @@ pub(super) async fn destroy(cli: &Invocation, args: &Confirmed) -> Result<(), Fa
             .confirm(args.yes, &mut None, cli.output)
             .await?;
     }
-    group.api.destroy_group(group.args()).await?;
-    let told = group.flush().await;
+    let begun = group.api.destroy_group(group.args()).await;
+    let told = finish(&group, begun, StatusReason::Destroyed).await?;
     cli.output.print(Report::Destroyed {
         group: group.id,
         told,
@@ -84,5 +88,23 @@ pub(crate) const fn destroy_limits(devices: usize) -> Report {
         devices,
         reaches_within_days: RELAY_LIFE_MS_MAX / DAY_MS,
         cannot,
+    }
+}
+
+/// Waits for the relay, and returns whether it has the news. An end that was waiting can complete
+/// as soon as this command opens the group, which is no failure.
+async fn finish(
+    group: &OpenGroup<'_>,
+    begun: Result<(), Error>,
+    end: StatusReason,
+) -> Result<bool, Error> {
+    let ended = async {
+        while !matches!(group.next_event().await, Event::Status { reason, .. } if reason == Some(end))
+        {
+        }
+    };
+    match begun {
+        Err(error) if timeout(POLL_INTERVAL * 4, ended).await.is_err() => Err(error),
+        _ => Ok(group.flush().await),
     }
 }

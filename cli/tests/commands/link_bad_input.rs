@@ -204,7 +204,12 @@ fn more_than_the_mailbox_holds_waits_with_a_text_and_arrives_in_order() {
         answer(&mut desk, &format!("{text}\n"));
     }
     // Tells its state as it changes.
-    while desk.wait_for_type("link")["trouble"] != "blocked" {}
+    let (mut queued, mut is_blocked) = (0, false);
+    desk.wait_for(|object| {
+        queued += usize::from(object["type"] == "link_queued");
+        is_blocked |= object["trouble"] == "blocked";
+        is_blocked && queued == expected.len()
+    });
     desk.kill();
     let list = Ended::run(folder, "desk", &["link", "list"]);
     assert_eq!(list.said[0]["waiting"], 70, "{list:?}");

@@ -3,11 +3,13 @@
 mod backup;
 mod full_disk;
 mod giving_up;
+mod holder;
 mod link;
 mod link_bad_input;
 mod lossy_proxy;
 mod program;
 mod relay_faults;
+mod scripts;
 mod standing;
 mod wormhole;
 mod wormhole_keep;

@@ -12,6 +12,17 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 
 use serde_json::Value;
 
+/// The program on a data directory, outside of any desktop and network.
+pub(crate) fn program(folder: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sealpost"));
+    command
+        .arg("--data-dir")
+        .arg(folder)
+        .env("SEALPOST_DISCOVERY", "off")
+        .env_remove("DBUS_SESSION_BUS_ADDRESS");
+    command
+}
+
 /// The program while it runs.
 pub(crate) struct Running {
     pub(crate) child: Child,
@@ -31,13 +42,9 @@ impl Running {
         arguments: &[&str],
         variables: &[(&str, &str)],
     ) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_sealpost"))
-            .arg("--data-dir")
-            .arg(folder)
+        let mut child = program(folder)
             .args(["--json", "--profile", profile])
             .args(arguments)
-            .env("SEALPOST_DISCOVERY", "off")
-            .env_remove("DBUS_SESSION_BUS_ADDRESS")
             .envs(variables.iter().copied())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -143,13 +150,9 @@ pub(crate) struct Ended {
 impl Ended {
     /// Runs it to its end with JSON on both outputs.
     pub(crate) fn run(folder: &Path, profile: &str, arguments: &[&str]) -> Self {
-        let output = Command::new(env!("CARGO_BIN_EXE_sealpost"))
-            .arg("--data-dir")
-            .arg(folder)
+        let output = program(folder)
             .args(["--json", "--profile", profile])
             .args(arguments)
-            .env("SEALPOST_DISCOVERY", "off")
-            .env_remove("DBUS_SESSION_BUS_ADDRESS")
             .stdin(Stdio::null())
             .output()
             .expect("the program starts");

@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::program::{Ended, Running};
 
 /// A relay with a web door: its address, and where the door is.
-fn relay(folder: &Path) -> (Running, String, String) {
+pub(crate) fn relay(folder: &Path) -> (Running, String, String) {
     let arguments = [
         "relay",
         "run",

@@ -52,10 +52,10 @@ struct Route {
     own: Option<Arc<Client>>,
 }
 
-/// The profile's lock, or a channel to the program that keeps it.
+/// The profile's lock, or a channel to the program that keeps it and the error that names that program.
 pub(crate) enum Acquired {
     Profile(Box<Profile>),
-    Held(Channel),
+    Held(Channel, Error),
 }
 
 impl Connection {
@@ -202,10 +202,8 @@ impl Connection {
     /// `None` asks for another attempt.
     async fn connect(&self, not_before: Instant) -> Result<Option<Route>, Error> {
         let profile = match acquire_with(&self.setup, not_before, &self.events).await? {
-            Acquired::Held(_) if self.setup.mode == Mode::Resident => {
-                return Err(ErrorCode::ProfileInUse.into());
-            }
-            Acquired::Held(channel) => {
+            Acquired::Held(_, in_use) if self.setup.mode == Mode::Resident => return Err(in_use),
+            Acquired::Held(channel, _) => {
                 return Ok(Some(Route {
                     channel: channel.into(),
                     own: None,
@@ -280,16 +278,17 @@ async fn acquire_with(
                 Err(error) => return Err(error.into()),
             }
         }
+        let in_use = ProfileError::InUse { pid: holder }.into();
         match socket::connect(&path).await {
             Ok(stream) => {
                 let channel = Channel::new(stream, events.clone());
                 if setup.mode == Mode::Command {
-                    return Ok(Acquired::Held(channel));
+                    return Ok(Acquired::Held(channel, in_use));
                 }
                 if let Ok(Ok(Ok(Value::Bool(false)))) =
                     tokio::time::timeout_at(deadline, channel.call("release", &Value::Null)).await
                 {
-                    return Ok(Acquired::Held(channel));
+                    return Ok(Acquired::Held(channel, in_use));
                 }
             }
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
@@ -299,7 +298,7 @@ async fn acquire_with(
             Err(_) => {}
         }
         if Instant::now() >= deadline {
-            return Err(ProfileError::InUse { pid: holder }.into());
+            return Err(in_use);
         }
         sleep(POLL_INTERVAL).await;
     }

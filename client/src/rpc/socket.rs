@@ -19,7 +19,7 @@ pub(super) use self::system::{Socket, connect};
 mod system {
     use std::fs::{self, Permissions};
     use std::io;
-    use std::os::unix::fs::{PermissionsExt as _, symlink};
+    use std::os::unix::fs::{FileTypeExt as _, PermissionsExt as _, symlink};
     use std::os::unix::net::SocketAddr;
     use std::path::{Path, PathBuf};
 
@@ -36,6 +36,12 @@ mod system {
         /// Listens at `path`, in place of what a killed holder left. A socket's path has at most
         /// about 100 bytes, so a longer one becomes a link into a private temporary folder.
         pub(in crate::rpc) fn bind(path: PathBuf) -> io::Result<Self> {
+            if let Ok(stale) = fs::read_link(&path)
+                && fs::metadata(&stale).is_ok_and(|file| file.file_type().is_socket())
+            {
+                let _ = fs::remove_file(&stale);
+                let _ = stale.parent().map(fs::remove_dir);
+            }
             let _ = fs::remove_file(&path);
             let (mut target, mut short_folder) = (path.clone(), None);
             if SocketAddr::from_pathname(&path).is_err() {

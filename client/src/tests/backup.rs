@@ -108,11 +108,13 @@ async fn what_is_no_backup_or_can_not_be_written_says_so_and_changes_nothing() {
     choose("cut", b"SPBACKUP\0\x01");
     app.controller.choose_backup().await.unwrap();
     let cut = app.controller.restore_backup(words()).await.err();
-    let truncated = Error::new(ErrorCode::BackupDamaged).with_word("kind", "truncated");
+    let truncated = Error::new(ErrorCode::BackupDamaged)
+        .with_word("kind", "truncated")
+        .with_reason("truncated");
     assert_eq!(cut, Some(truncated));
     *app.window.file.lock().unwrap() = Some(data.path().join("no/such/folder/a"));
     let unwritable = app.controller.back_up(words()).await.err();
-    assert_eq!(unwritable, Some(ErrorCode::FileUnwritable.into()));
+    assert_eq!(unwritable.unwrap().code, ErrorCode::FileUnwritable);
     let view = app.controller.view().await;
     assert_eq!((view.screen, view.failure), (Screen::FirstStart, None));
     app.controller.quit().await;
@@ -191,7 +193,8 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     let was = std::fs::read(&kept).unwrap();
     *app.window.file.lock().unwrap() = Some(kept.clone());
     let refused = app.controller.export_messages().await.err();
-    assert_eq!(refused, Some(ErrorCode::FileUnwritable.into()));
+    let exists = Error::new(ErrorCode::FileUnwritable).with_word("system", "entity already exists");
+    assert_eq!(refused, Some(exists));
     let refused = app.controller.back_up(passphrase("four plain words")).await;
     assert_eq!(refused.err(), Some(ErrorCode::BackupWouldReplace.into()));
     assert_eq!(std::fs::read(&kept).unwrap(), was);

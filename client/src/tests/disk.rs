@@ -32,7 +32,7 @@ fn small_disk(test: &str) -> Option<PathBuf> {
     let ran = Command::new("unshare")
         .args(["--user", "--map-root-user", "--mount", "sh", "-c", SCRIPT])
         .arg(std::env::current_exe().unwrap())
-        .arg(format!("controller::tests::disk::{test}"))
+        .arg(format!("tests::disk::{test}"))
         .env(DISK, folder.path())
         .env("TMPDIR", folder.path())
         .output();
@@ -96,7 +96,9 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart() {
         text: "x".repeat(60_000),
     };
     let refused = app.controller.send_message(args).await.err();
-    let full = Error::new(ErrorCode::Storage).with_word("kind", "full");
+    let full = Error::new(ErrorCode::Storage)
+        .with_word("kind", "full")
+        .with_reason("full");
     assert_eq!(refused, Some(full));
     let mute = Mute {
         until_ms: Some(app.clock.now_ms() + 60_000),
@@ -204,6 +206,8 @@ async fn group_data_that_can_not_be_read_is_said_and_left_alone() {
         (store, content)
     })
     .await;
-    let damaged = Error::new(ErrorCode::Storage).with_word("kind", "damaged");
+    let damaged = Error::new(ErrorCode::Storage)
+        .with_word("kind", "damaged")
+        .with_reason("damaged");
     assert_eq!(failure, damaged);
 }

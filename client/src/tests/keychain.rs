@@ -165,7 +165,9 @@ async fn a_keychain_that_fails_in_the_middle_is_no_dead_end() {
         relay: RelayChoice::ThisComputer,
     };
     let refused = app.controller.start_group(args).await.err();
-    let expected = Error::new(ErrorCode::KeychainUnusable).with_word("kind", "locked");
+    let expected = Error::new(ErrorCode::KeychainUnusable)
+        .with_word("kind", "locked")
+        .with_reason("locked");
     assert_eq!(refused, Some(expected));
     let view = app.controller.view().await;
     assert_eq!(view.screen, Screen::Keychain);

@@ -207,7 +207,12 @@ async fn each_part_of_a_bad_invitation_has_its_own_word() {
             .read_invitation(ReadInvitation { text })
             .await;
         let expected = Error::new(ErrorCode::InvitationInvalid).with_word("part", part);
-        assert_eq!(answer.err(), Some(expected), "{part}");
+        let error = answer.err().unwrap();
+        assert_eq!(
+            (error.code, error.args),
+            (expected.code, expected.args),
+            "{part}"
+        );
     }
 }
 

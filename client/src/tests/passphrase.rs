@@ -237,7 +237,7 @@ async fn a_damaged_key_file_is_not_blamed_on_the_keychain() {
     let path = controller.context.opened().unwrap().0.key_file_path();
     let whole = std::fs::read(&path).unwrap();
     std::fs::write(&path, &whole[..whole.len() / 2]).unwrap();
-    let unusable = Err(ErrorCode::KeyFileUnusable.into());
+    let unusable = Err(Error::new(ErrorCode::KeyFileUnusable).with_reason("damaged"));
     controller.lock().await.unwrap();
     assert_eq!(controller.unlock(passphrase(WORDS)).await, unusable);
     std::fs::write(&path, whole).unwrap();

@@ -462,7 +462,7 @@ async fn a_phone_is_renamed_unpaired_here_and_unpaired_there() {
         .await;
     assert!(app.phones().await.phones.is_empty());
     let again = app.controller.unpair_phone(OfPhone { phone: id }).await;
-    assert_eq!(again, Err(ErrorCode::PhoneUnknown.into()));
+    assert_eq!(again.unwrap_err().code, ErrorCode::PhoneUnknown);
     assert_eq!(app.messages(group).await.len(), 1, "what it wrote stays");
 
     let phone = app.pair_phone("Nokia").await;
@@ -544,7 +544,7 @@ async fn what_can_not_be_read_of_a_phone_is_told_until_it_was_seen() {
     note(id.clone(), 16).await.unwrap();
     app.until_phones("that it was seen", passed_over(0)).await;
     let nobody = note("nobody".to_owned(), 1).await;
-    assert_eq!(nobody, Err(ErrorCode::PhoneUnknown.into()));
+    assert_eq!(nobody.unwrap_err().code, ErrorCode::PhoneUnknown);
 }
 
 #[tokio::test(flavor = "multi_thread")]

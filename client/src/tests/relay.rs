@@ -140,7 +140,9 @@ async fn a_group_can_use_the_relay_of_somebody_else() {
         .start_group(start("trueseal://x@y"))
         .await
         .err();
-    let expected = Error::new(ErrorCode::RelayAddressInvalid).with_word("part", "key");
+    let expected = Error::new(ErrorCode::RelayAddressInvalid)
+        .with_word("part", "key")
+        .with_reason("key");
     assert_eq!(refused, Some(expected));
     assert_eq!(
         guest.controller.view().await.device_name,

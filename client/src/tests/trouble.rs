@@ -20,7 +20,9 @@ async fn a_group_that_another_program_held_opens_once_it_lets_go() {
         .fail_to_open(&group, OpenError::Storage(StorageFault::InUse))
         .await;
     let view = app.controller.view().await;
-    let held = Error::new(ErrorCode::Storage).with_word("kind", "inUse");
+    let held = Error::new(ErrorCode::Storage)
+        .with_word("kind", "inUse")
+        .with_reason("inUse");
     assert_eq!(view.screen, Screen::Failed);
     assert_eq!(view.failure, Some(held));
     app.controller.client.reopen_groups().await;
@@ -55,7 +57,9 @@ async fn a_group_that_is_damaged_is_not_tried_again_and_another_failure_stays() 
         .note_unopened(this, fault(StorageFault::InUse));
     app.controller.client.reopen_groups().await;
     let view = app.controller.view().await;
-    let damaged = Error::new(ErrorCode::Storage).with_word("kind", "damaged");
+    let damaged = Error::new(ErrorCode::Storage)
+        .with_word("kind", "damaged")
+        .with_reason("damaged");
     assert_eq!((view.screen, view.failure), (Screen::Ready, Some(damaged)));
 }
 

@@ -149,7 +149,6 @@ pub struct ReadMessages {
     /// The group.
     pub group: String,
     /// Only messages before this position; null for the newest.
-    #[ts(type = "number | null")]
     pub before: Option<u64>,
     /// How many at most.
     pub limit: u32,
@@ -162,7 +161,6 @@ pub struct MarkRead {
     /// The group.
     pub group: String,
     /// The position of the newest message seen.
-    #[ts(type = "number")]
     pub position: u64,
 }
 
@@ -218,7 +216,6 @@ pub struct Newcomer {
     /// Whether it is this device.
     pub is_me: bool,
     /// When that is no reason any more.
-    #[ts(type = "number")]
     pub until_ms: u64,
 }
 
@@ -249,7 +246,6 @@ pub struct ReadHistory {
     /// The group.
     pub group: String,
     /// `next` of the page before; null for the newest.
-    #[ts(type = "number | null")]
     pub before: Option<u64>,
     /// How many lines at most.
     pub limit: u32,
@@ -271,7 +267,6 @@ pub struct ReadIssues {
     #[ts(skip)]
     pub group: Option<String>,
     /// `next` of the page before; null for the newest.
-    #[ts(type = "number | null")]
     pub before: Option<u64>,
     /// How many at most.
     pub limit: u32,
@@ -284,7 +279,6 @@ pub struct IssueIn {
     /// The group.
     pub group: String,
     /// The issue's id.
-    #[ts(type = "number")]
     pub issue: u64,
 }
 
@@ -305,7 +299,6 @@ pub struct MessageIn {
     /// The group.
     pub group: String,
     /// Where the message stands in it.
-    #[ts(type = "number")]
     pub position: u64,
 }
 
@@ -334,7 +327,6 @@ pub struct Search {
     /// What to look for.
     pub text: String,
     /// `next` of the page before; null for the newest.
-    #[ts(type = "number | null")]
     pub before: Option<u64>,
     /// How many at most.
     pub limit: u32,
@@ -405,7 +397,6 @@ pub struct ChangePassphrase {
 #[serde(rename_all = "camelCase")]
 pub struct Mute {
     /// Until when no notification is shown; null to show them again.
-    #[ts(type = "number | null")]
     pub until_ms: Option<u64>,
 }
 

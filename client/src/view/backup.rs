@@ -15,10 +15,8 @@ pub struct DataWorkView {
     /// What it is.
     pub kind: DataWork,
     /// How many messages are done.
-    #[ts(type = "number")]
     pub done: u64,
     /// Of how many, once that is known.
-    #[ts(type = "number | null")]
     pub total: Option<u64>,
 }
 
@@ -41,13 +39,10 @@ pub struct BackedUp {
     /// Where it was written; nothing when the person chose no place or cancelled.
     pub file: Option<String>,
     /// How many groups it has.
-    #[ts(type = "number")]
     pub groups: u64,
     /// How many messages.
-    #[ts(type = "number")]
     pub messages: u64,
     /// How many groups can't be opened and are not in it.
-    #[ts(type = "number")]
     pub left_out: u64,
 }
 
@@ -58,13 +53,10 @@ pub struct Exported {
     /// Where it was written; nothing when the person chose no place or cancelled.
     pub file: Option<String>,
     /// Of how many groups it has something.
-    #[ts(type = "number")]
     pub groups: u64,
     /// How many messages.
-    #[ts(type = "number")]
     pub messages: u64,
     /// Of how many groups a part, or all, can't be read any more.
-    #[ts(type = "number")]
     pub damaged: u64,
 }
 
@@ -89,10 +81,8 @@ pub struct RestoredBackup {
     /// Whether it was restored; not when the person cancelled it.
     pub is_done: bool,
     /// How many groups came back.
-    #[ts(type = "number")]
     pub groups: u64,
     /// How many messages.
-    #[ts(type = "number")]
     pub messages: u64,
 }
 

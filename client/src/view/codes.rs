@@ -42,10 +42,8 @@ pub struct CodeView {
     /// The same for another Magic Wormhole program.
     pub server: String,
     /// Since when it is that far.
-    #[ts(type = "number")]
     pub since_ms: u64,
     /// When the code ends.
-    #[ts(type = "number")]
     pub expires_at_ms: u64,
     /// In the step `over` how it ended; else why the relay isn't reached, which is tried again.
     pub failure: Option<Error>,

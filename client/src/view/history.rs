@@ -18,7 +18,6 @@ pub struct HistoryPage {
     /// The lines.
     pub entries: Vec<HistoryEntry>,
     /// Where the next page begins; null at the end.
-    #[ts(type = "number | null")]
     pub next: Option<u64>,
 }
 
@@ -27,10 +26,8 @@ pub struct HistoryPage {
 #[serde(rename_all = "camelCase")]
 pub struct HistoryEntry {
     /// When this device learned of it.
-    #[ts(type = "number")]
     pub at_ms: u64,
     /// The version of the group's list of members that says so.
-    #[ts(type = "number | null")]
     pub version: Option<u64>,
     /// What happened.
     pub kind: HistoryKind,
@@ -77,7 +74,6 @@ pub struct IssuePage {
     /// The issues.
     pub issues: Vec<IssueView>,
     /// Where the next page begins; null at the end.
-    #[ts(type = "number | null")]
     pub next: Option<u64>,
 }
 
@@ -90,7 +86,6 @@ pub struct IssueView {
     /// Its name on this device.
     pub group_name: String,
     /// Names the issue within its group.
-    #[ts(type = "number")]
     pub id: u64,
     /// The stable code; its sentences stand under `issue-<code>`, with a dash for each dot.
     pub code: String,
@@ -98,12 +93,10 @@ pub struct IssueView {
     #[ts(type = "Record<string, string | number>")]
     pub args: BTreeMap<String, ErrorArgument>,
     /// When it happened.
-    #[ts(type = "number")]
     pub at_ms: u64,
     /// The message that it is about, where it is about one.
     pub message_id: Option<String>,
     /// Where that message stands in its group, while it is there.
-    #[ts(type = "number | null")]
     pub position: Option<u64>,
     /// The text of that message, while it is there and can be shown.
     pub text: Option<String>,
@@ -132,7 +125,6 @@ pub struct SearchPage {
     /// The messages.
     pub hits: Vec<SearchHit>,
     /// Where the next page begins; null at the end.
-    #[ts(type = "number | null")]
     pub next: Option<u64>,
 }
 
@@ -145,7 +137,6 @@ pub struct SearchHit {
     /// Its name on this device.
     pub group_name: String,
     /// Where the message stands in its group.
-    #[ts(type = "number")]
     pub position: u64,
     /// Who wrote it.
     pub author_name: String,
@@ -156,7 +147,6 @@ pub struct SearchHit {
     /// What was found within the snippet.
     pub matches: Vec<MatchRange>,
     /// When this device stored it.
-    #[ts(type = "number")]
     pub at_ms: u64,
 }
 

@@ -13,7 +13,6 @@ pub struct MessagesChanged {
     /// The group.
     pub group: String,
     /// The lowest position that may have changed.
-    #[ts(type = "number")]
     pub from: u64,
 }
 
@@ -32,7 +31,6 @@ pub struct MessagePage {
 #[serde(rename_all = "camelCase")]
 pub struct MessageView {
     /// Its place in the order of arrival on this device.
-    #[ts(type = "number")]
     pub position: u64,
     /// The Message ID.
     pub id: String,
@@ -48,10 +46,8 @@ pub struct MessageView {
     #[serde(flatten)]
     pub content: Content,
     /// The author's clock when it was sent.
-    #[ts(type = "number")]
     pub sent_at_ms: u64,
     /// This device's clock when it was stored.
-    #[ts(type = "number")]
     pub stored_at_ms: u64,
     /// What is known about an own message on its way.
     pub delivery: Option<DeliveryView>,
@@ -72,7 +68,6 @@ pub struct DeliveryView {
     /// How many recipients there are; who left the group meanwhile isn't counted.
     pub total: u32,
     /// Until when the relay keeps it at most.
-    #[ts(type = "number | null")]
     pub kept_until_ms: Option<u64>,
     /// Why it failed.
     pub reason: Option<FailureReason>,

@@ -55,7 +55,6 @@ pub struct PhonePairingView {
     /// link.
     pub qr_svg: Option<String>,
     /// When the code ends.
-    #[ts(type = "number")]
     pub expires_at_ms: u64,
     /// The name that the phone gives itself, once it is known.
     pub name: Option<String>,
@@ -120,22 +119,17 @@ pub struct PhoneView {
     /// How the link to it stands.
     pub state: PhoneState,
     /// Since when nothing has confirmed the link, in the state `unconfirmed`.
-    #[ts(type = "number | null")]
     pub since_ms: Option<u64>,
     /// When something authentic came from it last.
-    #[ts(type = "number | null")]
     pub last_contact_ms: Option<u64>,
     /// How much waits for it.
-    #[ts(type = "number")]
     pub waiting: u64,
     /// What keeps the link from working.
     pub trouble: Option<PhoneTrouble>,
     /// How much came over it that couldn't be read and was passed over, until
     /// `note_passed_over`.
-    #[ts(type = "number")]
     pub passed_over: u64,
     /// When the last of that came.
-    #[ts(type = "number | null")]
     pub passed_over_at_ms: Option<u64>,
     /// The address of this computer that it was paired at, where that is gone: there the
     /// phone finds nothing.
@@ -225,7 +219,6 @@ pub struct NotePassedOver {
     /// The phone.
     pub phone: String,
     /// How many the person has read of; more may have come since.
-    #[ts(type = "number")]
     pub count: u64,
 }
 

@@ -12,7 +12,6 @@ pub struct SettingsView {
     /// How much a notification says.
     pub notifications: NotificationPrivacy,
     /// Until when no notification is shown; null when they are.
-    #[ts(type = "number | null")]
     pub muted_until_ms: Option<u64>,
     /// Whether the app starts when the person logs in.
     pub start_at_login: bool,

@@ -55,8 +55,12 @@ fn profiles(t: &Transcript) {
 
     let mut tail = t.start(&anna, "tail", &[]);
     tail.expect_where("connection", |line| line["state"] == "connected");
-    t.run(&anna, "group list", &[]);
     tail.stop();
+    // A holder that serves no socket, as release 0.1 is.
+    let lock = std::fs::File::open(anna.data().join(PROFILE).join("lock")).unwrap();
+    lock.lock().unwrap();
+    t.run(&anna, "group list", &[]);
+    drop(lock);
 
     t.run(&anna, "group new Notes --relay {}", &[&relay.address]);
     t.run(&anna, "messages", &[]);

@@ -11,13 +11,13 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use sealpost_testkit::tier::by_tier;
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::{Desktop, Keychain};
+use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
 use sealpost_tests::log_canary::LogCanary;
 use sealpost_tests::program::{Program, target_folder};
@@ -86,10 +86,10 @@ async fn two_people_pair_and_write_to_each_other_while_one_is_killed() {
         .write_while_killing(&mut anna, &mut ben)
         .await
         .unwrap();
+    stage.use_command_line(&mut anna).await.unwrap();
     stage.check_rows(&anna, &ben).await.unwrap();
     stage.check_rows(&ben, &anna).await.unwrap();
     stage.check_logs(&anna, &ben, &link).unwrap();
-    stage.check_that_profile_is_locked(&anna).unwrap();
     stage.measure_warm_start(&mut ben).await.unwrap();
     for person in [anna, ben] {
         person.window.unwrap().close().unwrap();
@@ -278,25 +278,19 @@ impl Stage {
         Ok(())
     }
 
-    /// The command line on a profile that a window has open.
-    fn check_that_profile_is_locked(&self, person: &Person) -> anyhow::Result<()> {
-        let output = Command::new(Program::Client.built()?)
-            .args([
-                "members",
-                "--json",
-                "--profile",
-                person.profile,
-                "--data-dir",
-            ])
-            .arg(self.desktop.folder().join("profiles"))
-            .output()?;
-        ensure!(
-            output.status.code() == Some(5),
-            "the client opened it: {}",
-            output.status
-        );
-        let error: Value = serde_json::from_slice(&output.stderr)?;
-        ensure!(error["code"] == "profile-in-use", "{error}");
+    /// Beside the window, `tail` prints what is typed there, and `send` writes as its person.
+    async fn use_command_line(&self, person: &mut Person) -> anyhow::Result<()> {
+        let mut device = Device::bare(person.profile)?;
+        std::os::unix::fs::symlink(self.desktop.folder().join("profiles"), device.data())?;
+        device.join_desktop(&self.desktop);
+        let mut tail = device.start(&["tail"])?;
+        tail.wait_for("connection")?;
+        person.write().await?;
+        let typed = person.written.last().context("nothing was typed")?;
+        while tail.wait_for("message")?["text"] != typed.as_str() {}
+        let text = format!("{} writes from a shell", person.name);
+        device.run_well(&["send", &text])?;
+        person.written.push(text);
         Ok(())
     }
 

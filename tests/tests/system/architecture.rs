@@ -54,18 +54,13 @@ const CRATE_RULES: [CrateRule; 10] = [
             "sealpost-relay",
         ],
         tests_may_use: &["sealpost-testkit"],
-        sentence: "the command-line client stands on the engine and the relay, not on the app",
+        sentence: "the command line is a front end of the client, and doesn't use the app",
     },
     CrateRule {
         name: "sealpost",
-        may_use: &[
-            "sealpost-client",
-            "sealpost-protocol",
-            "sealpost-engine",
-            "sealpost-relay",
-        ],
+        may_use: &["sealpost-client", "sealpost-protocol", "sealpost-relay"],
         tests_may_use: &["sealpost-testkit"],
-        sentence: "the app is a shell around the engine and the relay, and uses no other program",
+        sentence: "the app is a front end of the client, and reaches the engine only through it",
     },
     CrateRule {
         name: "sealpost-testkit",
@@ -103,6 +98,15 @@ impl CrateRule {
         self.may_use.contains(&other) || (is_for_tests && self.tests_may_use.contains(&other))
     }
 }
+
+/// The only files of a front end that may use the engine: commands that need no profile, and the
+/// test that goes through the engine's errors.
+const ENGINE_USERS: [&str; 4] = [
+    "cli/src/command/code_relay.rs",
+    "cli/src/command/hand_over.rs",
+    "cli/src/command/relays.rs",
+    "cli/src/tests/failures.rs",
+];
 
 /// Dependencies from outside that a crate must never have.
 const FOREIGN_RULES: [(&str, &[&str], &str); 4] = [
@@ -269,6 +273,22 @@ fn no_source_imports_where_it_must_not() {
         }
     }
     assert!(broken.is_empty(), "{}", broken.join("\n"));
+}
+
+#[test]
+fn front_ends_use_the_engine_only_in_the_named_files() {
+    let files = ["cli/src", "src-tauri/src"]
+        .into_iter()
+        .flat_map(|folder| files_below(folder, &["rs"]));
+    let mut users: Vec<_> = files
+        .filter(|file| names(&code_of(file), "sealpost_engine"))
+        .map(|file| shown(&file))
+        .collect();
+    users.sort();
+    assert_eq!(
+        users, ENGINE_USERS,
+        "a front end calls the client's API: add a command to client/src/api.rs"
+    );
 }
 
 #[test]

@@ -164,7 +164,9 @@ fn a_relay_address_with_a_wrong_key() {
 fn a_second_program_on_one_profile() {
     let relay = RelayProcess::start().unwrap();
     let (host, inviting, _) = invitation(&relay, "--accept");
-    let text = read(&mut typed(&host, &["messages"]));
+    host.run_well(&["messages"]).unwrap();
+    // A daemon needs the profile for itself.
+    let text = read(&mut typed(&host, &["daemon"]));
     let pid = text
         .split("process ")
         .nth(1)
@@ -201,8 +203,11 @@ fn a_port_that_is_in_use() {
         &other,
     ];
     assert_eq!(
-        read(&mut typed(&device, &arguments)).replace(&port, "PORT"),
+        read(&mut typed(&device, &arguments))
+            .replace(device.data().to_str().unwrap(), "DATA")
+            .replace(&port, "PORT"),
         "exit code 8\n\
+         Created a new relay key in DATA/device/relay/keypair.hex.\n\
          Error: The relay can't start: port PORT is in use.\n\
          Why:   Another program listens on its receive port.\n\
          To do: End that program, or choose another port with --receive-port.\n\

@@ -189,9 +189,8 @@ fn an_own_invitation_is_refused_also_while_it_is_open() {
     let relay = RelayProcess::start().unwrap();
     let host = host(&relay);
     let (mut inviting, link) = invite(&host, &[]);
-    // The profile belongs to the program that shows the invitation.
     let outcome = host.run(&["join", &link, "--yes"]).unwrap();
-    assert_eq!(outcome.error.unwrap()["code"], "profile-in-use");
+    assert_eq!(outcome.error.unwrap()["code"], "code-own");
     inviting.kill();
     let outcome = host.run(&["join", &link, "--yes"]).unwrap();
     assert_eq!(outcome.error.unwrap()["code"], "code-own");

@@ -200,8 +200,8 @@ impl Wormhole<'_> {
             // In this order, so that a text that came with the end is printed before it.
             let view = self.view().await?.ok_or_else(unknown)?;
             self.print_arrived(view.summary.missed).await?;
-            self.note(&view);
             check_running(&view)?;
+            self.note(&view);
             tokio::select! {
                 _ = self.api.next_event() => {}
                 line = next_text(&mut lines, self.output) => drop(skip_too_large(self.queue(line).await, self.output)?),

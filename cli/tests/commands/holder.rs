@@ -1,0 +1,302 @@
+//! Several programs on one profile: one holds it, and serves the others on its socket.
+
+#![cfg(unix)]
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use std::fs::{self, Permissions};
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
+use std::os::unix::net::UnixStream;
+use std::os::unix::process::CommandExt as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use crate::program::{Ended, Running, paired, program, relay};
+
+const NOBODY: u32 = 65_534;
+
+/// A client of the socket that shares no code with the product.
+struct Caller(BufReader<UnixStream>);
+
+impl Caller {
+    fn connect(socket: &Path) -> Self {
+        let stream = UnixStream::connect(fs::canonicalize(socket).unwrap()).unwrap();
+        Self(BufReader::new(stream))
+    }
+
+    fn send(&mut self, line: &str) -> Value {
+        writeln!(self.0.get_mut(), "{line}").unwrap();
+        let mut answer = String::new();
+        self.0.read_line(&mut answer).unwrap();
+        serde_json::from_str(&answer).unwrap()
+    }
+
+    fn call(&mut self, method: &str, params: &Value) -> Value {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
+        self.send(&request.to_string())
+    }
+}
+
+/// A daemon and its socket.
+fn daemon(folder: &Path, profile: &str) -> (Running, PathBuf) {
+    let mut daemon = Running::start(folder, profile, &["daemon"]);
+    let socket = daemon.wait_for_type("daemon_running")["socket"].clone();
+    (daemon, socket.as_str().unwrap().into())
+}
+
+fn init(folder: &Path, profile: &str) {
+    let init = Ended::run(folder, profile, &["init", "--key-store", "file"]);
+    assert_eq!(init.exit, 0, "{init:?}");
+}
+
+fn numbered(count: usize) -> Vec<String> {
+    (0..count).map(|number| format!("{number:03}")).collect()
+}
+
+/// Sends a last text, and returns the sorted texts that the guest gets before it.
+fn received(folder: &Path) -> Vec<String> {
+    assert_eq!(Ended::run(folder, "host", &["send", "last"]).exit, 0);
+    let mut tail = Running::start(folder, "guest", &["tail"]);
+    let texts = std::iter::repeat_with(|| tail.wait_for_type("message")["text"].clone());
+    let texts = texts.map(|text| text.as_str().unwrap().to_owned());
+    let mut texts: Vec<_> = texts.take_while(|text| text != "last").collect();
+    texts.sort();
+    texts
+}
+
+fn start_sends(folder: &Path, texts: &[String]) -> Vec<Running> {
+    let send = |text: &String| Running::start(folder, "host", &["send", text]);
+    texts.iter().map(send).collect()
+}
+
+fn assert_all_succeed(commands: Vec<Running>) {
+    for mut command in commands {
+        assert!(command.child.wait().unwrap().success());
+    }
+}
+
+#[test]
+fn twenty_sends_at_once_arrive_once_without_a_holder() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    assert_all_succeed(start_sends(folder.path(), &numbered(20)));
+    assert_eq!(received(folder.path()), numbered(20));
+}
+
+#[test]
+fn twenty_sends_at_once_arrive_once_and_tail_prints_them() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let mut tail = Running::start(folder.path(), "host", &["tail"]);
+    tail.wait_for_type("connection");
+    assert_all_succeed(start_sends(folder.path(), &numbered(20)));
+    let mut printed: Vec<_> = (0..20)
+        .map(|_| tail.wait_for_type("message")["text"].to_string())
+        .collect();
+    printed.sort();
+    printed.dedup();
+    assert_eq!(printed.len(), 20);
+    assert_eq!(
+        Ended::run(folder.path(), "host", &["messages"]).said.len(),
+        20
+    );
+    assert_eq!(received(folder.path()), numbered(20));
+}
+
+#[test]
+fn killing_the_holder_loses_and_repeats_no_message() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let (daemon, _) = daemon(folder.path(), "host");
+    let texts = numbered(60);
+    let mut stream = Running::start(folder.path(), "host", &["tail", "--stdin"]);
+    texts[..50].iter().for_each(|text| stream.type_line(text));
+    let sends = start_sends(folder.path(), &texts[50..]);
+    for _ in 0..10 {
+        stream.wait_for_type("queued");
+    }
+    daemon.kill();
+    for _ in 10..50 {
+        stream.wait_for_type("queued");
+    }
+    assert_all_succeed(sends);
+    assert_eq!(received(folder.path()), texts);
+}
+
+#[test]
+fn a_send_repeated_at_the_next_holder_is_stored_once() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let mut ids = Vec::new();
+    for _ in 0..2 {
+        let (daemon, socket) = daemon(folder.path(), "host");
+        let mut caller = Caller::connect(&socket);
+        let group = caller.call("find_group", &Value::Null)["result"].clone();
+        let params = json!({ "group": group, "text": "once", "id": "5a".repeat(16) });
+        ids.push(caller.call("send_message", &params)["result"]["id"].clone());
+        daemon.kill();
+    }
+    assert!(ids[0].is_string() && ids[0] == ids[1], "{ids:?}");
+    assert_eq!(received(folder.path()), ["once"]);
+}
+
+#[test]
+fn a_daemon_takes_the_profile_from_tail_but_not_from_a_daemon() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let mut tail = Running::start(folder.path(), "host", &["tail"]);
+    tail.wait_for_type("connection");
+    let (daemon, _) = daemon(folder.path(), "host");
+    assert_eq!(Ended::run(folder.path(), "guest", &["send", "hi"]).exit, 0);
+    assert_eq!(tail.wait_for_type("message")["text"], "hi");
+
+    let second = Ended::run(folder.path(), "host", &["daemon"]);
+    assert_eq!((second.exit, second.only_code()), (5, "profile-in-use"));
+    let holder = format!("process {}", daemon.child.id());
+    assert!(second.errors[0].to_string().contains(&holder), "{second:?}");
+}
+
+#[test]
+fn another_user_gets_nothing_from_the_socket() {
+    let folder = tempfile::tempdir().unwrap();
+    init(folder.path(), "cli");
+    let (_daemon, socket) = daemon(folder.path(), "cli");
+    let metadata = fs::metadata(&socket).unwrap();
+    assert_eq!(metadata.mode() & 0o777, 0o600);
+    // Only root can become another user.
+    if metadata.uid() != 0 {
+        return;
+    }
+    let script = r#"
+import socket, sys
+s = socket.socket(socket.AF_UNIX)
+try:
+    s.connect(sys.argv[1]); s.sendall(b'{"id":1,"method":"profile"}\n')
+    print("answered" if s.recv(1) else "closed")
+except PermissionError: print("denied")
+except ConnectionError: print("closed")
+"#;
+    let call_as = |user: u32| {
+        let mut python = Command::new("/usr/bin/python3");
+        let output = python.args(["-c", script]).arg(&socket).uid(user).output();
+        String::from_utf8(output.unwrap().stdout).unwrap()
+    };
+    let open = |path: &Path| fs::set_permissions(path, Permissions::from_mode(0o777)).unwrap();
+    assert_eq!(call_as(0), "answered\n");
+    open(folder.path());
+    open(socket.parent().unwrap());
+    assert_eq!(call_as(NOBODY), "denied\n");
+    open(&socket);
+    assert_eq!(call_as(NOBODY), "closed\n");
+}
+
+#[test]
+fn a_held_profile_still_asks_for_its_passphrase() {
+    let folder = tempfile::tempdir().unwrap();
+    let start = |arguments: &[&str], passphrase: &str| {
+        let variables = [("SEALPOST_PASSPHRASE", passphrase)];
+        Running::start_with(folder.path(), "cli", arguments, &variables)
+    };
+    let exit = |mut command: Running| command.child.wait().unwrap().code();
+    let init = ["init", "--key-store", "passphrase"];
+    assert_eq!(exit(start(&init, "four plain words")), Some(0));
+    let mut daemon = start(&["daemon"], "four plain words");
+    let socket = daemon.wait_for_type("daemon_running")["socket"].clone();
+
+    let mut caller = Caller::connect(Path::new(socket.as_str().unwrap()));
+    let wrong = caller.call("authenticate", &json!({ "passphrase": "other words" }));
+    assert_eq!(wrong["error"]["message"], "passphrase-wrong");
+    for method in ["list_groups", "subscribe"] {
+        let refused = caller.call(method, &Value::Null);
+        assert_eq!(refused["error"]["message"], "passphrase-needed");
+    }
+    assert_ne!(exit(start(&["group", "list"], "other words")), Some(0));
+    assert_eq!(exit(start(&["group", "list"], "four plain words")), Some(0));
+}
+
+#[test]
+fn bad_requests_get_json_rpc_errors_and_the_connection_goes_on() {
+    let folder = tempfile::tempdir().unwrap();
+    init(folder.path(), "cli");
+    let (_daemon, socket) = daemon(folder.path(), "cli");
+    let mut caller = Caller::connect(&socket);
+    for (line, code) in [
+        ("{", -32700),
+        (r#"{"id":1}"#, -32600),
+        ("[]", -32600),
+        (r#"{"id":1,"method":"fly"}"#, -32601),
+        (r#"{"id":1,"method":"group","params":{"group":7}}"#, -32602),
+    ] {
+        assert_eq!(caller.send(line)["error"]["code"], code, "{line}");
+    }
+    assert_eq!(
+        caller.call("list_groups", &Value::Null)["result"],
+        json!([])
+    );
+}
+
+#[test]
+fn a_long_path_gets_a_short_socket_that_the_next_holder_removes() {
+    let folder = tempfile::tempdir().unwrap();
+    let data = folder.path().join("long ".repeat(30));
+    init(&data, "cli");
+    let (daemon, socket) = daemon(&data, "cli");
+    let short = fs::read_link(&socket).unwrap();
+    assert!(Caller::connect(&socket).call("profile", &Value::Null)["result"].is_object());
+    daemon.kill();
+    assert_eq!(Ended::run(&data, "cli", &["group", "list"]).exit, 0);
+    assert!(!short.parent().unwrap().exists());
+    assert!(fs::symlink_metadata(&socket).is_err());
+}
+
+#[test]
+fn the_apps_profile_is_used_until_init_makes_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, address) = relay(folder.path());
+    init(folder.path(), "default");
+    let new = ["group", "new", "Of the app", "--relay", &address];
+    assert_eq!(Ended::run(folder.path(), "default", &new).exit, 0);
+    let run = |arguments: &[&str]| {
+        let output = program(folder.path()).args(arguments).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    assert!(run(&["group", "list"]).contains("Of the app"));
+    run(&["init", "--key-store", "file"]);
+    assert!(!run(&["group", "list"]).contains("Of the app"));
+}
+
+#[test]
+fn the_documented_bot_answers() {
+    let (_, rest) = include_str!("../../../docs/api.md")
+        .split_once("```python\n")
+        .unwrap();
+    let (script, _) = rest.split_once("```").unwrap();
+    assert!(script.lines().count() <= 10);
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let (daemon, socket) = daemon(folder.path(), "host");
+    let mut python = Command::new("python3");
+    python.args(["-c", script]).arg(socket).stdin(Stdio::null());
+    let mut bot = python.spawn().unwrap();
+    // Nothing shows when the bot has subscribed.
+    let is_answered = (0..100).any(|_| {
+        assert_eq!(
+            Ended::run(folder.path(), "guest", &["send", "ping"]).exit,
+            0
+        );
+        std::thread::sleep(Duration::from_millis(200));
+        let messages = Ended::run(folder.path(), "host", &["messages"]).said;
+        messages
+            .iter()
+            .any(|message| message["text"] == "echo: ping")
+    });
+    assert!(is_answered);
+    let mut tail = Running::start(folder.path(), "guest", &["tail"]);
+    tail.wait_for(|object| object["text"] == "echo: ping");
+    daemon.kill();
+    bot.wait().unwrap();
+}
