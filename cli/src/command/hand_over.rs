@@ -35,6 +35,9 @@ pub(super) struct HandOver {
 /// `wormhole send`.
 pub(super) async fn send(args: &WormholeSend, output: Output) -> Result<(), Failure> {
     let text = Parcel::Text(Zeroizing::new(input::exact(&args.text)?));
+    if text.is_too_large() {
+        return Err(Error::from(HandOverEnd::TooLarge).into());
+    }
     let (url, life_ms) = server(&args.server)?;
     let mut hand_over = HandOver::new(
         Courier::give(text, url, life_ms, Arc::new(SystemClock)),

@@ -17,6 +17,10 @@ fn input(bytes: &[u8]) -> File {
     file
 }
 
+fn seq(last: u32) -> String {
+    (1..=last).map(|number| format!("{number}\n")).collect()
+}
+
 fn host(folder: &Path, arguments: &[&str]) -> Command {
     let mut command = program(folder);
     command.args(["--profile", "host"]).args(arguments);
@@ -40,7 +44,7 @@ fn assert_fails(output: &Output, exit: i32, code: &str) {
 fn a_wormhole_carries_a_pipe_byte_for_byte() {
     let folder = tempfile::tempdir().unwrap();
     let (_relay, _, url) = relay(folder.path());
-    let numbers: String = (1..=300_000).map(|number| format!("{number}\n")).collect();
+    let numbers = seq(200_000);
     for text in [
         "\tone\r\n  two\u{1b}[31m\n\nno line break at the end",
         &numbers,
@@ -75,6 +79,8 @@ fn input_that_is_too_long_or_not_text_is_refused_by_name() {
     for arguments in [&["send", "-"][..], &wormhole] {
         let run = |bytes: &[u8]| host(folder.path(), arguments).stdin(input(bytes)).output();
         assert_fails(&run(&vec![b'x'; 3_000_000]).unwrap(), 3, "text-too-large");
+        // Under the limit for input, but not once its line breaks are escaped.
+        assert_fails(&run(seq(300_000).as_bytes()).unwrap(), 3, "text-too-large");
         assert_fails(&run(b"caf\xe9").unwrap(), 3, "text-not-utf8");
     }
     assert_eq!(texts(folder.path()), [""; 0]);

@@ -16,18 +16,22 @@ impl Codes {
     ///
     /// # Errors
     ///
-    /// `message-empty`, `code-relay-invalid`, `code-door-closed`, and what keeps the relay's
-    /// door from opening.
+    /// `message-empty`, `code-text-too-large`, `code-relay-invalid`, `code-door-closed`, and what
+    /// keeps the relay's web port from opening.
     pub(crate) async fn send_text(&self, args: SendText) -> Result<(), Error> {
         if args.text.is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
+        }
+        let parcel = Parcel::Text(Zeroizing::new(args.text));
+        if parcel.is_too_large() {
+            return Err(ErrorCode::CodeTextTooLarge.into());
         }
         let _lifecycle = self.context.lifecycle.lock().await;
         let place = match &args.relay {
             Some(typed) => read_place(typed)?,
             None => self.code_place_here()?,
         };
-        let parcel = Parcel::Text(Zeroizing::new(args.text.clone()));
+
         let until_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
         self.give(Which::TextGiven, place, None, until_ms, parcel);
         Ok(())

@@ -14,11 +14,12 @@
 use std::fmt;
 
 use sealpost_protocol::invitation::Invitation;
+use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use sealpost_protocol::wormhole::Application;
 use sealpost_protocol::wormhole::body::{Invite, Transfer};
 use zeroize::Zeroizing;
 
-use super::wormhole::timing::GIVER_TIMEOUT_MS;
+use super::wormhole::timing::{FRAME_OVERHEAD_BYTES, GIVER_TIMEOUT_MS};
 use super::wormhole::{SendError, WormholeEnd, WormholeEvent};
 
 /// What the other side is told when it offers something else than a text.
@@ -49,6 +50,13 @@ impl Parcel {
         match self {
             Self::Invitation(text) | Self::Text(text) => text,
         }
+    }
+
+    /// Whether no wormhole can carry it. A relay may have a lower limit.
+    #[must_use]
+    pub fn is_too_large(&self) -> bool {
+        // A frame holds the message in hexadecimal.
+        self.message().len() > (WORMHOLE_FRAME_BYTES_MAX - FRAME_OVERHEAD_BYTES) / 2
     }
 
     fn message(&self) -> Zeroizing<Vec<u8>> {
