@@ -19,7 +19,7 @@ use crate::context::{Context, blocking, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::passphrase;
-use crate::settings::Settings as _;
+use crate::settings::{PREFERENCES, stored_groups};
 use crate::view::{BackedUp, DataWork, DataWorkView, Exported, RestoredBackup};
 
 /// How often subscribers see a job's progress.
@@ -66,7 +66,7 @@ impl Backups {
             .into_iter()
             .map(|(_, engine)| engine)
             .collect();
-        let left_out = profile.groups()?.len().saturating_sub(groups.len());
+        let left_out = stored_groups(&profile)?.len().saturating_sub(groups.len());
         let contents = Contents {
             groups,
             left_out,
@@ -114,7 +114,7 @@ impl Backups {
         let Some(restored) = restored.await? else {
             return Ok(RestoredBackup::default());
         };
-        self.context.apply_preferences(unlocked.0.preferences());
+        self.context.apply_preferences(PREFERENCES.get(&unlocked.0));
         for namespace in restored
             .groups
             .iter()
@@ -142,7 +142,7 @@ impl Backups {
         let job = self.begin(DataWork::Export);
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, keys) = self.context.opened_data()?;
-        let (groups, now_ms) = (profile.groups()?, self.context.now_ms());
+        let (groups, now_ms) = (stored_groups(&profile)?, self.context.now_ms());
         let file = path.display().to_string();
         let written =
             job.run(move |progress| write_text(&profile, &*keys, &groups, &path, progress, now_ms));

@@ -32,7 +32,7 @@ use crate::links::LinkStore;
 use crate::phones::Phones;
 use crate::relay::EmbeddedRelay;
 use crate::rpc::{Acquired, Server, acquire};
-use crate::settings::Settings as _;
+use crate::settings::{PREFERENCES, stored_groups};
 use crate::view::KeychainTrouble;
 use crate::wormholes::WormholeStore;
 
@@ -137,14 +137,14 @@ impl Client {
     fn hold(&self, profile: Profile) -> Arc<Profile> {
         let profile = Arc::new(profile);
         self.context.access().profile = Some(Arc::clone(&profile));
-        self.context.apply_preferences(profile.preferences());
+        self.context.apply_preferences(PREFERENCES.get(&profile));
         profile
     }
 
     /// Makes the keys available. A resident client also opens the relay, the groups and the phones.
     pub(crate) async fn open(&self, unlocked: Unlocked) {
         let (profile, keys) = unlocked.clone();
-        let namespaces = match profile.groups() {
+        let namespaces = match stored_groups(&profile) {
             Ok(namespaces) => namespaces,
             Err(error) => return self.context.set_stage(Stage::Failed(error.into())),
         };

@@ -32,7 +32,7 @@ use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::relay::{EmbeddedRelay, web_url};
-use crate::settings::Settings as _;
+use crate::settings::CODE_BEGUN;
 use crate::view::LostCode;
 
 /// How long it is waited until the other side could be told.
@@ -370,8 +370,8 @@ impl Codes {
         let Some(profile) = self.context.profile() else {
             return;
         };
-        if let Some(lost) = profile.code_begun() {
-            let _ = profile.set_code_begun(None);
+        if let Some(lost) = CODE_BEGUN.get(&profile) {
+            let _ = CODE_BEGUN.set(&profile, &None);
             self.state().lost = Some(lost);
         }
     }
@@ -396,10 +396,8 @@ impl Codes {
         let Some(profile) = self.context.profile() else {
             return;
         };
-        if profile.code_begun() != begun {
-            // What can't be kept is only not said later.
-            let _ = profile.set_code_begun(begun);
-        }
+        // What can't be kept is only not said later.
+        let _ = CODE_BEGUN.update(&profile, |kept| *kept = begun);
     }
 }
 

@@ -19,7 +19,7 @@ use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
 use crate::keys::Keychain;
 use crate::profile;
-use crate::settings::{Preferences, Settings as _};
+use crate::settings::{PREFERENCES, Preferences};
 use crate::texts::{CurrentCatalogue, Language};
 use crate::view::{AppView, KeychainTrouble, LanguageChoice};
 
@@ -209,7 +209,7 @@ impl Context {
     /// Stores preferences in the profile, then applies them.
     pub(crate) async fn save_preferences(&self, chosen: Preferences) -> Result<(), Error> {
         let profile = self.profile().ok_or(ErrorCode::Closed)?;
-        blocking(move || profile.set_preferences(chosen)).await??;
+        blocking(move || PREFERENCES.set(&profile, &chosen)).await??;
         self.apply_preferences(chosen);
         Ok(())
     }

@@ -35,7 +35,7 @@ use self::issues::StaleIssues;
 use self::view::Counted;
 use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
-use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{DroppedAdmissionView, PairingClosed, StaleRequestView, StatusReason};
 
 pub(crate) use self::pairing::DrawnCode;
@@ -167,10 +167,11 @@ impl Groups {
         let (profile, _) = self.context.opened()?;
         self.engine(group)?.set_relay(relay).await?;
         self.context.changed();
-        Ok(match is_embedded {
-            true => profile.list(GROUPS_ON_RELAY_HERE, group),
-            false => profile.unlist(GROUPS_ON_RELAY_HERE, group),
-        }?)
+        GROUPS_ON_RELAY_HERE.update(&profile, |groups| match is_embedded {
+            true => groups.insert(group.to_owned()),
+            false => groups.remove(group),
+        })?;
+        Ok(())
     }
 
     /// Reads or changes what is remembered of a group, if it is open.
@@ -198,9 +199,6 @@ pub fn read_address(text: &str) -> Result<RelayAddress, Error> {
 /// The beginning of a key in groups of four hexadecimal digits.
 pub(crate) fn fingerprint(key: impl Iterator<Item = u8>) -> String {
     let bytes: Vec<u8> = key.take(SHORT_KEY_BYTES).collect();
-    let pairs: Vec<String> = bytes
-        .chunks(2)
-        .map(|pair| pair.iter().map(|byte| format!("{byte:02x}")).collect())
-        .collect();
+    let pairs: Vec<String> = bytes.chunks(2).map(hex::encode).collect();
     pairs.join(" ")
 }

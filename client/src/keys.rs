@@ -13,7 +13,7 @@ use sealpost_engine::profile::{KeyStoreKind, Profile};
 
 use crate::error::{Error, ErrorCode};
 use crate::passphrase;
-use crate::settings::{RETIRED_GROUPS, Settings as _};
+use crate::settings::{RELAY, RETIRED_GROUPS};
 use crate::view::KeyStoreChoice;
 
 /// The keychain of the system: a key store that can be asked whether it is of any use.
@@ -35,7 +35,7 @@ impl Keychain for KeychainStore {
 /// Whether a profile is still without keys, also without that of a relay.
 pub(crate) fn may_choose_passphrase(profile: &Profile) -> bool {
     let without_groups = profile.namespaces().is_ok_and(|found| found.is_empty());
-    without_groups && profile.key_store().is_none() && profile.relay().is_none()
+    without_groups && profile.key_store().is_none() && RELAY.get(profile).is_none()
 }
 
 /// Opens the key store that a profile uses.
@@ -122,7 +122,7 @@ pub(crate) fn move_keys(
 ) -> Result<(), Error> {
     let id = profile.id();
     let mut groups = profile.namespaces()?;
-    let retired = profile.listed(RETIRED_GROUPS);
+    let retired = RETIRED_GROUPS.get(profile);
     groups.extend(retired.iter().flat_map(|name| Namespace::parse(name)));
     let mut names: Vec<KeyItemName> = groups
         .iter()

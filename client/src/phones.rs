@@ -35,7 +35,7 @@ use crate::event::{Event, Listener};
 use crate::groups::Groups;
 use crate::links::LinkStore;
 use crate::relay::EmbeddedRelay;
-use crate::settings::{PhonesSettings, Settings as _};
+use crate::settings::{PHONES, PhonesSettings};
 use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, SetPhoneSharing};
 
 /// Of how many messages of a group it is remembered that they changed, until the phones are
@@ -183,14 +183,8 @@ impl Phones {
             Some(_) => links.unpair(phone).await?,
             None => {}
         }
-        if self
-            .context
-            .opened()?
-            .0
-            .phones()
-            .phones
-            .contains_key(phone.as_str())
-        {
+        let (profile, _) = self.context.opened()?;
+        if PHONES.get(&profile).phones.contains_key(phone.as_str()) {
             self.change_phones(|settings| drop(settings.phones.remove(phone.as_str())))?;
         }
         self.context.changed();
@@ -220,7 +214,7 @@ impl Phones {
 
     /// Opens the links of the profile, if it has ever had one, and lets its phones in.
     pub(crate) async fn open(&self, profile: &Arc<Profile>) {
-        self.state().settings = profile.phones();
+        self.state().settings = PHONES.get(profile);
         if Links::exist(profile.directory()) {
             // What went wrong is shown where the phones are, and keeps nobody from the rest.
             let _ = self.make_links(profile).await;
@@ -253,10 +247,10 @@ impl Phones {
         let known: BTreeSet<LinkName> = links.list().into_iter().map(|info| info.name).collect();
         let is_known =
             |name: &String| LinkName::parse(name).is_some_and(|name| known.contains(&name));
-        let mut settings = profile.phones();
+        let mut settings = PHONES.get(profile);
         let before = settings.phones.len();
         settings.phones.retain(|name, _| is_known(name));
-        if settings.phones.len() != before && profile.set_phones(&settings).is_ok() {
+        if settings.phones.len() != before && PHONES.set(profile, &settings).is_ok() {
             self.state().settings = settings;
         }
     }
@@ -292,9 +286,9 @@ impl Phones {
     /// Changes what is kept of the phones; on disk first.
     fn change_phones(&self, change: impl FnOnce(&mut PhonesSettings)) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
-        let mut settings = profile.phones();
+        let mut settings = PHONES.get(&profile);
         change(&mut settings);
-        profile.set_phones(&settings)?;
+        PHONES.set(&profile, &settings)?;
         self.state().settings = settings;
         self.feed_due.notify_one();
         Ok(())

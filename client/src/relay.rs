@@ -22,7 +22,7 @@ use sealpost_relay::{
 use crate::context::{Context, Unlocked, blocking, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
-use crate::settings::{GROUPS_ON_RELAY_HERE, RelaySettings, Settings as _};
+use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
 use crate::view::{RelayState, RelayView};
 
 /// How long a relay that stops waits for writes in progress: quitting waits for it too.
@@ -177,7 +177,7 @@ impl EmbeddedRelay {
         let listed = self
             .context
             .profile()
-            .map(|profile| profile.listed(GROUPS_ON_RELAY_HERE));
+            .map(|profile| GROUPS_ON_RELAY_HERE.get(&profile));
         let key = self.public_key();
         let mut engines = groups.engines();
         engines.retain(|(id, engine)| {
@@ -190,7 +190,10 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn view(&self) -> RelayView {
-        let settings = self.context.profile().and_then(|profile| profile.relay());
+        let settings = self
+            .context
+            .profile()
+            .and_then(|profile| RELAY.get(&profile));
         let State {
             phase,
             addresses,
@@ -271,7 +274,7 @@ impl EmbeddedRelay {
         profile: &Arc<Profile>,
         keys: &Arc<dyn KeyStore>,
     ) -> Result<Relay, Error> {
-        let settings = profile.relay();
+        let settings = RELAY.get(profile);
         let key = load_key(profile, keys, settings.is_some()).await?;
         let relay = match settings {
             Some(settings) => {
@@ -286,7 +289,7 @@ impl EmbeddedRelay {
             receive_port: ports.receive,
             push_port: ports.push,
         };
-        if let Err(error) = profile.set_relay(settings) {
+        if let Err(error) = RELAY.set(profile, &Some(settings)) {
             relay.stop().await;
             return Err(error.into());
         }

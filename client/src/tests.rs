@@ -41,7 +41,7 @@ use sealpost_engine::discovery::Discovery;
 use crate::keys::Keychain;
 use crate::notification::Subject;
 use crate::notification::words::Words;
-use crate::settings::Settings as _;
+use crate::settings::{ENDED_GROUPS, PHONES};
 use crate::texts::CurrentCatalogue;
 use crate::texts::Language;
 use crate::view::*;

@@ -13,6 +13,7 @@ use anyhow::Context as _;
 use sealpost_relay::process::exit;
 use sha2::{Digest as _, Sha256};
 use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
+use tokio::sync::mpsc;
 
 use crate::commands;
 use crate::desktop::Desktop;
@@ -21,7 +22,7 @@ use crate::notification::server;
 #[cfg(target_os = "macos")]
 use crate::options::LINK_START;
 use crate::options::{IDENTIFIER, Options, PRODUCT_NAME};
-use crate::second_start::{self, Doorbell, Request, Watchdog};
+use crate::second_start::{self, Request, Watchdog};
 use crate::start_at_login::LoginEntry;
 use crate::tray::TrayChoice;
 use crate::window_frame::FrameFile;
@@ -53,13 +54,12 @@ pub fn run(options: Options) -> anyhow::Result<()> {
         .context("no threads could be started")?;
     tauri::async_runtime::set(runtime.handle().clone());
     let instance = instance_id(&data_dir, &options.profile);
-    let doorbell = Arc::new(Doorbell::default());
+    let (requests, received) = mpsc::channel(second_start::WAITING_MAX);
     let watchdog = watch_first_start(&instance);
     let mut context = tauri::generate_context!();
     name_instance(context.config_mut(), &instance);
-    let outside = Arc::clone(&doorbell);
     let app = tauri::Builder::default()
-        .plugin(single_instance(&instance, Arc::clone(&doorbell)))
+        .plugin(single_instance(&instance, requests.clone()))
         .plugin(tauri_plugin_clipboard_manager::init())
         .plugin(tauri_plugin_dialog::init())
         .invoke_handler(commands::handle)
@@ -68,14 +68,14 @@ pub fn run(options: Options) -> anyhow::Result<()> {
             if let Some(watchdog) = &watchdog {
                 watchdog.stop();
             }
-            Ok(set_up(app.handle(), &options, data_dir, &doorbell)?)
+            Ok(set_up(app.handle(), &options, data_dir, received)?)
         })
         .on_window_event(|window, event| handle_window_event(window.app_handle(), event))
         .build(context)
         .context("the window could not be made")?;
     app.run(move |app, event| {
         let is_last = matches!(event, RunEvent::Exit);
-        handle_run_event(app, event, &outside);
+        handle_run_event(app, event, &requests);
         if is_last {
             // As Tauri would go on, but without exit handlers.
             app.cleanup_before_exit();
@@ -111,10 +111,15 @@ fn name_instance(config: &mut tauri::Config, instance: &str) {
 
 /// A second start of the same profile hands its arguments over and ends. It may bring an
 /// invitation; everything else about the running app was decided when that one started.
-fn single_instance(id: &str, doorbell: Arc<Doorbell>) -> tauri::plugin::TauriPlugin<tauri::Wry> {
+fn single_instance(
+    id: &str,
+    requests: mpsc::Sender<Request>,
+) -> tauri::plugin::TauriPlugin<tauri::Wry> {
     tauri_plugin_single_instance::Builder::new()
         .dbus_id(id)
-        .callback(move |_app, arguments, _directory| doorbell.ring(Request::of(arguments)))
+        .callback(move |_app, arguments, _directory| {
+            drop(requests.try_send(Request::of(arguments)))
+        })
         .build()
 }
 
@@ -154,7 +159,7 @@ fn set_up(
     app: &AppHandle,
     options: &Options,
     data_dir: PathBuf,
-    doorbell: &Doorbell,
+    mut requests: mpsc::Receiver<Request>,
 ) -> tauri::Result<()> {
     let handle = tauri::async_runtime::handle();
     let _inside_the_runtime = handle.inner().enter();
@@ -181,10 +186,14 @@ fn set_up(
         session.open_invitation(link);
     }
     let answering = session.clone();
-    doorbell.answer(move |request| match request {
-        Request::Open(link) => answering.open_invitation(&link),
-        Request::Show => answering.show(),
-        Request::Nothing => {}
+    tokio::spawn(async move {
+        while let Some(request) = requests.recv().await {
+            match request {
+                Request::Open(link) => answering.open_invitation(&link),
+                Request::Show => answering.show(),
+                Request::Nothing => {}
+            }
+        }
     });
     tokio::spawn(ending);
     tokio::spawn(restart_if_blank(session.clone(), Arc::clone(&desktop)));
@@ -318,9 +327,9 @@ fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
     }
 }
 
-fn handle_run_event(app: &AppHandle, event: RunEvent, doorbell: &Doorbell) {
+fn handle_run_event(app: &AppHandle, event: RunEvent, requests: &mpsc::Sender<Request>) {
     if let Some(request) = request_of(&event) {
-        return doorbell.ring(request);
+        return drop(requests.try_send(request));
     }
     let Some(session) = app.try_state::<Arc<WindowSession>>() else {
         return;

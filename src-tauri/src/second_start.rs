@@ -1,11 +1,11 @@
 //! What a second start of the same profile means, and what it does when nobody answers.
 //!
-//! Owns the way from the arguments of a second start to the app that runs: they wait here
-//! until there is a controller. And owns the end of a second start whose first one hangs:
+//! Owns the way from the arguments of a second start to the app that runs: they wait in
+//! a channel until there is a session. And owns the end of a second start whose first one hangs:
 //! the call to it has no limit of its own.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use crate::options::Options;
@@ -13,8 +13,8 @@ use crate::options::Options;
 /// How long the first start may take to answer the second.
 pub const ANSWER_PATIENCE: Duration = Duration::from_secs(10);
 
-/// Starts that wait for a controller; what comes beyond them is dropped.
-const WAITING_MAX: usize = 16;
+/// How many requests wait for the session; further ones are dropped.
+pub const WAITING_MAX: usize = 16;
 
 /// What a second start asks of the first.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,45 +38,6 @@ impl Request {
             Ok(options) if options.hidden => Self::Nothing,
             Ok(_) | Err(_) => Self::Show,
         }
-    }
-}
-
-/// Takes requests from the first moment on and hands them over once somebody answers.
-#[derive(Default)]
-pub struct Doorbell {
-    door: Mutex<Door>,
-}
-
-enum Door {
-    /// Nobody answers yet.
-    Waiting(Vec<Request>),
-    Answered(Box<dyn Fn(Request) + Send>),
-}
-
-impl Default for Door {
-    fn default() -> Self {
-        Self::Waiting(Vec::new())
-    }
-}
-
-impl Doorbell {
-    /// Handles a request of a second start.
-    pub fn ring(&self, request: Request) {
-        let mut door = self.door.lock().unwrap_or_else(PoisonError::into_inner);
-        match &mut *door {
-            Door::Waiting(waiting) if waiting.len() < WAITING_MAX => waiting.push(request),
-            Door::Waiting(_) => {}
-            Door::Answered(answer) => answer(request),
-        }
-    }
-
-    /// Answers what has come, in its order, and all that comes.
-    pub fn answer(&self, answer: impl Fn(Request) + Send + 'static) {
-        let mut door = self.door.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Door::Waiting(waiting) = &mut *door {
-            std::mem::take(waiting).into_iter().for_each(&answer);
-        }
-        *door = Door::Answered(Box::new(answer));
     }
 }
 
@@ -145,22 +106,6 @@ mod tests {
         assert_eq!(request(&["trueseal://x"]), open);
         assert_eq!(request(&["--hidden", "trueseal://x"]), open);
         assert_eq!(request(&["trueseal://x", "--help"]), open);
-    }
-
-    #[test]
-    fn what_comes_before_anybody_answers_waits_in_its_order() {
-        let bell = Doorbell::default();
-        let link = |number: usize| Request::Open(format!("trueseal://{number}"));
-        for number in 0..100 {
-            bell.ring(link(number));
-        }
-        let (said, heard) = mpsc::channel();
-        bell.answer(move |request| said.send(request).expect("somebody listens"));
-        bell.ring(Request::Show);
-        let heard: Vec<Request> = heard.try_iter().collect();
-        let mut expected: Vec<Request> = (0..WAITING_MAX).map(link).collect();
-        expected.push(Request::Show);
-        assert_eq!(heard, expected);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
 use crate::groups::read_address;
 use crate::qr_code;
-use crate::settings::{GROUPS_ON_RELAY_HERE, RelaySettings, Settings as _};
+use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
 use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
 impl Client {
@@ -34,22 +34,25 @@ impl Client {
         }
         let unlocked = self.context.opened()?;
         let (profile, on) = (&unlocked.0, self.relay.public_key().is_some());
-        let before = profile.relay();
+        let before = RELAY.get(profile);
         if on {
             self.stop_relay().await;
         }
-        profile.set_relay(RelaySettings {
-            on,
-            receive_port,
-            push_port,
-        })?;
+        RELAY.set(
+            profile,
+            &Some(RelaySettings {
+                on,
+                receive_port,
+                push_port,
+            }),
+        )?;
         self.context.changed();
         if !on {
             return Ok(());
         }
         let moved = self.run_relay(&unlocked).await;
         if let (Err(_), Some(before)) = (&moved, before) {
-            profile.set_relay(before)?;
+            RELAY.set(profile, &Some(before))?;
             // The error about the new ports is the one to report.
             let _ = self.run_relay(&unlocked).await;
         }
@@ -112,7 +115,7 @@ impl Client {
     pub(super) async fn resume_relay(&self, unlocked: &Unlocked) {
         let profile = &unlocked.0;
         if self.context.preferences().start_relay_with_app
-            && profile.relay().is_some_and(|settings| settings.on)
+            && RELAY.get(profile).is_some_and(|settings| settings.on)
         {
             let _ = self.run_relay(unlocked).await;
         }
@@ -148,7 +151,7 @@ impl Client {
             if let Some(address) = engine
                 .relay()
                 .and_then(|known| self.relay.moved_address(&known))
-                && profile.listed(GROUPS_ON_RELAY_HERE).contains(&group)
+                && GROUPS_ON_RELAY_HERE.get(&profile).contains(&group)
             {
                 // The next round tries again.
                 let _ = engine.set_relay(address).await;
@@ -163,11 +166,14 @@ impl Client {
         }
         self.stop_relay().await;
         let profile = unlocked.0;
-        if let Some(settings) = profile.relay() {
-            profile.set_relay(RelaySettings {
-                on: false,
-                ..settings
-            })?;
+        if let Some(settings) = RELAY.get(&profile) {
+            RELAY.set(
+                &profile,
+                &Some(RelaySettings {
+                    on: false,
+                    ..settings
+                }),
+            )?;
         }
         Ok(())
     }

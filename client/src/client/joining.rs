@@ -6,7 +6,7 @@ use sealpost_protocol::name;
 use super::Client;
 use crate::error::{Error, ErrorCode};
 use crate::groups::read_address;
-use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartGroup};
 
 impl Client {
@@ -22,7 +22,7 @@ impl Client {
                 .create(self.groups.unused_group_name(), relay)
                 .await?;
             if matches!(args.relay, RelayChoice::ThisComputer) {
-                profile.list(GROUPS_ON_RELAY_HERE, &group)?;
+                GROUPS_ON_RELAY_HERE.update(&profile, |all| all.insert(group.clone()))?;
             }
             self.groups.start_pairing(&group).await?;
             Ok(group)

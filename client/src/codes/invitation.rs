@@ -110,10 +110,6 @@ impl Codes {
     }
 
     /// Reads what was typed so far as a code. Nothing is connected.
-    ///
-    /// # Errors
-    ///
-    /// None; what is wrong stands in the answer.
     pub(crate) fn read_code(&self, args: &ReadCode) -> Result<CodeReading, Error> {
         if !code::is_typed(&args.text) {
             return Ok(CodeReading {

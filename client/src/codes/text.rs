@@ -22,7 +22,7 @@ impl Codes {
         if args.text.is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
         }
-        let parcel = Parcel::Text(Zeroizing::new(args.text));
+        let parcel = Parcel::Text(Zeroizing::new(args.text.clone()));
         if parcel.is_too_large() {
             return Err(ErrorCode::CodeTextTooLarge.into());
         }
@@ -54,10 +54,6 @@ impl Codes {
     }
 
     /// The text is on the screen: the other side is told.
-    ///
-    /// # Errors
-    ///
-    /// None; a text that was put away meanwhile is told or not, as far as it had come.
     pub(crate) async fn text_shown(&self) -> Result<(), Error> {
         let taken = self.state().text_taken.as_ref().map(WaitedFor::of);
         if let Some(taken) = taken {

@@ -12,7 +12,7 @@ use super::Groups;
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
-use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 
 /// What SQLite keeps beside a database.
@@ -55,8 +55,8 @@ impl Groups {
             }
             remove_file(&database)?;
             keys.remove(&KeyItemName::group(&profile.id(), &namespace))?;
-            profile.set_group_end(&group, None)?;
-            profile.unlist(GROUPS_ON_RELAY_HERE, &group)?;
+            ENDED_GROUPS.update(&profile, |ends| ends.remove(&group))?;
+            GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
             Ok(())
         })
         .await??;

@@ -11,7 +11,7 @@ use super::Groups;
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode, connection_error};
 use crate::event::Event;
-use crate::settings::Settings as _;
+use crate::settings::ENDED_GROUPS;
 use crate::view::{DroppedAdmissionView, DroppedReason, SpentCode, StaleRequestView, StatusReason};
 
 impl Groups {
@@ -191,7 +191,10 @@ impl Groups {
             // What can't be stored is still shown until the program exits.
             let _ = blocking(move || {
                 for (group, end) in ends {
-                    let _ = profile.set_group_end(&group, end);
+                    let _ = ENDED_GROUPS.update(&profile, |ends| match end {
+                        Some(end) => ends.insert(group, end),
+                        None => ends.remove(&group),
+                    });
                 }
             })
             .await;

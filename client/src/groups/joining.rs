@@ -14,7 +14,7 @@ use sealpost_protocol::token::PairingToken;
 
 use super::{Groups, fingerprint, read_address};
 use crate::error::{Error, ErrorCode};
-use crate::settings::{SPARE_GROUPS, Settings as _};
+use crate::settings::{ENDED_GROUPS, SPARE_GROUPS};
 use crate::view::{InGroup, InvitationPreview};
 
 impl Groups {
@@ -105,17 +105,17 @@ impl Groups {
         }
         let unlocked = self.context.opened()?;
         let profile = &unlocked.0;
-        let spare = profile.listed(SPARE_GROUPS);
+        let spare = SPARE_GROUPS.get(profile);
         let namespace = match spare.iter().find_map(|id| Namespace::parse(id).ok()) {
             Some(namespace) => namespace,
             None => profile.new_namespace(&mut OsRng)?,
         };
         let group = namespace.as_str().to_owned();
         if spare.contains(&group) {
-            profile.unlist(SPARE_GROUPS, &group)?;
+            SPARE_GROUPS.update(profile, |all| all.remove(&group))?;
         }
         if let Err(error) = self.open(&unlocked, namespace, Some(relay)).await {
-            let _ = profile.list(SPARE_GROUPS, &group);
+            let _ = SPARE_GROUPS.update(profile, |all| all.insert(group.clone()));
             return Err(error.into());
         }
         if profile.key_store().is_none() {
@@ -211,7 +211,10 @@ impl Groups {
     /// Puts a group aside that this device is in no more, if nothing ever happened in it.
     async fn retire_if_unused(&self, group: &str) -> Result<(), Error> {
         let engine = self.engine(group)?;
-        let has_past = self.context.opened()?.0.group_end(group).is_some();
+        let has_past = ENDED_GROUPS
+            .get(&self.context.opened()?.0)
+            .remove(group)
+            .is_some();
         if !has_past && is_unused(&engine).await? {
             self.retire_group(group).await?;
         }
@@ -222,7 +225,7 @@ impl Groups {
     /// Closes a group and keeps it as spare.
     pub(super) async fn retire_group(&self, group: &str) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
-        profile.list(SPARE_GROUPS, group)?;
+        SPARE_GROUPS.update(&profile, |all| all.insert(group.to_owned()))?;
         let retired = self.state().open.remove(group);
         if let Some(retired) = retired {
             retired.engine.close().await;

@@ -15,7 +15,7 @@ use sealpost_protocol::name;
 use super::{Group, GroupState, Groups};
 use crate::context::{Stage, Unlocked, blocking};
 use crate::error::{Error, ErrorCode};
-use crate::settings::{RETIRED_GROUPS, Settings as _};
+use crate::settings::{ENDED_GROUPS, RETIRED_GROUPS, stored_groups};
 use crate::view::GroupView;
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);
@@ -24,7 +24,7 @@ const DAMAGED: OpenError = OpenError::Storage(StorageFault::Damaged);
 impl Groups {
     /// The ids of the profile's groups, open or not.
     pub(crate) fn list(&self) -> Result<Vec<String>, Error> {
-        let groups = self.context.opened_data()?.0.groups()?;
+        let groups = stored_groups(&self.context.opened_data()?.0)?;
         Ok(groups.iter().map(|id| id.as_str().to_owned()).collect())
     }
 
@@ -71,9 +71,7 @@ impl Groups {
         let Ok(unlocked) = self.context.opened_data() else {
             return Ok(());
         };
-        match unlocked
-            .0
-            .groups()?
+        match stored_groups(&unlocked.0)?
             .into_iter()
             .find(|id| id.as_str() == group)
         {
@@ -95,7 +93,7 @@ impl Groups {
     pub(crate) async fn load_all(&self) -> Result<(), Error> {
         if !self.context.is_resident() {
             let unlocked = self.context.opened_data()?;
-            for namespace in unlocked.0.groups()? {
+            for namespace in stored_groups(&unlocked.0)? {
                 // The error is remembered, and reported to whoever asks for that group.
                 let _ = self.load(&unlocked, namespace).await;
             }
@@ -142,7 +140,7 @@ impl Groups {
         })
         .await?;
         let state = GroupState {
-            status_reason: profile.group_end(&id),
+            status_reason: ENDED_GROUPS.get(profile).remove(&id),
             finder: self.finder(&id, &engine),
             ..GroupState::default()
         };
@@ -194,7 +192,8 @@ impl Groups {
             if self.load(&unlocked, namespace.clone()).await == Err(DAMAGED) {
                 let (profile, retired) = (unlocked.0, namespace.clone());
                 blocking(move || -> Result<(), Error> {
-                    profile.list(RETIRED_GROUPS, retired.as_str())?;
+                    RETIRED_GROUPS
+                        .update(&profile, |all| all.insert(retired.as_str().to_owned()))?;
                     Ok(profile.retire_group(&retired)?)
                 })
                 .await??;

@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Groups;
 use crate::error::{Error, ErrorCode};
-use crate::settings::{GROUPS_ON_RELAY_HERE, Settings as _};
+use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
 
 /// The history of a group that has ended on this device.
@@ -51,10 +51,8 @@ impl Groups {
             .relay()
             .is_none_or(|old| old.public_key() != relay.public_key())
         {
-            self.context
-                .opened()?
-                .0
-                .unlist(GROUPS_ON_RELAY_HERE, &group)?;
+            let (profile, _) = self.context.opened()?;
+            GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
         }
         engine.set_relay(relay).await?;
         engine.join(token).await?;
@@ -104,7 +102,8 @@ impl Groups {
     /// The histories of all ended groups, or none unless one of them was restored.
     async fn ended_histories(&self) -> Result<Vec<EndedHistory>, Error> {
         let (profile, _) = self.context.opened()?;
-        let is_restored = |group: &str| profile.group_end(group) == Some(StatusReason::Restored);
+        let is_restored =
+            |group: &str| ENDED_GROUPS.get(&profile).remove(group) == Some(StatusReason::Restored);
         let mut ended = self.engines();
         ended.retain(|(_, engine)| engine.status() == Status::NotJoined);
         let mut histories = Vec::new();

@@ -28,7 +28,7 @@ use tokio::sync::Notify;
 use super::Phones;
 use super::pairing::is_phone;
 use crate::context::{Stage, blocking};
-use crate::settings::Settings as _;
+use crate::settings::stored_groups;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
 
 /// The shortest time between two looks: a burst of messages is told together.
@@ -292,7 +292,7 @@ impl Phones {
     /// The groups of this profile, whether they are open or not; nothing while that can't be told.
     async fn known_groups(&self) -> Option<BTreeSet<String>> {
         let profile = self.context.profile()?;
-        let listed = blocking(move || profile.groups().ok());
+        let listed = blocking(move || stored_groups(&profile).ok());
         let listed = listed.await.ok()??;
         let names = listed.iter().map(|namespace| namespace.as_str().to_owned());
         Some(names.collect())

@@ -5,7 +5,6 @@
 //! may come in by the web door (amendment 16).
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use sealpost_engine::BoxFuture;
@@ -19,7 +18,7 @@ use sealpost_protocol::link::key::{Direction, MailboxId};
 use sealpost_relay::Mailboxes;
 use sealpost_relay::mailbox::{DirectionHead, Page, Refusal};
 use sealpost_relay::store::{MailboxError, WatchEnd, WatchFrame, WatchRefusal};
-use tokio::sync::Notify;
+use tokio::sync::watch;
 
 /// How long a store that can't write now is left alone, in seconds. It is in this program: to ask
 /// it costs little, and somebody may be waiting for a code.
@@ -35,40 +34,7 @@ const BEAT: Duration = Duration::from_millis(HEARTBEAT_INTERVAL_MS);
 /// The way to the relay in this process.
 pub(crate) struct InProcessTransport {
     mailboxes: Mailboxes,
-    claimed: Arc<Claimed>,
-}
-
-#[derive(Default)]
-struct Claimed {
-    mailboxes: Mutex<BTreeSet<MailboxId>>,
-    changed: Notify,
-}
-
-impl Claimed {
-    fn lock(&self) -> MutexGuard<'_, BTreeSet<MailboxId>> {
-        self.mailboxes
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn add(&self, mailbox: MailboxId) {
-        self.lock().insert(mailbox);
-        self.changed.notify_waiters();
-    }
-
-    /// Waits until all of them are there.
-    async fn all(&self, addresses: &[LinkAddress]) {
-        loop {
-            let changed = self.changed.notified();
-            tokio::pin!(changed);
-            changed.as_mut().enable();
-            let is_claimed = |address: &LinkAddress| self.lock().contains(&address.mailbox);
-            if addresses.iter().all(is_claimed) {
-                return;
-            }
-            changed.await;
-        }
-    }
+    claimed: watch::Sender<BTreeSet<MailboxId>>,
 }
 
 impl InProcessTransport {
@@ -76,14 +42,19 @@ impl InProcessTransport {
     pub(crate) fn new(mailboxes: Mailboxes) -> Self {
         Self {
             mailboxes,
-            claimed: Arc::default(),
+            claimed: watch::Sender::default(),
         }
     }
 
     /// Waits until every mailbox is claimed, by the links themselves where they do: of a
     /// mailbox that had vanished they have to learn by their own claim.
     pub(crate) async fn until_claimed(&self, addresses: &[LinkAddress]) {
-        let all = self.claimed.all(addresses);
+        let mut claimed = self.claimed.subscribe();
+        let all = claimed.wait_for(|claimed| {
+            addresses
+                .iter()
+                .all(|address| claimed.contains(&address.mailbox))
+        });
         if tokio::time::timeout(CLAIM_PATIENCE, all).await.is_ok() {
             return;
         }
@@ -100,12 +71,12 @@ impl LinkTransport for InProcessTransport {
         address: LinkAddress,
         request: LinkRequest,
     ) -> BoxFuture<Result<Answer, LinkFailure>> {
-        let (mailboxes, claimed) = (self.mailboxes.clone(), Arc::clone(&self.claimed));
+        let (mailboxes, claimed) = (self.mailboxes.clone(), self.claimed.clone());
         Box::pin(async move {
             let is_claim = matches!(request, LinkRequest::Claim);
             let done = ask(&mailboxes, &address, request).await;
             if is_claim && done.is_ok() {
-                claimed.add(address.mailbox);
+                claimed.send_if_modified(|claimed| claimed.insert(address.mailbox));
             }
             Ok(done.map_or_else(|error| Answer::Refused(refused(error)), Answer::Done))
         })
@@ -273,6 +244,8 @@ fn watch_event(frame: WatchFrame) -> WatchEvent {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use sealpost_engine::core::link::timing::WATCH_SILENCE_MS;
 
     use super::*;

@@ -257,7 +257,7 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
     app.controller.context.changed();
     halt.wait();
     app.controller.client.groups.handle_event(&group, removed);
-    let written_at_once = profile.group_end(&group);
+    let written_at_once = ENDED_GROUPS.get(&profile).remove(&group);
     halt.wait();
     assert_eq!(written_at_once, None);
     app.window
@@ -266,11 +266,14 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
                 group.status_reason == Some(StatusReason::Removed)
             });
             assert!(
-                !is_told || profile.group_end(&group).is_some(),
+                !is_told || ENDED_GROUPS.get(&profile).remove(&group).is_some(),
                 "told first"
             );
             is_told
         })
         .await;
-    assert_eq!(profile.group_end(&group), Some(StatusReason::Removed));
+    assert_eq!(
+        ENDED_GROUPS.get(&profile).remove(&group),
+        Some(StatusReason::Removed)
+    );
 }

@@ -705,17 +705,17 @@ async fn what_was_to_be_shown_to_a_phone_that_never_came_is_forgotten_at_a_start
     let phone = app.pair_phone("Moto").await;
     let paired = app.phones().await.phones[0].id.clone();
     let profile = app.controller.context.profile().unwrap();
-    let mut settings = profile.phones();
+    let mut settings = PHONES.get(&profile);
     settings
         .phones
         .insert("never".to_owned(), settings.phones[&paired].clone());
-    profile.set_phones(&settings).unwrap();
+    PHONES.set(&profile, &settings).unwrap();
     drop(profile);
     let app = app.restart(data.path(), "default").await;
     app.until_phones("the phone", |phones| phones.phones.len() == 1)
         .await;
     let profile = app.controller.context.profile().unwrap();
-    let known: Vec<String> = profile.phones().phones.into_keys().collect();
+    let known: Vec<String> = PHONES.get(&profile).phones.into_keys().collect();
     assert_eq!(known, [paired]);
     drop(phone);
 }

@@ -19,7 +19,7 @@ use crate::error::Error;
 use crate::event::{Event, Listener};
 use crate::notification::Notifications;
 use crate::session::Session;
-use crate::settings::Settings as _;
+use crate::settings::{ENDING_REPORTED, HIDING_REPORTED};
 use crate::view::AppView;
 
 /// A client with a window. Dereferences to the [`Session`] with the commands of every front end.
@@ -187,7 +187,14 @@ impl WindowSession {
         // A notification that can't be shown is not worth an error.
         let _ = self
             .on_desktop(move |window| {
-                if profile.is_some_and(|profile| profile.closing_is_news(what)) {
+                let key = match what {
+                    Closing::Hidden => HIDING_REPORTED,
+                    Closing::Ended => ENDING_REPORTED,
+                };
+                // What can't be stored would be reported for ever.
+                let before = profile
+                    .map(|profile| key.update(&profile, |known| std::mem::replace(known, true)));
+                if matches!(before, Some(Ok(false))) {
                     window.tell_closed(what);
                 }
             })
