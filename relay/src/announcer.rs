@@ -9,13 +9,15 @@
 //! Never does: listen to what others announce, or log an address or a name.
 
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use mdns_sd::{IfKind, IfPredicate, ServiceDaemon, ServiceInfo};
 use sealpost_protocol::announcement::{Announcement, SERVICE};
 use sealpost_protocol::interface::{InterfaceFact, reachable};
 use tokio::time::timeout;
+
+use crate::mutex::lock;
 
 /// How often the interfaces are looked at, in seconds. Whoever looks for a relay that moved waits
 /// for this.
@@ -94,10 +96,7 @@ impl Announcer {
         &self,
         change: impl FnOnce(&Announcement) -> Announcement,
     ) -> Result<(), AnnounceError> {
-        let mut announced = self
-            .announced
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut announced = lock(&self.announced);
         let changed = change(&announced);
         if *announced == changed {
             return Ok(());
@@ -109,11 +108,7 @@ impl Announcer {
 
     /// Takes the announcement back, so that nobody looks for this relay here.
     pub(crate) async fn stop(self) {
-        let name = {
-            let announced = self.announced.lock();
-            let announced = announced.unwrap_or_else(PoisonError::into_inner);
-            full_name(&announced)
-        };
+        let name = full_name(&lock(&self.announced));
         if let Ok(taken_back) = self.daemon.unregister(&name) {
             // A network that is gone needs no goodbye.
             drop(timeout(GOODBYE_MAX, taken_back.recv_async()).await);

@@ -281,8 +281,4 @@ impl Mailboxes {
     }
 }
 
-impl std::fmt::Debug for Mailboxes {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("Mailboxes(..)")
-    }
-}
+redacted_debug!(Mailboxes(..));

@@ -8,6 +8,9 @@
 //! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `limits`
 //! for who may use how much.
 
+#[macro_use]
+mod redact;
+
 mod announcer;
 mod clock;
 pub mod command_line;
@@ -21,6 +24,7 @@ mod limits;
 mod listener;
 pub mod mailbox;
 mod metrics;
+mod mutex;
 pub mod process;
 mod relay;
 mod start_error;

@@ -18,8 +18,6 @@ mod direction;
 mod index;
 mod memory;
 
-use std::fmt;
-
 use sealpost_protocol::limit;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use sha2::{Digest as _, Sha256};
@@ -55,11 +53,7 @@ impl TokenDigest {
     }
 }
 
-impl fmt::Debug for TokenDigest {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("TokenDigest(..)")
-    }
-}
+redacted_debug!(TokenDigest(..));
 
 /// The mailbox that a request names, and the token that it shows for it.
 #[derive(Clone, Copy, Debug)]
@@ -221,11 +215,7 @@ pub struct Page {
     pub envelopes: Vec<(u64, bytes::Bytes)>,
 }
 
-impl fmt::Debug for Page {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Page(..)")
-    }
-}
+redacted_debug!(Page(..));
 
 /// Whether a claim may make a mailbox.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]

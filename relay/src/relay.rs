@@ -6,7 +6,7 @@
 
 use std::fmt;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use sealpost_protocol::address::{AddressError, RelayAddress};
@@ -27,6 +27,7 @@ use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
 use crate::listener::{Port, listen, number_of};
 use crate::metrics::{Source, WebMetrics};
+use crate::mutex::lock;
 use crate::start_error::StartError;
 use crate::store::{
     InboxStore, MailboxStore, SqliteStore, StoreOpenError, StoreSettings, WriterPace,
@@ -292,7 +293,7 @@ impl Relay {
     }
 
     fn web(&self) -> std::sync::MutexGuard<'_, Option<OpenWeb>> {
-        self.web.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.web)
     }
 
     /// Announces the relay on the local network until [`Self::stop_announcing`] or the end, as
@@ -357,9 +358,7 @@ impl Relay {
     }
 
     fn announcer(&self) -> std::sync::MutexGuard<'_, Option<Announcer>> {
-        self.announcer
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.announcer)
     }
 
     /// The key that devices know it by.

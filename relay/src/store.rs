@@ -40,7 +40,6 @@ mod wormhole_transaction;
 mod wormholes;
 mod writer;
 
-use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -139,7 +138,9 @@ pub trait MailboxStore: Send + Sync + 'static {
         access: &MailboxAccess,
         direction: Direction,
         now_ms: u64,
-    ) -> Result<DirectionHead, Refusal>;
+    ) -> Result<DirectionHead, Refusal> {
+        self.shared_mailboxes().head(access, direction, now_ms)
+    }
 
     /// What [`Self::page`] would answer, without the Envelopes.
     ///
@@ -152,7 +153,10 @@ pub trait MailboxStore: Send + Sync + 'static {
         direction: Direction,
         bounds: (u64, usize),
         now_ms: u64,
-    ) -> Result<PageIndex, Refusal>;
+    ) -> Result<PageIndex, Refusal> {
+        let shared = self.shared_mailboxes();
+        shared.page(access, direction, bounds, now_ms)
+    }
 
     /// At most so many of the Envelopes above `after`, ascending.
     fn page(
@@ -283,11 +287,7 @@ impl BlobId {
     }
 }
 
-impl fmt::Debug for BlobId {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("BlobId(..)")
-    }
-}
+redacted_debug!(BlobId(..));
 
 /// One stored Envelope.
 #[derive(Clone, Eq, PartialEq)]
@@ -298,11 +298,7 @@ pub struct Blob {
     pub envelope: Bytes,
 }
 
-impl fmt::Debug for Blob {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Blob(..)")
-    }
-}
+redacted_debug!(Blob(..));
 
 /// Some blobs of an inbox, in arrival order.
 #[derive(Debug)]

@@ -32,7 +32,6 @@ mod edge_tests;
 #[cfg(test)]
 mod model_tests;
 
-use std::fmt;
 use std::sync::Arc;
 
 pub use ack::{ABILITIES, Retire, SEQNUMS};
@@ -68,11 +67,7 @@ macro_rules! client_text {
             }
         }
 
-        impl fmt::Debug for $name {
-            fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                formatter.write_str(concat!(stringify!($name), "(..)"))
-            }
-        }
+        redacted_debug!($name(..));
     )+};
 }
 

@@ -20,7 +20,7 @@ mod wire;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
@@ -35,6 +35,7 @@ use crate::clock::Clock;
 use crate::limits::{PushRates, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::EndpointMetrics;
+use crate::mutex::lock;
 use crate::store::InboxStore;
 
 /// Bytes of all pushes that are queued for a commit. A session that would go over it waits before
@@ -189,17 +190,11 @@ impl NativeEndpoint {
     /// Forgets the rates of recipients that have been silent.
     pub(crate) fn sweep(&self) {
         let now_ms = self.clock.now_ms();
-        self.rates
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .sweep(now_ms);
+        lock(&self.rates).sweep(now_ms);
     }
 
     fn take_push_token(&self, recipient: NoisePublic, now_ms: u64) -> bool {
-        self.rates
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take(recipient, now_ms)
+        lock(&self.rates).take(recipient, now_ms)
     }
 }
 

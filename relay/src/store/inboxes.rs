@@ -9,7 +9,7 @@
 //! - the totals are the sums over all entries.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use super::fresh::FreshBlobs;
 use super::{BlobId, PutRefusal, Seconds};
 use crate::limits::{StoreLimits, charged_bytes};
+use crate::mutex::lock;
 
 /// Blobs and bytes of one chunk of [`Inboxes::after`]. The bytes bound what a session holds
 /// while its device doesn't read.
@@ -119,6 +120,7 @@ impl Inbox {
 }
 
 /// All queues of the relay.
+#[derive(Default)]
 pub(super) struct Inboxes {
     limits: StoreLimits,
     inboxes: BTreeMap<NoisePublic, Inbox>,
@@ -139,15 +141,7 @@ impl Inboxes {
     pub(super) fn new(limits: StoreLimits) -> Self {
         Self {
             limits,
-            inboxes: BTreeMap::new(),
-            fresh: FreshBlobs::default(),
-            blobs: 0,
-            bytes: 0,
-            reserved_blobs: 0,
-            reserved_bytes: 0,
-            filled: 0,
-            mailbox_charge: 0,
-            wormhole_charge: 0,
+            ..Self::default()
         }
     }
 
@@ -454,7 +448,7 @@ impl SharedInboxes {
     /// A thread that panicked under the lock has left totals that may be off by one blob,
     /// which is no reason to stop delivering.
     pub(super) fn lock(&self) -> MutexGuard<'_, Inboxes> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     pub(super) fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch {

@@ -10,7 +10,7 @@
 //! - at most `WATCHES_PER_DIRECTION_MAX` watches per direction, and in all what the caller allows.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::Notify;
@@ -21,6 +21,7 @@ use crate::mailbox::{
     Change, DirectionHead, Going, Mailbox, MailboxAccess, MailboxIndex, MailboxSums, PageIndex,
     Refusal,
 };
+use crate::mutex::lock;
 
 /// Mailboxes that a commit has changed, as they are afterwards.
 pub(super) type Changed = BTreeMap<MailboxId, Option<Arc<Mailbox>>>;
@@ -97,7 +98,7 @@ struct Seat {
 
 impl Seat {
     fn notify(&self, change: impl FnOnce(&mut News)) {
-        change(&mut self.news.lock().unwrap_or_else(PoisonError::into_inner));
+        change(&mut lock(&self.news));
         self.notifier.notify_one();
     }
 }
@@ -128,7 +129,7 @@ impl SharedMailboxes {
     }
 
     fn lock(&self) -> MutexGuard<'_, Shared> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     /// Takes over what a commit has made durable, lets it be answered, and tells whoever
@@ -360,13 +361,7 @@ impl MailboxWatch {
     }
 
     fn look<T>(&self, read: impl FnOnce(&mut News) -> T) -> T {
-        read(
-            &mut self
-                .seat
-                .news
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner),
-        )
+        read(&mut lock(&self.seat.news))
     }
 
     /// What may be told now.
@@ -405,11 +400,7 @@ impl Drop for MailboxWatch {
     }
 }
 
-impl std::fmt::Debug for MailboxWatch {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("MailboxWatch(..)")
-    }
-}
+redacted_debug!(MailboxWatch(..));
 
 #[cfg(test)]
 mod tests {

@@ -3,7 +3,7 @@
 mod mailboxes;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
@@ -16,6 +16,7 @@ use super::{
     StoreSettings,
 };
 use crate::mailbox::{MailboxIndex, MemoryMailboxes};
+use crate::mutex::lock;
 
 #[derive(Default)]
 struct Envelopes {
@@ -46,24 +47,12 @@ impl MemoryStore {
         }
     }
 
-    fn mailboxes(&self) -> MutexGuard<'_, MemoryMailboxes> {
-        self.mailboxes
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn is_closed(&self) -> bool {
-        self.envelopes().is_closed
-    }
-
-    fn envelopes(&self) -> MutexGuard<'_, Envelopes> {
-        self.envelopes
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.envelopes).is_closed
     }
 
     fn forget(&self, removed: impl IntoIterator<Item = Removed>) {
-        let mut envelopes = self.envelopes();
+        let mut envelopes = lock(&self.envelopes);
         for removed in removed {
             envelopes.stored.remove(&removed.id);
         }
@@ -79,7 +68,7 @@ impl InboxStore for MemoryStore {
         now_ms: u64,
     ) -> Result<PutTicket, PutRefusal> {
         let (answer, ticket) = PutTicket::new(room);
-        let mut envelopes = self.envelopes();
+        let mut envelopes = lock(&self.envelopes);
         if envelopes.is_closed {
             return Ok(ticket);
         }
@@ -116,7 +105,7 @@ impl InboxStore for MemoryStore {
     fn read(&self, device: NoisePublic, after: BlobId, now_ms: u64) -> StoreFuture<'_, Chunk> {
         let found = self.shared.lock().after(device, after, Seconds::at(now_ms));
         let through = found.last().map_or(after, |found| found.id);
-        let envelopes = self.envelopes();
+        let envelopes = lock(&self.envelopes);
         let blob = |id: BlobId| {
             let envelope = envelopes.stored.get(&id.as_u64())?.clone();
             Some(Blob { id, envelope })
@@ -151,7 +140,7 @@ impl InboxStore for MemoryStore {
     }
 
     fn close(&self) -> StoreFuture<'_, ()> {
-        self.envelopes().is_closed = true;
+        lock(&self.envelopes).is_closed = true;
         Box::pin(async { Ok(()) })
     }
 }

@@ -9,7 +9,7 @@
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use rusqlite::{Connection, OptionalExtension, params};
@@ -23,6 +23,7 @@ use super::wal::ReadGate;
 use super::whole::Whole;
 use super::{Blob, BlobId, Chunk, StoreError};
 use crate::metrics::StoreMetrics;
+use crate::mutex::lock;
 
 /// Connections that read at the same time.
 const READERS_MAX: usize = 2;
@@ -174,11 +175,7 @@ impl Readers {
     }
 
     fn take(&self) -> Result<Connection, StoreError> {
-        let idle = self
-            .idle
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .pop();
+        let idle = lock(&self.idle).pop();
         match idle {
             Some(connection) => Ok(connection),
             None => Ok(open_reader(&self.path)?),
@@ -187,20 +184,14 @@ impl Readers {
 
     fn give_back(&self, connection: Connection) {
         if !self.turns.is_closed() {
-            self.idle
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .push(connection);
+            lock(&self.idle).push(connection);
         }
     }
 
     /// Closes what is idle; reads in progress finish and close theirs.
     pub(super) fn close(&self) {
         self.turns.close();
-        self.idle
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clear();
+        lock(&self.idle).clear();
     }
 }
 

@@ -8,7 +8,7 @@ mod wormhole_commands;
 
 use std::path::Path;
 use std::sync::mpsc::{self, Sender};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 
 use bytes::Bytes;
@@ -32,6 +32,7 @@ use super::{
     StoreError, StoreFuture, StoreSettings,
 };
 use crate::metrics::StoreMetrics;
+use crate::mutex::lock;
 
 /// Expired blobs that are taken out in one step, so that nobody waits for the lock or the
 /// writer for long.
@@ -129,7 +130,7 @@ impl SqliteStore {
 
     /// A store whose thread has ended, however that came, reads and never writes again.
     fn has_writer(&self) -> bool {
-        let thread = self.thread.lock().unwrap_or_else(PoisonError::into_inner);
+        let thread = lock(&self.thread);
         thread.as_ref().is_some_and(|thread| !thread.is_finished())
     }
 
@@ -242,11 +243,7 @@ impl InboxStore for SqliteStore {
         Box::pin(async move {
             let _ = self.commands.send(Command::Close);
             self.readers.close();
-            let thread = self
-                .thread
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .take();
+            let thread = lock(&self.thread).take();
             let joined = tokio::task::spawn_blocking(move || thread.map(JoinHandle::join)).await;
             match joined {
                 Ok(None | Some(Ok(()))) => Ok(()),

@@ -11,12 +11,13 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tokio::sync::Notify;
 
 use super::wormhole_table::{Done, Kept, WormholeCommand, WormholeSums};
 use crate::limits::{BLOB_OVERHEAD_BYTES, WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
+use crate::mutex::lock;
 use crate::wormhole::{Audience, Message, Notice, Outcome, Side};
 
 /// What comes to a connection because of what others do.
@@ -62,7 +63,7 @@ pub(super) struct Seat {
 
 impl Seat {
     fn lock(&self) -> MutexGuard<'_, Queue> {
-        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.queue)
     }
 
     fn push(&self, live: Live) {
@@ -148,7 +149,7 @@ impl SharedWormholes {
     }
 
     fn lock(&self) -> MutexGuard<'_, Shared> {
-        self.shared.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.shared)
     }
 
     /// A connection that has nothing open.
@@ -279,8 +280,4 @@ impl Drop for Visitor {
     }
 }
 
-impl std::fmt::Debug for Visitor {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("Visitor(..)")
-    }
-}
+redacted_debug!(Visitor(..));

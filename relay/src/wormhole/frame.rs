@@ -52,11 +52,7 @@ impl Frame {
     }
 }
 
-impl std::fmt::Debug for Frame {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("Frame(..)")
-    }
-}
+redacted_debug!(Frame(..));
 
 /// A field that has to be a string.
 pub(super) fn string<'a>(name: &str, value: &'a Value) -> Result<&'a str, String> {

@@ -3,7 +3,6 @@
 use rand_core::RngCore;
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::sync::Arc;
 
 /// Digits of a nameplate.
@@ -45,11 +44,7 @@ impl Nameplate {
     }
 }
 
-impl fmt::Debug for Nameplate {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Nameplate(..)")
-    }
-}
+redacted_debug!(Nameplate(..));
 
 /// Picks a free nameplate, one of the shortest there are. `taken` tells those of a length that
 /// are taken, `is_taken` whether one is.

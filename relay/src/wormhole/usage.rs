@@ -59,11 +59,7 @@ pub struct Client {
     pub version: Option<String>,
 }
 
-impl std::fmt::Debug for Client {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("Client(..)")
-    }
-}
+redacted_debug!(Client(..));
 
 /// One record.
 #[derive(Clone, Debug, Eq, PartialEq)]

@@ -3,9 +3,11 @@
 //! Owns: the cap per device key. Invariant: a device without a session has no entry.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use sealpost_protocol::key::NoisePublic;
+
+use crate::mutex::lock;
 
 /// See the module.
 #[derive(Debug)]
@@ -49,7 +51,7 @@ impl SessionCount {
     }
 
     fn lock(&self) -> MutexGuard<'_, Counts> {
-        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.counts)
     }
 }
 

@@ -6,7 +6,7 @@
 use std::fs;
 use std::io;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
 use tokio_rustls::TlsAcceptor;
@@ -16,6 +16,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::config::TlsFiles;
+use crate::mutex::lock;
 use crate::text_file;
 
 /// How often the files are looked at.
@@ -67,7 +68,7 @@ impl Tls {
     }
 
     pub(super) fn acceptor(&self) -> TlsAcceptor {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let current = lock(&self.current);
         TlsAcceptor::from(Arc::clone(&current.0))
     }
 
@@ -75,17 +76,12 @@ impl Tls {
     /// use, such as halfway through a renewal.
     pub(super) fn renew(&self) {
         let moments = moments(&self.files);
-        let known = {
-            let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-            current.1
-        };
-        if moments == known {
+        if moments == lock(&self.current).1 {
             return;
         }
         match read(&self.files) {
             Ok(config) => {
-                let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-                *current = (Arc::new(config), moments);
+                *lock(&self.current) = (Arc::new(config), moments);
                 tracing::info!("the certificate of the web port was renewed");
             }
             Err(error) => tracing::warn!(%error, "the certificate of the web port stays as it is"),

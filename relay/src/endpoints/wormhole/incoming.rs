@@ -5,11 +5,13 @@
 //! allowed size always fits.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use axum::body::Bytes;
 use tokio::sync::Notify;
 use tokio::time::Instant;
+
+use crate::mutex::lock;
 
 /// What a frame costs beside its bytes.
 const FRAME_OVERHEAD: usize = 256;
@@ -54,7 +56,7 @@ impl Incoming {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Notes a sign of life.

@@ -11,9 +11,9 @@ use super::super::{
 use super::MemoryStore;
 use crate::limits::charged_bytes;
 use crate::mailbox::{
-    Claimed, DirectionHead, MailboxAccess, Making, MemoryMailboxes, Page, PageIndex, Refusal,
-    Stored,
+    Claimed, DirectionHead, MailboxAccess, Making, MemoryMailboxes, Page, Refusal, Stored,
 };
+use crate::mutex::lock;
 
 impl MemoryStore {
     /// Runs one request and tells the watches what it has changed.
@@ -22,7 +22,7 @@ impl MemoryStore {
         mailbox: MailboxId,
         request: impl FnOnce(&mut MemoryMailboxes) -> Result<T, Refusal>,
     ) -> Result<T, MailboxError> {
-        let mut mailboxes = self.mailboxes();
+        let mut mailboxes = lock(&self.mailboxes);
         if self.is_closed() {
             return Err(StoreError::Closed.into());
         }
@@ -59,26 +59,6 @@ impl MailboxStore for MemoryStore {
         ready(self.run(access.mailbox, |all| all.claim(&access, making, now_ms)))
     }
 
-    fn head(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        now_ms: u64,
-    ) -> Result<DirectionHead, Refusal> {
-        self.mailboxes().head(access, direction, now_ms)
-    }
-
-    fn page_index(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        bounds: (u64, usize),
-        now_ms: u64,
-    ) -> Result<PageIndex, Refusal> {
-        self.mailboxes()
-            .page_index(access, direction, bounds, now_ms)
-    }
-
     fn page(
         &self,
         access: &MailboxAccess,
@@ -86,7 +66,7 @@ impl MailboxStore for MemoryStore {
         bounds: (u64, usize),
         now_ms: u64,
     ) -> MailboxFuture<'_, Page> {
-        let page = self.mailboxes().page(access, direction, bounds, now_ms);
+        let page = lock(&self.mailboxes).page(access, direction, bounds, now_ms);
         ready(page.map_err(MailboxError::from))
     }
 

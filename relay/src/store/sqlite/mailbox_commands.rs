@@ -2,17 +2,12 @@
 
 use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
-use tokio::sync::oneshot;
 
 use super::super::mailbox_table::{Answer, MailboxCommand};
 use super::super::writer::{Command, Write};
-use super::super::{
-    MailboxError, MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError,
-};
+use super::super::{MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError};
 use super::{SqliteStore, reply_closed};
-use crate::mailbox::{
-    Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, Making, Page, PageIndex, Refusal, Stored,
-};
+use crate::mailbox::{Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, Making, Page, Stored};
 
 impl SqliteStore {
     fn queue_mailbox(&self, command: MailboxCommand, now_ms: u64) {
@@ -30,15 +25,8 @@ impl SqliteStore {
     ) -> MailboxFuture<'_, T> {
         let (answer, outcome) = Answer::new();
         self.queue_mailbox(command(answer), now_ms);
-        Box::pin(wait_for(outcome))
+        Box::pin(async { outcome.await.unwrap_or(Err(StoreError::Closed.into())) })
     }
-}
-
-async fn wait_for<T>(
-    outcome: oneshot::Receiver<Result<T, MailboxError>>,
-) -> Result<T, MailboxError> {
-    let closed = || MailboxError::Store(StoreError::Closed);
-    outcome.await.unwrap_or_else(|_| Err(closed()))
 }
 
 impl MailboxStore for SqliteStore {
@@ -61,26 +49,6 @@ impl MailboxStore for SqliteStore {
             },
             now_ms,
         )
-    }
-
-    fn head(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        now_ms: u64,
-    ) -> Result<DirectionHead, Refusal> {
-        self.shared_mailboxes.head(access, direction, now_ms)
-    }
-
-    fn page_index(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        bounds: (u64, usize),
-        now_ms: u64,
-    ) -> Result<PageIndex, Refusal> {
-        self.shared_mailboxes
-            .page(access, direction, bounds, now_ms)
     }
 
     fn page(
