@@ -11,9 +11,7 @@
 use std::future::Future;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
-use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -23,11 +21,10 @@ use axum::routing::get;
 use axum::{Json, Router};
 use sealpost_protocol::version::Unsupported;
 use serde::Serialize;
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Sleep, sleep};
 
+use crate::endpoints::web::{Deadline, TimedStream, WebStream};
 use crate::limits::HealthLimits;
 use crate::listener::Acceptor;
 use crate::metrics;
@@ -112,17 +109,16 @@ struct HealthListener {
 }
 
 impl axum::serve::Listener for HealthListener {
-    type Io = HealthStream;
+    type Io = TimedStream<Option<OwnedSemaphorePermit>>;
     type Addr = SocketAddr;
 
-    async fn accept(&mut self) -> (HealthStream, SocketAddr) {
+    async fn accept(&mut self) -> (Self::Io, SocketAddr) {
+        // `None` only if the semaphore is closed, which nothing does.
         let place = Arc::clone(&self.places).acquire_owned().await.ok();
-        let stream = HealthStream {
-            stream: self.acceptor.accept().await,
-            deadline: Box::pin(sleep(self.limits.deadline)),
-            _place: place,
-        };
-        (stream, NO_ADDRESS)
+        let stream = WebStream::Left(self.acceptor.accept().await);
+        // Nothing moves this deadline, so it covers every request of the connection.
+        let deadline = Deadline::new(self.limits.deadline);
+        (TimedStream::new(stream, deadline, place), NO_ADDRESS)
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
@@ -133,61 +129,12 @@ impl axum::serve::Listener for HealthListener {
 /// Stands where the framework wants an address.
 const NO_ADDRESS: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
 
-/// A connection that fails once its time is over.
-struct HealthStream {
-    stream: TcpStream,
-    deadline: Pin<Box<Sleep>>,
-    /// None only where the places are closed, which nobody does.
-    _place: Option<OwnedSemaphorePermit>,
-}
-
-impl HealthStream {
-    /// Runs `step` unless the time is over, and is woken when it is.
-    fn in_time<T>(
-        &mut self,
-        context: &mut Context<'_>,
-        step: impl FnOnce(Pin<&mut TcpStream>, &mut Context<'_>) -> Poll<io::Result<T>>,
-    ) -> Poll<io::Result<T>> {
-        match self.deadline.as_mut().poll(context) {
-            Poll::Ready(()) => Poll::Ready(Err(io::ErrorKind::TimedOut.into())),
-            Poll::Pending => step(Pin::new(&mut self.stream), context),
-        }
-    }
-}
-
-impl AsyncRead for HealthStream {
-    fn poll_read(
-        mut self: Pin<&mut Self>,
-        context: &mut Context<'_>,
-        buffer: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        self.in_time(context, |stream, context| stream.poll_read(context, buffer))
-    }
-}
-
-impl AsyncWrite for HealthStream {
-    fn poll_write(
-        mut self: Pin<&mut Self>,
-        context: &mut Context<'_>,
-        bytes: &[u8],
-    ) -> Poll<io::Result<usize>> {
-        self.in_time(context, |stream, context| stream.poll_write(context, bytes))
-    }
-
-    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.in_time(context, |stream, context| stream.poll_flush(context))
-    }
-
-    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.in_time(context, |stream, context| stream.poll_shutdown(context))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpStream;
 
     use sealpost_testkit::wait::within;
 

@@ -42,8 +42,8 @@ use self::addresses::AddressPlace;
 pub(super) use self::addresses::Addresses;
 pub(super) use self::body::{BodyError, RequestBody};
 use self::host::{From, Names, Stranger};
-pub(super) use self::stream::Deadline;
-use self::stream::{TimedStream, WebStream};
+pub(crate) use self::stream::{Deadline, TimedStream, WebStream};
+
 use self::tls::Tls;
 use super::link::{self, EXPOSED, Problem};
 use super::page;
@@ -281,11 +281,11 @@ impl WebEndpoint {
             return;
         }
         let stream = match &self.tls {
-            None => WebStream::Plain(stream),
+            None => WebStream::Left(stream),
             Some(tls) => {
                 let accepting = tls.acceptor().accept(stream);
                 match timeout(limits.header_read, accepting).await {
-                    Ok(Ok(stream)) => WebStream::Tls(Box::new(stream)),
+                    Ok(Ok(stream)) => WebStream::Right(Box::new(stream)),
                     Ok(Err(_)) | Err(_) => return,
                 }
             }

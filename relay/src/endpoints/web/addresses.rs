@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use crate::limits::{AddressKey, Rates, WebLimits, WormholeRates};
+use crate::mutex::lock;
 
 struct Used {
     requests: Rates<AddressKey>,
@@ -49,7 +50,7 @@ impl Addresses {
     }
 
     fn lock(&self) -> MutexGuard<'_, Used> {
-        self.used.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.used)
     }
 
     /// Counts a connection; none if the address has as many as it may have.
@@ -80,11 +81,7 @@ impl Addresses {
             }
             used.paused.remove(&key);
         }
-        if used.requests.take(key, now_ms) {
-            Ok(())
-        } else {
-            Err(used.requests.rate().pause())
-        }
+        take(&mut used.requests, key, now_ms)
     }
 
     /// Counts an answer that somebody who guesses would get.
@@ -100,12 +97,7 @@ impl Addresses {
 
     /// Counts a mailbox that an address is about to make.
     pub(crate) fn take_creation(&self, address: IpAddr, now_ms: u64) -> Result<(), Duration> {
-        let mut used = self.lock();
-        if used.creations.take(AddressKey::from(address), now_ms) {
-            Ok(())
-        } else {
-            Err(used.creations.rate().pause())
-        }
+        take(&mut self.lock().creations, address.into(), now_ms)
     }
 
     /// Counts an Envelope on its way into a direction.
@@ -114,23 +106,13 @@ impl Addresses {
         place: (MailboxId, Direction),
         now_ms: u64,
     ) -> Result<(), Duration> {
-        let mut used = self.lock();
-        if used.puts.take(place, now_ms) {
-            Ok(())
-        } else {
-            Err(used.puts.rate().pause())
-        }
+        take(&mut self.lock().puts, place, now_ms)
     }
 
     /// Counts a connection of the wormhole endpoint; how long to wait if it is one too many.
     pub(crate) fn take_wormhole(&self, address: IpAddr, now_ms: u64) -> Result<(), Duration> {
-        let mut used = self.lock();
-        let rates = &mut used.wormhole_connections;
-        if rates.take(AddressKey::from(address), now_ms) {
-            Ok(())
-        } else {
-            Err(rates.rate().pause())
-        }
+        let rates = &mut self.lock().wormhole_connections;
+        take(rates, address.into(), now_ms)
     }
 
     /// Counts a nameplate or a mailbox that an address asks the wormhole endpoint for.
@@ -150,6 +132,12 @@ impl Addresses {
         used.wormhole_claims.sweep(now_ms);
         used.paused.retain(|_, until| *until > now_ms);
     }
+}
+
+/// Takes a token, or returns how long to wait for one.
+fn take<Key: Ord>(rates: &mut Rates<Key>, key: Key, now_ms: u64) -> Result<(), Duration> {
+    let is_taken = rates.take(key, now_ms);
+    is_taken.then_some(()).ok_or_else(|| rates.rate().pause())
 }
 
 /// One connection of an address.

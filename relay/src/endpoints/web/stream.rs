@@ -5,7 +5,7 @@
 
 use std::io;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -13,6 +13,9 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, Sleep, sleep_until};
 use tokio_rustls::server::TlsStream;
+use tokio_util::either::Either;
+
+use crate::mutex::lock;
 
 /// What a connection waits for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -52,7 +55,7 @@ impl Deadline {
     }
 
     fn set(&self, phase: Phase, after: Duration) {
-        let mut times = self.times.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut times = lock(&self.times);
         times.phase = phase;
         times.ends_at = Instant::now() + after;
     }
@@ -64,26 +67,19 @@ impl Deadline {
 
     /// A request was answered; reading that and the next request may take so long.
     pub(crate) fn answered(&self, idle: Duration) {
-        let is_watch = {
-            let times = self.times.lock().unwrap_or_else(PoisonError::into_inner);
-            times.phase == Phase::Watch
-        };
-        if !is_watch {
+        if lock(&self.times).phase != Phase::Watch {
             self.set(Phase::Idle, idle);
         }
     }
 
     /// The connection becomes a watch.
     pub(crate) fn watch(&self) {
-        self.times
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .phase = Phase::Watch;
+        lock(&self.times).phase = Phase::Watch;
     }
 
     /// The first byte of a request is here.
     fn arrived(&self) {
-        let mut times = self.times.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut times = lock(&self.times);
         if times.phase == Phase::Idle {
             times.phase = Phase::Busy;
             times.ends_at = Instant::now() + self.header_read;
@@ -91,52 +87,13 @@ impl Deadline {
     }
 
     fn ends_at(&self) -> Option<Instant> {
-        let times = self.times.lock().unwrap_or_else(PoisonError::into_inner);
+        let times = lock(&self.times);
         (times.phase != Phase::Watch).then_some(times.ends_at)
     }
 }
 
 /// Plain or TLS.
-pub(crate) enum WebStream {
-    /// As it comes.
-    Plain(TcpStream),
-    /// Decrypted. Apart, because a plain connection has no use for so much room.
-    Tls(Box<TlsStream<TcpStream>>),
-}
-
-impl WebStream {
-    fn poll_read(
-        &mut self,
-        context: &mut Context<'_>,
-        buffer: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_read(context, buffer),
-            Self::Tls(stream) => Pin::new(stream.as_mut()).poll_read(context, buffer),
-        }
-    }
-
-    fn poll_write(&mut self, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
-            Self::Tls(stream) => Pin::new(stream.as_mut()).poll_write(context, bytes),
-        }
-    }
-
-    fn poll_flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_flush(context),
-            Self::Tls(stream) => Pin::new(stream.as_mut()).poll_flush(context),
-        }
-    }
-
-    fn poll_shutdown(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_shutdown(context),
-            Self::Tls(stream) => Pin::new(stream.as_mut()).poll_shutdown(context),
-        }
-    }
-}
+pub(crate) type WebStream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 
 /// A connection that fails once its time is over, and holds a place for as long as it lives.
 pub(crate) struct TimedStream<Place> {
@@ -162,11 +119,11 @@ impl<Place: Unpin> TimedStream<Place> {
     fn in_time<T>(
         &mut self,
         context: &mut Context<'_>,
-        step: impl FnOnce(&mut WebStream, &mut Context<'_>) -> Poll<io::Result<T>>,
+        step: impl FnOnce(Pin<&mut WebStream>, &mut Context<'_>) -> Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
         let Some(ends_at) = self.deadline.ends_at() else {
             self.timer = None;
-            return step(&mut self.stream, context);
+            return step(Pin::new(&mut self.stream), context);
         };
         let timer = &mut self.timer;
         let timer = timer.get_or_insert_with(|| Box::pin(sleep_until(ends_at)));
@@ -176,7 +133,7 @@ impl<Place: Unpin> TimedStream<Place> {
         if timer.as_mut().poll(context).is_ready() {
             return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
         }
-        step(&mut self.stream, context)
+        step(Pin::new(&mut self.stream), context)
     }
 }
 
@@ -236,7 +193,7 @@ mod tests {
         let (there, here) = tokio::join!(there, listener.accept());
         let (_there, (here, _)) = (there.unwrap(), here.unwrap());
         let deadline = Deadline::new(Duration::from_secs(60));
-        let mut stream = TimedStream::new(WebStream::Plain(here), deadline.clone(), ());
+        let mut stream = TimedStream::new(WebStream::Left(here), deadline.clone(), ());
         let mut wait_as = |task: &Arc<Task>| {
             let waker = Waker::from(Arc::clone(task));
             let mut bytes = [0];
