@@ -18,10 +18,13 @@ use crate::core::dialling::Attempts;
 use crate::core::status::ConnectFailure;
 use crate::network_monitor;
 
+pub(crate) type Reader = Box<dyn AsyncRead + Send + Unpin>;
+pub(crate) type Writer = Box<dyn AsyncWrite + Send + Unpin>;
+
 /// A connection that was dialled.
 pub(crate) struct RawConnection {
-    pub(crate) reader: Box<dyn AsyncRead + Send + Unpin>,
-    pub(crate) writer: Box<dyn AsyncWrite + Send + Unpin>,
+    pub(crate) reader: Reader,
+    pub(crate) writer: Writer,
     pub(crate) ip_route: Option<IpRoute>,
 }
 

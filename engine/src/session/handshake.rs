@@ -144,16 +144,12 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
 
 /// Asks the receive port of a relay which key it has, and shows it none: the first half of a
 /// handshake under a key that is thrown away.
-pub(crate) async fn probe<R, W>(
+pub(crate) async fn probe(
     timing: &Timing,
     relay: &NoisePublic,
-    reader: R,
-    writer: W,
-) -> Result<(), HandshakeFault>
-where
-    R: AsyncRead + Unpin,
-    W: AsyncWrite + Unpin,
-{
+    reader: impl AsyncRead + Unpin,
+    writer: impl AsyncWrite + Unpin,
+) -> Result<(), HandshakeFault> {
     within(timing, async {
         let nobody = NoiseSecret::generate(&mut OsRng);
         let greeted = greet(&nobody, relay, reader, writer).await?;

@@ -8,12 +8,12 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::frame::Frame;
-use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::dial::{Dialler, IpRoute, RawConnection, moved};
+use super::dial::{Dialler, IpRoute, RawConnection, Reader, Writer, moved};
 use super::handshake::{HandshakeFault, Open, open_push, probe};
 use super::timing::Timing;
 use super::{Report, Reporter, SessionFault};
@@ -119,16 +119,12 @@ impl Pusher {
     }
 
     /// One session. What it started and got no answer to is unanswered.
-    async fn converse<R, W>(
+    async fn converse(
         &mut self,
-        open: Open<R, W>,
+        open: Open<Reader, Writer>,
         ip_route: Option<IpRoute>,
         queue: &mut VecDeque<Push>,
-    ) -> Stop
-    where
-        R: AsyncRead + Unpin,
-        W: AsyncWrite + Unpin,
-    {
+    ) -> Stop {
         let mut relays = self.relays.clone();
         let mut unanswered = VecDeque::new();
         let stop = tokio::select! {
@@ -144,16 +140,12 @@ impl Pusher {
         stop
     }
 
-    async fn exchange<R, W>(
+    async fn exchange(
         &mut self,
-        mut open: Open<R, W>,
+        mut open: Open<Reader, Writer>,
         queue: &mut VecDeque<Push>,
         unanswered: &mut VecDeque<PushId>,
-    ) -> Stop
-    where
-        R: AsyncRead + Unpin,
-        W: AsyncWrite + Unpin,
-    {
+    ) -> Stop {
         let begun = Instant::now();
         let (start_until, end) = (
             begun + self.timing.push_start,
@@ -206,9 +198,9 @@ impl Pusher {
         }
     }
 
-    async fn start<R, W: AsyncWrite + Unpin>(
+    async fn start(
         &self,
-        open: &mut Open<R, W>,
+        open: &mut Open<Reader, Writer>,
         push: Push,
         unanswered: &mut VecDeque<PushId>,
         end: Instant,
@@ -234,7 +226,7 @@ impl Pusher {
 }
 
 /// What the relay answered to the oldest push; `None` when it is no answer.
-fn answer<R, W>(open: &mut Open<R, W>, record: &[u8]) -> Option<PushOutcome> {
+fn answer(open: &mut Open<Reader, Writer>, record: &[u8]) -> Option<PushOutcome> {
     let plain = open.opener.open(record).ok()?;
     match Frame::decode(&plain) {
         Ok(Frame::Ack) => Some(PushOutcome::Stored),
@@ -247,22 +239,12 @@ async fn connect(
     dialler: &Dialler,
     timing: &Timing,
     relay: &RelayAddress,
-) -> Result<
-    (
-        Open<impl AsyncRead + Unpin + use<>, impl AsyncWrite + Unpin + use<>>,
-        Option<IpRoute>,
-    ),
-    SessionFault,
-> {
-    let RawConnection {
-        reader,
-        writer,
-        ip_route,
-    } = dialler
+) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
+    let raw = dialler
         .dial(timing, relay.host(), relay.push_port())
         .await?;
-    match open_push(timing, relay.public_key(), reader, writer).await {
-        Ok(open) => Ok((open, ip_route)),
+    match open_push(timing, relay.public_key(), raw.reader, raw.writer).await {
+        Ok(open) => Ok((open, raw.ip_route)),
         Err(HandshakeFault::Silent) => Err(explain_silence(dialler, timing, relay).await),
         Err(HandshakeFault::Known(fault)) => Err(fault),
     }

@@ -12,7 +12,7 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
 
 use super::backoff::{Backoff, Failures};
-use super::dial::{Dialler, IpRoute, RawConnection, moved};
+use super::dial::{Dialler, IpRoute, Reader, Writer, moved};
 use super::handshake::{Open, open_receive};
 use super::record::RecordReader;
 use super::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing};
@@ -172,29 +172,13 @@ async fn connect(
     dialler: &Dialler,
     timing: &Timing,
     route: &Route,
-) -> Result<
-    (
-        Open<impl AsyncRead + Unpin + use<>, impl AsyncWrite + Unpin + use<>>,
-        Option<IpRoute>,
-    ),
-    SessionFault,
-> {
+) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
     let (host, port) = (route.relay.host(), route.relay.receive_port());
-    let RawConnection {
-        reader,
-        writer,
-        ip_route,
-    } = dialler.dial(timing, host, port).await?;
-    let opened = open_receive(
-        timing,
-        &route.device,
-        route.relay.public_key(),
-        reader,
-        writer,
-    )
-    .await;
+    let raw = dialler.dial(timing, host, port).await?;
+    let relay = route.relay.public_key();
+    let opened = open_receive(timing, &route.device, relay, raw.reader, raw.writer).await;
     let open = opened.map_err(super::handshake::HandshakeFault::fault)?;
-    Ok((open, ip_route))
+    Ok((open, raw.ip_route))
 }
 
 /// Reads and writes, neither waiting for the other, until one of them can't go on.
