@@ -280,10 +280,13 @@ impl Actor {
     }
 
     pub(super) fn changed(&self, name: &LinkName) {
-        self.shared
-            .listeners
-            .emit(&LinksEvent::Changed(name.clone()));
+        self.emit_changed(name);
         self.show();
+    }
+
+    pub(super) fn emit_changed(&self, name: &LinkName) {
+        let changed = LinksEvent::Changed(name.clone());
+        self.shared.listeners.emit(&changed);
     }
 }
 

@@ -14,7 +14,7 @@ use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
 use crate::core::link::{Link, LinkChange, LinkEffect, LinkEvent, LinkStep, RowFailure, RowKind};
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
-use crate::link::info::{LinkEnd, LinkInfo};
+use crate::link::info::LinkEnd;
 use crate::link::name::LinkName;
 use crate::link::store::{EndRecord, LinkRecord, Of};
 
@@ -207,9 +207,7 @@ impl Actor {
                 }
             }
         }
-        self.shared
-            .listeners
-            .emit(&LinksEvent::Changed(name.clone()));
+        self.emit_changed(name);
     }
 
     /// On A the pairing is over once the other device has come over to the link.
@@ -274,10 +272,7 @@ impl Actor {
                 .filter(|entry| !is_shown_already(&entry.of.name))
                 .map(Entry::info),
         );
-        links.sort_by(|one, other| {
-            let key = |link: &LinkInfo| (link.made_at_ms, link.name.clone());
-            key(one).cmp(&key(other))
-        });
+        links.sort_by_key(|link| (link.made_at_ms, link.name.clone()));
         let here = self.links.values().filter_map(Entry::here);
         let pairing = self.pairings.values().flat_map(PairingEntry::here);
         let view = View {

@@ -16,7 +16,6 @@ use crate::core::link::pairing::{
 };
 use crate::core::link::{Answer, LinkChange, RequestId, WatchEvent};
 use crate::link::error::LinksError;
-use crate::link::event::LinksEvent;
 use crate::link::info::{LinkEnd, LinkInfo, LinkState, PairingInfo, PairingUrl};
 use crate::link::name::LinkName;
 use crate::link::store::{EndRecord, Of};
@@ -189,9 +188,7 @@ impl Actor {
             entry.end = Some(LinkEnd::Storage(fault));
             entry.traffic = Traffic::default();
         }
-        self.shared
-            .listeners
-            .emit(&LinksEvent::Changed(name.clone()));
+        self.emit_changed(name);
         self.erase_code(name);
         self.show();
     }
@@ -223,10 +220,7 @@ impl Actor {
                     }
                 }
                 PairingEffect::CloseWatch(direction) => entry.traffic.close_watch(direction),
-                PairingEffect::Changed => self
-                    .shared
-                    .listeners
-                    .emit(&LinksEvent::Changed(name.clone())),
+                PairingEffect::Changed => self.emit_changed(name),
                 PairingEffect::Begin => {
                     if let Some(position) = link {
                         self.begin_link(position);

@@ -54,11 +54,7 @@ impl Actor {
     }
 
     fn answer_sends(&mut self, name: &WormholeName, committed: Result<(), StorageFault>) {
-        let (answered, waiting) = std::mem::take(&mut self.sends)
-            .into_iter()
-            .partition(|sent| sent.name == *name);
-        self.sends = waiting;
-        for sent in Vec::from_iter::<Vec<super::Sent>>(answered) {
+        for sent in self.sends.extract_if(.., |sent| sent.name == *name) {
             let answer = committed.map(|()| sent.number).map_err(Into::into);
             // Whoever sent it doesn't wait any more: it stands all the same.
             let _ = sent.answer.send(answer);
@@ -147,8 +143,7 @@ impl Actor {
             WormholeEffect::Disconnect => machine.connection = None,
             WormholeEffect::Send(frame) => {
                 if let Some(connection) = &mut machine.connection {
-                    let text = frame.encode(connection.count());
-                    connection.send(text);
+                    connection.send(&frame);
                 }
             }
             WormholeEffect::Tell(_) => {}
@@ -183,8 +178,7 @@ impl Actor {
                 if let (WormholeEffect::Send(frame), Some(connection)) =
                     (effect, &mut machine.connection)
                 {
-                    let text = frame.encode(connection.count());
-                    connection.send(text);
+                    connection.send(&frame);
                 }
             }
         }

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use rand_core::OsRng;
+use sealpost_protocol::wormhole::frame::ClientFrame;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::timeout;
@@ -35,15 +36,10 @@ impl Connection {
         Self { out, frames: 0 }
     }
 
-    /// The number of the next frame.
-    pub(super) const fn count(&mut self) -> u64 {
-        self.frames = self.frames.saturating_add(1);
-        self.frames
-    }
-
     /// Sends a frame. If the connection is gone, that is reported.
-    pub(super) fn send(&self, text: String) {
-        drop(self.out.send(text));
+    pub(super) fn send(&mut self, frame: &ClientFrame) {
+        self.frames = self.frames.saturating_add(1);
+        drop(self.out.send(frame.encode(self.frames)));
     }
 }
 
