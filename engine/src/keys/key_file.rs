@@ -63,7 +63,8 @@ impl PassphraseFileStore {
     /// [`KeyStoreError::AlreadyThere`] when `path` exists, [`KeyStoreError::Io`] when it
     /// can't be written.
     pub fn create(path: &Path, passphrase: &str) -> Result<Self, KeyStoreError> {
-        ItemFile::create(path, Protection::new(passphrase)?).map(Self::from)
+        let file = Mutex::new(ItemFile::create(path, Protection::new(passphrase)?)?);
+        Ok(Self { file })
     }
 
     /// Opens a key file. Takes about a second and 64 MiB.
@@ -73,7 +74,8 @@ impl PassphraseFileStore {
     /// [`KeyStoreError::WrongPassphrase`], [`KeyStoreError::Damaged`],
     /// [`KeyStoreError::TooNew`], or [`KeyStoreError::Io`].
     pub fn open(path: &Path, passphrase: &str) -> Result<Self, KeyStoreError> {
-        ItemFile::open(path, Some(passphrase)).map(Self::from)
+        let file = Mutex::new(ItemFile::open(path, Some(passphrase))?);
+        Ok(Self { file })
     }
 
     /// Protects the file with another passphrase from now on; the old one opens it no more.
@@ -102,7 +104,8 @@ impl KeyFileStore {
     /// [`KeyStoreError::AlreadyThere`] when `path` exists, [`KeyStoreError::Io`] when it
     /// can't be written.
     pub fn create(path: &Path) -> Result<Self, KeyStoreError> {
-        ItemFile::create(path, Protection::None).map(Self::from)
+        let file = Mutex::new(ItemFile::create(path, Protection::None)?);
+        Ok(Self { file })
     }
 
     /// Opens a key file.
@@ -114,23 +117,8 @@ impl KeyFileStore {
     /// passphrase, or [`KeyStoreError::Io`].
     pub fn open(path: &Path) -> Result<Self, KeyStoreError> {
         refuse_exposed(path)?;
-        ItemFile::open(path, None).map(Self::from)
-    }
-}
-
-impl From<ItemFile> for PassphraseFileStore {
-    fn from(file: ItemFile) -> Self {
-        Self {
-            file: Mutex::new(file),
-        }
-    }
-}
-
-impl From<ItemFile> for KeyFileStore {
-    fn from(file: ItemFile) -> Self {
-        Self {
-            file: Mutex::new(file),
-        }
+        let file = Mutex::new(ItemFile::open(path, None)?);
+        Ok(Self { file })
     }
 }
 

@@ -45,30 +45,27 @@ impl MemoryStore {
     fn state(&self) -> MutexGuard<'_, State> {
         lock(&self.state)
     }
+
+    /// The state, unless a failure was injected.
+    fn working(&self) -> Result<MutexGuard<'_, State>, KeyStoreError> {
+        let state = self.state();
+        state.failure.map_or(Ok(state), Err)
+    }
 }
 
 impl KeyStore for MemoryStore {
     fn load(&self, name: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
-        let state = self.state();
-        state
-            .failure
-            .map_or_else(|| Ok(state.items.get(name.as_str()).cloned()), Err)
+        Ok(self.working()?.items.get(name.as_str()).cloned())
     }
 
     fn save(&self, name: &KeyItemName, item: &KeyItem) -> Result<(), KeyStoreError> {
-        let mut state = self.state();
-        if let Some(failure) = state.failure {
-            return Err(failure);
-        }
+        let mut state = self.working()?;
         state.items.insert(name.as_str().to_owned(), item.clone());
         Ok(())
     }
 
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError> {
-        let mut state = self.state();
-        if let Some(failure) = state.failure {
-            return Err(failure);
-        }
+        let mut state = self.working()?;
         state.items.remove(name.as_str());
         Ok(())
     }
