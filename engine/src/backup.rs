@@ -22,7 +22,7 @@ mod place;
 mod record;
 mod restore;
 mod seal;
-mod source;
+
 #[cfg(test)]
 mod tests;
 
@@ -36,7 +36,7 @@ use crate::profile::{NotWritable, ProfileError};
 
 pub use self::make::{Contents, make};
 pub(crate) use self::place::{Place, Unfinished};
-pub(crate) use self::record::{DeliveryPart, IssuePart, MessagePart, NotePart};
+pub(crate) use self::record::{DeliveryPart, IssuePart, Kind, MessagePart, NotePart};
 pub use self::restore::{Restored, clear_unfinished, restore};
 pub use self::seal::FORMAT;
 pub use crate::profile::settings::{ShellSettings, portable_settings};

@@ -40,9 +40,15 @@ pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
 ///
 /// Any IO error.
 pub(crate) fn remove(path: &Path) -> io::Result<()> {
+    remove_unsynced(path)?;
+    sync_directory_of(path)
+}
+
+/// Removes a file if it exists. A crash may bring it back.
+pub(crate) fn remove_unsynced(path: &Path) -> io::Result<()> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-        _ => sync_directory_of(path),
+        _ => Ok(()),
     }
 }
 
@@ -85,10 +91,7 @@ pub(crate) fn private() -> OpenOptions {
 
 fn write_new(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // A temporary file that a crash left behind may have other permissions: start afresh.
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
+    remove_unsynced(path)?;
     let mut file = private().write(true).create_new(true).open(path)?;
     file.write_all(bytes)?;
     file.sync_all()

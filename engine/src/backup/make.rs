@@ -17,6 +17,7 @@ use super::record::{EndPart, GroupPart, Kind, ProfilePart, write};
 use super::seal::Sealer;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
 use crate::Engine;
+use crate::store::Store;
 
 /// What goes into a backup.
 pub struct Contents {
@@ -75,7 +76,7 @@ fn write_all(
     let mut heads = Vec::new();
     let mut messages = 0_u64;
     for group in &contents.groups {
-        let head = runtime.block_on(group.backup_head())?;
+        let head = runtime.block_on(group.actor().query(|store, _| store.backup_head()))?;
         messages = messages.saturating_add(head.messages);
         heads.push(head);
     }
@@ -122,7 +123,10 @@ fn write_group(
     let (mut after, mut count) = (0, 0_u64);
     loop {
         progress.check()?;
-        let page = runtime.block_on(group.backup_messages(after, last))?;
+        let page = group
+            .actor()
+            .query(move |store, _| store.backup_messages(after, last));
+        let page = runtime.block_on(page)?;
         let Some(newest) = page.last() else { break };
         after = newest.position;
         let rows = u64::try_from(page.len()).unwrap_or(u64::MAX);
@@ -132,27 +136,17 @@ fn write_group(
         }
         progress.add(rows);
     }
-    let mut after = 0;
-    loop {
-        progress.check()?;
-        let page = runtime.block_on(group.backup_issues(after))?;
-        let Some((newest, _)) = page.last() else {
-            break;
-        };
-        after = *newest;
-        page.into_iter()
-            .try_for_each(|(_, issue)| sink(Kind::Issue(issue)))?;
-    }
-    let mut after = 0;
-    loop {
-        progress.check()?;
-        let page = runtime.block_on(group.backup_notes(after))?;
-        let Some((newest, _)) = page.last() else {
-            break;
-        };
-        after = *newest;
-        page.into_iter()
-            .try_for_each(|(_, note)| sink(Kind::Note(note)))?;
+    for read in [Store::backup_issues, Store::backup_notes] {
+        let mut after = 0;
+        loop {
+            progress.check()?;
+            let page = runtime.block_on(group.actor().query(move |store, _| read(store, after)))?;
+            let Some((newest, _)) = page.last() else {
+                break;
+            };
+            after = *newest;
+            page.into_iter().try_for_each(|(_, kind)| sink(kind))?;
+        }
     }
     Ok(count)
 }

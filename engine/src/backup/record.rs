@@ -26,7 +26,7 @@ pub(super) struct Record {
 /// What a record is about.
 #[derive(Clone, PartialEq, prost::Oneof)]
 #[prost(skip_debug)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     #[prost(message, tag = "1")]
     Profile(ProfilePart),
     #[prost(message, tag = "2")]
@@ -44,7 +44,7 @@ pub(super) enum Kind {
 /// What is kept of the profile.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
-pub(super) struct ProfilePart {
+pub(crate) struct ProfilePart {
     #[prost(uint64, tag = "1")]
     pub(super) made_at_ms: u64,
     #[prost(string, optional, tag = "2")]
@@ -60,7 +60,7 @@ pub(super) struct ProfilePart {
 /// The head of a group.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
-pub(super) struct GroupPart {
+pub(crate) struct GroupPart {
     #[prost(string, optional, tag = "1")]
     pub(super) name: Option<String>,
     #[prost(uint64, tag = "2")]
@@ -158,7 +158,7 @@ pub(crate) struct NotePart {
 /// The end of a backup.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 #[prost(skip_debug)]
-pub(super) struct EndPart {
+pub(crate) struct EndPart {
     #[prost(uint64, tag = "1")]
     pub(super) groups: u64,
 }

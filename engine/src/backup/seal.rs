@@ -13,10 +13,10 @@ use std::io::{self, Read, Write};
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
 use rand_core::{CryptoRng, RngCore};
-use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::BackupError;
+use crate::keys::layout::{CHECK_BYTES, check};
 use crate::keys::passphrase::{Cost, NoKey, SALT_BYTES, derive};
 
 /// What a backup begins with.
@@ -25,8 +25,8 @@ pub(super) const MAGIC: &[u8; 8] = b"SPBACKUP";
 /// The format that this version writes.
 pub const FORMAT: u16 = 1;
 
+/// The check detects damage to the head, not tampering.
 const CHECK_LABEL: &[u8] = b"sealpost backup head check v1";
-const CHECK_BYTES: usize = 8;
 const TAG_BYTES: usize = 16;
 
 /// What the check covers: all that stands before it.
@@ -87,7 +87,7 @@ impl<W: Write> Sealer<W> {
             head.extend_from_slice(&number.to_be_bytes());
         }
         head.extend_from_slice(&salt);
-        head.extend_from_slice(&check(&head));
+        head.extend_from_slice(&check(CHECK_LABEL, &head));
         let proof = proof(&cipher, &head)?;
         head.extend_from_slice(&proof);
         to.write_all(&head)
@@ -321,7 +321,7 @@ fn read_head(from: &mut impl Read) -> Result<[u8; HEAD_BYTES], BackupError> {
 fn cost_and_salt(head: &[u8; HEAD_BYTES]) -> Result<(Cost, [u8; SALT_BYTES]), BackupError> {
     let parsed = || {
         let (covered, rest) = head.split_at_checked(COVERED_BYTES)?;
-        if *rest.first_chunk::<CHECK_BYTES>()? != check(covered) {
+        if *rest.first_chunk::<CHECK_BYTES>()? != check(CHECK_LABEL, covered) {
             return None;
         }
         let rest = covered.get(MAGIC.len() + 2..)?;
@@ -337,21 +337,6 @@ fn cost_and_salt(head: &[u8; HEAD_BYTES]) -> Result<(Cost, [u8; SALT_BYTES]), Ba
             .then_some((cost, *rest.first_chunk()?))
     };
     parsed().ok_or(BackupError::Damaged)
-}
-
-/// Finds damage in the head; it keeps nobody from changing anything.
-fn check(covered: &[u8]) -> [u8; CHECK_BYTES] {
-    let digest = Sha256::new()
-        .chain_update(CHECK_LABEL)
-        .chain_update([0])
-        .chain_update(covered)
-        .finalize();
-    let mut check = [0; CHECK_BYTES];
-    check
-        .iter_mut()
-        .zip(digest)
-        .for_each(|(to, from)| *to = from);
-    check
 }
 
 fn proof(cipher: &ChaCha20Poly1305, unproven: &[u8]) -> Result<Vec<u8>, BackupError> {

@@ -5,10 +5,10 @@ use sha2::{Digest, Sha256};
 use super::KeyStoreError;
 
 /// Bytes of a check.
-pub(super) const CHECK_BYTES: usize = 8;
+pub(crate) const CHECK_BYTES: usize = 8;
 
 /// The check of `bytes`: it finds damage, it keeps nobody from changing anything.
-pub(super) fn check(label: &[u8], bytes: &[u8]) -> [u8; CHECK_BYTES] {
+pub(crate) fn check(label: &[u8], bytes: &[u8]) -> [u8; CHECK_BYTES] {
     let digest = Sha256::new()
         .chain_update(label)
         .chain_update([0])

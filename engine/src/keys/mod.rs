@@ -16,7 +16,7 @@
 pub mod item;
 pub mod key_file;
 pub mod keychain;
-mod layout;
+pub(crate) mod layout;
 pub mod memory;
 pub(crate) mod passphrase;
 

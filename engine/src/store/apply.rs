@@ -1,12 +1,12 @@
 //! Writes the changes of one step.
 
-use rusqlite::{Connection, Transaction, TransactionBehavior, params};
+use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
-use super::{Store, integer, issues, membership, wipe};
+use super::{Queries, Store, begin, integer, issues, membership, wipe};
 use crate::core::error::StorageFault;
 use crate::core::message::{DeliveryState, NewMessage};
 use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
@@ -49,19 +49,16 @@ impl Store {
         &mut self,
         changes: &[Change],
         identity: Option<&IdentityId>,
-        first: impl FnOnce(&Transaction<'_>) -> rusqlite::Result<()>,
+        first: impl FnOnce(&Transaction<'_>) -> Result<(), StorageFault>,
     ) -> Result<Applied, StorageFault> {
         let mut applied = Applied::default();
-        let transaction = self
-            .connection
-            .transaction_with_behavior(TransactionBehavior::Immediate)
-            .map_err(fault)?;
-        let written = rows_written(&transaction).map_err(fault)?;
-        first(&transaction).map_err(fault)?;
+        let transaction = begin(&mut self.connection)?;
+        let written = rows_written(&transaction)?;
+        first(&transaction)?;
         for change in changes {
-            write(&transaction, change, identity, &mut applied).map_err(fault)?;
+            write(&transaction, change, identity, &mut applied)?;
         }
-        applied.has_written = rows_written(&transaction).map_err(fault)? != written;
+        applied.has_written = rows_written(&transaction)? != written;
         transaction.commit().map_err(fault)?;
         Ok(applied)
     }
@@ -73,10 +70,8 @@ impl Store {
 }
 
 /// How many rows the connection has written since it was opened.
-fn rows_written(connection: &Connection) -> rusqlite::Result<i64> {
-    connection
-        .prepare_cached("SELECT total_changes()")?
-        .query_row([], |row| row.get(0))
+fn rows_written(connection: &Connection) -> Result<i64, StorageFault> {
+    connection.value("SELECT total_changes()", [])
 }
 
 #[expect(
@@ -88,10 +83,8 @@ fn write(
     change: &Change,
     identity: Option<&IdentityId>,
     applied: &mut Applied,
-) -> rusqlite::Result<()> {
-    let run = |sql, values: &[&dyn rusqlite::ToSql]| {
-        transaction.prepare_cached(sql)?.execute(values).map(drop)
-    };
+) -> Result<(), StorageFault> {
+    let run = |sql, values: &[&dyn rusqlite::ToSql]| transaction.write(sql, values);
     match change {
         Change::PhaseSaved(phase) => run(
             "UPDATE device SET phase = ?1, was_member = was_member OR ?2",
@@ -172,34 +165,32 @@ fn write(
         Change::IdentityReplaced(_) => match identity {
             Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),
             // Without its keys in the key store an identity must not come into use.
-            None => Err(rusqlite::Error::InvalidQuery),
+            None => Err(StorageFault::Damaged),
         },
     }
 }
 
-fn save_join(transaction: &Transaction<'_>, join: &JoinRecord) -> rusqlite::Result<()> {
-    transaction
-        .execute(
-            "INSERT OR REPLACE INTO pending_join
+fn save_join(transaction: &Transaction<'_>, join: &JoinRecord) -> Result<(), StorageFault> {
+    transaction.write(
+        "INSERT OR REPLACE INTO pending_join
                  (one, admitter_noise, admitter_signing, secret, confirmed, refused, refusal)
              VALUES (1, ?1, ?2, ?3, ?4, ?5, ?6)",
-            params![
-                join.admitter.noise.as_bytes(),
-                join.admitter.signing.as_bytes(),
-                join.secret.as_bytes(),
-                join.confirmed,
-                join.is_refused,
-                join.refusal.map(RefusalReason::number),
-            ],
-        )
-        .map(drop)
+        params![
+            join.admitter.noise.as_bytes(),
+            join.admitter.signing.as_bytes(),
+            join.secret.as_bytes(),
+            join.confirmed,
+            join.is_refused,
+            join.refusal.map(RefusalReason::number),
+        ],
+    )
 }
 
 fn add_outbox(
     transaction: &Transaction<'_>,
     message: &OutboxMessage,
     body: &OutboxBody,
-) -> rusqlite::Result<()> {
+) -> Result<(), StorageFault> {
     let (kind, sent_at_ms) = match message.kind {
         OutboxKind::Pair => (KIND_PAIR, 0),
         OutboxKind::Sync { sent_at_ms } => (KIND_SYNC, integer(sent_at_ms)),
@@ -211,20 +202,18 @@ fn add_outbox(
         .iter()
         .map(|failure| failure.code())
         .collect();
-    transaction
-        .prepare_cached(
-            "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body, first, reported)
+    transaction.write(
+        "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body, first, reported)
              VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
-        )?
-        .execute(params![
+        params![
             integer(message.sequence),
             kind,
             sent_at_ms,
             body.0,
             message.first.as_ref().map(NoisePublic::as_bytes),
             reported.join(" "),
-        ])
-        .map(drop)
+        ],
+    )
 }
 
 /// Adds a row of the history with its deliveries, unless it is there under either id.
@@ -232,15 +221,13 @@ fn store_message(
     transaction: &Transaction<'_>,
     message: &NewMessage,
     applied: &mut Applied,
-) -> rusqlite::Result<()> {
-    let added = transaction
-        .prepare_cached(
-            "INSERT INTO message
+) -> Result<(), StorageFault> {
+    let added = transaction.run(
+        "INSERT INTO message
                  (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms)
              VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)
              ON CONFLICT DO NOTHING",
-        )?
-        .execute(params![
+        params![
             message.id.as_bytes(),
             message.own,
             message.author.as_str(),
@@ -249,19 +236,18 @@ fn store_message(
             message.body,
             integer(message.sent_at_ms),
             integer(message.stored_at_ms),
-        ])?;
+        ],
+    )?;
     if added == 0 {
         return Ok(());
     }
     let position = transaction.last_insert_rowid();
-    let mut insert = transaction.prepare_cached(
-        "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
-         VALUES (?1, ?2, ?3, ?4, ?5)",
-    )?;
+    let sql = "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
+         VALUES (?1, ?2, ?3, ?4, ?5)";
     let waiting = DeliveryState::Waiting.code();
     for (place, member) in (0_i64..).zip(&message.recipients) {
         let (id, name) = (member.id.as_str(), member.name.as_str());
-        insert.execute(params![position, id, name, place, waiting])?;
+        transaction.run(sql, params![position, id, name, place, waiting])?;
     }
     applied
         .stored
@@ -271,7 +257,7 @@ fn store_message(
 
 /// Deletes a row of the history. Of a message of another member its name stays: sent once more
 /// it is not shown again.
-fn delete_message(transaction: &Transaction<'_>, position: u64) -> rusqlite::Result<()> {
+fn delete_message(transaction: &Transaction<'_>, position: u64) -> Result<(), StorageFault> {
     for sql in [
         "INSERT OR IGNORE INTO deleted (author, app_id)
          SELECT author, app_id FROM message
@@ -279,9 +265,7 @@ fn delete_message(transaction: &Transaction<'_>, position: u64) -> rusqlite::Res
         "DELETE FROM search WHERE rowid = ?1",
         "DELETE FROM message WHERE position = ?1",
     ] {
-        transaction
-            .prepare_cached(sql)?
-            .execute([integer(position)])?;
+        transaction.run(sql, [integer(position)])?;
     }
     Ok(())
 }
@@ -291,21 +275,18 @@ fn resend_message(
     position: u64,
     id: &MessageId,
     members: &[MemberId],
-) -> rusqlite::Result<()> {
+) -> Result<(), StorageFault> {
     let position = integer(position);
-    transaction
-        .prepare_cached(
-            "INSERT INTO resend (id, position)
+    transaction.run(
+        "INSERT INTO resend (id, position)
              SELECT ?1, position FROM message WHERE position = ?2",
-        )?
-        .execute(params![id.as_bytes(), position])?;
-    let mut update = transaction.prepare_cached(
-        "UPDATE delivery SET state = ?3, failure = NULL, at_ms = NULL
-         WHERE position = ?1 AND member = ?2 AND state = 'failed'",
+        params![id.as_bytes(), position],
     )?;
+    let sql = "UPDATE delivery SET state = ?3, failure = NULL, at_ms = NULL
+         WHERE position = ?1 AND member = ?2 AND state = 'failed'";
     for member in members {
         let waiting = DeliveryState::Waiting.code();
-        update.execute(params![position, member.as_str(), waiting])?;
+        transaction.run(sql, params![position, member.as_str(), waiting])?;
     }
     Ok(())
 }
@@ -315,7 +296,7 @@ fn change_delivery(
     message: &MessageId,
     member: &str,
     state: DeliveryState,
-) -> rusqlite::Result<()> {
+) -> Result<(), StorageFault> {
     let (failure, at_ms) = match state {
         DeliveryState::OnRelay { at_ms } => (None, Some(integer(at_ms))),
         DeliveryState::Failed(failure) => (Some(failure.code()), None),
@@ -323,34 +304,24 @@ fn change_delivery(
         // Not a state that lasts: after a restart the copy waits again.
         DeliveryState::Sending => return Ok(()),
     };
-    transaction
-        .prepare_cached(
-            "UPDATE delivery SET state = ?3, failure = ?4, at_ms = ?5
+    transaction.write(
+        "UPDATE delivery SET state = ?3, failure = ?4, at_ms = ?5
              WHERE member = ?2 AND position =
                  coalesce((SELECT position FROM message WHERE id = ?1),
                           (SELECT position FROM resend WHERE id = ?1))",
-        )?
-        .execute(params![
-            message.as_bytes(),
-            member,
-            state.code(),
-            failure,
-            at_ms
-        ])
-        .map(drop)
+        params![message.as_bytes(), member, state.code(), failure, at_ms],
+    )
 }
 
-fn add_held(transaction: &Transaction<'_>, held: &HeldBlob) -> rusqlite::Result<()> {
-    transaction
-        .prepare_cached(
-            "INSERT OR IGNORE INTO held_blob (digest, version, place, first_seen_ms)
+fn add_held(transaction: &Transaction<'_>, held: &HeldBlob) -> Result<(), StorageFault> {
+    transaction.write(
+        "INSERT OR IGNORE INTO held_blob (digest, version, place, first_seen_ms)
              VALUES (?1, ?2, ?3, ?4)",
-        )?
-        .execute(params![
+        params![
             held.digest,
             held.version,
             integer(held.order),
             integer(held.first_seen_ms)
-        ])
-        .map(drop)
+        ],
+    )
 }

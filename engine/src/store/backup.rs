@@ -15,7 +15,7 @@ use sealpost_protocol::name::{self, DeviceName};
 use super::fault::fault;
 use super::history::delivery_state;
 use super::{OpenFault, Queries as _, Store, integer, number};
-use crate::backup::{DeliveryPart, IssuePart, MessagePart, NotePart};
+use crate::backup::{DeliveryPart, IssuePart, Kind, MessagePart, NotePart};
 use crate::core::error::StorageFault;
 use crate::core::group_name::GroupName;
 use crate::core::issue::{DeliveryIssue, HandlerError};
@@ -60,15 +60,11 @@ impl Store {
 
     /// Where the history begins and ends.
     pub(crate) fn backup_head(&self) -> Result<BackupHead, StorageFault> {
-        let (name, read, last, messages): (_, i64, i64, i64) = self
-            .connection
-            .query_row(
-                "SELECT label, read_position, (SELECT coalesce(max(position), 0) FROM message),
+        let (name, read, last, messages): (_, i64, i64, i64) = self.connection.tuple(
+            "SELECT label, read_position, (SELECT coalesce(max(position), 0) FROM message),
                      (SELECT count(*) FROM message) FROM device",
-                [],
-                |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
-            )
-            .map_err(fault)?;
+            [],
+        )?;
         Ok(BackupHead {
             name,
             read_position: number(read)?,
@@ -118,25 +114,25 @@ impl Store {
     }
 
     /// A page of the issues after `after`, oldest first; empty at the end.
-    pub(crate) fn backup_issues(&self, after: u64) -> Result<Vec<(u64, IssuePart)>, StorageFault> {
+    pub(crate) fn backup_issues(&self, after: u64) -> Result<Vec<(u64, Kind)>, StorageFault> {
         self.backup_page(
             "SELECT id, at_ms, code, message, version, detail
              FROM delivery_issue WHERE id > ?1 ORDER BY id LIMIT ?2",
             after,
             |row| {
-                Ok(IssuePart {
+                Ok(Kind::Issue(IssuePart {
                     at_ms: unsigned(row, 1)?,
                     code: row.get(2)?,
                     message: row.get(3)?,
                     version: row.get(4)?,
                     detail: row.get(5)?,
-                })
+                }))
             },
         )
     }
 
     /// A page of the membership history after `after`, oldest first; empty at the end.
-    pub(crate) fn backup_notes(&self, after: u64) -> Result<Vec<(u64, NotePart)>, StorageFault> {
+    pub(crate) fn backup_notes(&self, after: u64) -> Result<Vec<(u64, Kind)>, StorageFault> {
         self.backup_page(
             "SELECT id, seen_ms, is_added, member, noise, name, issuer, issuer_name, version,
                  is_me, by_me
@@ -144,7 +140,7 @@ impl Store {
             after,
             |row| {
                 let version: Option<i64> = row.get(8)?;
-                Ok(NotePart {
+                Ok(Kind::Note(NotePart {
                     seen_ms: unsigned(row, 1)?,
                     is_added: row.get(2)?,
                     member: row.get(3)?,
@@ -155,17 +151,17 @@ impl Store {
                     version: version.and_then(|version| u64::try_from(version).ok()),
                     is_me: row.get(9)?,
                     by_me: row.get(10)?,
-                })
+                }))
             },
         )
     }
 
-    fn backup_page<T>(
+    fn backup_page(
         &self,
         sql: &str,
         after: u64,
-        read: impl Fn(&Row<'_>) -> rusqlite::Result<T>,
-    ) -> Result<Vec<(u64, T)>, StorageFault> {
+        read: impl Fn(&Row<'_>) -> rusqlite::Result<Kind>,
+    ) -> Result<Vec<(u64, Kind)>, StorageFault> {
         let read = |row: &Row<'_>| Ok((unsigned(row, 0)?, read(row)?));
         let page = params![integer(after), PAGE_ROWS];
         self.connection
@@ -258,14 +254,11 @@ impl HistoryWriter {
             .and_then(|()| store.connection.execute_batch("BEGIN IMMEDIATE"))
             .map_err(fault)?;
         let group = group.and_then(|name| GroupName::received(name, 0));
-        store
-            .connection
-            .execute(
-                // It is history: nothing is ever added to it.
-                "UPDATE device SET label = ?1, was_member = 1",
-                [group.map(|group| group.text)],
-            )
-            .map_err(fault)?;
+        store.connection.write(
+            // It is history: nothing is ever added to it.
+            "UPDATE device SET label = ?1, was_member = 1",
+            [group.map(|group| group.text)],
+        )?;
         Ok(Self {
             store,
             rows: 0,
@@ -282,15 +275,7 @@ impl HistoryWriter {
     pub(crate) fn message(&mut self, message: &MessagePart) -> Result<(), NotTaken> {
         let id = id(&message.id)?;
         let author = MemberId::parse(&message.author).ok_or(NotTaken::Nonsense)?;
-        let app_id: Option<[u8; 16]> = match &message.app_id {
-            Some(bytes) => Some(
-                bytes
-                    .as_slice()
-                    .try_into()
-                    .map_err(|_| NotTaken::Nonsense)?,
-            ),
-            None => None,
-        };
+        let app_id = message.app_id.as_deref().map(id_bytes::<16>).transpose()?;
         if message.position <= self.last || message.body.len() > BODY_BYTES_MAX {
             return Err(NotTaken::Nonsense);
         }
@@ -325,7 +310,7 @@ impl HistoryWriter {
         }
         for resent in &message.resent {
             let sql = "INSERT OR IGNORE INTO resend (id, position) VALUES (?1, ?2)";
-            let resent = id_bytes(resent)?;
+            let resent = id_bytes::<32>(resent)?;
             self.store
                 .connection
                 .run(sql, params![resent, integer(position)])?;
@@ -344,25 +329,20 @@ impl HistoryWriter {
             DeliveryState::Waiting | DeliveryState::Sending => DeliveryState::Withdrawn,
             state => state,
         };
-        self.store
-            .connection
-            .prepare_cached(
-                "INSERT OR IGNORE INTO delivery (position, member, name, place, state, failure, at_ms)
+        self.store.connection.write(
+            "INSERT OR IGNORE INTO delivery (position, member, name, place, state, failure, at_ms)
                  VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
-            )
-            .and_then(|mut statement| {
-                statement.execute(params![
-                    integer(position),
-                    member.as_str(),
-                    clean_name(&part.name, &member),
-                    i64::try_from(place).unwrap_or(i64::MAX),
-                    state.code(),
-                    part.failure,
-                    at_ms,
-                ])
-            })
-            .map(drop)
-            .map_err(|error| fault(error).into())
+            params![
+                integer(position),
+                member.as_str(),
+                clean_name(&part.name, &member),
+                i64::try_from(place).unwrap_or(i64::MAX),
+                state.code(),
+                part.failure,
+                at_ms,
+            ],
+        )?;
+        Ok(())
     }
 
     /// Adds an issue, as told already. One that this version doesn't know is left out.
@@ -390,8 +370,8 @@ impl HistoryWriter {
 
     /// Adds a line of the membership history.
     pub(crate) fn note(&mut self, part: &NotePart) -> Result<(), NotTaken> {
-        let (member, noise) = (id_bytes(&part.member)?, id_bytes(&part.noise)?);
-        let issuer = part.issuer.as_deref().map(id_bytes).transpose()?;
+        let (member, noise) = (id_bytes(&part.member)?, id_bytes::<32>(&part.noise)?);
+        let issuer = part.issuer.as_deref().map(id_bytes::<32>).transpose()?;
         let name = DeviceName::clean(&part.name, &SigningPublic::from_bytes(member));
         let issuer_name = part.issuer_name.as_deref().and_then(name::clean);
         self.store.connection.run(
@@ -447,7 +427,7 @@ impl HistoryWriter {
     }
 }
 
-fn id_bytes(bytes: &[u8]) -> Result<[u8; 32], NotTaken> {
+fn id_bytes<const N: usize>(bytes: &[u8]) -> Result<[u8; N], NotTaken> {
     bytes.try_into().map_err(|_| NotTaken::Nonsense)
 }
 

@@ -46,6 +46,6 @@ impl Store {
         let sent_to: Vec<&str> = sent_to.iter().map(MemberId::as_str).collect();
         let sql = "INSERT OR REPLACE INTO device_info (member, body, sent_to) VALUES (?1, ?2, ?3)";
         let values = params![member.as_str(), body, sent_to.join(" ")];
-        self.connection.run(sql, values).map(drop)
+        self.connection.write(sql, values)
     }
 }

@@ -9,14 +9,17 @@
 //! (`sqlite3_key_v2`, which `rusqlite` wraps as [`Connection::key`]) in the `x'…'` form that
 //! stands for a raw key; it is never part of an SQL statement, and the text is erased.
 
+use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Once;
 use std::time::Duration;
 
 use rusqlite::config::DbConfig;
-use rusqlite::{Connection, OpenFlags, OptionalExtension, Transaction, TransactionBehavior};
+use rusqlite::{Connection, OpenFlags, Transaction};
 use zeroize::Zeroizing;
 
+use super::Queries;
+use super::begin;
 use super::fault::{OpenFault, fault, io_fault};
 use crate::core::error::StorageFault;
 use crate::durable_file;
@@ -120,18 +123,12 @@ fn make_file(path: &Path) -> Result<(), OpenFault> {
 
 /// The form in which the key function takes a raw key.
 pub(crate) fn key_text(key: &[u8; 32]) -> Zeroizing<String> {
-    const DIGITS: &[u8; 16] = b"0123456789abcdef";
     // The exact capacity, so that growing never leaves a copy of the key behind.
     let mut text = Zeroizing::new(String::with_capacity(67));
     text.push_str("x'");
     for byte in key {
-        for half in [byte >> 4, byte & 15] {
-            text.extend(
-                DIGITS
-                    .get(usize::from(half))
-                    .map(|&digit| char::from(digit)),
-            );
-        }
+        // Writing to a string can't fail.
+        let _ = write!(text, "{byte:02x}");
     }
     text.push('\'');
     text
@@ -173,15 +170,12 @@ pub(crate) fn number(value: i64) -> Result<u64, StorageFault> {
 /// The version of the store in the file, 0 where there is none yet. The first read of the
 /// file: a wrong key and a store that is open elsewhere show here.
 fn stored_version(connection: &Connection) -> Result<u32, StorageFault> {
-    let tables: i64 = connection
-        .query_row("SELECT count(*) FROM sqlite_master", [], |row| row.get(0))
-        .map_err(fault)?;
+    let tables: i64 = connection.value("SELECT count(*) FROM sqlite_master", [])?;
     if tables == 0 {
         return Ok(0);
     }
     let found: Option<u32> = connection
-        .query_row("SELECT version FROM store_version", [], |row| row.get(0))
-        .optional()
+        .optional("SELECT version FROM store_version", [])
         .map_err(|_| StorageFault::Damaged)?;
     found
         .filter(|found| *found > 0)
@@ -207,9 +201,7 @@ pub(super) fn migrate(
     if usize::try_from(found).is_ok_and(|found| found >= scripts.len()) {
         return Ok(());
     }
-    let transaction = connection
-        .transaction_with_behavior(TransactionBehavior::Immediate)
-        .map_err(fault)?;
+    let transaction = begin(connection)?;
     run_scripts(scripts, &transaction, found)?;
     finish(&transaction)?;
     transaction.commit().map_err(fault)
@@ -228,13 +220,8 @@ pub(crate) fn run_scripts(
     for script in due {
         transaction.execute_batch(script).map_err(fault)?;
     }
-    transaction
-        .execute(
-            "INSERT OR REPLACE INTO store_version (one, version) VALUES (1, ?1)",
-            [i64::try_from(scripts.len()).unwrap_or(i64::MAX)],
-        )
-        .map(drop)
-        .map_err(fault)
+    let sql = "INSERT OR REPLACE INTO store_version (one, version) VALUES (1, ?1)";
+    transaction.write(sql, [integer(scripts.len() as u64)])
 }
 
 /// Simulates a full disk: the file may not grow. `false` ends it.

@@ -131,20 +131,18 @@ impl Store {
     pub(crate) fn set_draft(&self, text: &str) -> Result<(), StorageFault> {
         let end = text.floor_char_boundary(DRAFT_BYTES_MAX);
         let text = text.get(..end).unwrap_or_default();
-        let done = if text.is_empty() {
-            self.connection.execute("DELETE FROM draft", [])
-        } else {
-            let sql = "INSERT OR REPLACE INTO draft (one, text) VALUES (1, ?1)";
-            self.connection.execute(sql, [text])
-        };
-        done.map(drop).map_err(fault)
+        if text.is_empty() {
+            return self.connection.write("DELETE FROM draft", []);
+        }
+        let sql = "INSERT OR REPLACE INTO draft (one, text) VALUES (1, ?1)";
+        self.connection.write(sql, [text])
     }
 
     /// Everything up to `position` was read.
     pub(crate) fn mark_read(&self, position: u64) -> Result<(), StorageFault> {
         let sql = "UPDATE device SET read_position = max(read_position,
                      min(?1, (SELECT coalesce(max(position), 0) FROM message)))";
-        self.connection.run(sql, [integer(position)]).map(drop)
+        self.connection.write(sql, [integer(position)])
     }
 
     /// The position up to which everything was read.

@@ -19,24 +19,20 @@ pub(super) fn add(
     transaction: &Transaction<'_>,
     at_ms: u64,
     issue: &DeliveryIssue,
-) -> rusqlite::Result<()> {
-    transaction
-        .prepare_cached(
-            "INSERT INTO delivery_issue (at_ms, code, message, version, detail)
+) -> Result<(), StorageFault> {
+    transaction.run(
+        "INSERT INTO delivery_issue (at_ms, code, message, version, detail)
              VALUES (?1, ?2, ?3, ?4, ?5)",
-        )?
-        .execute(params![
+        params![
             integer(at_ms),
             issue.code(),
             issue.message().map(MessageId::as_bytes),
             issue.version(),
             issue.detail(),
-        ])?;
+        ],
+    )?;
     let oldest = transaction.last_insert_rowid().saturating_sub(ISSUES_MAX);
-    transaction
-        .prepare_cached("DELETE FROM delivery_issue WHERE id <= ?1")?
-        .execute([oldest])
-        .map(drop)
+    transaction.write("DELETE FROM delivery_issue WHERE id <= ?1", [oldest])
 }
 
 impl Store {
@@ -64,7 +60,7 @@ impl Store {
     /// Marks the issues up to `id` as told.
     pub(crate) fn mark_reported(&self, id: u64) -> Result<(), StorageFault> {
         let sql = "UPDATE delivery_issue SET told = 1 WHERE told = 0 AND id <= ?1";
-        self.connection.run(sql, [integer(id)]).map(drop)
+        self.connection.write(sql, [integer(id)])
     }
 
     /// How many issues there are.
@@ -84,7 +80,7 @@ impl Store {
     /// Takes all issues off the list.
     pub(crate) fn remove_all_issues(&self) -> Result<(), StorageFault> {
         let sql = "DELETE FROM delivery_issue";
-        self.connection.run(sql, []).map(drop)
+        self.connection.write(sql, [])
     }
 }
 

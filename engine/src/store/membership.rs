@@ -19,11 +19,9 @@ use crate::history::{PAGE_ROWS_MAX, StoredNote};
 pub(super) fn write(
     transaction: &Transaction<'_>,
     change: &MembershipChange,
-) -> rusqlite::Result<()> {
+) -> Result<(), StorageFault> {
     use MembershipChange as M;
-    let run = |sql, values: &[&dyn rusqlite::ToSql]| {
-        transaction.prepare_cached(sql)?.execute(values).map(drop)
-    };
+    let run = |sql, values: &[&dyn rusqlite::ToSql]| transaction.write(sql, values);
     match change {
         M::RootSet { hash } => run(
             "INSERT OR REPLACE INTO membership_root (one, hash) VALUES (1, ?1)",
@@ -97,15 +95,14 @@ const NOTE_COLUMNS: &str =
     "seen_ms, is_added, member, noise, name, issuer, issuer_name, version, is_me, by_me, id";
 
 /// A line of the membership history.
-pub(super) fn note(transaction: &Transaction<'_>, note: &MembershipNote) -> rusqlite::Result<()> {
+pub(super) fn note(
+    transaction: &Transaction<'_>,
+    note: &MembershipNote,
+) -> Result<(), StorageFault> {
     let by = note.by.as_ref();
-    transaction
-        .prepare_cached(
-            "INSERT INTO membership_note
+    transaction.run("INSERT INTO membership_note
                  (seen_ms, is_added, member, noise, name, issuer, issuer_name, version, is_me, by_me)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
-        )?
-        .execute(params![
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)", params![
             integer(note.seen_ms),
             note.is_added,
             note.member.keys.signing.as_bytes(),
@@ -118,10 +115,7 @@ pub(super) fn note(transaction: &Transaction<'_>, note: &MembershipNote) -> rusq
             note.by_me,
         ])?;
     let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
-    transaction
-        .prepare_cached("DELETE FROM membership_note WHERE id <= ?1")?
-        .execute([oldest])
-        .map(drop)
+    transaction.write("DELETE FROM membership_note WHERE id <= ?1", [oldest])
 }
 
 impl Store {
@@ -192,9 +186,10 @@ fn read_note(row: &Row<'_>) -> Result<StoredNote, StorageFault> {
     Ok(StoredNote { position, note })
 }
 
-pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
-    transaction.execute_batch(
-        "DELETE FROM membership_root;
+pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    transaction
+        .execute_batch(
+            "DELETE FROM membership_root;
          DELETE FROM manifest;
          DELETE FROM membership_removal;
          DELETE FROM membership_hello;
@@ -203,7 +198,8 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
          DELETE FROM membership_base;
          DELETE FROM membership_hello_sent;
          DELETE FROM membership_held;",
-    )
+        )
+        .map_err(fault)
 }
 
 /// Adds the rows up to the state they stand for.

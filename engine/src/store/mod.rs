@@ -36,18 +36,18 @@ mod wipe;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 pub(crate) use self::apply::Applied;
-pub(crate) use self::backup::{BackupHead, HistoryWriter, NotTaken, TIME_MS_MAX};
+pub(crate) use self::backup::{HistoryWriter, NotTaken, TIME_MS_MAX};
 #[cfg(test)]
 use self::encrypted::key_text;
 use self::encrypted::{configure, connect, integer, number};
 pub(crate) use self::fault::{OpenFault, fault, io_fault};
-pub(crate) use self::query::Queries;
+pub(crate) use self::query::{Queries, begin};
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
 use crate::core::error::StorageFault;
@@ -136,11 +136,10 @@ impl Store {
         relay: &RelayAddress,
         found: Option<&RelayAddress>,
     ) -> Result<(), StorageFault> {
-        let set = self.connection.execute(
+        self.connection.write(
             "UPDATE device SET relay = ?1, relay_found = ?2",
             (relay.to_text(), found.map(RelayAddress::to_text)),
-        );
-        set.map(drop).map_err(fault)
+        )
     }
 }
 
@@ -177,25 +176,15 @@ impl Store {
 
 impl Lookup for Store {
     fn is_handled(&self, id: &MessageId) -> Result<bool, LookupError> {
-        let found = self
-            .connection
-            .prepare_cached("SELECT 1 FROM handled WHERE id = ?1")
-            .and_then(|mut statement| statement.exists(params![id.as_bytes()]));
+        let sql = "SELECT EXISTS (SELECT 1 FROM handled WHERE id = ?1)";
+        let found = self.connection.value(sql, [id.as_bytes()]);
         found.map_err(|_| LookupError)
     }
 
     fn outbox_body(&self, sequence: u64) -> Result<Option<Vec<u8>>, LookupError> {
-        let found = self
-            .connection
-            .prepare_cached(
-                "SELECT body FROM outbox_message WHERE sequence = ?1
-                 UNION ALL SELECT body FROM sent WHERE sequence = ?1",
-            )
-            .and_then(|mut statement| {
-                statement
-                    .query_row([integer(sequence)], |row| row.get(0))
-                    .optional()
-            });
+        let sql = "SELECT body FROM outbox_message WHERE sequence = ?1
+                   UNION ALL SELECT body FROM sent WHERE sequence = ?1";
+        let found = self.connection.optional(sql, [integer(sequence)]);
         found.map_err(|_| LookupError)
     }
 
@@ -218,10 +207,9 @@ impl Lookup for Store {
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
-        self.connection
-            .prepare_cached("SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2")
-            .and_then(|mut statement| statement.exists(params![author.as_str(), app_id]))
-            .map_err(|_| LookupError)
+        let sql = "SELECT EXISTS (SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2)";
+        let found = self.connection.value(sql, params![author.as_str(), app_id]);
+        found.map_err(|_| LookupError)
     }
 }
 
@@ -231,19 +219,11 @@ impl Store {
         sql: &str,
         of: &[&dyn rusqlite::ToSql],
     ) -> Result<Option<StoredContent>, LookupError> {
-        let found = self
-            .connection
-            .prepare_cached(sql)
-            .and_then(|mut statement| {
-                let read = |row: &rusqlite::Row<'_>| Ok((row.get::<_, i64>(0)?, row.get(1)?));
-                statement.query_row(of, read).optional()
-            });
-        let found = found.map_err(|_| LookupError)?;
-        found
-            .map(|(sent_at, body)| {
-                let sent_at_ms = number(sent_at).map_err(|_| LookupError)?;
-                Ok(StoredContent { sent_at_ms, body })
-            })
-            .transpose()
+        let found = self.connection.all(sql, of, |row| {
+            let sent_at_ms = number(row.get(0).map_err(fault)?)?;
+            let body = row.get(1).map_err(fault)?;
+            Ok(StoredContent { sent_at_ms, body })
+        });
+        Ok(found.map_err(|_| LookupError)?.into_iter().next())
     }
 }

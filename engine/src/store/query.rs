@@ -1,17 +1,28 @@
 //! The shapes of SQL statement that all three stores use. Statements are cached.
 
 use rusqlite::types::FromSql;
-use rusqlite::{Connection, OptionalExtension as _, Params, Row};
+use rusqlite::{Connection, OptionalExtension as _, Params, Row, Transaction, TransactionBehavior};
 
 use super::fault::fault;
 use crate::core::error::StorageFault;
 
 type Result<T> = std::result::Result<T, StorageFault>;
 
+/// Begins a transaction that takes the write lock at once.
+pub(crate) fn begin(connection: &mut Connection) -> Result<Transaction<'_>> {
+    let begun = connection.transaction_with_behavior(TransactionBehavior::Immediate);
+    begun.map_err(fault)
+}
+
 /// Runs a statement and classifies its errors.
 pub(crate) trait Queries {
     /// Runs a statement and returns the number of rows that it changed.
     fn run(&self, sql: &str, params: impl Params) -> Result<usize>;
+
+    /// Runs a statement for its effect.
+    fn write(&self, sql: &str, params: impl Params) -> Result<()> {
+        self.run(sql, params).map(drop)
+    }
 
     /// Reads every row of a query.
     fn all<T>(
@@ -27,6 +38,15 @@ pub(crate) trait Queries {
         T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
     {
         self.all(sql, [], |row| T::try_from(row).map_err(fault))
+    }
+
+    /// Reads a row that must exist as a tuple.
+    fn tuple<T>(&self, sql: &str, params: impl Params) -> Result<T>
+    where
+        T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
+    {
+        let found = self.first(sql, params, |row| T::try_from(row))?;
+        found.ok_or(StorageFault::Damaged)
     }
 
     /// Reads the first row of a query, if there is one.

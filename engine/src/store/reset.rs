@@ -6,11 +6,11 @@
 
 use std::path::Path;
 
-use rusqlite::{Connection, OptionalExtension, TransactionBehavior};
+use rusqlite::Connection;
 
 use super::encrypted::is_outdated;
 use super::fault::{OpenFault, fault};
-use super::{Store, configure, connect, issues, schema};
+use super::{Queries, Store, begin, configure, connect, issues, schema};
 use crate::core::error::StorageFault;
 use crate::core::issue::DeliveryIssue;
 use crate::keys::IdentityId;
@@ -35,35 +35,28 @@ impl Store {
         connection
             .pragma_update(None, "foreign_keys", "OFF")
             .map_err(fault)?;
-        let transaction = connection
-            .transaction_with_behavior(TransactionBehavior::Immediate)
-            .map_err(fault)?;
-        while let Some(table) = next_table(&transaction).map_err(fault)? {
+        let transaction = begin(&mut connection)?;
+        while let Some(table) = next_table(&transaction)? {
             transaction
                 .execute_batch(&format!("DROP TABLE \"{}\"", table.replace('"', "\"\"")))
                 .map_err(fault)?;
         }
         schema::make(&transaction, fresh)?;
         // Nobody can say any more whether there was a group.
-        transaction
-            .execute("UPDATE device SET was_member = 1", [])
-            .map_err(fault)?;
-        issues::add(&transaction, now_ms, &DeliveryIssue::StoreReset).map_err(fault)?;
+        transaction.write("UPDATE device SET was_member = 1", [])?;
+        issues::add(&transaction, now_ms, &DeliveryIssue::StoreReset)?;
         transaction.commit().map_err(fault)?;
         Ok(())
     }
 }
 
 /// A table that is left; those that own others go first.
-fn next_table(connection: &Connection) -> rusqlite::Result<Option<String>> {
-    connection
-        .query_row(
-            "SELECT name FROM pragma_table_list
+fn next_table(connection: &Connection) -> Result<Option<String>, StorageFault> {
+    connection.optional(
+        "SELECT name FROM pragma_table_list
              WHERE schema = 'main' AND type IN ('table', 'virtual')
                  AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
              ORDER BY type = 'virtual' DESC LIMIT 1",
-            [],
-            |row| row.get(0),
-        )
-        .optional()
+        [],
+    )
 }

@@ -26,13 +26,10 @@ impl Store {
         name: DeviceName,
     ) -> Result<Snapshot, StorageFault> {
         let connection = &self.connection;
-        let (phase, wants_leave, seen, last): (String, bool, Option<i64>, i64) = connection
-            .query_row(
-                "SELECT phase, wants_leave, seen_ms, last_sequence FROM device",
-                [],
-                |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
-            )
-            .map_err(fault)?;
+        let (phase, wants_leave, seen, last): (String, bool, Option<i64>, i64) = connection.tuple(
+            "SELECT phase, wants_leave, seen_ms, last_sequence FROM device",
+            [],
+        )?;
         let was_member = connection.value("SELECT was_member FROM device", [])?;
         let (group_name, gave_name) = group_name(connection)?;
         let phase = Phase::from_code(&phase).ok_or(StorageFault::Damaged)?;
@@ -65,13 +62,8 @@ impl Store {
 
 /// The group's name, and whether it was given on this device.
 fn group_name(connection: &Connection) -> Result<(Option<GroupName>, bool), StorageFault> {
-    let (text, version, is_mine): (Option<String>, i64, bool) = connection
-        .query_row(
-            "SELECT label, label_version, label_is_mine FROM device",
-            [],
-            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
-        )
-        .map_err(fault)?;
+    let (text, version, is_mine): (Option<String>, i64, bool) =
+        connection.tuple("SELECT label, label_version, label_is_mine FROM device", [])?;
     let version = number(version)?;
     Ok((text.map(|text| GroupName { version, text }), is_mine))
 }

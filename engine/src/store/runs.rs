@@ -26,6 +26,6 @@ impl Store {
         self.connection.run(sql, [run.as_bytes()])?;
         let oldest = self.connection.last_insert_rowid().saturating_sub(RUNS_MAX);
         let sql = "DELETE FROM run WHERE place <= ?1";
-        self.connection.run(sql, [oldest]).map(drop)
+        self.connection.write(sql, [oldest])
     }
 }

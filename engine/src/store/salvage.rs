@@ -22,7 +22,7 @@ use rusqlite::{Connection, params_from_iter};
 
 use super::encrypted::is_outdated;
 use super::fault::{OpenFault, fault, io_fault};
-use super::{FLOOR, Store, connect, schema};
+use super::{FLOOR, Queries, Store, connect, schema};
 use crate::core::error::StorageFault;
 use crate::core::issue::DeliveryIssue;
 use crate::core::step::Change;
@@ -77,7 +77,7 @@ pub(crate) fn repair(
     // Reading left an empty WAL beside the kept file, where it had none.
     let wal = beside(&kept, "-wal");
     if fs::metadata(&wal).is_ok_and(|found| found.len() == 0) {
-        drop(remove_file(&wal));
+        drop(durable_file::remove_unsynced(&wal));
     }
     outcome
 }
@@ -143,8 +143,7 @@ fn take_over(
         let name = &table.name;
         target
             .connection
-            .execute(&format!("DELETE FROM {name}"), [])
-            .map_err(fault)?;
+            .write(&format!("DELETE FROM {name}"), [])?;
         source.copy_table(table, &target.connection)?;
         if MOVED.contains(&name.as_str()) {
             source.copy_table(&table.before_it_moved(), &target.connection)?;
@@ -219,6 +218,7 @@ const KEEP_POSITIONS: &str = "
         (SELECT coalesce(max(position), 0) FROM resend)) WHERE name = 'message';";
 
 /// A table and how its rows are reached.
+#[derive(Clone)]
 struct Table {
     name: String,
     /// What it is called in the damaged file.
@@ -234,10 +234,7 @@ impl Table {
     fn before_it_moved(&self) -> Self {
         Self {
             source: format!("{}{MOVED_FROM}", self.name),
-            name: self.name.clone(),
-            columns: self.columns.clone(),
-            has_rowid: self.has_rowid,
-            order: self.order.clone(),
+            ..self.clone()
         }
     }
 }
@@ -317,13 +314,8 @@ impl<'a> Source<'a> {
 
     /// Takes over how far the numbers of rows have come, so that none is given twice.
     fn copy_sequences(&mut self, target: &Connection) -> Result<(), OpenFault> {
-        let read = |connection: &Connection| -> rusqlite::Result<Vec<(String, i64)>> {
-            connection
-                .prepare("SELECT name, seq FROM sqlite_sequence")?
-                .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?
-                .collect()
-        };
-        let Ok(found) = read(&self.connection) else {
+        let sql = "SELECT name, seq FROM sqlite_sequence";
+        let Ok(found) = self.connection.tuples::<(String, i64)>(sql) else {
             return self.open_anew();
         };
         for (name, seq) in found {
@@ -333,9 +325,7 @@ impl<'a> Source<'a> {
                      AND EXISTS (SELECT 1 FROM sqlite_master WHERE name = ?1)",
                 "UPDATE sqlite_sequence SET seq = max(seq, ?2) WHERE name = ?1",
             ] {
-                target
-                    .execute(sql, rusqlite::params![name, seq])
-                    .map_err(fault)?;
+                target.write(sql, (&name, seq))?;
             }
         }
         Ok(())
@@ -373,11 +363,8 @@ impl<'a> Source<'a> {
         let columns = table.columns.iter().filter(|column| is_there(column));
         let columns: Vec<String> = columns.cloned().collect();
         (!columns.is_empty()).then(|| Table {
-            source: table.source.clone(),
-            name: table.name.clone(),
             columns,
-            has_rowid: table.has_rowid,
-            order: table.order.clone(),
+            ..table.clone()
         })
     }
 
@@ -493,7 +480,7 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
 /// of that name.
 fn put(fresh: &Path, path: &Path) -> io::Result<()> {
     for wal in ["-wal", "-shm"] {
-        remove_file(&beside(fresh, wal))?;
+        durable_file::remove_unsynced(&beside(fresh, wal))?;
         durable_file::remove(&beside(path, wal))?;
     }
     durable_file::rename(fresh, path)
@@ -501,16 +488,9 @@ fn put(fresh: &Path, path: &Path) -> io::Result<()> {
 
 fn remove(path: &Path) -> io::Result<()> {
     for suffix in ["", "-wal", "-shm"] {
-        remove_file(&beside(path, suffix))?;
+        durable_file::remove_unsynced(&beside(path, suffix))?;
     }
     Ok(())
-}
-
-fn remove_file(path: &Path) -> io::Result<()> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-        _ => Ok(()),
-    }
 }
 
 #[cfg(test)]

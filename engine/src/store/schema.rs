@@ -5,8 +5,10 @@
 //! another name and moved in steps, before anything is read, by this start or the next. A store below the floor can't be migrated
 //! and is reset; the floor is the first version, so there is none yet.
 
-use rusqlite::{Connection, Transaction, TransactionBehavior, params};
+use rusqlite::{Connection, Transaction, params};
 
+use super::Queries;
+use super::begin;
 use super::encrypted;
 use super::fault::{OpenFault, fault};
 use crate::core::error::StorageFault;
@@ -54,19 +56,14 @@ pub(super) fn migrate(
 
 /// Moves the next messages of the outbox that version 3 wrote. Returns whether there are none.
 pub(super) fn move_outbox(connection: &mut Connection) -> Result<bool, StorageFault> {
-    let is_there: bool = connection
-        .query_row(
-            "SELECT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'outbox_message_3')",
-            [],
-            |row| row.get(0),
-        )
-        .map_err(fault)?;
+    let is_there: bool = connection.value(
+        "SELECT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'outbox_message_3')",
+        [],
+    )?;
     if !is_there {
         return Ok(true);
     }
-    let transaction = connection
-        .transaction_with_behavior(TransactionBehavior::Immediate)
-        .map_err(fault)?;
+    let transaction = begin(connection)?;
     move_rows(&transaction).map_err(fault)?;
     transaction.commit().map_err(fault)?;
     Ok(false)
@@ -160,12 +157,8 @@ fn add_device(
 ) -> Result<(), StorageFault> {
     if found == 0 {
         let phase = Phase::NotJoined.code();
-        transaction
-            .execute(
-                "INSERT INTO device (one, identity, phase) VALUES (1, ?1, ?2)",
-                params![first.as_bytes(), phase],
-            )
-            .map_err(fault)?;
+        let sql = "INSERT INTO device (one, identity, phase) VALUES (1, ?1, ?2)";
+        transaction.write(sql, params![first.as_bytes(), phase])?;
     }
     Ok(())
 }

@@ -145,17 +145,12 @@ impl Store {
             return Ok(true);
         }
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
-        let mut insert = transaction
-            .prepare_cached("INSERT INTO search (rowid, text) VALUES (?1, ?2)")
-            .map_err(fault)?;
+        let sql = "INSERT INTO search (rowid, text) VALUES (?1, ?2)";
         for message in next {
             let text = searchable_text(&message).unwrap_or_default();
             let folded = Folded::of(&format!("{text}\n{}", sender(&message)));
-            insert
-                .execute(params![integer(message.position), folded.text()])
-                .map_err(fault)?;
+            transaction.write(sql, params![integer(message.position), folded.text()])?;
         }
-        drop(insert);
         transaction.commit().map_err(fault)?;
         Ok(false)
     }

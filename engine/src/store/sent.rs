@@ -68,10 +68,7 @@ impl Store {
         let sequence = only_send(changes).map(|(sequence, _)| integer(sequence));
         self.sync_commits(false)?;
         let applied = self.apply_after(changes, None, |transaction| {
-            transaction
-                .prepare_cached("DELETE FROM sent WHERE sequence = ?1")?
-                .execute([sequence])
-                .map(drop)
+            transaction.write("DELETE FROM sent WHERE sequence = ?1", [sequence])
         });
         // Where it fails nothing was lost yet, and the machine is built anew.
         self.has_left = applied.is_err();
@@ -102,7 +99,7 @@ impl Store {
             .flat_map(|(sequence, row)| changes_of(sequence, row))
             .collect();
         self.apply_after(&changes, None, |transaction| {
-            transaction.execute("DELETE FROM sent", []).map(drop)
+            transaction.write("DELETE FROM sent", [])
         })?;
         self.has_left = false;
         Ok(())

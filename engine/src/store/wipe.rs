@@ -21,8 +21,8 @@ const DELIVERIES_AT_ONCE: i64 = 2_000;
 const ASIDE: &str = "_aside_";
 
 /// Ends the group on this device. What the person read and wrote stays (amendment 9).
-pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
-    set_outbox_aside(transaction)?;
+pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    set_outbox_aside(transaction).map_err(fault)?;
     transaction.execute_batch(
         "DELETE FROM draft;
          DELETE FROM device_info;
@@ -34,7 +34,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
          DELETE FROM held_blob;
          UPDATE device SET wants_leave = 0, seen_ms = NULL, last_sequence = 0, label_version = 0, label_is_mine = 0,
              withdrawn_to = (SELECT coalesce(max(position), 0) FROM message);",
-    )?;
+    ).map_err(fault)?;
     membership::wipe(transaction)
 }
 

@@ -1,6 +1,6 @@
 //! Writes the changes of one step.
 
-use rusqlite::{Transaction, TransactionBehavior, params};
+use rusqlite::{Transaction, params};
 use sealpost_protocol::link::key::Role;
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -12,7 +12,7 @@ use crate::core::link::{
 };
 use crate::link::name::LinkName;
 use crate::store::encrypted::integer;
-use crate::store::{Queries as _, fault};
+use crate::store::{Queries as _, begin, fault};
 
 /// The link that changes are about.
 #[derive(Clone)]
@@ -49,10 +49,7 @@ impl LinkStore {
         if changes.is_empty() && failures.is_empty() {
             return Ok(of.position);
         }
-        let transaction = self
-            .connection
-            .transaction_with_behavior(TransactionBehavior::Immediate)
-            .map_err(fault)?;
+        let transaction = begin(&mut self.connection)?;
         let mut writing = Writing {
             transaction: &transaction,
             of,
@@ -60,10 +57,10 @@ impl LinkStore {
             end,
         };
         for (id, reason) in failures {
-            writing.set_aside(id, *reason).map_err(fault)?;
+            writing.set_aside(id, *reason)?;
         }
         for change in changes {
-            writing.write(change).map_err(fault)?;
+            writing.write(change)?;
         }
         let position = writing.position;
         transaction.commit().map_err(fault)?;
@@ -83,11 +80,11 @@ struct Writing<'a> {
 }
 
 impl Writing<'_> {
-    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> rusqlite::Result<usize> {
-        self.transaction.prepare_cached(sql)?.execute(with)
+    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> Result<(), StorageFault> {
+        self.transaction.write(sql, with)
     }
 
-    fn write(&mut self, change: &LinkChange) -> rusqlite::Result<()> {
+    fn write(&mut self, change: &LinkChange) -> Result<(), StorageFault> {
         match change {
             LinkChange::RowSaved(row) => self.save(row),
             LinkChange::OutboxAdded(row) => self.add(row),
@@ -96,14 +93,12 @@ impl Writing<'_> {
                 let sql = "UPDATE outbox SET queued_ms = ?3 WHERE link = ?1 AND id = ?2";
                 let queued_ms = integer(*queued_ms);
                 self.run(sql, params![self.position, id.as_bytes(), queued_ms])
-                    .map(drop)
             }
             LinkChange::OutboxRemoved { id } => self.remove("outbox", id),
             LinkChange::Arrived(row) => self.arrived(row),
             LinkChange::Accepted { id } => {
                 let sql = "INSERT OR IGNORE INTO accepted (link, id) VALUES (?1, ?2)";
                 self.run(sql, params![self.position, id.as_bytes()])
-                    .map(drop)
             }
             LinkChange::AcceptedForgotten { id } => self.remove("accepted", id),
             LinkChange::LinkAdded(link) => self.add_link(link),
@@ -111,12 +106,12 @@ impl Writing<'_> {
             LinkChange::EraseQueued(row) => self.queue_erase(row),
             LinkChange::EraseRemoved { mailbox } => {
                 let sql = "DELETE FROM erase WHERE mailbox = ?1";
-                self.run(sql, params![mailbox.as_bytes()]).map(drop)
+                self.run(sql, params![mailbox.as_bytes()])
             }
         }
     }
 
-    fn save(&self, row: &LinkRow) -> rusqlite::Result<()> {
+    fn save(&self, row: &LinkRow) -> Result<(), StorageFault> {
         let sql = "UPDATE link SET last_received = ?2, received_in = ?3, floor = ?4,
                        is_established = ?5, unconfirmed_since_ms = ?6, lost_since_ms = ?7,
                        last_contact_ms = ?8, passed_over = ?9, passed_over_ms = ?10
@@ -136,10 +131,9 @@ impl Writing<'_> {
                 row.passed_over_ms.map(integer),
             ],
         )
-        .map(drop)
     }
 
-    fn add(&self, row: &OutboxRow) -> rusqlite::Result<()> {
+    fn add(&self, row: &OutboxRow) -> Result<(), StorageFault> {
         let sql = "INSERT OR REPLACE INTO outbox
                        (link, id, position, collapse, body, queued_ms, sequence, created_ms)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
@@ -157,26 +151,23 @@ impl Writing<'_> {
                 created,
             ],
         )
-        .map(drop)
     }
 
-    fn set_stored(&self, id: &PayloadId, stored: Option<&Stored>) -> rusqlite::Result<()> {
+    fn set_stored(&self, id: &PayloadId, stored: Option<&Stored>) -> Result<(), StorageFault> {
         let sql = "UPDATE outbox SET sequence = ?3, created_ms = ?4 WHERE link = ?1 AND id = ?2";
         let (sequence, created) = place(stored);
         self.run(
             sql,
             params![self.position, id.as_bytes(), sequence, created],
         )
-        .map(drop)
     }
 
-    fn remove(&self, table: &str, id: &PayloadId) -> rusqlite::Result<()> {
+    fn remove(&self, table: &str, id: &PayloadId) -> Result<(), StorageFault> {
         let sql = format!("DELETE FROM {table} WHERE link = ?1 AND id = ?2");
         self.run(&sql, params![self.position, id.as_bytes()])
-            .map(drop)
     }
 
-    fn arrived(&self, row: &ArrivedRow) -> rusqlite::Result<()> {
+    fn arrived(&self, row: &ArrivedRow) -> Result<(), StorageFault> {
         // A state that wasn't handled is of no use any more once there is a newer one.
         if let RowKind::State { collapse } = &row.kind {
             let sql = "DELETE FROM arrived WHERE link = ?1 AND collapse = ?2";
@@ -195,10 +186,9 @@ impl Writing<'_> {
                 integer(row.arrived_ms),
             ],
         )
-        .map(drop)
     }
 
-    fn add_link(&mut self, link: &NewLink) -> rusqlite::Result<()> {
+    fn add_link(&mut self, link: &NewLink) -> Result<(), StorageFault> {
         let role = match link.role {
             Role::A => ROLE_A,
             Role::B => ROLE_B,
@@ -223,10 +213,10 @@ impl Writing<'_> {
         link.outbox.iter().try_for_each(|row| self.add(row))
     }
 
-    fn forget(&self) -> rusqlite::Result<()> {
+    fn forget(&self) -> Result<(), StorageFault> {
         if self.end == EndRecord::Nothing {
             let sql = "DELETE FROM link WHERE position = ?1";
-            return self.run(sql, params![self.position]).map(drop);
+            return self.run(sql, params![self.position]);
         }
         for sql in [
             "UPDATE link SET key = NULL, id = NULL, last_received = NULL, received_in = NULL,
@@ -240,7 +230,7 @@ impl Writing<'_> {
         Ok(())
     }
 
-    fn queue_erase(&self, row: &EraseRow) -> rusqlite::Result<()> {
+    fn queue_erase(&self, row: &EraseRow) -> Result<(), StorageFault> {
         let sql = "INSERT OR REPLACE INTO erase (mailbox, token, relay, queued_ms, bye_direction,
                        bye_sequence, bye_envelope)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
@@ -257,16 +247,14 @@ impl Writing<'_> {
                 bye.map(|bye| &bye.envelope),
             ],
         )
-        .map(drop)
     }
 
-    fn set_aside(&self, id: &PayloadId, reason: RowFailure) -> rusqlite::Result<()> {
+    fn set_aside(&self, id: &PayloadId, reason: RowFailure) -> Result<(), StorageFault> {
         let sql = "INSERT OR REPLACE INTO failed (link, id, collapse, body, queued_ms, reason)
                    SELECT link, id, collapse, body, queued_ms, ?3 FROM outbox
                    WHERE link = ?1 AND id = ?2";
         let reason = reason.code();
         self.run(sql, params![self.position, id.as_bytes(), reason])
-            .map(drop)
     }
 }
 

@@ -56,12 +56,7 @@ impl LinkStore {
         let Some((key, id)) = link.secret.clone() else {
             return Ok(None);
         };
-        let outbox = self.connection.all(
-            "SELECT id, position, collapse, body, queued_ms, sequence, created_ms
-             FROM outbox WHERE link = ?1 ORDER BY position",
-            [link.position],
-            outbox_row,
-        )?;
+        let outbox = self.outbox(link.position)?;
         let accepted = self.connection.all(
             "SELECT id FROM accepted WHERE link = ?1 ORDER BY position",
             [link.position],
@@ -75,6 +70,12 @@ impl LinkStore {
             outbox,
             accepted,
         }))
+    }
+
+    fn outbox(&self, link: i64) -> Read<Vec<OutboxRow>> {
+        let sql = "SELECT id, position, collapse, body, queued_ms, sequence, created_ms
+                   FROM outbox WHERE link = ?1 ORDER BY position";
+        self.connection.all(sql, [link], outbox_row)
     }
 
     /// What arrived after a position and wasn't handled, oldest first.
@@ -120,12 +121,7 @@ impl LinkStore {
 
     /// What was sent and isn't acknowledged, and what failed, oldest first.
     pub(in crate::link) fn sent(&self, link: i64) -> Read<Vec<SentRow>> {
-        let rows = self.connection.all(
-            "SELECT id, position, collapse, body, queued_ms, sequence, created_ms
-             FROM outbox WHERE link = ?1 ORDER BY position",
-            [link],
-            outbox_row,
-        )?;
+        let rows = self.outbox(link)?;
         let mut sent = self.connection.all(
             "SELECT id, collapse, body, queued_ms, reason FROM failed WHERE link = ?1
              ORDER BY queued_ms, id",

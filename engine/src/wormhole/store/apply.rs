@@ -1,12 +1,12 @@
 //! Writes the changes of one step.
 
-use rusqlite::{Transaction, TransactionBehavior, params};
+use rusqlite::{Transaction, params};
 
 use super::WormholeStore;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeRow};
 use crate::store::encrypted::integer;
-use crate::store::{Queries as _, fault};
+use crate::store::{Queries as _, begin, fault};
 use crate::wormhole::name::WormholeName;
 
 /// The wormhole that changes are about.
@@ -47,11 +47,8 @@ impl WormholeStore {
         if ended.is_none() && batches.iter().all(|batch| batch.changes.is_empty()) {
             return Ok(of.position);
         }
-        let transaction = self
-            .connection
-            .transaction_with_behavior(TransactionBehavior::Immediate)
-            .map_err(fault)?;
-        let position = write_all(&transaction, of, batches, ended, now_ms).map_err(fault)?;
+        let transaction = begin(&mut self.connection)?;
+        let position = write_all(&transaction, of, batches, ended, now_ms)?;
         transaction.commit().map_err(fault)?;
         let mut changes = batches.iter().flat_map(|batch| &batch.changes);
         if changes.any(|change| *change == WormholeChange::Removed) {
@@ -67,7 +64,7 @@ fn write_all(
     batches: &[Batch],
     ended: Option<WormholeEnd>,
     now_ms: u64,
-) -> rusqlite::Result<i64> {
+) -> Result<i64, StorageFault> {
     let wormhole = match of.position {
         Some(position) => position,
         None => add(transaction, of)?,
@@ -83,21 +80,22 @@ fn write_all(
     }
     if let Some(end) = ended {
         let sql = "UPDATE wormhole SET ended = ?2 WHERE position = ?1";
-        transaction
-            .prepare_cached(sql)?
-            .execute(params![wormhole, end.code()])?;
+        transaction.run(sql, params![wormhole, end.code()])?;
     }
     Ok(wormhole)
 }
 
-fn add(transaction: &Transaction<'_>, of: &Of) -> rusqlite::Result<i64> {
+fn add(transaction: &Transaction<'_>, of: &Of) -> Result<i64, StorageFault> {
     let sql = "INSERT INTO wormhole (name, relay, own_name, made_at_ms) VALUES (?1, ?2, ?3, ?4)";
-    transaction.prepare_cached(sql)?.execute(params![
-        of.name.as_str(),
-        of.relay,
-        of.own_name,
-        integer(of.made_at_ms),
-    ])?;
+    transaction.run(
+        sql,
+        params![
+            of.name.as_str(),
+            of.relay,
+            of.own_name,
+            integer(of.made_at_ms),
+        ],
+    )?;
     Ok(transaction.last_insert_rowid())
 }
 
@@ -110,12 +108,12 @@ struct Writing<'a> {
 }
 
 impl Writing<'_> {
-    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> rusqlite::Result<usize> {
-        self.transaction.prepare_cached(sql)?.execute(with)
+    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> Result<(), StorageFault> {
+        self.transaction.write(sql, with)
     }
 
     /// The row of the machine comes first: the messages refer to it.
-    fn write_all(&self) -> rusqlite::Result<()> {
+    fn write_all(&self) -> Result<(), StorageFault> {
         let (rows, others): (Vec<_>, Vec<_>) = self
             .batch
             .changes
@@ -127,74 +125,62 @@ impl Writing<'_> {
             .try_for_each(|change| self.write(change))
     }
 
-    fn write(&self, change: &WormholeChange) -> rusqlite::Result<()> {
+    fn write(&self, change: &WormholeChange) -> Result<(), StorageFault> {
         match change {
             WormholeChange::Saved(row) => self.save(row),
-            WormholeChange::Queued(message) => self
-                .run(
-                    "INSERT INTO outbox (mailbox, seqnum, phase, body)
+            WormholeChange::Queued(message) => self.run(
+                "INSERT INTO outbox (mailbox, seqnum, phase, body)
                      SELECT position, ?3, ?4, ?5 FROM mailbox
                      WHERE wormhole = ?1 AND is_lasting = ?2",
-                    params![
-                        self.wormhole,
-                        self.batch.is_lasting,
-                        integer(message.seqnum),
-                        message.phase.to_text(),
-                        message.body,
-                    ],
-                )
-                .map(drop),
+                params![
+                    self.wormhole,
+                    self.batch.is_lasting,
+                    integer(message.seqnum),
+                    message.phase.to_text(),
+                    message.body,
+                ],
+            ),
             WormholeChange::Echoed { seqnum } => self.delete("=", *seqnum),
             WormholeChange::Retired { through } => self.delete("<=", *through),
-            WormholeChange::Untaken { count } => self
-                .run(
-                    "UPDATE wormhole SET untaken = untaken + ?2 WHERE position = ?1",
-                    params![self.wormhole, integer(*count)],
-                )
-                .map(drop),
-            WormholeChange::Missed { count } => self
-                .run(
-                    "UPDATE wormhole SET missed = missed + ?2 WHERE position = ?1",
-                    params![self.wormhole, integer(*count)],
-                )
-                .map(drop),
-            WormholeChange::PeerNamed(name) => self
-                .run(
-                    "UPDATE wormhole SET peer_name = ?2 WHERE position = ?1",
-                    params![self.wormhole, name],
-                )
-                .map(drop),
-            WormholeChange::Arrived { number, plaintext } => self
-                .run(
-                    "INSERT INTO arrived (wormhole, number, body, arrived_ms)
+            WormholeChange::Untaken { count } => self.run(
+                "UPDATE wormhole SET untaken = untaken + ?2 WHERE position = ?1",
+                params![self.wormhole, integer(*count)],
+            ),
+            WormholeChange::Missed { count } => self.run(
+                "UPDATE wormhole SET missed = missed + ?2 WHERE position = ?1",
+                params![self.wormhole, integer(*count)],
+            ),
+            WormholeChange::PeerNamed(name) => self.run(
+                "UPDATE wormhole SET peer_name = ?2 WHERE position = ?1",
+                params![self.wormhole, name],
+            ),
+            WormholeChange::Arrived { number, plaintext } => self.run(
+                "INSERT INTO arrived (wormhole, number, body, arrived_ms)
                      VALUES (?1, ?2, ?3, ?4)",
-                    params![
-                        self.wormhole,
-                        integer(*number),
-                        plaintext.as_slice(),
-                        integer(self.now_ms),
-                    ],
-                )
-                .map(drop),
-            WormholeChange::Removed => self
-                .run(
-                    "DELETE FROM mailbox WHERE wormhole = ?1 AND is_lasting = ?2",
-                    params![self.wormhole, self.batch.is_lasting],
-                )
-                .map(drop),
+                params![
+                    self.wormhole,
+                    integer(*number),
+                    plaintext.as_slice(),
+                    integer(self.now_ms),
+                ],
+            ),
+            WormholeChange::Removed => self.run(
+                "DELETE FROM mailbox WHERE wormhole = ?1 AND is_lasting = ?2",
+                params![self.wormhole, self.batch.is_lasting],
+            ),
         }
     }
 
-    fn delete(&self, which: &str, seqnum: u64) -> rusqlite::Result<()> {
+    fn delete(&self, which: &str, seqnum: u64) -> Result<(), StorageFault> {
         let sql = format!(
             "DELETE FROM outbox WHERE seqnum {which} ?3 AND mailbox =
                  (SELECT position FROM mailbox WHERE wormhole = ?1 AND is_lasting = ?2)"
         );
         let with = params![self.wormhole, self.batch.is_lasting, integer(seqnum)];
-        self.run(&sql, with).map(drop)
+        self.run(&sql, with)
     }
 
-    fn save(&self, row: &WormholeRow) -> rusqlite::Result<()> {
+    fn save(&self, row: &WormholeRow) -> Result<(), StorageFault> {
         self.run(
             "INSERT INTO mailbox (wormhole, is_lasting, deadline_ms, app, side, pake, nameplate,
                  code, mailbox, key, is_confirmed, is_released, next_seqnum, next_number, echoed,
@@ -231,6 +217,5 @@ impl Writing<'_> {
                 integer(row.sent_below),
             ],
         )
-        .map(drop)
     }
 }

@@ -107,10 +107,7 @@ impl WormholeStore {
     pub(in crate::wormhole) fn arrived_amount(&self, wormhole: i64) -> Read<Amount> {
         let sql = "SELECT count(*), coalesce(sum(length(body)), 0) FROM arrived
              WHERE wormhole = ?1";
-        let amount = self
-            .connection
-            .query_row(sql, [wormhole], |row| Ok((row.get(0)?, row.get(1)?)));
-        let (rows, bytes) = amount.map_err(fault)?;
+        let (rows, bytes) = self.connection.tuple(sql, [wormhole])?;
         Ok(Amount {
             rows: number(rows)?,
             bytes: number(bytes)?,
