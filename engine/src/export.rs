@@ -13,7 +13,7 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 
 use crate::engine::OpenError;
-use crate::history::{Content, PAGE_ROWS_MAX, StoredMessage};
+use crate::history::{PAGE_ROWS_MAX, StoredMessage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
 use crate::namespace::Namespace;
 use crate::profile::{Profile, database_path};
@@ -192,10 +192,7 @@ fn write_group(
 }
 
 fn line(message: &StoredMessage) -> String {
-    let text = match &message.content {
-        Content::Text(text) => text,
-        Content::Unknown => "…",
-    };
+    let text = message.content.text().unwrap_or("…");
     let text: Vec<_> = text.lines().collect();
     let at = utc::to_text(message.sent_at_ms);
     let via = message.via.as_ref();
@@ -213,6 +210,7 @@ mod tests {
     use sealpost_protocol::message_id::MessageId;
 
     use super::*;
+    use crate::history::Content;
 
     #[test]
     fn no_line_of_a_message_looks_like_another_message() {

@@ -562,6 +562,12 @@ impl Device {
         self.step.effects.push(Effect::Tell(event));
     }
 
+    /// The error for a call that the current status doesn't allow.
+    const fn not_member(&self) -> EngineError {
+        let status = self.status();
+        EngineError::NotMember { status }
+    }
+
     fn set_phase(&mut self, phase: Phase, reason: Option<StatusReason>) {
         self.phase = phase;
         self.was_member |= phase.has_group();

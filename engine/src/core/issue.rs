@@ -4,7 +4,6 @@
 //! acknowledged or shown (amendment 7), so none is lost to a crash. Holds no message text.
 
 use std::borrow::Cow;
-use std::fmt;
 
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 use sealpost_protocol::message_id::MessageId;
@@ -91,18 +90,11 @@ impl DeliveryIssue {
             Self::Unauthorized => "unauthorized",
             Self::HeldForUpgrade { .. } => "heldForUpgrade",
             Self::HandlerGaveUp { .. } => "handlerGaveUp",
-            Self::SendFailed {
-                failure: SendFailure::TooLarge,
-                ..
-            } => "sendFailed.tooLarge",
-            Self::SendFailed {
-                failure: SendFailure::Malformed,
-                ..
-            } => "sendFailed.malformed",
-            Self::SendFailed {
-                failure: SendFailure::Expired,
-                ..
-            } => "sendFailed.expired",
+            Self::SendFailed { failure, .. } => match failure {
+                SendFailure::TooLarge => "sendFailed.tooLarge",
+                SendFailure::Malformed => "sendFailed.malformed",
+                SendFailure::Expired => "sendFailed.expired",
+            },
             Self::IdReused { .. } => "idReused",
             Self::DeviceCopied => "deviceCopied",
             Self::StoreRestored => "storeRestored",
@@ -243,7 +235,8 @@ impl SendFailure {
 
 /// What a message handler says when it fails. The text is the app's own and may hold
 /// anything, so it is shown only where it is asked for by [`HandlerError::as_str`].
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, PartialEq, Eq, Default, thiserror::Error)]
+#[error("the message handler failed")]
 pub struct HandlerError(String);
 
 impl HandlerError {
@@ -253,14 +246,8 @@ impl HandlerError {
     /// Takes the text, cut to [`HandlerError::BYTES_MAX`] bytes at a character.
     #[must_use]
     pub fn new(text: &str) -> Self {
-        let mut kept = String::new();
-        for character in text.chars() {
-            if kept.len().saturating_add(character.len_utf8()) > Self::BYTES_MAX {
-                break;
-            }
-            kept.push(character);
-        }
-        Self(kept)
+        let (kept, _) = text.split_at(text.floor_char_boundary(Self::BYTES_MAX));
+        Self(kept.to_owned())
     }
 
     /// The text itself.
@@ -271,14 +258,6 @@ impl HandlerError {
 }
 
 redacted_debug!(HandlerError(..));
-
-impl fmt::Display for HandlerError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the message handler failed")
-    }
-}
-
-impl std::error::Error for HandlerError {}
 
 #[cfg(test)]
 mod tests {

@@ -26,10 +26,11 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
 
+use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::message::DeliveryState;
 use super::step::{
-    Change, Effect, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, PushOutcome, Step,
+    Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, PushOutcome, Step,
 };
 use super::timing;
 
@@ -315,11 +316,7 @@ impl Outbox {
             message: id,
             failure,
         };
-        step.changes.push(Change::IssueAdded {
-            at_ms: now_ms,
-            issue: issue.clone(),
-        });
-        step.effects.push(Effect::Raise(issue));
+        inbox::raise(issue, now_ms, step);
         if self.messages.contains_key(&sequence) {
             step.changes
                 .push(Change::OutboxFailureReported { sequence, failure });

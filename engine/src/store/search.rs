@@ -18,7 +18,7 @@ use super::history::{COLUMNS, read_message};
 use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
 use crate::folding::Folded;
-use crate::history::{Content, PAGE_ROWS_MAX, SearchHit, StoredMessage};
+use crate::history::{PAGE_ROWS_MAX, SearchHit, StoredMessage};
 
 /// How many texts one step adds, and how many bytes of them: what a step takes is what a
 /// question of the window may have to wait.
@@ -83,7 +83,7 @@ impl Query {
 
     /// Where the terms stand in the text of a message that matches all of them, in order.
     fn places(&self, message: &StoredMessage) -> Option<Vec<std::ops::Range<usize>>> {
-        let folded = Folded::of(searchable_text(message)?);
+        let folded = Folded::of(message.content.text()?);
         let sender = self.matches_senders.then(|| Folded::of(&sender(message)));
         let mut places = Vec::new();
         for term in &self.terms {
@@ -106,14 +106,6 @@ impl Query {
             is_joined
         });
         Some(places)
-    }
-}
-
-/// The part of a message that is indexed and searched; `None` if it never matches.
-fn searchable_text(message: &StoredMessage) -> Option<&str> {
-    match &message.content {
-        Content::Text(text) => Some(text),
-        Content::Unknown => None,
     }
 }
 
@@ -147,7 +139,7 @@ impl Store {
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         let sql = "INSERT INTO search (rowid, text) VALUES (?1, ?2)";
         for message in next {
-            let text = searchable_text(&message).unwrap_or_default();
+            let text = message.content.text().unwrap_or_default();
             let folded = Folded::of(&format!("{text}\n{}", sender(&message)));
             transaction.write(sql, params![integer(message.position), folded.text()])?;
         }
@@ -171,7 +163,7 @@ impl Store {
             && let Some(row) = rows.next().map_err(fault)?
         {
             let message = read_message(row)?;
-            bytes = bytes.saturating_add(searchable_text(&message).map_or(0, str::len));
+            bytes = bytes.saturating_add(message.content.text().map_or(0, str::len));
             found.push(message);
         }
         Ok(found)

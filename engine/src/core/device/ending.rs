@@ -27,9 +27,7 @@ impl Device {
     /// `notMember` outside a group. Does nothing while it is being destroyed already.
     pub fn handle_destroy(&mut self, now_ms: u64) -> Result<(), EngineError> {
         match self.phase {
-            Phase::NotJoined | Phase::PendingJoin => Err(EngineError::NotMember {
-                status: self.status(),
-            }),
+            Phase::NotJoined | Phase::PendingJoin => Err(self.not_member()),
             Phase::Ending(Ending::Destroyed) => Ok(()),
             Phase::Member
             | Phase::Ending(Ending::Left | Ending::Removed | Ending::Void | Ending::Full) => {
@@ -47,9 +45,7 @@ impl Device {
     /// `notMember` unless the group is ending.
     pub fn handle_forget(&mut self) -> Result<(), EngineError> {
         if !matches!(self.phase, Phase::Ending(_)) {
-            return Err(EngineError::NotMember {
-                status: self.status(),
-            });
+            return Err(self.not_member());
         }
         self.is_forgotten = true;
         Ok(())

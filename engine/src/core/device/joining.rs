@@ -33,9 +33,7 @@ impl Device {
         match self.phase {
             Phase::NotJoined | Phase::Member => {}
             Phase::PendingJoin | Phase::Ending(_) => {
-                return Err(EngineError::NotMember {
-                    status: self.status(),
-                });
+                return Err(self.not_member());
             }
         }
         let token = self.pairing.open(self.keys, now_ms, rng);

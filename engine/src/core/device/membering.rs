@@ -28,15 +28,12 @@ impl Device {
     ///
     /// `notMember` outside a group, `memberNotFound` for an unknown id and for the own one.
     pub fn handle_remove(&mut self, member: &MemberId, now_ms: u64) -> Result<(), EngineError> {
-        let not_member = EngineError::NotMember {
-            status: self.status(),
-        };
         let Some(membership) = self
             .membership
             .as_mut()
             .filter(|_| self.phase == Phase::Member)
         else {
-            return Err(not_member);
+            return Err(self.not_member());
         };
         let key = member.signing_key().ok_or(EngineError::MemberNotFound)?;
         membership
@@ -59,9 +56,7 @@ impl Device {
                 return Ok(());
             }
             Phase::NotJoined | Phase::PendingJoin | Phase::Ending(Ending::Destroyed) => {
-                return Err(EngineError::NotMember {
-                    status: self.status(),
-                });
+                return Err(self.not_member());
             }
             Phase::Member => {}
         }

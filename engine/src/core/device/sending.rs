@@ -25,15 +25,9 @@ impl Device {
     ///
     /// `payloadTooLarge`, `notMember`, or `storage` when the sequence numbers are used up.
     pub fn handle_send(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
-        if body.len() > self.body_bytes_max {
-            return Err(EngineError::PayloadTooLarge {
-                max: self.body_bytes_max,
-            });
-        }
+        self.check_size(&body)?;
         if self.phase != Phase::Member {
-            return Err(EngineError::NotMember {
-                status: self.status(),
-            });
+            return Err(self.not_member());
         }
         let sequence = self.next_sequence(now_ms)?;
         let recipients = self.members();
@@ -58,15 +52,9 @@ impl Device {
     /// `payloadTooLarge`; `notMember` unless [`Device::is_group_of_one`]; `storage` when the
     /// sequence numbers are used up.
     pub fn handle_keep(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
-        if body.len() > self.body_bytes_max {
-            return Err(EngineError::PayloadTooLarge {
-                max: self.body_bytes_max,
-            });
-        }
+        self.check_size(&body)?;
         if !self.is_group_of_one() {
-            return Err(EngineError::NotMember {
-                status: self.status(),
-            });
+            return Err(self.not_member());
         }
         let sequence = self.next_sequence(now_ms)?;
         Ok(self.store_own(sequence, body, Vec::new(), now_ms))
@@ -83,6 +71,14 @@ impl Device {
         } else {
             self.handle_send(body, now_ms)
         }
+    }
+
+    const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
+        let max = self.body_bytes_max;
+        if body.len() > max {
+            return Err(EngineError::PayloadTooLarge { max });
+        }
+        Ok(())
     }
 
     /// Uses up a sequence number for an own message and writes its row.
@@ -122,9 +118,7 @@ impl Device {
         now_ms: u64,
     ) -> Result<MessageId, EngineError> {
         if self.phase != Phase::Member {
-            return Err(EngineError::NotMember {
-                status: self.status(),
-            });
+            return Err(self.not_member());
         }
         let mut recipients = self.members();
         recipients.retain(|member| message.failed.contains(&member.id));

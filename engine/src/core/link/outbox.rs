@@ -128,12 +128,7 @@ impl LinkOutbox {
     }
 
     fn requeue(&mut self, step: &mut LinkStep, is_lost: impl Fn(Stored) -> bool) {
-        let lost: Vec<PayloadId> = self
-            .rows
-            .values()
-            .filter(|row| row.stored.is_some_and(&is_lost))
-            .map(|row| row.id)
-            .collect();
+        let lost = self.ids_where(|row| row.stored.is_some_and(&is_lost));
         for id in &lost {
             self.set_stored(id, None, step);
         }
@@ -150,18 +145,13 @@ impl LinkOutbox {
                 newest.insert(collapse, *position);
             }
         }
-        let superseded: Vec<PayloadId> = self
-            .rows
-            .iter()
-            .filter(|(position, row)| {
-                let RowKind::State { collapse } = &row.kind else {
-                    return false;
-                };
-                let is_newest = newest.get(collapse.as_str()) == Some(position);
-                row.stored.is_none() && !is_newest
-            })
-            .map(|(_, row)| row.id)
-            .collect();
+        let superseded = self.ids_where(|row| {
+            let RowKind::State { collapse } = &row.kind else {
+                return false;
+            };
+            let is_newest = newest.get(collapse.as_str()) == Some(&row.position);
+            row.stored.is_none() && !is_newest
+        });
         for id in superseded {
             self.remove(&id, LinkEvent::RowSuperseded(id), step);
         }
@@ -169,16 +159,8 @@ impl LinkOutbox {
 
     /// Removes what the other device has. Only what lies in the incarnation that it speaks of.
     pub(super) fn acknowledge(&mut self, ack: Ack, step: &mut LinkStep) {
-        let received: Vec<PayloadId> = self
-            .rows
-            .values()
-            .filter(|row| {
-                row.stored
-                    .is_some_and(|stored| is_acknowledged(stored, ack))
-            })
-            .map(|row| row.id)
-            .collect();
-        for id in received {
+        let is_received = |stored| is_acknowledged(stored, ack);
+        for id in self.ids_where(|row| row.stored.is_some_and(is_received)) {
             self.remove(&id, LinkEvent::RowReceived(id), step);
         }
     }
@@ -191,17 +173,11 @@ impl LinkOutbox {
         step: &mut LinkStep,
     ) {
         let is_gone = |sequence: u64| oldest.map_or(count == Some(0), |oldest| sequence < oldest);
-        let gone: Vec<PayloadId> = self
-            .rows
-            .values()
-            .filter(|row| {
-                row.stored.is_some_and(|stored| {
-                    stored.created_ms == created_ms && is_gone(stored.sequence)
-                })
-            })
-            .map(|row| row.id)
-            .filter(|id| !self.collected.contains(id))
-            .collect();
+        let is_collected =
+            |stored: Stored| stored.created_ms == created_ms && is_gone(stored.sequence);
+        let gone = self.ids_where(|row| {
+            row.stored.is_some_and(is_collected) && !self.collected.contains(&row.id)
+        });
         for id in gone {
             self.collected.push(id);
             step.effects
@@ -235,17 +211,17 @@ impl LinkOutbox {
 
     /// The ids of the rows whose time is over.
     pub(super) fn expired(&self, now_ms: u64) -> Vec<PayloadId> {
-        let is_over = |row: &&OutboxRow| expiry(row) <= now_ms;
-        self.rows
-            .values()
-            .filter(is_over)
-            .map(|row| row.id)
-            .collect()
+        self.ids_where(|row| expiry(row) <= now_ms)
     }
 
     /// When the next row's time is over.
     pub(super) fn next_expiry(&self) -> Option<u64> {
         self.rows.values().map(expiry).min()
+    }
+
+    fn ids_where(&self, is_meant: impl Fn(&OutboxRow) -> bool) -> Vec<PayloadId> {
+        let meant = self.rows().filter(|row| is_meant(row));
+        meant.map(|row| row.id).collect()
     }
 }
 

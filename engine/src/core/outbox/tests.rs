@@ -8,6 +8,7 @@ use rand_core::SeedableRng;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 
 use super::*;
+use crate::core::step::Effect;
 
 const AUTHOR: SigningPublic = SigningPublic::from_bytes([1; 32]);
 

@@ -7,7 +7,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 use super::{BODY_BYTES_MAX, HISTORY_MESSAGES_MAX, TEXT_BYTES_MAX};
 use crate::core::message::{AppMessageId, DeliveryState};
-use crate::history::{Content, Delivery, Progress, StoredMessage};
+use crate::history::{Delivery, Progress, StoredMessage};
 
 /// The most messages in the tail of a group.
 pub const TAIL_MESSAGES_MAX: usize = 20;
@@ -78,21 +78,15 @@ fn newest(rows: &[StoredMessage], most: usize) -> (Vec<Message>, Option<&StoredM
 /// A message as a phone gets it.
 #[must_use]
 pub fn message(row: &StoredMessage) -> Message {
-    let (text, cut) = match &row.content {
-        Content::Text(text) => {
-            let (text, cut) = begin(text);
-            (Some(text.to_owned()), cut)
-        }
-        Content::Unknown => (None, false),
-    };
+    let (text, cut) = row.content.text().map(begin).unzip();
     Message {
         position: row.position,
         id: PayloadId::from_bytes(id_of(row)).to_text(),
         author: row.author_name.clone(),
         own: row.own,
         via: row.via.clone(),
-        text,
-        cut,
+        text: text.map(str::to_owned),
+        cut: cut.unwrap_or(false),
         at: row.stored_at_ms,
         delivery: delivery(&row.deliveries).filter(|_| row.own),
     }

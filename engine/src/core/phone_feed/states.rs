@@ -214,18 +214,13 @@ impl PhoneFeed {
     }
 
     fn has_room(&self, key: &str) -> bool {
-        let mut of_key = self
-            .rows
-            .iter()
-            .filter(|row| row.key.as_deref() == Some(key));
+        let has_key = |row: &&WaitingRow| row.key.as_deref() == Some(key);
+        let of_key = self.rows.iter().filter(has_key);
         // It takes the place of that one.
-        if of_key.any(|row| row.is_here) {
+        if of_key.clone().any(|row| row.is_here) {
             return true;
         }
-        let of_key = self
-            .rows
-            .iter()
-            .filter(|row| row.key.as_deref() == Some(key));
+
         of_key.count() < ROWS_OF_A_KEY_MAX && self.rows.len() < ROWS_MAX
     }
 }
