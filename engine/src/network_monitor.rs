@@ -178,7 +178,7 @@ fn look() -> Look {
 }
 
 /// The address of this computer from which the system would go somewhere. Nothing is sent.
-fn source(to: SocketAddr) -> Option<IpAddr> {
+pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     let any: SocketAddr = match to {
         SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
         SocketAddr::V6(_) => (Ipv6Addr::UNSPECIFIED, 0).into(),

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
@@ -113,19 +114,14 @@ impl Search {
                 // Never zero: a clock that stands still must not make this task spin.
                 Duration::from_millis(due.saturating_sub(now_ms).max(10))
             });
-            let timer = async {
-                match wait {
-                    Some(wait) => sleep(wait).await,
-                    None => std::future::pending().await,
-                }
-            };
+            let timer = OptionFuture::from(wait.map(sleep));
             tokio::select! {
                 changed = self.routes.changed() => if changed.is_err() { return },
                 Ok(()) = self.changes.changed() => {
                     finding.handle_network_change(self.clock.now_ms());
                 }
                 () = self.discovery.changed() => {}
-                () = timer => {}
+                Some(()) = timer => {}
             }
         }
     }

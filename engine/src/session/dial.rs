@@ -5,7 +5,7 @@
 //! that refuses, and silence. Notices when the route to the other side has changed.
 
 use std::io;
-use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -70,15 +70,7 @@ impl IpRoute {
     /// connection is dead without anybody saying so. Nothing is sent. A network that is gone
     /// says nothing: it may come back as it was.
     pub(crate) fn has_moved(self) -> bool {
-        let any: SocketAddr = match self.to {
-            SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
-            SocketAddr::V6(_) => (Ipv6Addr::UNSPECIFIED, 0).into(),
-        };
-        let chosen = UdpSocket::bind(any).and_then(|socket| {
-            socket.connect(self.to)?;
-            socket.local_addr()
-        });
-        chosen.is_ok_and(|chosen| chosen.ip() != self.from.ip())
+        network_monitor::source(self.to).is_some_and(|chosen| chosen != self.from.ip())
     }
 }
 
@@ -222,6 +214,8 @@ fn is_refusal<T>(tried: &Result<io::Result<T>, JoinError>) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::net::{Ipv4Addr, Ipv6Addr};
+
     use tokio::net::TcpListener;
 
     use super::*;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use rand_core::OsRng;
 use sealpost_protocol::wormhole::Application;
 use tokio::sync::{mpsc, oneshot};
@@ -145,10 +146,12 @@ impl Host {
         self.run_effects().await;
         while !self.machine.is_over() {
             let nap = self.nap();
+            let opening = OptionFuture::from(self.opening.as_mut());
+            let hearing = OptionFuture::from(self.socket.as_mut().map(Socket::next));
             let woken = tokio::select! {
                 call = calls.recv(), if is_held => Woken::Called(call),
-                opened = opened(&mut self.opening) => Woken::Opened(Box::new(opened)),
-                heard = heard(&mut self.socket) => Woken::Heard(heard),
+                Some(opened) = opening => Woken::Opened(Box::new(opened)),
+                Some(heard) = hearing => Woken::Heard(heard),
                 () = sleep(nap) => Woken::Late,
             };
             is_held &= !matches!(woken, Woken::Called(None));
@@ -246,22 +249,6 @@ impl Host {
                 }
             }
         }
-    }
-}
-
-async fn opened(
-    opening: &mut Option<BoxFuture<Result<Socket, LinkFailure>>>,
-) -> Result<Socket, LinkFailure> {
-    match opening {
-        Some(opening) => opening.await,
-        None => std::future::pending().await,
-    }
-}
-
-async fn heard(socket: &mut Option<Socket>) -> Incoming {
-    match socket {
-        Some(socket) => socket.next().await,
-        None => std::future::pending().await,
     }
 }
 

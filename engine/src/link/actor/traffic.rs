@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures_util::future::OptionFuture;
 use sealpost_protocol::link::key::Direction;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
@@ -132,12 +133,14 @@ impl Transports {
     ) {
         let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
-        let given_up = relay.map(|_| self.given_up.subscribe());
+        let mut given_up = relay.map(|_| self.given_up.subscribe());
         let task = self.runtime.spawn(async move {
+            // Only a request over the network is given up.
+            let given_up = OptionFuture::from(given_up.as_mut().map(watch::Receiver::changed));
             let outcome = match transport {
                 Ok(transport) => tokio::select! {
                     outcome = transport.perform(address, request) => outcome,
-                    () = changed(given_up) => Err(LinkFailure::Lost),
+                    Some(Ok(())) = given_up => Err(LinkFailure::Lost),
                 },
                 Err(failure) => Err(failure),
             };
@@ -172,14 +175,4 @@ impl Transports {
             .watches
             .insert(direction, (watch, task.abort_handle()));
     }
-}
-
-/// Waits until what is under way is given up; for ever where it never is.
-async fn changed(given_up: Option<watch::Receiver<u64>>) {
-    if let Some(mut given_up) = given_up
-        && given_up.changed().await.is_ok()
-    {
-        return;
-    }
-    std::future::pending().await
 }
