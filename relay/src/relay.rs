@@ -42,8 +42,8 @@ pub struct Relay {
     store: Arc<dyn InboxStore>,
     mailboxes: Mailboxes,
     wormholes: Wormholes,
-    web: Mutex<Option<OpenWeb>>,
-    wormhole_port: OnceLock<OpenWeb>,
+    web: Mutex<Option<OpenEndpoint>>,
+    wormhole_port: OnceLock<OpenEndpoint>,
     announcer: Mutex<Option<Announcer>>,
     listen_receive: SocketAddr,
     web_metrics: Arc<WebMetrics>,
@@ -52,12 +52,6 @@ pub struct Relay {
     /// Cancelled when the store writes no more.
     ended: CancellationToken,
     tasks: Vec<JoinHandle<()>>,
-}
-
-/// The web port while it is open.
-struct OpenWeb {
-    endpoint: OpenEndpoint,
-    is_tls: bool,
 }
 
 /// The ports a relay got.
@@ -172,12 +166,11 @@ impl Relay {
             let serving = health::serve(listener, health, HealthLimits::default(), stopped);
             tasks.push(tokio::spawn(serving));
         }
-        let is_tls = config.web.as_ref().is_some_and(|web| web.tls.is_some());
+
         let endpoints = (mailboxes.clone(), wormholes.clone());
         let web = listeners.web.map(|port| {
             let (clock, metrics) = (Arc::clone(&clock), Arc::clone(&web_metrics));
-            let endpoint = OpenEndpoint::serve(port, endpoints, clock, metrics);
-            OpenWeb { endpoint, is_tls }
+            OpenEndpoint::serve(port, endpoints, clock, metrics)
         });
         endpoint.serve(SessionKind::Receive, listeners.receive);
         endpoint.serve(SessionKind::Push, listeners.push);
@@ -215,7 +208,7 @@ impl Relay {
 
     /// The ports it listens on.
     pub fn ports(&self) -> Ports {
-        let web = self.web().as_ref().map(|web| web.endpoint.port());
+        let web = self.web().as_ref().map(OpenEndpoint::port);
         Ports { web, ..self.ports }
     }
 
@@ -237,7 +230,7 @@ impl Relay {
             return Err(StartError::WebOpen);
         }
         let opened = self.serve_web(config, WebPort::open)?;
-        let port = opened.endpoint.port();
+        let port = opened.port();
         *web = Some(opened);
         drop(web);
         self.announce_ports();
@@ -253,9 +246,9 @@ impl Relay {
     /// Why it can't be opened, or [`StartError::WebOpen`] if it is open already.
     pub fn open_wormhole_port(&self, config: WebConfig) -> Result<u16, StartError> {
         let opened = self.serve_web(config, WebPort::open_for_wormholes)?;
-        let port = opened.endpoint.port();
+        let port = opened.port();
         if let Err(second) = self.wormhole_port.set(opened) {
-            second.endpoint.cancel();
+            second.cancel();
             return Err(StartError::WebOpen);
         }
         self.announce_ports();
@@ -264,21 +257,19 @@ impl Relay {
 
     /// The port that [`Self::open_wormhole_port`] opened.
     pub fn wormhole_port(&self) -> Option<u16> {
-        self.wormhole_port.get().map(|web| web.endpoint.port())
+        self.wormhole_port.get().map(OpenEndpoint::port)
     }
 
     fn serve_web(
         &self,
         config: WebConfig,
         open: fn(WebConfig) -> Result<WebPort, StartError>,
-    ) -> Result<OpenWeb, StartError> {
-        let is_tls = config.tls.is_some();
+    ) -> Result<OpenEndpoint, StartError> {
         let port =
             open(config).inspect_err(|error| tracing::warn!(%error, "web port not opened"))?;
         let endpoints = (self.mailboxes.clone(), self.wormholes.clone());
         let (clock, metrics) = (Arc::clone(&self.clock), Arc::clone(&self.web_metrics));
-        let endpoint = OpenEndpoint::serve(port, endpoints, clock, metrics);
-        Ok(OpenWeb { endpoint, is_tls })
+        Ok(OpenEndpoint::serve(port, endpoints, clock, metrics))
     }
 
     /// Closes the web port; nothing happens if it isn't open. Requests in progress are
@@ -287,12 +278,12 @@ impl Relay {
         let open = self.web().take();
         if let Some(open) = open {
             self.announce_ports();
-            open.endpoint.close().await;
+            open.close().await;
             tracing::info!("web port closed");
         }
     }
 
-    fn web(&self) -> std::sync::MutexGuard<'_, Option<OpenWeb>> {
+    fn web(&self) -> std::sync::MutexGuard<'_, Option<OpenEndpoint>> {
         lock(&self.web)
     }
 
@@ -349,11 +340,11 @@ impl Relay {
     fn announced_ports(&self) -> AnnouncedPorts {
         let web = self.web();
         let mut ports = self.wormhole_port.get().into_iter().chain(web.iter());
-        let plain = ports.find(|web| !web.is_tls);
+        let plain = ports.find(|web| !web.is_tls());
         AnnouncedPorts {
             receive: self.ports.receive,
             push: self.ports.push,
-            web: plain.map(|web| web.endpoint.port()),
+            web: plain.map(OpenEndpoint::port),
         }
     }
 
@@ -414,7 +405,7 @@ impl Relay {
         self.mailboxes.end_watches();
         self.close_web().await;
         if let Some(open) = self.wormhole_port.take() {
-            open.endpoint.close().await;
+            open.close().await;
         }
         self.endpoint.stop(self.drain).await;
         for task in self.tasks.drain(..) {
@@ -433,7 +424,7 @@ impl Drop for Relay {
         self.stop.cancel();
         self.endpoint.cancel();
         for web in self.web().iter().chain(self.wormhole_port.get()) {
-            web.endpoint.cancel();
+            web.cancel();
         }
     }
 }

@@ -182,6 +182,10 @@ impl OpenEndpoint {
         self.port
     }
 
+    pub(crate) fn is_tls(&self) -> bool {
+        self.endpoint.tls.is_some()
+    }
+
     /// Closes the port, lets requests in progress end, and tells watches that they end.
     pub(crate) async fn close(self) {
         self.endpoint.stopping.cancel();

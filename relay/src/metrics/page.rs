@@ -12,6 +12,7 @@ use super::{
     WebMetrics,
 };
 use crate::endpoints::native::NativeEndpoint;
+use crate::folder::beside;
 use crate::in_process::Mailboxes;
 use crate::store::{InboxStore, WormholeSums};
 

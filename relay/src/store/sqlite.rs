@@ -139,6 +139,13 @@ impl SqliteStore {
         self.queue_removal(expired);
     }
 
+    /// Hands a write to the writer thread. If that is gone, the write is answered here.
+    fn queue(&self, write: Write) {
+        if let Err(returned) = self.commands.send(Command::Write(write)) {
+            reply_closed(returned.0);
+        }
+    }
+
     fn queue_removal(&self, removed: Vec<Removed>) {
         if !removed.is_empty() {
             // A closed writer leaves the rows, and the next start finds them again.

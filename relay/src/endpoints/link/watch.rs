@@ -38,26 +38,17 @@ pub(super) enum Close {
 }
 
 impl Close {
-    fn code(self) -> u16 {
-        match self {
-            Self::Erased => 1000,
-            Self::Stopping => 1001,
-            Self::TooLarge => 1009,
-            Self::TooMuch => 1013,
-            Self::Replaced => 4409,
-            Self::Expired => 4410,
-        }
-    }
-
-    fn reason(self) -> &'static str {
-        match self {
-            Self::Erased => "erased",
-            Self::Stopping => "going away",
-            Self::TooLarge => "too large",
-            Self::TooMuch => "over a limit",
-            Self::Replaced => "replaced",
-            Self::Expired => "expired",
-        }
+    fn frame(self) -> CloseFrame {
+        let (code, reason) = match self {
+            Self::Erased => (1000, "erased"),
+            Self::Stopping => (1001, "going away"),
+            Self::TooLarge => (1009, "too large"),
+            Self::TooMuch => (1013, "over a limit"),
+            Self::Replaced => (4409, "replaced"),
+            Self::Expired => (4410, "expired"),
+        };
+        let reason = Utf8Bytes::from_static(reason);
+        CloseFrame { code, reason }
     }
 }
 
@@ -171,11 +162,7 @@ async fn send(socket: &mut WebSocket, message: Message) -> Result<(), Gone> {
 }
 
 async fn send_close(socket: &mut WebSocket, close: Close) -> Result<(), Gone> {
-    let frame = CloseFrame {
-        code: close.code(),
-        reason: Utf8Bytes::from_static(close.reason()),
-    };
-    send(socket, Message::Close(Some(frame))).await?;
+    send(socket, Message::Close(Some(close.frame()))).await?;
     // The other side closes the connection, so that it has read the code for certain.
     let rest = async { while let Some(Ok(_)) = socket.recv().await {} };
     let _ = timeout(WRITE_TIME, rest).await;

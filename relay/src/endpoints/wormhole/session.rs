@@ -225,7 +225,8 @@ impl Session {
             return Ok(Err(UNAVAILABLE.to_owned()));
         }
         let who = (bound.app.clone(), bound.side.clone());
-        if is_claim(&request) && !self.caller.take_claim(self.now_ms()) {
+        let (addresses, address) = (&self.caller.addresses, self.caller.address);
+        if is_claim(&request) && !addresses.take_wormhole_claim(address, self.now_ms()) {
             return Ok(Err(RATE_LIMITED.to_owned()));
         }
         let under = (self.rules, self.now_ms());
@@ -302,12 +303,6 @@ impl Session {
 
     fn now_ms(&self) -> u64 {
         self.wormholes.clock.now_ms()
-    }
-}
-
-impl Caller {
-    fn take_claim(&self, now_ms: u64) -> bool {
-        self.addresses.take_wormhole_claim(self.address, now_ms)
     }
 }
 

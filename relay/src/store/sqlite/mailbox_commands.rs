@@ -4,19 +4,12 @@ use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use super::super::mailbox_table::{Answer, MailboxCommand};
-use super::super::writer::{Command, Write};
+use super::super::writer::Write;
 use super::super::{MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError};
-use super::{SqliteStore, reply_closed};
+use super::SqliteStore;
 use crate::mailbox::{Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, Making, Page, Stored};
 
 impl SqliteStore {
-    fn queue_mailbox(&self, command: MailboxCommand, now_ms: u64) {
-        let command = Command::Write(Write::Mailbox(command, now_ms));
-        if let Err(returned) = self.commands.send(command) {
-            reply_closed(returned.0);
-        }
-    }
-
     /// Queues what `command` makes and waits for its answer.
     fn ask<T: Send + 'static>(
         &self,
@@ -24,7 +17,7 @@ impl SqliteStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, T> {
         let (answer, outcome) = Answer::new();
-        self.queue_mailbox(command(answer), now_ms);
+        self.queue(Write::Mailbox(command(answer), now_ms));
         Box::pin(async { outcome.await.unwrap_or(Err(StoreError::Closed.into())) })
     }
 }
@@ -128,7 +121,7 @@ impl MailboxStore for SqliteStore {
 
     fn expire_mailboxes(&self, now_ms: u64) {
         for mailbox in self.shared_mailboxes.expired(now_ms) {
-            self.queue_mailbox(MailboxCommand::Expire { mailbox }, now_ms);
+            self.queue(Write::Mailbox(MailboxCommand::Expire { mailbox }, now_ms));
         }
     }
 }

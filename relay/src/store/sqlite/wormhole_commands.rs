@@ -8,8 +8,8 @@ use super::super::whole::Whole;
 use super::super::wormhole_table::{WormholeCommand, WormholeSums};
 use super::super::wormhole_transaction::{MESSAGE_COLUMNS, message_of};
 use super::super::wormholes::Visitor;
-use super::super::writer::{Command, Write};
-use super::{SqliteStore, reply_closed};
+use super::super::writer::Write;
+use super::SqliteStore;
 use crate::limits::BLOB_OVERHEAD_BYTES;
 use crate::wormhole::{Answer, AppId, Message, Outcome, Request, Rules, Side};
 
@@ -45,7 +45,7 @@ impl SqliteStore {
             seat: visitor.seat(),
             answer,
         };
-        self.queue_wormhole(command, rules, now_ms);
+        self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
@@ -58,7 +58,7 @@ impl SqliteStore {
     ) -> Result<bool, StoreError> {
         let (answer, outcome) = oneshot::channel();
         let command = WormholeCommand::Prune { started_ms, answer };
-        self.queue_wormhole(command, rules, now_ms);
+        self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
@@ -96,12 +96,5 @@ impl SqliteStore {
     /// What is stored, and how many connections have a mailbox open.
     pub(crate) fn wormhole_stats(&self) -> (WormholeSums, u64) {
         self.shared_wormholes.stats()
-    }
-
-    fn queue_wormhole(&self, command: WormholeCommand, rules: Rules, now_ms: u64) {
-        let command = Command::Write(Write::Wormhole(Box::new((command, rules, now_ms))));
-        if let Err(returned) = self.commands.send(command) {
-            reply_closed(returned.0);
-        }
     }
 }
