@@ -189,15 +189,10 @@ impl Actor {
                     self.commit(std::mem::take(&mut answers));
                     answers.extend(self.feed_stored(call));
                 }
-                Input::SetRelay(relay, answer) => {
+                Input::SetRelay { from, to, answer } => {
                     self.revive();
                     self.commit(std::mem::take(&mut answers));
-                    answer(self.set_relay(relay));
-                }
-                Input::MoveRelay { from, to, answer } => {
-                    self.revive();
-                    self.commit(std::mem::take(&mut answers));
-                    let is_meant = self.relay.as_ref() == Some(&from);
+                    let is_meant = from.is_none() || self.relay == from;
                     let moved = is_meant.then(|| self.set_relay(to)).transpose();
                     // Who looked for it may be gone by now.
                     let _ = answer.send(moved.map(|moved| moved.is_some()));

@@ -52,12 +52,10 @@ pub(super) enum Input {
     StoredCall(StoredCall),
     /// Something for the store alone.
     Query(Query),
-    /// Another relay.
-    SetRelay(RelayPlaces, Answer),
-    /// Other addresses of the relay, if it is still the one that was looked for; answers
-    /// whether it is.
-    MoveRelay {
-        from: RelayPlaces,
+    /// Changes the relay; with `from`, only if that is still the current one. Answers whether it
+    /// was changed.
+    SetRelay {
+        from: Option<RelayPlaces>,
         to: RelayPlaces,
         answer: oneshot::Sender<Result<bool, EngineError>>,
     },
@@ -288,25 +286,15 @@ impl ActorHandle {
         self.query(move |store, _| run(store)).await
     }
 
-    /// Changes the relay.
-    pub(crate) async fn set_relay(&self, relay: RelayPlaces) -> Result<(), EngineError> {
-        let (reply, answer) = oneshot::channel();
-        let reply = Box::new(move |result| {
-            let _ = reply.send(result);
-        });
-        self.shared.input(Input::SetRelay(relay, reply));
-        answer.await.unwrap_or(Err(EngineError::Closed))
-    }
-
-    /// Changes the relay from these addresses to those; nothing where it has others by now.
-    /// Returns whether it was changed.
-    pub(crate) async fn move_relay(
+    /// Changes the relay; with `from`, only if that is still the current one. Returns whether it
+    /// was changed.
+    pub(crate) async fn set_relay(
         &self,
-        from: RelayPlaces,
+        from: Option<RelayPlaces>,
         to: RelayPlaces,
     ) -> Result<bool, EngineError> {
         let (answer, answered) = oneshot::channel();
-        self.shared.input(Input::MoveRelay { from, to, answer });
+        self.shared.input(Input::SetRelay { from, to, answer });
         answered.await.unwrap_or(Err(EngineError::Closed))
     }
 

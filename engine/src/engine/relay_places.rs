@@ -30,7 +30,7 @@ impl Engine {
             given: relay,
             found: None,
         };
-        self.actor.set_relay(places).await
+        self.actor.set_relay(None, places).await.map(drop)
     }
 
     /// Remembers where the relay of the group was found, and connects to it there, if it is
@@ -41,6 +41,6 @@ impl Engine {
         from: RelayPlaces,
         to: RelayPlaces,
     ) -> Result<bool, EngineError> {
-        self.actor.move_relay(from, to).await
+        self.actor.set_relay(Some(from), to).await
     }
 }
