@@ -200,14 +200,14 @@ impl BackupError {
         }
     }
 
-    fn of_reading(error: &io::Error) -> Self {
+    fn of_reading(error: io::Error) -> Self {
         match error.kind() {
             io::ErrorKind::UnexpectedEof => Self::Truncated,
             kind => Self::Unreadable(kind),
         }
     }
 
-    pub(crate) fn of_writing(error: &io::Error) -> Self {
+    pub(crate) fn of_writing(error: io::Error) -> Self {
         match error.kind() {
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Self::Full,
             kind => Self::Unwritable(kind),

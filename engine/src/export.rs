@@ -141,7 +141,7 @@ pub fn write_text(
     let mut done = Readable::default();
     for namespace in groups {
         progress.check()?;
-        let scratch = Scratch::make(&mut OsRng).map_err(|error| BackupError::of_writing(&error))?;
+        let scratch = Scratch::make(&mut OsRng).map_err(BackupError::of_writing)?;
         let Ok(read) = Export::read(profile, key_store, namespace, scratch.path(), now_ms) else {
             done.damaged = done.damaged.saturating_add(1);
             continue;
@@ -154,7 +154,7 @@ pub fn write_text(
     }
     file.flush()
         .and_then(|()| file.get_ref().sync_all())
-        .map_err(|error| BackupError::of_writing(&error))?;
+        .map_err(BackupError::of_writing)?;
     progress.check()?;
     place.check_text()?;
     unfinished.put_in_place(&place)?;
@@ -170,7 +170,7 @@ fn write_group(
     done: &mut Readable,
 ) -> Result<bool, BackupError> {
     let name = read.name.as_deref().unwrap_or(namespace.as_str());
-    writeln!(to, "# {name}\n").map_err(|error| BackupError::of_writing(&error))?;
+    writeln!(to, "# {name}\n").map_err(BackupError::of_writing)?;
     let mut position = 0;
     loop {
         progress.check()?;
@@ -178,12 +178,12 @@ fn write_group(
             return Ok(false);
         };
         let Some(last) = page.last() else {
-            writeln!(to).map_err(|error| BackupError::of_writing(&error))?;
+            writeln!(to).map_err(BackupError::of_writing)?;
             return Ok(true);
         };
         position = last.position;
         for message in &page {
-            writeln!(to, "{}", line(message)).map_err(|error| BackupError::of_writing(&error))?;
+            writeln!(to, "{}", line(message)).map_err(BackupError::of_writing)?;
         }
         let rows = page.len() as u64;
         done.messages = done.messages.saturating_add(rows);

@@ -108,7 +108,7 @@ fn write_all(
     let mut file = sealer.finish()?;
     file.flush()
         .and_then(|()| file.get_ref().sync_all())
-        .map_err(|error| BackupError::of_writing(&error))?;
+        .map_err(BackupError::of_writing)?;
     progress.check()?;
     Ok(counts)
 }

@@ -32,10 +32,10 @@ pub(crate) struct Place {
 impl Place {
     pub(crate) fn of(path: &Path) -> Result<Self, BackupError> {
         // Its folder is synced, which has no name where the path is relative.
-        let mut path = std::path::absolute(path).map_err(writing)?;
+        let mut path = std::path::absolute(path).map_err(BackupError::of_writing)?;
         if fs::symlink_metadata(&path).is_ok_and(|found| found.is_symlink()) {
             // The file that it stands for is what is to be replaced, and not the link.
-            path = fs::canonicalize(&path).map_err(writing)?;
+            path = fs::canonicalize(&path).map_err(BackupError::of_writing)?;
         }
         let none = BackupError::Unwritable(io::ErrorKind::InvalidInput);
         Ok(Self {
@@ -49,7 +49,7 @@ impl Place {
     pub(crate) fn check(&self, is_incomplete: bool) -> Result<(), BackupError> {
         match fs::symlink_metadata(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-            Err(error) => Err(writing(error)),
+            Err(error) => Err(BackupError::of_writing(error)),
             Ok(found) if !found.is_file() || !is_backup(&self.path) => Err(BackupError::Occupied),
             Ok(_) if is_incomplete => Err(BackupError::WouldReplaceWhole),
             Ok(_) => Ok(()),
@@ -60,7 +60,7 @@ impl Place {
     pub(crate) fn check_text(&self) -> Result<(), BackupError> {
         match fs::symlink_metadata(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-            Err(error) => Err(writing(error)),
+            Err(error) => Err(BackupError::of_writing(error)),
             Ok(found) if found.is_file() && !is_backup(&self.path) => Ok(()),
             Ok(_) => Err(BackupError::Unwritable(io::ErrorKind::AlreadyExists)),
         }
@@ -119,7 +119,7 @@ impl Unfinished {
             .write(true)
             .create_new(true)
             .open(&path)
-            .map_err(writing)?;
+            .map_err(BackupError::of_writing)?;
         let unfinished = Self {
             path,
             file,
@@ -134,7 +134,7 @@ impl Unfinished {
 
     /// The file, for writing.
     pub(crate) fn file(&self) -> Result<File, BackupError> {
-        self.file.try_clone().map_err(writing)
+        self.file.try_clone().map_err(BackupError::of_writing)
     }
 
     pub(crate) fn put_in_place(self, place: &Place) -> Result<(), BackupError> {
@@ -147,7 +147,7 @@ impl Unfinished {
         place: &Place,
         sync: impl FnOnce(&Path) -> io::Result<()>,
     ) -> Result<(), BackupError> {
-        fs::rename(&self.path, &place.path).map_err(writing)?;
+        fs::rename(&self.path, &place.path).map_err(BackupError::of_writing)?;
         self.is_in_place = true;
         sync(&place.folder).map_err(|error| BackupError::NotSynced(error.kind()))
     }
@@ -179,8 +179,4 @@ fn begin_of(path: &Path) -> io::Result<Vec<u8>> {
     let file = File::open(path)?;
     file.take(MAGIC.len() as u64).read_to_end(&mut begin)?;
     Ok(begin)
-}
-
-fn writing(error: io::Error) -> BackupError {
-    BackupError::of_writing(&error)
 }

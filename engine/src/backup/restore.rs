@@ -51,11 +51,11 @@ pub fn restore(
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<Restored, BackupError> {
     let is_file = fs::metadata(path).map(|found| found.is_file());
-    if !is_file.map_err(|error| BackupError::of_reading(&error))? {
+    if !is_file.map_err(BackupError::of_reading)? {
         // Opening a pipe would wait for somebody who writes to it.
         return Err(BackupError::NotABackup);
     }
-    let file = File::open(path).map_err(|error| BackupError::of_reading(&error))?;
+    let file = File::open(path).map_err(BackupError::of_reading)?;
     // An earlier one that couldn't be put in place comes first: there is room for one.
     profile.finish_restore()?;
     clear_unfinished(profile, key_store)?;
@@ -84,7 +84,7 @@ pub fn clear_unfinished(profile: &Profile, key_store: &dyn KeyStore) -> Result<(
             key_store.remove(&KeyItemName::group(&profile.id(), &namespace))?;
         }
     }
-    fs::remove_dir_all(&folder).map_err(|error| BackupError::of_writing(&error))
+    fs::remove_dir_all(&folder).map_err(BackupError::of_writing)
 }
 
 /// The new databases until they count.
@@ -100,8 +100,7 @@ impl<'a> Staging<'a> {
         key_store: &'a dyn KeyStore,
     ) -> Result<Self, BackupError> {
         let folder = profile.directory().join(UNFINISHED);
-        durable_file::create_private_directory(&folder)
-            .map_err(|error| BackupError::of_writing(&error))?;
+        durable_file::create_private_directory(&folder).map_err(BackupError::of_writing)?;
         Ok(Self {
             profile,
             key_store,
@@ -173,7 +172,7 @@ impl<'a> Staging<'a> {
     pub(super) fn commit(self, groups: &[Namespace], plan: &Plan) -> Result<(), BackupError> {
         let ready = self.make_ready(plan)?;
         let outcome = durable_file::sync_directory(self.profile.directory())
-            .map_err(|error| BackupError::of_writing(&error))
+            .map_err(BackupError::of_writing)
             .and_then(|()| Ok(self.profile.finish_restore()?));
         let Err(error) = outcome else { return Ok(()) };
         let is_in_place = |namespace| database_path(self.profile.directory(), namespace).exists();
@@ -194,7 +193,7 @@ impl<'a> Staging<'a> {
         // Syncs the folder, too.
         durable_file::replace(&self.folder.join(PLAN), &bytes)
             .and_then(|()| fs::rename(&self.folder, &ready))
-            .map_err(|error| BackupError::of_writing(&error))?;
+            .map_err(BackupError::of_writing)?;
         Ok(ready)
     }
 }

@@ -8,7 +8,7 @@
 //!
 //! Bytes: `docs/backup.md`. Integers are big-endian.
 
-use std::io::{self, Read, Write};
+use std::io::{Read, Write};
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
@@ -16,7 +16,7 @@ use rand_core::{CryptoRng, RngCore};
 use zeroize::Zeroizing;
 
 use super::BackupError;
-use crate::keys::layout::{CHECK_BYTES, check};
+use crate::keys::layout::{CHECK_BYTES, check, take_u32};
 use crate::keys::passphrase::{Cost, NoKey, SALT_BYTES, derive};
 
 /// What a backup begins with.
@@ -90,8 +90,7 @@ impl<W: Write> Sealer<W> {
         head.extend_from_slice(&check(CHECK_LABEL, &head));
         let proof = proof(&cipher, &head)?;
         head.extend_from_slice(&proof);
-        to.write_all(&head)
-            .map_err(|error| BackupError::of_writing(&error))?;
+        to.write_all(&head).map_err(BackupError::of_writing)?;
         Ok(Self {
             to,
             cipher,
@@ -140,7 +139,7 @@ impl<W: Write> Sealer<W> {
         self.to
             .write_all(&head)
             .and_then(|()| self.to.write_all(&sealed))
-            .map_err(|error| BackupError::of_writing(&error))?;
+            .map_err(BackupError::of_writing)?;
         self.number = self.number.saturating_add(1);
         self.text.clear();
         Ok(())
@@ -219,7 +218,7 @@ impl<R: Read> Opener<R> {
         match self.from.read(&mut [0]) {
             Ok(0) => Ok(()),
             Ok(_) => Err(BackupError::Appended),
-            Err(error) => Err(BackupError::of_reading(&error)),
+            Err(error) => Err(BackupError::of_reading(error)),
         }
     }
 
@@ -262,15 +261,10 @@ struct PartHead {
 
 impl PartHead {
     fn to_bytes(&self) -> [u8; PART_HEAD_BYTES] {
-        let mut bytes = [0; PART_HEAD_BYTES];
-        let fields = self.number.to_be_bytes().into_iter();
-        let fields = fields.chain([u8::from(self.is_last)]);
-        let fields = fields.chain(self.length.to_be_bytes());
-        bytes
-            .iter_mut()
-            .zip(fields)
-            .for_each(|(to, from)| *to = from);
-        bytes
+        let [n0, n1, n2, n3, n4, n5, n6, n7] = self.number.to_be_bytes();
+        let [l0, l1, l2, l3] = self.length.to_be_bytes();
+        let last = u8::from(self.is_last);
+        [n0, n1, n2, n3, n4, n5, n6, n7, last, l0, l1, l2, l3]
     }
 
     fn of_bytes(bytes: [u8; PART_HEAD_BYTES]) -> Result<Self, BackupError> {
@@ -305,7 +299,7 @@ fn read_head(from: &mut impl Read) -> Result<[u8; HEAD_BYTES], BackupError> {
     let mut head = Vec::with_capacity(HEAD_BYTES);
     from.take(HEAD_BYTES as u64)
         .read_to_end(&mut head)
-        .map_err(|error| BackupError::of_reading(&error))?;
+        .map_err(BackupError::of_reading)?;
     let format = head.strip_prefix(MAGIC).ok_or(BackupError::NotABackup)?;
     let format = format.first_chunk().ok_or(BackupError::Truncated)?;
     let format = u16::from_be_bytes(*format);
@@ -324,14 +318,11 @@ fn cost_and_salt(head: &[u8; HEAD_BYTES]) -> Result<(Cost, [u8; SALT_BYTES]), Ba
         if *rest.first_chunk::<CHECK_BYTES>()? != check(CHECK_LABEL, covered) {
             return None;
         }
-        let rest = covered.get(MAGIC.len() + 2..)?;
-        let (memory_kib, rest) = rest.split_first_chunk()?;
-        let (passes, rest) = rest.split_first_chunk()?;
-        let (lanes, rest) = rest.split_first_chunk()?;
+        let mut rest = covered.get(MAGIC.len() + 2..)?;
         let cost = Cost {
-            memory_kib: u32::from_be_bytes(*memory_kib),
-            passes: u32::from_be_bytes(*passes),
-            lanes: u32::from_be_bytes(*lanes),
+            memory_kib: take_u32(&mut rest).ok()?,
+            passes: take_u32(&mut rest).ok()?,
+            lanes: take_u32(&mut rest).ok()?,
         };
         cost.is_within(COST_MAX)
             .then_some((cost, *rest.first_chunk()?))
@@ -350,6 +341,5 @@ fn proof(cipher: &ChaCha20Poly1305, unproven: &[u8]) -> Result<Vec<u8>, BackupEr
 }
 
 fn fill(from: &mut impl Read, into: &mut [u8]) -> Result<(), BackupError> {
-    from.read_exact(into)
-        .map_err(|error: io::Error| BackupError::of_reading(&error))
+    from.read_exact(into).map_err(BackupError::of_reading)
 }

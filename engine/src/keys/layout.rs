@@ -44,7 +44,7 @@ pub(super) fn take<'a, const N: usize>(bytes: &mut &'a [u8]) -> Result<&'a [u8; 
 }
 
 /// Takes a big-endian number off the front.
-pub(super) fn take_u32(bytes: &mut &[u8]) -> Result<u32, KeyStoreError> {
+pub(crate) fn take_u32(bytes: &mut &[u8]) -> Result<u32, KeyStoreError> {
     take(bytes).map(|number| u32::from_be_bytes(*number))
 }
 
