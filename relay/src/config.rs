@@ -95,15 +95,9 @@ impl Config {
     ///
     /// Names the first setting that is out of its range.
     pub fn check(&self) -> Result<(), ConfigError> {
-        let invalid = |setting, reason| ConfigError::Invalid {
-            place: Place::Code,
-            setting,
-            reason,
-        };
-        check_life(self.life_ms).map_err(|reason| invalid("relay.ttl", reason))?;
+        check_life(self.life_ms).map_err(invalid("relay.ttl"))?;
         let sessions = &self.sessions;
-        check_body(sessions.body_bytes_max as u64)
-            .map_err(|reason| invalid("relay.max_body_bytes", reason))?;
+        check_body(sessions.body_bytes_max as u64).map_err(invalid("relay.max_body_bytes"))?;
         let (per_key, rate) = (sessions.receive_sessions_per_key_max, sessions.push_rate);
         for (setting, value, range) in [
             (
@@ -119,8 +113,7 @@ impl Config {
             ("relay.push_rate", rate.per_second.into(), PUSH_RATE),
             ("relay.push_burst", rate.burst.into(), PUSH_RATE),
         ] {
-            check_range(value, *range.start(), *range.end())
-                .map_err(|reason| invalid(setting, reason))?;
+            check_range(value, *range.start(), *range.end()).map_err(invalid(setting))?;
         }
         for (setting, duration) in [
             ("relay.reap_interval", self.reap_interval),
@@ -128,10 +121,9 @@ impl Config {
             ("relay.push_session_timeout", sessions.push_session),
             ("relay.receive_idle_timeout", sessions.receive_idle),
         ] {
-            check_deadline(duration).map_err(|reason| invalid(setting, reason))?;
+            check_deadline(duration).map_err(invalid(setting))?;
         }
-        check_drain(self.shutdown_drain)
-            .map_err(|reason| invalid("relay.shutdown_drain", reason))?;
+        check_drain(self.shutdown_drain).map_err(invalid("relay.shutdown_drain"))?;
         self.web.as_ref().map_or(Ok(()), WebConfig::check)
     }
 }
@@ -139,6 +131,15 @@ impl Config {
 /// The address that takes connections on every interface, IPv4 included.
 pub fn everywhere(port: u16) -> SocketAddr {
     SocketAddr::new(IpAddr::V6(Ipv6Addr::UNSPECIFIED), port)
+}
+
+/// The error for a setting that the program itself gave.
+fn invalid(setting: &'static str) -> impl Fn(Reason) -> ConfigError {
+    move |reason| ConfigError::Invalid {
+        place: Place::Code,
+        setting,
+        reason,
+    }
 }
 
 /// Concurrent connections per listener; a semaphore counts them.

@@ -1,11 +1,11 @@
 //! Folders that hold the relay's files.
 //!
-//! Owns: which folder a file lies in, making one that only its owner can look into, and making
-//! the names in it durable.
+//! Owns: which folder a file lies in, making folders and files that only their owner can read,
+//! and making the names in a folder durable.
 
-use std::fs;
+use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The folder that `path` lies in. A bare file name lies in the current one, which the
 /// standard library calls an empty path and the system doesn't find.
@@ -24,11 +24,37 @@ pub(crate) fn create_private_folder(folder: &Path) -> io::Result<()> {
     builder.create(folder)
 }
 
+/// A file of the same folder, with a longer name.
+pub(crate) fn beside(path: &Path, suffix: &str) -> PathBuf {
+    let mut name = path.file_name().unwrap_or_default().to_owned();
+    name.push(suffix);
+    path.with_file_name(name)
+}
+
+/// Makes or opens a file that only its owner can read. SQLite gives its side files the same
+/// mode.
+pub(crate) fn private_file(path: &Path) -> io::Result<File> {
+    let mut options = OpenOptions::new();
+    private(options.read(true).write(true).create(true).truncate(false)).open(path)
+}
+
+/// Makes a file that only its owner can read, and opens none that was there.
+pub(crate) fn private_file_new(path: &Path) -> io::Result<File> {
+    let mut options = OpenOptions::new();
+    private(options.write(true).create_new(true)).open(path)
+}
+
+fn private(options: &mut OpenOptions) -> &mut OpenOptions {
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);
+    options
+}
+
 /// Makes the names that files of a folder were given last as durable as the files. Other systems
 /// than Unix have nothing to ask for it.
 #[cfg(unix)]
 pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
-    fs::File::open(folder)?.sync_all()
+    File::open(folder)?.sync_all()
 }
 
 #[cfg(not(unix))]

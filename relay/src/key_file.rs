@@ -10,7 +10,7 @@
 //! - no copy of a key lies beside it after a start.
 
 use std::ffi::OsStr;
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
@@ -18,7 +18,7 @@ use rand_core::{OsRng, RngCore};
 use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
-use crate::folder::{create_private_folder, folder_of, sync_folder};
+use crate::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
 use crate::text_file;
 
 /// Why there is no key. Paths are not repeated; the caller knows which one it gave.
@@ -132,9 +132,7 @@ fn create(path: &Path, key: &NoiseSecret) -> Result<NoiseSecret, KeyFileError> {
 }
 
 fn draft_path(path: &Path) -> PathBuf {
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(format!(".{:016x}{DRAFT_SUFFIX}", OsRng.next_u64()));
-    path.with_file_name(name)
+    beside(path, &format!(".{:016x}{DRAFT_SUFFIX}", OsRng.next_u64()))
 }
 
 const DRAFT_SUFFIX: &str = ".draft";
@@ -167,11 +165,7 @@ fn is_draft(name: &OsStr, path: &Path) -> bool {
 fn write_private(path: &Path, key: &NoiseSecret) -> io::Result<()> {
     let mut text = Zeroizing::new(hex::encode(key.as_bytes()));
     text.push('\n');
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(path)?;
+    let mut file = private_file_new(path)?;
     let written = file
         .write_all(text.as_bytes())
         .and_then(|()| file.sync_all());

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::WormholeConfig;
-use super::{CONNECTIONS, ConfigError, Place, Reason, check_deadline, check_range};
+use super::{CONNECTIONS, ConfigError, Reason, check_deadline, check_range, invalid};
 use crate::limits::{Rate, WebLimits};
 
 /// Everything the web endpoint needs to know. See [`crate::Relay::open_web`].
@@ -63,18 +63,13 @@ impl WebConfig {
 impl WebConfig {
     /// Checks what would keep the endpoint from working.
     pub(crate) fn check(&self) -> Result<(), ConfigError> {
-        let invalid = |setting, reason| ConfigError::Invalid {
-            place: Place::Code,
-            setting,
-            reason,
-        };
         let is_half = |tls: &TlsFiles| {
             [&tls.cert, &tls.key]
                 .iter()
                 .any(|file| file.as_os_str().is_empty())
         };
         if self.tls.as_ref().is_some_and(is_half) {
-            return Err(invalid("web.tls_cert", Reason::HalfTls));
+            return Err(invalid("web.tls_cert")(Reason::HalfTls));
         }
         let limits = &self.limits;
         for (setting, connections) in [
@@ -85,7 +80,7 @@ impl WebConfig {
             ),
         ] {
             check_range(connections as u64, *CONNECTIONS.start(), *CONNECTIONS.end())
-                .map_err(|reason| invalid(setting, reason))?;
+                .map_err(invalid(setting))?;
         }
         for (setting, rate) in [
             ("web.request_rate", limits.request_rate),
@@ -93,7 +88,7 @@ impl WebConfig {
             ("web.failure_rate", limits.failure_rate),
             ("web.creation_rate", limits.creation_rate),
         ] {
-            check_rate(rate).map_err(|reason| invalid(setting, reason))?;
+            check_rate(rate).map_err(invalid(setting))?;
         }
         for (setting, rate) in self.wormhole.iter().flat_map(|wormhole| {
             [
@@ -101,7 +96,7 @@ impl WebConfig {
                 ("wormhole.claim_rate", wormhole.rates.claims),
             ]
         }) {
-            check_rate(rate).map_err(|reason| invalid(setting, reason))?;
+            check_rate(rate).map_err(invalid(setting))?;
         }
         for (setting, duration) in [
             ("web.header_timeout", limits.header_read),
@@ -110,7 +105,7 @@ impl WebConfig {
             ("web.failure_pause", limits.failure_pause),
             ("web.watch_beat", limits.watch_beat),
         ] {
-            check_deadline(duration).map_err(|reason| invalid(setting, reason))?;
+            check_deadline(duration).map_err(invalid(setting))?;
         }
         Ok(())
     }

@@ -239,11 +239,10 @@ impl Page {
     }
 
     fn files(&mut self, store_path: &std::path::Path) {
-        let mut wal_path = store_path.as_os_str().to_owned();
-        wal_path.push("-wal");
-        let size = |path: &std::ffi::OsStr| std::fs::metadata(path).map_or(0, |file| file.len());
+        let wal_path = beside(store_path, "-wal");
+        let size = |path: &std::path::Path| std::fs::metadata(path).map_or(0, |file| file.len());
         self.family("store_file_bytes", "gauge", "Size of the store's files.");
-        let database = size(store_path.as_os_str());
+        let database = size(store_path);
         self.sample("store_file_bytes", &[("file", "database")], database);
         self.sample("store_file_bytes", &[("file", "log")], size(&wal_path));
     }

@@ -15,11 +15,8 @@ use rand_core::{OsRng, RngCore};
 use rusqlite::backup::{Backup, StepResult};
 use rusqlite::{Connection, OpenFlags};
 
-use super::schema::{
-    self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, STORE_VERSION, STORE_VERSION_MIN,
-    StoreOpenError, beside, private_file_new, wal_path,
-};
-use crate::folder::{folder_of, sync_folder};
+use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
+use crate::folder::{beside, folder_of, private_file_new, sync_folder};
 
 /// Pages that are copied between two reports.
 const PAGES_PER_STEP: i32 = 1_024;
@@ -104,7 +101,7 @@ fn open_source(store: &Path) -> Result<Connection, BackupError> {
         return Err(StoreOpenError::Foreign.into());
     }
     match schema::recorded_version(&source).map_err(not_readable)? {
-        Some(version) => check_version(version)?,
+        Some(version) => schema::check_version(version)?,
         // Its first transaction is still to come.
         None => return Err(BackupError::Missing),
     }
@@ -115,15 +112,6 @@ fn not_readable(error: rusqlite::Error) -> BackupError {
     match StoreOpenError::from(error) {
         StoreOpenError::NotWritable(kind) => BackupError::NotReadable(kind),
         other => other.into(),
-    }
-}
-
-fn check_version(found: u32) -> Result<(), StoreOpenError> {
-    let supported = STORE_VERSION;
-    match found {
-        STORE_VERSION_MIN..=STORE_VERSION => Ok(()),
-        0..STORE_VERSION_MIN => Err(StoreOpenError::Outdated { found, supported }),
-        _ => Err(StoreOpenError::Newer { found, supported }),
     }
 }
 
@@ -251,6 +239,7 @@ impl Drop for Draft {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::store::schema::STORE_VERSION;
 
     /// A store with some rows, and the folder it lies in.
     fn store() -> (tempfile::TempDir, PathBuf) {

@@ -18,7 +18,7 @@
 //! - a damaged or foreign file is never deleted or changed;
 //! - one process has the store open, held by a lock of the operating system.
 
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::{File, TryLockError};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -27,7 +27,7 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use super::migration;
-use crate::folder::{create_private_folder, folder_of};
+use crate::folder::{beside, create_private_folder, folder_of, private_file};
 
 /// The Relay Store Version that this release reads and writes.
 pub(super) const STORE_VERSION: u32 = 4;
@@ -134,38 +134,35 @@ pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), 
     create_private_folder(folder_of(path)).map_err(not_writable)?;
     let lock = take_lock(&beside(path, ".lock"))?;
     private_file(path).map_err(not_writable)?;
-    let found = match read_header(path).map_err(not_writable)? {
-        Header::Empty => None,
+    match read_header(path).map_err(not_writable)? {
         Header::Foreign => return Err(StoreOpenError::Foreign),
-        Header::Store { version } => Some(version),
-    };
-    if let Some(found) = found.filter(|found| *found > STORE_VERSION) {
-        return Err(StoreOpenError::Newer {
-            found,
-            supported: STORE_VERSION,
-        });
+        // An outdated store may still be reset, which is decided below.
+        Header::Store { version } if version > STORE_VERSION => check_version(version)?,
+        Header::Store { .. } | Header::Empty => {}
     }
-    let connection = connect(path)?;
+    let mut connection = connect(path)?;
     let recorded = recorded_version(&connection)?;
     if recorded == Some(0) && !holds_blobs(&connection)? {
         return Err(StoreOpenError::Foreign);
     }
-    match recorded {
-        Some(version) if version > STORE_VERSION => Err(StoreOpenError::Newer {
-            found: version,
-            supported: STORE_VERSION,
-        }),
-        Some(version) if version < STORE_VERSION_MIN && reset => {
+    match recorded.map_or(Ok(()), check_version) {
+        Err(StoreOpenError::Outdated { .. }) if reset => {
             drop(connection);
             reset_files(path).map_err(not_writable)?;
-            let connection = connect(path)?;
-            Ok((prepare(connection)?, lock))
+            connection = connect(path)?;
         }
-        Some(version) if version < STORE_VERSION_MIN => Err(StoreOpenError::Outdated {
-            found: version,
-            supported: STORE_VERSION,
-        }),
-        Some(_) | None => Ok((prepare(connection)?, lock)),
+        checked => checked?,
+    }
+    Ok((prepare(connection)?, lock))
+}
+
+/// Refuses a version that this release can neither read nor migrate.
+pub(super) fn check_version(found: u32) -> Result<(), StoreOpenError> {
+    let supported = STORE_VERSION;
+    match found {
+        STORE_VERSION_MIN..=STORE_VERSION => Ok(()),
+        0..STORE_VERSION_MIN => Err(StoreOpenError::Outdated { found, supported }),
+        _ => Err(StoreOpenError::Newer { found, supported }),
     }
 }
 
@@ -189,13 +186,6 @@ pub(super) fn wal_path(path: &Path) -> PathBuf {
     beside(path, "-wal")
 }
 
-/// A file of the same folder, with a longer name.
-pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(suffix);
-    path.with_file_name(name)
-}
-
 fn take_lock(path: &Path) -> Result<StoreLock, StoreOpenError> {
     let file = private_file(path).map_err(|error| StoreOpenError::NotWritable(error.kind()))?;
     match file.try_lock() {
@@ -203,25 +193,6 @@ fn take_lock(path: &Path) -> Result<StoreLock, StoreOpenError> {
         Err(TryLockError::WouldBlock) => Err(StoreOpenError::InUse),
         Err(TryLockError::Error(error)) => Err(StoreOpenError::NotWritable(error.kind())),
     }
-}
-
-/// Makes or opens a file that only its owner can read. SQLite gives its side files the same
-/// mode.
-fn private_file(path: &Path) -> io::Result<File> {
-    let mut options = OpenOptions::new();
-    private(options.read(true).write(true).create(true).truncate(false)).open(path)
-}
-
-/// Makes a file that only its owner can read, and opens none that was there.
-pub(super) fn private_file_new(path: &Path) -> io::Result<File> {
-    let mut options = OpenOptions::new();
-    private(options.write(true).create_new(true)).open(path)
-}
-
-fn private(options: &mut OpenOptions) -> &mut OpenOptions {
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);
-    options
 }
 
 /// What the first 100 bytes of the file say, read without SQLite so that nothing is written.
