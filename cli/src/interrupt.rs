@@ -1,14 +1,32 @@
 //! Being told to end: by Ctrl-C, or by whoever started this program.
 
+use std::time::Duration;
+
+use crate::failure::Exit;
+
+/// How long a command may take to end after a signal. It may be waiting for a stopped holder.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// Listens from now on, and waits until the program is told to end.
 ///
-/// Before the call, and where the system lets nobody listen, it ends the program at once.
-#[cfg(unix)]
+/// Before the call, and where the system lets nobody listen, a signal ends the program at once.
 pub(crate) fn interrupted() -> impl Future<Output = ()> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let [keyboard, terminate] = [SignalKind::interrupt(), SignalKind::terminate()].map(signal);
+    let watchdog = signal();
+    tokio::spawn(async {
+        watchdog.await;
+        tokio::time::sleep(EXIT_TIMEOUT).await;
+        sealpost_relay::process::exit(Exit::Interrupted as u8);
+    });
+    signal()
+}
+
+#[cfg(unix)]
+fn signal() -> impl Future<Output = ()> {
+    use tokio::signal::unix::{self, SignalKind};
+    let [keyboard, terminate] =
+        [SignalKind::interrupt(), SignalKind::terminate()].map(unix::signal);
     async {
-        let told = async |signal: std::io::Result<tokio::signal::unix::Signal>| match signal {
+        let told = async |signal: std::io::Result<unix::Signal>| match signal {
             Ok(mut signal) => signal.recv().await,
             Err(_) => std::future::pending().await,
         };
@@ -19,10 +37,9 @@ pub(crate) fn interrupted() -> impl Future<Output = ()> {
     }
 }
 
-/// Listens from now on, and waits until the program is told to end: by a key, by closing its
-/// window, or with the session (`SetConsoleCtrlHandler` names them).
+/// A key, closing the window, or the end of the session (`SetConsoleCtrlHandler` names them).
 #[cfg(windows)]
-pub(crate) fn interrupted() -> impl Future<Output = ()> {
+fn signal() -> impl Future<Output = ()> {
     use tokio::signal::windows;
     let all = (|| {
         let keys = (windows::ctrl_c()?, windows::ctrl_break()?);

@@ -1,6 +1,6 @@
 //! One run of the program: its profile, its output, and its connection to the profile's holder.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use sealpost_client::profile::{self, APP_PROFILE};
@@ -34,21 +34,16 @@ pub(crate) struct Invocation {
 impl Invocation {
     pub(crate) fn new(global: Global, command: &Command, output: Output) -> Self {
         let data_dir = global.data_dir.or_else(profile::default_data_dir);
-        let exists = |name| {
-            data_dir
-                .as_ref()
-                .is_some_and(|folder| profile::exists(&folder.join(name)))
+        let uses_app = |folder: &Path| {
+            !command.needs_own_profile()
+                && profile::exists(&folder.join(APP_PROFILE))
+                && !profile::is_created(folder, DEFAULT_PROFILE)
         };
-        let profile = global.profile.unwrap_or_else(|| {
-            let uses_app =
-                !command.needs_own_profile() && !exists(DEFAULT_PROFILE) && exists(APP_PROFILE);
-            if uses_app {
-                APP_PROFILE
-            } else {
-                DEFAULT_PROFILE
-            }
-            .to_owned()
-        });
+        let profile = match global.profile {
+            Some(named) => named,
+            None if data_dir.as_deref().is_some_and(uses_app) => APP_PROFILE.to_owned(),
+            None => DEFAULT_PROFILE.to_owned(),
+        };
         Self {
             output,
             profile,

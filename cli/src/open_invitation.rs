@@ -46,18 +46,27 @@ impl Drop for OpenInvitation {
 }
 
 /// Removes the mark, and waits until the commands that held it have closed their invitations.
-pub(crate) async fn withdraw(folder: &Path) -> Result<(), Failure> {
+/// Returns whether any was still running.
+pub(crate) async fn withdraw(folder: &Path) -> Result<bool, Failure> {
     let path = folder.join(MARK);
-    let file = match File::open(&path).and_then(|file| fs::remove_file(&path).map(|()| file)) {
+    let file = match File::open(&path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             return Err(Failure::new("no-invitation-open", Exit::Group));
         }
         opened => opened.map_err(|error| not_marked(&error))?,
     };
+    let was_running = file.try_lock().is_err();
+    // Whoever removed it just now had the same aim.
+    if let Err(error) = fs::remove_file(&path)
+        && error.kind() != io::ErrorKind::NotFound
+    {
+        return Err(not_marked(&error));
+    }
     let released = async {
         while file.try_lock().is_err() {
             sleep(POLL_INTERVAL).await;
         }
+        was_running
     };
     timeout(CANCEL_TIMEOUT, released)
         .await
@@ -92,7 +101,7 @@ mod tests {
             }
             drop(open);
         };
-        assert_eq!(tokio::join!(cancel(), pair).0, Ok(()));
+        assert_eq!(tokio::join!(cancel(), pair).0, Ok(true));
         assert_eq!(cancel().await, none_open);
 
         drop(OpenInvitation::mark(folder.path()).unwrap());

@@ -176,7 +176,7 @@ api! {
         data_work() -> Option<DataWorkView> = Ok(this.client.backups.view());
         /// Cancels it.
         cancel_data_work() -> () = Ok(this.client.backups.cancel());
-        /// Copies what can be read of a group, also of a damaged one, for `read_export`.
+        /// Opens what can be read of a group, also of a damaged one, for `read_export`.
         open_export(args: OpenExport) -> ExportView = this.start_export(&args.id).await;
 
         /// The links to other devices.
@@ -187,8 +187,8 @@ api! {
         link_outbox(args: OnLink) -> Vec<LinkSent> = this.client.links.outbox(&args.link).await;
         /// Takes failed messages off a link's outbox.
         dismiss_link_messages(args: LinkMessageIds) -> () = this.client.links.dismiss(args).await;
-        /// The oldest messages that arrived and weren't acknowledged.
-        link_inbox(args: OnLink) -> Vec<LinkArrived> = this.client.links.inbox(&args.link).await;
+        /// The oldest messages that arrived and weren't acknowledged. For one caller at a time.
+        link_inbox(args: OnLink) -> Vec<LinkArrived> = this.client.links.inbox(this.claim_inbox(&args.link)?).await;
         /// Forgets messages that arrived.
         acknowledge_link(args: LinkMessageIds) -> () = this.client.links.acknowledge(args).await;
         /// Renames a phone, or the other device of any link.
@@ -196,8 +196,8 @@ api! {
 
         /// The lasting wormholes.
         wormholes() -> Vec<WormholeView> = this.client.wormholes.list().await;
-        /// The oldest messages that arrived and weren't acknowledged.
-        wormhole_inbox(args: OnWormhole) -> Vec<WormholeMessage> = this.client.wormholes.inbox(&args.wormhole).await;
+        /// The oldest messages that arrived and weren't acknowledged. For one caller at a time.
+        wormhole_inbox(args: OnWormhole) -> Vec<WormholeMessage> = this.client.wormholes.inbox(this.claim_inbox(&args.wormhole)?).await;
         /// Tries a wormhole that has stopped again.
         retry_wormhole(args: OnWormhole) -> () = this.client.wormholes.retry(&args.wormhole).await;
         /// Looks for a wormhole's relay at another URL.
@@ -285,8 +285,8 @@ api! {
         write_backup(args: BackupFile) -> BackedUp = this.client.backups.write(args.path.into(), &args.passphrase.passphrase).await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
-        /// The messages after a position in the copy that `open_export` made.
-        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after);
+        /// The messages after a position in what `open_export` opened.
+        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await;
 
         /// Starts a link's pairing on a relay; `links` then has its code.
         start_link(args: LinkUrl) -> OnLink = this.client.links.start(&args.url).await;

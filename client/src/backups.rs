@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::backup::{self, BackupError, Contents, Progress, portable_settings};
+use sealpost_engine::engine::Engine;
 use sealpost_engine::export::{Export, Scratch, write_text};
+use sealpost_engine::history::{PAGE_ROWS_MAX, StoredMessage};
 use sealpost_engine::namespace::Namespace;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
@@ -20,7 +22,7 @@ use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::passphrase;
 use crate::settings::{PREFERENCES, stored_groups};
-use crate::view::{BackedUp, DataWork, DataWorkView, Exported, RestoredBackup};
+use crate::view::{BackedUp, DataWork, DataWorkView, ExportView, Exported, RestoredBackup};
 
 /// How often subscribers see a job's progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
@@ -38,10 +40,22 @@ struct Job<'a> {
     entry: Arc<(DataWork, Progress)>,
 }
 
-/// A readable copy of a group's database, which is deleted when this is dropped.
-pub(crate) struct OpenedExport {
-    pub(crate) export: Export,
-    _scratch: Scratch,
+/// What an export reads.
+#[derive(Clone)]
+pub(crate) enum OpenedExport {
+    /// An open group. Reading its file would release SQLite's locks, and could see half a checkpoint.
+    Live(Engine),
+    /// A readable copy of a group's database, which is deleted when this is dropped.
+    Copy(Arc<Mutex<(Export, Scratch)>>),
+}
+
+impl OpenedExport {
+    pub(crate) async fn messages_after(&self, position: u64) -> Result<Vec<StoredMessage>, Error> {
+        Ok(match self {
+            Self::Live(engine) => engine.messages_after(position, PAGE_ROWS_MAX).await?,
+            Self::Copy(copy) => lock(copy).0.messages_after(position)?,
+        })
+    }
 }
 
 impl Backups {
@@ -156,8 +170,20 @@ impl Backups {
             }))
     }
 
-    /// Copies what can be read of one group, without changing its database.
-    pub(crate) async fn open_export(&self, group: &str) -> Result<OpenedExport, Error> {
+    /// Opens what can be read of one group, without changing its database.
+    pub(crate) async fn open_export(
+        &self,
+        group: &str,
+    ) -> Result<(ExportView, OpenedExport), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        if let Ok(engine) = self.groups.engine(group) {
+            let view = ExportView {
+                name: engine.group_name(),
+                messages: engine.message_count().await?,
+                complete: true,
+            };
+            return Ok((view, OpenedExport::Live(engine)));
+        }
         let (profile, keys) = self.context.opened_data()?;
         let namespace = Namespace::parse(group).map_err(|_| ErrorCode::GroupUnknown)?;
         let now_ms = self.context.now_ms();
@@ -168,10 +194,15 @@ impl Backups {
                     .with_reason("scratch")
             })?;
             let export = Export::read(&profile, &*keys, &namespace, scratch.path(), now_ms)?;
-            Ok(OpenedExport {
-                export,
-                _scratch: scratch,
-            })
+            let view = ExportView {
+                name: export.name.clone(),
+                messages: export.messages,
+                complete: !export.is_damaged,
+            };
+            Ok((
+                view,
+                OpenedExport::Copy(Arc::new(Mutex::new((export, scratch)))),
+            ))
         })
         .await?
     }

@@ -13,7 +13,8 @@ mod joining;
 mod unlocking;
 mod upkeep;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use sealpost_engine::backup::clear_unfinished;
@@ -50,6 +51,8 @@ pub(crate) struct Client {
     pub(crate) codes: Arc<Codes>,
     pub(crate) phones: Arc<Phones>,
     pub(crate) server: Server,
+    /// The session that reads each link or wormhole.
+    pub(crate) readers: Mutex<BTreeMap<String, Weak<()>>>,
     /// Held by [`Self::refresh`].
     refreshing: tokio::sync::Mutex<()>,
 }
@@ -76,6 +79,7 @@ impl Client {
                 Arc::clone(&links),
             ),
             server: Server::new(this.clone()),
+            readers: Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             context,
             groups,

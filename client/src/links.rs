@@ -125,7 +125,7 @@ impl LinkStore {
     }
 
     pub(crate) async fn send(&self, args: SendLink) -> Result<SentMessage, Error> {
-        let (links, name) = self.find(&args.link).await?;
+        let (links, name) = self.find_for_caller(&args.link).await?;
         let id = args.id.as_deref().map(read_client_id).transpose()?;
         let content = args
             .key
@@ -162,7 +162,7 @@ impl LinkStore {
     }
 
     pub(crate) async fn inbox(&self, link: &str) -> Result<Vec<LinkArrived>, Error> {
-        let (links, name) = self.find(link).await?;
+        let (links, name) = self.find_for_caller(link).await?;
         let arrived = |row: Arrived| LinkArrived {
             link: link.to_owned(),
             position: row.position,
@@ -180,7 +180,7 @@ impl LinkStore {
 
     /// Forgets messages that arrived and were handled.
     pub(crate) async fn acknowledge(&self, args: LinkMessageIds) -> Result<(), Error> {
-        let (links, name) = self.find(&args.link).await?;
+        let (links, name) = self.find_for_caller(&args.link).await?;
         for id in args.ids.iter().filter_map(|id| PayloadId::parse(id)) {
             links.handled(&name, id).await?;
         }
@@ -189,11 +189,20 @@ impl LinkStore {
 
     /// Takes messages that failed off the outbox.
     pub(crate) async fn dismiss(&self, args: LinkMessageIds) -> Result<(), Error> {
-        let (links, name) = self.find(&args.link).await?;
+        let (links, name) = self.find_for_caller(&args.link).await?;
         for id in args.ids.iter().filter_map(|id| PayloadId::parse(id)) {
             links.dismiss_failed(&name, id).await?;
         }
         Ok(())
+    }
+
+    /// A link whose messages a caller may exchange. Those of a phone are on their way to a group.
+    async fn find_for_caller(&self, link: &str) -> Result<(Links, LinkName), Error> {
+        let (links, name) = self.find(link).await?;
+        match links.info(&name).map(|info| info.place) {
+            Some(LinkPlace::Here) => Err(Error::new(ErrorCode::LinkProblem).with_reason("phone")),
+            _ => Ok((links, name)),
+        }
     }
 
     pub(crate) async fn find(&self, link: &str) -> Result<(Links, LinkName), Error> {

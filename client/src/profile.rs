@@ -65,6 +65,13 @@ pub fn exists(directory: &Path) -> bool {
     }
 }
 
+/// Whether a profile has keys. A failed `create` leaves one without.
+pub fn is_created(data_dir: &Path, name: &str) -> bool {
+    let is_blank =
+        || Profile::open(data_dir, name).is_ok_and(|profile| profile.key_store().is_none());
+    exists(&data_dir.join(name)) && !is_blank()
+}
+
 /// Creates a profile and its key store, unless it has one or another program holds it. Without
 /// a choice the keys go to the keychain, or to a key file where there is none.
 ///

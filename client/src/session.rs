@@ -32,6 +32,8 @@ pub struct Session {
     /// The number of the newest relay test; older ones report nothing more.
     relay_test: Arc<AtomicU32>,
     export: Mutex<Option<OpenedExport>>,
+    /// Stands for this session in [`Client::readers`].
+    token: Arc<()>,
 }
 
 impl Session {
@@ -43,6 +45,7 @@ impl Session {
             relay_list: Mutex::default(),
             relay_test: Arc::default(),
             export: Mutex::default(),
+            token: Arc::default(),
         }
     }
 
@@ -77,26 +80,30 @@ impl Session {
         Ok(RelayTestStarted { run })
     }
 
+    /// Makes this session the only reader of a link's or a wormhole's inbox, for as long as it lives.
+    pub(crate) fn claim_inbox<'a>(&self, id: &'a str) -> Result<&'a str, Error> {
+        let (mut readers, own) = (lock(&self.client.readers), Arc::downgrade(&self.token));
+        readers.retain(|_, reader| reader.strong_count() > 0);
+        match readers
+            .entry(id.to_owned())
+            .or_insert_with(|| own.clone())
+            .ptr_eq(&own)
+        {
+            true => Ok(id),
+            false => Err(Error::new(ErrorCode::ApiUnavailable).with_reason("reader")),
+        }
+    }
+
     pub(crate) async fn start_export(&self, group: &str) -> Result<ExportView, Error> {
         self.close_export();
-        let opened = self.client.backups.open_export(group).await?;
-        let export = &opened.export;
-        let view = ExportView {
-            name: export.name.clone(),
-            messages: export.messages,
-            complete: !export.is_damaged,
-        };
+        let (view, opened) = self.client.backups.open_export(group).await?;
         *lock(&self.export) = Some(opened);
         Ok(view)
     }
 
-    pub(crate) fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
-        let opened = lock(&self.export);
-        let page = opened
-            .as_ref()
-            .ok_or(ErrorCode::GroupUnknown)?
-            .export
-            .messages_after(after)?;
+    pub(crate) async fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
+        let opened = lock(&self.export).clone().ok_or(ErrorCode::GroupUnknown)?;
+        let page = opened.messages_after(after).await?;
         Ok(page.into_iter().map(message_view).collect())
     }
 

@@ -18,6 +18,7 @@ mod passphrase;
 mod phone_port;
 mod phones;
 mod relay;
+mod rpc;
 mod settings;
 mod trouble;
 

@@ -1044,6 +1044,12 @@ error-link-ended = { $reason ->
     }
     .why = Its keys are deleted on both sides.
     .action = Pair the devices again with `sealpost link new`.
+error-link-is-phone = This link belongs to a phone.
+    .why = A phone's messages are those of the groups that it sees.
+    .action = Use `sealpost send` and `sealpost tail`, or choose another link with --link.
+error-inbox-in-use = Another program is reading these messages.
+    .why = Each message of a link or a wormhole goes to one reader only.
+    .action = End that program first. Nothing was lost.
 error-link-lost = The relay no longer has a mailbox for this link.
     .why = The other device unpaired while this one was away, or nothing was sent for 30 days.
     .action = Pair again with `sealpost link new`, and remove this link with `sealpost link unpair`. Unsent messages are kept until then.

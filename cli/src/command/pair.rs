@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};
 
 use sealpost_client::event::Event;
+use sealpost_client::rpc::socket_path;
 use sealpost_client::view::{self, GroupView, JoinRequestView, PairingClosed};
 use sealpost_client::{Error, ErrorCode};
 use tokio::time::sleep;
@@ -39,7 +40,12 @@ struct Invitation<'a> {
 pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
     let folder = cli.setup()?.directory();
     if args.cancel {
-        withdraw(&folder).await?;
+        // A `pair` that was killed has left its invitation open in the holder, if there is one.
+        if !withdraw(&folder).await? && socket_path(&folder).exists() {
+            for group in cli.groups(args.group.group.as_ref()).await? {
+                group.api.cancel_pairing(group.args()).await?;
+            }
+        }
         return cli.output.print(Report::InvitationCancelled);
     }
     let group = cli.group(args.group.group.as_ref()).await?;

@@ -4,6 +4,7 @@
 //! last one printed, whatever the events say. That also holds across a change of the holder.
 
 use sealpost_client::event::Event;
+use sealpost_client::profile::APP_PROFILE;
 use sealpost_client::view::{self, ConnectionState, ConnectionView, GroupView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::{Value, json};
@@ -28,6 +29,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         group: &group,
         args,
         printed: args.after,
+        marks_read: cli.profile != APP_PROFILE,
         members: None,
         connection: None,
     };
@@ -57,6 +59,8 @@ struct Follower<'a> {
     group: &'a OpenGroup<'a>,
     args: &'a Tail,
     printed: u64,
+    /// Not in the app's profile, whose unread counts are the window's.
+    marks_read: bool,
     members: Option<Report>,
     connection: Option<ConnectionView>,
 }
@@ -106,7 +110,7 @@ impl Follower<'_> {
     async fn print_messages(&mut self) -> Result<(), Failure> {
         let position = print_after(self.group, self.printed).await?;
         // Nobody has read what `--after` skipped.
-        if std::mem::replace(&mut self.printed, position) < position {
+        if std::mem::replace(&mut self.printed, position) < position && self.marks_read {
             self.group
                 .api
                 .mark_read(view::MarkRead {

@@ -38,6 +38,7 @@ const fn alias(code: E) -> E {
 #[rustfmt::skip]
 pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::AlreadyInGroup, "", "already-in-group", Exit::Group),
+    (E::ApiUnavailable, "reader", "inbox-in-use", Exit::Profile),
     (E::ApiUnavailable, "", "api-unavailable", Exit::Profile),
     (E::BackupDamaged, "truncated", "backup-cut-off", Exit::Input),
     (E::BackupDamaged, "reordered", "backup-reordered", Exit::Input),
@@ -120,6 +121,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::KeychainUnusable, "", "keychain-failed", Exit::Keys),
     (E::KeysMismatch, "", "keys-mismatch", Exit::Group),
     (E::KeysTooNew, "", "keys-too-new", Exit::Keys),
+    (E::LinkProblem, "phone", "link-is-phone", Exit::Refused),
     (E::LinkProblem, "code.empty", "link-code-empty", Exit::Input),
     (E::LinkProblem, "code.address", "link-code-address", Exit::Input),
     (E::LinkProblem, "code.page", "link-code-page", Exit::Input),

@@ -265,6 +265,12 @@ fn the_apps_profile_is_used_until_init_makes_one() {
         String::from_utf8(output.stdout).unwrap()
     };
     assert!(run(&["group", "list"]).contains("Of the app"));
+    let mut failed = program(folder.path());
+    failed
+        .args(["init", "--key-store", "passphrase"])
+        .env("SEALPOST_PASSPHRASE", "short");
+    assert!(!failed.output().unwrap().status.success());
+    assert!(run(&["group", "list"]).contains("Of the app"));
     run(&["init", "--key-store", "file"]);
     assert!(!run(&["group", "list"]).contains("Of the app"));
 }
@@ -299,4 +305,94 @@ fn the_documented_bot_answers() {
     tail.wait_for(|object| object["text"] == "echo: ping");
     daemon.kill();
     bot.wait().unwrap();
+}
+
+#[test]
+fn export_through_a_holder_leaves_its_database_locked() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let (daemon, _) = daemon(folder.path(), "host");
+    assert_eq!(Ended::run(folder.path(), "host", &["send", "kept"]).exit, 0);
+    let locks = || {
+        let (all, pid) = (
+            fs::read_to_string("/proc/locks").unwrap_or_default(),
+            format!(" {} ", daemon.child.id()),
+        );
+        all.lines()
+            .filter(|line| line.contains("POSIX") && line.contains(&pid))
+            .count()
+    };
+    let before = locks();
+    let export = Ended::run(folder.path(), "host", &["export"]);
+    assert_eq!(
+        (&export.said[0]["messages"], &export.said[1]["text"]),
+        (&json!(1), &json!("kept"))
+    );
+    assert_eq!(locks(), before);
+}
+
+#[test]
+fn a_pair_that_ends_waits_for_the_pair_that_runs_through_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, address) = relay(folder.path());
+    init(folder.path(), "host");
+    init(folder.path(), "guest");
+    let invite = |name: &str| {
+        let new = ["group", "new", name, "--relay", &address];
+        assert_eq!(Ended::run(folder.path(), "host", &new).exit, 0);
+        let mut pair = Running::start(
+            folder.path(),
+            "host",
+            &["pair", "--accept", "--group", name],
+        );
+        let link = pair.wait_for_type("invitation")["link"].clone();
+        (pair, link)
+    };
+    let mut pairs = Vec::new();
+    for (mut pair, link) in ["First", "Second"].map(invite) {
+        let join = Ended::run(
+            folder.path(),
+            "guest",
+            &["join", link.as_str().unwrap(), "--yes"],
+        );
+        assert_eq!(join.exit, 0, "{join:?}");
+        pair.wait_for_type("accepted");
+        pairs.push(pair);
+    }
+    assert_all_succeed(pairs);
+}
+
+#[test]
+fn cancel_closes_the_invitation_that_a_killed_pair_left_in_the_holder() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let (_daemon, socket) = daemon(folder.path(), "host");
+    let is_open = || {
+        Caller::connect(&socket).call("state", &Value::Null)["result"]["groups"][0]["pairing"]
+            .is_object()
+    };
+    let mut pair = Running::start(folder.path(), "host", &["pair"]);
+    pair.wait_for_type("invitation");
+    pair.kill();
+    assert!(is_open());
+    assert_eq!(
+        Ended::run(folder.path(), "host", &["pair", "--cancel"]).exit,
+        0
+    );
+    assert!(!is_open());
+}
+
+#[test]
+fn an_inbox_has_one_reader_at_a_time() {
+    let folder = tempfile::tempdir().unwrap();
+    init(folder.path(), "cli");
+    let (_daemon, socket) = daemon(folder.path(), "cli");
+    let is_refused = |caller: &mut Caller, link: &str| {
+        caller.call("link_inbox", &json!({ "link": link }))["error"]["data"]["reason"] == "reader"
+    };
+    let [mut first, mut second] = [(); 2].map(|()| Caller::connect(&socket));
+    assert!(!is_refused(&mut first, "one") && !is_refused(&mut first, "one"));
+    assert!(is_refused(&mut second, "one") && !is_refused(&mut second, "two"));
+    drop(first);
+    while is_refused(&mut second, "one") {}
 }

@@ -102,12 +102,16 @@ impl Connection {
             .is_some_and(|route| route.own.is_some())
     }
 
-    /// Disconnects, and closes the profile if this process holds it.
+    /// Disconnects, and closes the profile if this process holds it. An interactive command first
+    /// waits for the others that run through it.
     pub async fn close(&self) {
         if let Some(Route {
             own: Some(client), ..
         }) = self.route.lock().await.take()
         {
+            if self.setup.mode == Mode::Interactive {
+                client.server.until_no_dependents().await;
+            }
             client.close().await;
         }
     }

@@ -8,7 +8,7 @@
 
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use sealpost_engine::profile::{KeyStoreKind, Profile};
@@ -20,7 +20,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{Semaphore, broadcast, mpsc};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
+use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use zeroize::Zeroizing;
 
 use super::socket::{self, Socket};
@@ -53,6 +53,8 @@ pub(crate) struct Server {
     client: Weak<Client>,
     shutdown: CancellationToken,
     tasks: TaskTracker,
+    /// The connections of programs whose work lives in this holder's memory.
+    dependents: TaskTracker,
     /// Whether the shutdown hands the profile to a program that asked for it.
     is_released: AtomicBool,
     /// Held while a passphrase is checked, which takes 64 MiB.
@@ -67,6 +69,8 @@ struct Peer {
     is_subscribed: AtomicBool,
     events: broadcast::Sender<Event>,
     locked: CancellationToken,
+    /// Set when the caller asked for the profile and didn't get it.
+    dependent: OnceLock<TaskTrackerToken>,
 }
 
 impl Server {
@@ -75,6 +79,7 @@ impl Server {
             client,
             shutdown: CancellationToken::new(),
             tasks: TaskTracker::new(),
+            dependents: TaskTracker::new(),
             is_released: AtomicBool::new(false),
             authenticating: tokio::sync::Mutex::default(),
         }
@@ -105,6 +110,12 @@ impl Server {
         theirs
     }
 
+    /// Waits until no other program's pairing or backup runs in this process.
+    pub(super) async fn until_no_dependents(&self) {
+        self.dependents.close();
+        self.dependents.wait().await;
+    }
+
     /// Removes the socket, answers the running requests and closes every connection.
     pub(crate) async fn shut_down(&self) {
         self.shutdown.cancel();
@@ -122,6 +133,7 @@ impl Server {
             is_subscribed: false.into(),
             events: broadcast::Sender::new(EVENTS_MAX),
             locked: CancellationToken::new(),
+            dependent: OnceLock::new(),
         });
         self.tasks.spawn(peer.run(stream));
     }
@@ -262,7 +274,10 @@ impl Peer {
     fn release(&self) -> bool {
         let client = Arc::clone(&self.session.client);
         let yields = client.context.setup.mode == Mode::Command;
-        if yields && !client.server.is_released.swap(true, Ordering::SeqCst) {
+        if !yields {
+            self.dependent
+                .get_or_init(|| client.server.dependents.token());
+        } else if !client.server.is_released.swap(true, Ordering::SeqCst) {
             tokio::spawn(async move { client.close().await });
         }
         yields
@@ -284,10 +299,13 @@ impl Peer {
                     Event::Changed
                 }
             };
-            if self.is_subscribed.load(Ordering::SeqCst)
-                && self.is_authorized()
-                && sender.send(self.notification(&event).await).await.is_err()
-            {
+            if !self.is_subscribed.load(Ordering::SeqCst) {
+                continue;
+            }
+            if !self.is_authorized() {
+                // The profile got a passphrase after the caller had subscribed.
+                self.locked.cancel();
+            } else if sender.send(self.notification(&event).await).await.is_err() {
                 // The requests that it sent before it left are still run.
                 self.is_subscribed.store(false, Ordering::SeqCst);
             }

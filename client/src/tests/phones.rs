@@ -542,6 +542,9 @@ async fn what_can_not_be_read_of_a_phone_is_told_until_it_was_seen() {
             .note_passed_over(NotePassedOver { phone, count })
     };
     note(id.clone(), 16).await.unwrap();
+    // No caller of the API can take what the phone writes.
+    let inbox = app.controller.link_inbox(OnLink { link: id.clone() }).await;
+    assert_eq!(inbox.err().unwrap().reason, "phone");
     app.until_phones("that it was seen", passed_over(0)).await;
     let nobody = note("nobody".to_owned(), 1).await;
     assert_eq!(nobody.unwrap_err().code, ErrorCode::PhoneUnknown);
