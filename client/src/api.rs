@@ -275,7 +275,7 @@ api! {
         /// Switches whether phones may connect.
         set_phones_on(args: SetPhonesOn) -> () = this.client.phones.set_phones_on(args).await;
         /// Tries again to open the port for phones.
-        try_phone_door_again() -> () = this.client.phones.try_phone_door_again().await;
+        retry_phone_port() -> () = this.client.phones.retry_phone_port().await;
         /// Moves phones to another port; all have to be paired again.
         choose_phone_port() -> () = this.client.phones.choose_phone_port().await;
         /// Gives up all phones when their data is lost.

@@ -36,7 +36,7 @@ use crate::settings::CODE_BEGUN;
 use crate::view::LostCode;
 
 /// How long it is waited until the other side could be told.
-const TOLD_PATIENCE: Duration = Duration::from_secs(5);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(crate) struct Codes {
     context: Arc<Context>,
@@ -284,7 +284,7 @@ impl Codes {
     /// # Errors
     ///
     /// `code-cancelled` if it was given up meanwhile, or before.
-    async fn tell_taken(&self, which: Which, waited_for: &WaitedFor) -> Result<(), Error> {
+    async fn confirm_taken(&self, which: Which, waited_for: &WaitedFor) -> Result<(), Error> {
         {
             let mut state = self.state();
             let one = state.place_of(which).as_ref();
@@ -298,7 +298,7 @@ impl Codes {
         tokio::select! {
             () = told => {}
             () = given_up => {}
-            () = sleep(TOLD_PATIENCE) => {}
+            () = sleep(CONFIRM_TIMEOUT) => {}
         }
         if self.is_held(which, waited_for) {
             Ok(())

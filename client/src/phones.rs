@@ -1,12 +1,12 @@
 //! The phones of this profile: pages in a browser that see some of its groups.
 //!
-//! Owns the links of the profile, the switch and the door that phones come in by, a pairing
+//! Owns the links of the profile, the switch and the port that phones come in by, a pairing
 //! that is going on, and what each phone sees. The rules of links and pairing are the engine's
 //! ([`sealpost_engine::link`]), what a phone is told is decided by
 //! [`sealpost_engine::core::phone_feed`]; the relay is the one on this computer.
 //!
 //! Invariants:
-//! - the door opens only after every known link has claimed its mailbox (amendment 16), and
+//! - the port opens only after every known link has claimed its mailbox (amendment 16), and
 //!   closes with the relay;
 //! - what a phone sees is kept before the phone is let in;
 //! - the links are open while the groups are, and closed with them.
@@ -28,7 +28,7 @@ use sealpost_protocol::message_id::MessageId;
 use tokio::sync::Notify;
 use transport::InProcessTransport;
 
-use self::port::Door;
+use self::port::Port;
 use crate::context::{Context, blocking, lock};
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
@@ -59,7 +59,7 @@ struct State {
     /// The way to the relay, while it runs.
     transport: Option<Arc<InProcessTransport>>,
     settings: PhonesSettings,
-    door: Door,
+    port: Port,
     /// Why the links can't be used.
     failure: Option<Error>,
     pairing: Option<Pairing>,
@@ -209,7 +209,7 @@ impl Phones {
         self.context.changed();
         opened?;
         self.let_phones_in(&profile).await;
-        self.door_answer()
+        self.port_result()
     }
 
     /// Opens the links of the profile, if it has ever had one, and lets its phones in.
@@ -233,7 +233,7 @@ impl Phones {
         }
         let links = self.take_links(self.store.open().await)?;
         self.end_left_pairings(&links).await;
-        self.forget_strangers(profile, &links);
+        self.forget_unknown_phones(profile, &links);
         let bell = Arc::clone(&self.feed_due);
         let events = links.subscribe();
         tokio::spawn(pairing::follow(self.this.clone(), links.clone(), events));
@@ -243,7 +243,7 @@ impl Phones {
 
     /// Forgets what was to be shown to phones that never came: the program stopped while they
     /// were being paired.
-    fn forget_strangers(&self, profile: &Profile, links: &Links) {
+    fn forget_unknown_phones(&self, profile: &Profile, links: &Links) {
         let known: BTreeSet<LinkName> = links.list().into_iter().map(|info| info.name).collect();
         let is_known =
             |name: &String| LinkName::parse(name).is_some_and(|name| known.contains(&name));

@@ -1,8 +1,8 @@
-//! QR codes of invitations: drawn for the window, read from pictures.
+//! QR codes of invitations: drawn for the window, read from images.
 //!
 //! Owns the look of the code: level M, dark on light whatever the theme, four modules of
 //! quiet zone, square modules, no ornament, because phones fail on anything else. Reading
-//! never trusts the picture: its bytes and its size are bounded before it is decoded.
+//! never trusts the image: its bytes and its size are bounded before it is decoded.
 
 use std::fmt::Write as _;
 use std::io::Cursor;
@@ -19,17 +19,17 @@ use crate::error::{Error, ErrorCode};
 /// The light border that the standard asks for, in modules.
 const QUIET_ZONE_MODULES: usize = 4;
 
-/// The largest picture file that is read.
+/// The largest image file that is read.
 pub(crate) const IMAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// The longest side of a picture that is decoded, in pixels.
+/// The longest side of an image that is decoded, in pixels.
 const IMAGE_SIDE_MAX: u32 = 12_000;
 
 /// The largest image that is also searched at twice its size: a 4K screenshot. Resizing takes
 /// 32 bytes for each pixel.
 const DOUBLED_PIXELS_MAX: usize = 3840 * 2160;
 
-/// The memory that decoding a picture may take.
+/// The memory that decoding an image may take.
 const IMAGE_MEMORY_MAX: u64 = 512 * 1024 * 1024;
 
 /// Draws a text as a QR code: a complete SVG document, one unit per module.
@@ -52,7 +52,7 @@ pub(crate) fn draw(text: &str) -> Option<String> {
     Some(svg)
 }
 
-/// How many pixels a module has in a picture that is saved.
+/// How many pixels a module has in an image that is saved.
 const MODULE_PIXELS: u32 = 8;
 
 /// Draws a text as a QR code in a PNG file.
@@ -60,12 +60,12 @@ const MODULE_PIXELS: u32 = 8;
 /// Nothing when the text is too long for any code.
 pub(crate) fn png(text: &str) -> Option<Vec<u8>> {
     let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
-    let picture = code
+    let image = code
         .render::<image::Luma<u8>>()
         .module_dimensions(MODULE_PIXELS, MODULE_PIXELS)
         .build();
     let mut file = Cursor::new(Vec::new());
-    picture
+    image
         .write_to(&mut file, image::ImageFormat::Png)
         .ok()
         .map(|()| file.into_inner())
@@ -84,7 +84,7 @@ fn draw_row(svg: &mut String, row: &[Color], y: usize) {
     }
 }
 
-/// Reads the first QR code of a picture in base64.
+/// Reads the first QR code of an image in base64.
 ///
 /// # Errors
 ///
@@ -100,18 +100,18 @@ pub(crate) fn read_base64(text: &str) -> Result<String, Error> {
     read(&bytes)
 }
 
-/// Reads the first QR code of a PNG or JPEG picture.
+/// Reads the first QR code of a PNG or JPEG image.
 ///
 /// # Errors
 ///
-/// [`ErrorCode::ImageUnreadable`] when it is no such picture or too large,
+/// [`ErrorCode::ImageUnreadable`] when it is no such image or too large,
 /// [`ErrorCode::ImageHoldsNoCode`] when nothing in it can be read as a code.
 pub(crate) fn read(bytes: &[u8]) -> Result<String, Error> {
     if bytes.len() > IMAGE_BYTES_MAX {
         return Err(ErrorCode::ImageUnreadable.into());
     }
-    let picture = decode(bytes).ok_or(ErrorCode::ImageUnreadable)?;
-    read_image(&picture)
+    let image = decode(bytes).ok_or(ErrorCode::ImageUnreadable)?;
+    read_image(&image)
 }
 
 /// Reads the first QR code of an image file.
@@ -133,14 +133,14 @@ pub(crate) fn read_file(path: &Path) -> Result<String, Error> {
 /// # Errors
 ///
 /// As [`read`].
-pub(crate) fn read_image(picture: &DynamicImage) -> Result<String, Error> {
-    if picture.width().max(picture.height()) > IMAGE_SIDE_MAX {
+pub(crate) fn read_image(image: &DynamicImage) -> Result<String, Error> {
+    if image.width().max(image.height()) > IMAGE_SIDE_MAX {
         return Err(ErrorCode::ImageUnreadable.into());
     }
-    let picture = on_white(picture);
-    find_code(&picture)
-        .or_else(|| find_code(&inverted(&picture)))
-        .or_else(|| find_code(&doubled(&picture)?))
+    let image = on_white(image);
+    find_code(&image)
+        .or_else(|| find_code(&inverted(&image)))
+        .or_else(|| find_code(&doubled(&image)?))
         .ok_or_else(|| ErrorCode::ImageHoldsNoCode.into())
 }
 
@@ -156,10 +156,10 @@ fn decode(bytes: &[u8]) -> Option<DynamicImage> {
     reader.decode().ok()
 }
 
-/// Makes a picture grey on white: a code drawn on a transparent ground would be black on
+/// Makes an image grey on white: a code drawn on a transparent ground would be black on
 /// black otherwise.
-fn on_white(picture: &DynamicImage) -> GrayImage {
-    let mut pixels = picture.to_luma_alpha8();
+fn on_white(image: &DynamicImage) -> GrayImage {
+    let mut pixels = image.to_luma_alpha8();
     for pixel in pixels.pixels_mut() {
         let [light, alpha] = pixel.0;
         let covered = u16::from(light) * u16::from(alpha);
@@ -172,10 +172,10 @@ fn on_white(picture: &DynamicImage) -> GrayImage {
     DynamicImage::ImageLumaA8(pixels).into_luma8()
 }
 
-fn inverted(picture: &GrayImage) -> GrayImage {
-    let mut picture = picture.clone();
-    imageops::invert(&mut picture);
-    picture
+fn inverted(image: &GrayImage) -> GrayImage {
+    let mut image = image.clone();
+    imageops::invert(&mut image);
+    image
 }
 
 /// The decoder misses some codes whose modules are only a few pixels wide, as in a screenshot,
@@ -186,13 +186,13 @@ fn doubled(image: &GrayImage) -> Option<GrayImage> {
         .then(|| imageops::resize(image, width * 2, height * 2, FilterType::Triangle))
 }
 
-fn find_code(picture: &GrayImage) -> Option<String> {
+fn find_code(image: &GrayImage) -> Option<String> {
     let mut prepared = rqrr::PreparedImage::prepare_from_greyscale(
-        usize::try_from(picture.width()).ok()?,
-        usize::try_from(picture.height()).ok()?,
+        usize::try_from(image.width()).ok()?,
+        usize::try_from(image.height()).ok()?,
         |x, y| {
             let (x, y) = (u32::try_from(x).unwrap_or(0), u32::try_from(y).unwrap_or(0));
-            picture
+            image
                 .get_pixel_checked(x, y)
                 .map_or(u8::MAX, |pixel| pixel.0[0])
         },
@@ -261,11 +261,11 @@ mod tests {
             .build()
     }
 
-    fn as_png(picture: &GrayImage) -> Vec<u8> {
+    fn as_png(image: &GrayImage) -> Vec<u8> {
         let mut bytes = Cursor::new(Vec::new());
-        picture
+        image
             .write_to(&mut bytes, ImageFormat::Png)
-            .expect("a picture can be written");
+            .expect("an image can be written");
         bytes.into_inner()
     }
 
@@ -295,7 +295,7 @@ mod tests {
             read(&as_png(&blank)),
             Err(ErrorCode::ImageHoldsNoCode.into())
         );
-        assert_eq!(read(b"no picture"), Err(ErrorCode::ImageUnreadable.into()));
+        assert_eq!(read(b"no image"), Err(ErrorCode::ImageUnreadable.into()));
         assert_eq!(read(&[]), Err(ErrorCode::ImageUnreadable.into()));
     }
 

@@ -41,7 +41,7 @@ struct State {
     phase: Phase,
     /// The addresses of this computer, best first.
     addresses: Vec<String>,
-    numbers: Numbers,
+    stats: Numbers,
 }
 
 /// How far the relay is.
@@ -79,7 +79,7 @@ impl EmbeddedRelay {
 
     /// Stops the relay. What it stores stays.
     pub(crate) async fn stop(&self) {
-        self.state().numbers = Numbers::default();
+        self.state().stats = Numbers::default();
         let phase = std::mem::take(&mut self.state().phase);
         if let Phase::On(relay) = phase
             && let Some(relay) = Arc::into_inner(relay)
@@ -106,8 +106,8 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn refresh_stats(&self) {
-        if let Some(numbers) = self.with_running(Relay::numbers)
-            && std::mem::replace(&mut self.state().numbers, numbers) != numbers
+        if let Some(stats) = self.with_running(Relay::numbers)
+            && std::mem::replace(&mut self.state().stats, stats) != stats
         {
             self.context.changed();
         }
@@ -197,7 +197,7 @@ impl EmbeddedRelay {
         let State {
             phase,
             addresses,
-            numbers,
+            stats,
         } = &*self.state();
         let (state, relay, failure) = match phase {
             Phase::Off => (RelayState::Off, None, None),
@@ -220,11 +220,11 @@ impl EmbeddedRelay {
                 .collect(),
             receive_port: settings.map_or(0, |settings| settings.receive_port),
             push_port: settings.map_or(0, |settings| settings.push_port),
-            waiting_blobs: numbers.blobs,
-            waiting_inboxes: numbers.inboxes,
-            stored_bytes: numbers.bytes,
-            devices: numbers.receive_sessions,
-            first_expiry_ms: numbers.first_expiry_ms,
+            waiting_blobs: stats.blobs,
+            waiting_inboxes: stats.inboxes,
+            stored_bytes: stats.bytes,
+            devices: stats.receive_sessions,
+            first_expiry_ms: stats.first_expiry_ms,
             is_announced: relay.is_some_and(|relay| relay.is_announced()),
         }
     }

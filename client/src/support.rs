@@ -29,20 +29,20 @@ impl Session {
         // A store that can't be read says so elsewhere in the bundle.
         let issues = self.delivery_issues(issues).await;
         let issues = issues.map(|page| page.issues).unwrap_or_default();
-        let text = bundle(&view, &issues, &Surroundings::of_this_computer());
+        let text = bundle(&view, &issues, &Environment::of_this_computer());
         SupportBundle { text }
     }
 }
 
 /// What of this computer matters for a fault: kinds only.
-struct Surroundings {
+struct Environment {
     system: &'static str,
     architecture: &'static str,
     /// A variable of the environment with a few known values, and what it says.
     session: Vec<(&'static str, String)>,
 }
 
-impl Surroundings {
+impl Environment {
     fn of_this_computer() -> Self {
         const KINDS: [&str; 4] = [
             "XDG_SESSION_TYPE",
@@ -74,7 +74,7 @@ fn known_word(value: &str) -> String {
     }
 }
 
-fn bundle(view: &AppView, issues: &[IssueView], surroundings: &Surroundings) -> String {
+fn bundle(view: &AppView, issues: &[IssueView], environment: &Environment) -> String {
     let mut text = String::from("Sealpost support bundle\n\n");
     let mut line = |name: &str, value: String| {
         // Writing into a string can't fail.
@@ -85,9 +85,9 @@ fn bundle(view: &AppView, issues: &[IssueView], surroundings: &Surroundings) -> 
     line("end-to-end version", view.versions.end_to_end.to_string());
     line(
         "system",
-        format!("{} {}", surroundings.system, surroundings.architecture),
+        format!("{} {}", environment.system, environment.architecture),
     );
-    for (name, value) in &surroundings.session {
+    for (name, value) in &environment.session {
         line(name, value.clone());
     }
     line("language", view.language.clone());

@@ -59,13 +59,13 @@ struct RecordedWindow {
     hung_notices: Mutex<Option<std::sync::mpsc::Receiver<()>>>,
     /// Whoever tells the tray next meets the test there twice, and stands still in between.
     halt: Mutex<Option<Arc<std::sync::Barrier>>>,
-    times_told: AtomicUsize,
+    emit_count: AtomicUsize,
     rows: watch::Sender<Option<MessagesChanged>>,
     tray: Mutex<Option<TrayView>>,
     has_tray: AtomicBool,
     shown: AtomicUsize,
     hidden: AtomicUsize,
-    told_closed: Mutex<Vec<Closing>>,
+    reported_closed: Mutex<Vec<Closing>>,
     relay_test: watch::Sender<Option<RelayTestView>>,
     /// What was shown about a subject, or that it was withdrawn.
     notices: Mutex<Vec<(Subject, Option<Words>)>>,
@@ -89,13 +89,13 @@ impl RecordedWindow {
             screens: Mutex::default(),
             hung_notices: Mutex::default(),
             halt: Mutex::default(),
-            times_told: AtomicUsize::new(0),
+            emit_count: AtomicUsize::new(0),
             rows: watch::Sender::new(None),
             tray: Mutex::new(None),
             has_tray: AtomicBool::new(true),
             shown: AtomicUsize::new(0),
             hidden: AtomicUsize::new(0),
-            told_closed: Mutex::default(),
+            reported_closed: Mutex::default(),
             relay_test: watch::Sender::new(None),
             notices: Mutex::default(),
             noticed: watch::Sender::new(0),
@@ -144,7 +144,7 @@ impl Window for RecordedWindow {
             halt.wait();
             halt.wait();
         }
-        self.times_told.fetch_add(1, Ordering::SeqCst);
+        self.emit_count.fetch_add(1, Ordering::SeqCst);
         *self.tray.lock().unwrap() = Some(tray);
     }
 
@@ -156,10 +156,10 @@ impl Window for RecordedWindow {
         self.hidden.fetch_add(1, Ordering::SeqCst);
     }
 
-    fn tell_closed(&self, what: Closing) {
+    fn report_closed(&self, what: Closing) {
         let hung = self.hung_notices.lock().unwrap().take();
         let _ = hung.map(|hung| hung.recv());
-        self.told_closed.lock().unwrap().push(what);
+        self.reported_closed.lock().unwrap().push(what);
     }
 
     fn notify(&self, subject: &Subject, words: &Words) {
@@ -190,7 +190,7 @@ impl Window for RecordedWindow {
         Ok(())
     }
 
-    fn mend_start_at_login(&self, start: LoginStart) -> Result<bool, Error> {
+    fn repair_start_at_login(&self, start: LoginStart) -> Result<bool, Error> {
         self.login.lock().unwrap().push(start);
         Ok(!self.login_is_off.load(Ordering::SeqCst))
     }

@@ -52,7 +52,7 @@ pub trait Window: Send + Sync + 'static {
     fn hide(&self);
 
     /// Says outside of the window what closing it did. May take a while.
-    fn tell_closed(&self, what: Closing);
+    fn report_closed(&self, what: Closing);
 
     /// Shows a notification, in place of the one about the same subject.
     fn notify(&self, subject: &Subject, words: &Words);
@@ -79,7 +79,7 @@ pub trait Window: Send + Sync + 'static {
     /// # Errors
     ///
     /// `start-at-login-unavailable`.
-    fn mend_start_at_login(&self, start: LoginStart) -> Result<bool, Error>;
+    fn repair_start_at_login(&self, start: LoginStart) -> Result<bool, Error>;
 
     /// Opens an address in the program that the person has for it. It was checked before.
     ///

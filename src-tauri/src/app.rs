@@ -129,8 +129,8 @@ const INSTANCE_SUFFIX: &str = ".SingleInstance";
 /// Ends this start with a word when another one has the profile and doesn't answer.
 fn watch_first_start(instance: &str) -> Option<Watchdog> {
     let pid = second_start::process_of(&format!("{instance}{INSTANCE_SUFFIX}"))?;
-    Some(Watchdog::start(second_start::ANSWER_PATIENCE, move || {
-        tell_silence(pid);
+    Some(Watchdog::start(second_start::ANSWER_TIMEOUT, move || {
+        report_no_answer(pid);
         exit(1);
     }))
 }
@@ -139,7 +139,7 @@ fn watch_first_start(instance: &str) -> Option<Watchdog> {
     clippy::print_stderr,
     reason = "the start ends here, whatever is logged"
 )]
-fn tell_silence(pid: u32) {
+fn report_no_answer(pid: u32) {
     eprintln!("{PRODUCT_NAME} is already running, but not answering (process {pid})");
     let catalogue = CurrentCatalogue::new(Language::of_system());
     let catalogue = catalogue.get();
@@ -148,9 +148,9 @@ fn tell_silence(pid: u32) {
         title: catalogue.text("already-running"),
         body: catalogue.attribute("already-running", "about"),
     };
-    let said = std::thread::spawn(move || server::say(&words));
+    let said = std::thread::spawn(move || server::show_once(&words));
     let begun = std::time::Instant::now();
-    while !said.is_finished() && begun.elapsed() < NOTICE_PATIENCE {
+    while !said.is_finished() && begun.elapsed() < NOTICE_TIMEOUT {
         std::thread::sleep(Duration::from_millis(20));
     }
 }
@@ -171,7 +171,7 @@ fn set_up(
     let login_entry = LoginEntry::of_this_run(options);
     let desktop = Desktop::new(app, Arc::clone(&setup.catalogue), login_entry, frame_file);
     let desktop = Arc::new(desktop);
-    let session = WindowSession::new(setup, Arc::<Desktop>::clone(&desktop), NOTICE_PATIENCE);
+    let session = WindowSession::new(setup, Arc::<Desktop>::clone(&desktop), NOTICE_TIMEOUT);
     app.manage(Arc::clone(&desktop));
     app.manage(session.clone());
     // Before the window is seen.
@@ -239,13 +239,13 @@ fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
 }
 
 /// How long the end of the app waits for the notification that says so.
-const NOTICE_PATIENCE: Duration = Duration::from_secs(2);
+const NOTICE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long an end that can't be put off waits for the stores; Windows gives five seconds.
-const EXIT_PATIENCE: Duration = Duration::from_secs(4);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// How long the window may take from being shown to its first picture.
-const BLANK_PATIENCE: Duration = Duration::from_secs(5);
+const BLANK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Starts the app once more with the other renderer when its window stays empty.
 async fn restart_if_blank(session: Arc<WindowSession>, desktop: Arc<Desktop>) {
@@ -253,7 +253,7 @@ async fn restart_if_blank(session: Arc<WindowSession>, desktop: Arc<Desktop>) {
         return;
     }
     let is_alive = || session.is_window_alive();
-    if rendering::stays_blank(desktop.until_shown(), BLANK_PATIENCE, is_alive).await {
+    if rendering::stays_blank(desktop.until_shown(), BLANK_TIMEOUT, is_alive).await {
         tracing::warn!("the window stays empty: once more with the other renderer");
         restart_with_other_renderer(&session, !desktop.is_hidden()).await;
     }
@@ -273,7 +273,7 @@ async fn restart_with_other_renderer(session: &Arc<WindowSession>, is_shown: boo
 /// The page can't be shown, however often it is loaded.
 fn give_page_up(session: &Arc<WindowSession>, desktop: &Desktop) {
     if !rendering::has_fallback() {
-        return desktop.tell_page_lost();
+        return desktop.report_page_lost();
     }
     let (session, is_shown) = (session.clone(), !desktop.is_hidden());
     tauri::async_runtime::spawn(
@@ -346,7 +346,7 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, requests: &mpsc::Sender<Re
         // Quit on macOS and the end of a session on Windows don't ask first.
         RunEvent::Exit if !session.is_closed() => {
             app.state::<Arc<Desktop>>().store_frame();
-            let closing = async { tokio::time::timeout(EXIT_PATIENCE, session.close()).await };
+            let closing = async { tokio::time::timeout(EXIT_TIMEOUT, session.close()).await };
             if tauri::async_runtime::block_on(closing).is_err() {
                 tracing::warn!("the app ends before everything is closed");
             }

@@ -136,7 +136,7 @@ impl Desktop {
     }
 
     /// Says in a dialogue of the system that the window can't show anything.
-    pub fn tell_page_lost(&self) {
+    pub fn report_page_lost(&self) {
         let catalogue = self.catalogue.get();
         self.app
             .dialog()
@@ -286,13 +286,13 @@ impl Window for Desktop {
         }
     }
 
-    fn tell_closed(&self, what: Closing) {
+    fn report_closed(&self, what: Closing) {
         let key = match what {
             Closing::Hidden => "tray-hidden",
             Closing::Ended => "tray-ended",
         };
         let catalogue = self.catalogue.get();
-        server::say(&Words {
+        server::show_once(&Words {
             title: catalogue.text(key),
             body: catalogue.attribute(key, "about"),
         });
@@ -336,12 +336,12 @@ impl Window for Desktop {
         entry.ok_or_else(refused)?.set(start).map_err(|_| refused())
     }
 
-    fn mend_start_at_login(&self, start: LoginStart) -> Result<bool, Error> {
+    fn repair_start_at_login(&self, start: LoginStart) -> Result<bool, Error> {
         let entry = self.login_entry.as_ref();
         let refused = || Error::from(ErrorCode::StartAtLoginUnavailable);
         entry
             .ok_or_else(refused)?
-            .mend(start)
+            .repair(start)
             .map_err(|_| refused())
     }
 

@@ -92,14 +92,14 @@ pub fn has_fallback() -> bool {
 }
 
 /// Waits until the window was shown and then for its first picture. Whether there is none
-/// after all of `patience`.
+/// after all of `timeout`.
 pub async fn stays_blank(
     shown: impl Future<Output = ()>,
-    patience: Duration,
+    timeout: Duration,
     is_alive: impl Fn() -> bool,
 ) -> bool {
     shown.await;
-    tokio::time::sleep(patience).await;
+    tokio::time::sleep(timeout).await;
     !is_alive()
 }
 
@@ -172,7 +172,7 @@ mod tests {
         let hidden = stays_blank(std::future::pending(), PATIENCE, || false);
         let waited = tokio::time::timeout(PATIENCE * 20, hidden).await;
         assert!(waited.is_err(), "a hidden window was taken for a blank one");
-        // It is asked once the patience is over, and not before.
+        // It is asked once the timeout is over, and not before.
         let is_shown = AtomicBool::new(false);
         let shown = async { is_shown.store(true, Ordering::SeqCst) };
         let is_alive = || is_shown.load(Ordering::SeqCst);

@@ -11,7 +11,7 @@ use std::time::Duration;
 use crate::options::Options;
 
 /// How long the first start may take to answer the second.
-pub const ANSWER_PATIENCE: Duration = Duration::from_secs(10);
+pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How many requests wait for the session; further ones are dropped.
 pub const WAITING_MAX: usize = 16;
@@ -48,13 +48,13 @@ pub struct Watchdog {
 
 impl Watchdog {
     /// Calls back after a time, on a thread of its own, unless it is stopped before.
-    pub fn start(patience: Duration, on_silence: impl FnOnce() + Send + 'static) -> Self {
+    pub fn start(timeout: Duration, on_silence: impl FnOnce() + Send + 'static) -> Self {
         let is_first = Arc::new(AtomicBool::new(false));
         let stopped = Arc::clone(&is_first);
         let thread = std::thread::Builder::new().name("second-start".to_owned());
         // Without the thread it waits for as long as the first start likes.
         let _ = thread.spawn(move || {
-            std::thread::sleep(patience);
+            std::thread::sleep(timeout);
             if !stopped.load(Ordering::SeqCst) {
                 on_silence();
             }

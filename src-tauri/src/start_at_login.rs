@@ -3,7 +3,7 @@
 //! Owns what the entry starts, and the rules that hold on every system. It names the program
 //! where the person started it: the file of an AppImage and not the folder it is mounted in,
 //! and without the folders of a link that an update moves. Its command is written anew at each
-//! start of the app, so a program that moved mends its entry when it is started by hand once;
+//! start of the app, so a program that moved repairs its entry when it is started by hand once;
 //! what else somebody changed in the entry stays, and one that is switched off stays off.
 //! Each profile has an entry of its own. What an entry is belongs to the system: a file for
 //! the desktop on Linux, a value of the registry on Windows, a launch agent on macOS.
@@ -40,7 +40,7 @@ impl LoginEntry {
         Some(Self {
             place: Place::of_this_user()?,
             start: Start {
-                program: program(Surroundings::of_this_run())?,
+                program: program(Environment::of_this_run())?,
                 profile: options.profile.clone(),
                 data_dir: data_dir.and_then(|path| std::path::absolute(path).ok()),
             },
@@ -65,10 +65,10 @@ impl LoginEntry {
     /// # Errors
     ///
     /// What the system says.
-    pub fn mend(&self, start: LoginStart) -> io::Result<bool> {
+    pub fn repair(&self, start: LoginStart) -> io::Result<bool> {
         match start {
             LoginStart::Never => Ok(false),
-            _ => self.place.mend(&self.start, start == LoginStart::Hidden),
+            _ => self.place.repair(&self.start, start == LoginStart::Hidden),
         }
     }
 }
@@ -151,7 +151,7 @@ fn remove(path: &Path) -> io::Result<()> {
 
 /// Where the program is: the file of an AppImage, or the path that it was started by, which
 /// stays the same when a link in it is turned to another version.
-fn program(run: Surroundings) -> Option<PathBuf> {
+fn program(run: Environment) -> Option<PathBuf> {
     // Children of an AppImage inherit its variables, so they count only inside its mount.
     let is_mounted = (run.mount.zip(run.current.as_ref()))
         .is_some_and(|(mount, current)| mount.is_absolute() && current.starts_with(mount));
@@ -171,7 +171,7 @@ fn is_translocated(program: &Path) -> bool {
 }
 
 /// What this run of the program knows of where it is.
-struct Surroundings {
+struct Environment {
     appimage: Option<PathBuf>,
     /// Where the AppImage is mounted.
     mount: Option<PathBuf>,
@@ -179,7 +179,7 @@ struct Surroundings {
     current: Option<PathBuf>,
 }
 
-impl Surroundings {
+impl Environment {
     fn of_this_run() -> Self {
         let path = |name: &str| std::env::var_os(name).map(PathBuf::from);
         Self {
@@ -200,7 +200,7 @@ mod tests {
     fn an_appimage_is_started_by_its_file_and_not_by_its_mount() {
         let path = |text: &str| Some(PathBuf::from(text));
         let run = |appimage: &str, mount: Option<&str>, current: &str| {
-            program(Surroundings {
+            program(Environment {
                 appimage: path(appimage),
                 mount: mount.map(PathBuf::from),
                 started_as: path(current),
@@ -226,7 +226,7 @@ mod tests {
         let link = folder.path().join("current");
         std::os::unix::fs::symlink(&version, &link).expect("links can be made");
         let run = |started_as: &Path| {
-            program(Surroundings {
+            program(Environment {
                 appimage: None,
                 mount: None,
                 started_as: Some(started_as.to_owned()),
@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn a_place_that_is_gone_after_this_run_is_never_written_down() {
         let run = |started_as: &str| {
-            program(Surroundings {
+            program(Environment {
                 appimage: None,
                 mount: None,
                 started_as: None,

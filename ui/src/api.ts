@@ -124,7 +124,7 @@ export interface Api {
   unpairPhone(phone: string): Promise<void>;
   setPhoneSharing(phone: string | null, sharing: PhoneSharingView): Promise<void>;
   setPhonesOn(on: boolean): Promise<void>;
-  tryPhoneDoorAgain(): Promise<void>;
+  retryPhonePort(): Promise<void>;
   choosePhonePort(): Promise<void>;
   startPhonesAnew(): Promise<void>;
   relayCode(group: string | null): Promise<RelayCode>;
@@ -229,7 +229,7 @@ export function makeApi(channel: Channel): Api {
     unpairPhone: (phone) => call("unpair_phone", { phone }),
     setPhoneSharing: (phone, sharing) => call("set_phone_sharing", { phone, sharing }),
     setPhonesOn: (on) => call("set_phones_on", { on }),
-    tryPhoneDoorAgain: () => call("try_phone_door_again"),
+    retryPhonePort: () => call("retry_phone_port"),
     choosePhonePort: () => call("choose_phone_port"),
     startPhonesAnew: () => call("start_phones_anew"),
     relayCode: (group) => call("relay_code", { group }),

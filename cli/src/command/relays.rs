@@ -37,12 +37,12 @@ pub(super) struct Looked {
 /// Looks for as long as a person said, or as it takes.
 pub(super) async fn look(wait: Option<Duration>) -> Looked {
     let mut discovery = Discovery::begin();
-    let mut patience = Patience::new(wait, Instant::now());
-    while !patience.is_over(discovery.is_quiet(), discovery.is_blocked()) {
-        patience.handle_found(discovery.found().len(), Instant::now());
+    let mut deadline = Deadline::new(wait, Instant::now());
+    while !deadline.is_over(discovery.is_quiet(), discovery.is_blocked()) {
+        deadline.handle_found(discovery.found().len(), Instant::now());
         tokio::select! {
             () = discovery.changed() => {}
-            () = sleep_until(patience.end) => break,
+            () = sleep_until(deadline.end) => break,
         }
     }
     Looked {
@@ -53,23 +53,23 @@ pub(super) async fn look(wait: Option<Duration>) -> Looked {
 
 /// How long it is looked. A list that only changes, as anybody on the network can have it do,
 /// makes that no longer.
-struct Patience {
+struct Deadline {
     end: Instant,
     end_max: Instant,
     /// A person said for how long.
-    is_said: bool,
+    is_explicit: bool,
     found_most: usize,
 }
 
-impl Patience {
+impl Deadline {
     /// Begins now, for as long as a person said.
     fn new(wait: Option<Duration>, now: Instant) -> Self {
-        let is_said = wait.is_some();
+        let is_explicit = wait.is_some();
         let wait = wait.unwrap_or(LOOK_MAX).min(WAIT_MAX);
         Self {
             end: now + wait,
             end_max: now + wait.max(LOOK_MAX),
-            is_said,
+            is_explicit,
             found_most: 0,
         }
     }
@@ -77,7 +77,7 @@ impl Patience {
     /// Whether nothing more is waited for: where nothing has announced itself in time, unless a
     /// person said to wait, and where nothing can be heard in any case.
     const fn is_over(&self, is_quiet: bool, is_blocked: bool) -> bool {
-        is_quiet && (is_blocked || !self.is_said)
+        is_quiet && (is_blocked || !self.is_explicit)
     }
 
     /// So many relays are listed now.
@@ -106,13 +106,13 @@ mod tests {
     /// How long it is looked while the list is so long, a moment after another.
     fn looked(wait: Option<u64>, mut length: impl FnMut(u32) -> usize) -> Duration {
         let begun = Instant::now();
-        let mut patience = Patience::new(wait.map(Duration::from_secs), begun);
+        let mut deadline = Deadline::new(wait.map(Duration::from_secs), begun);
         for moment in 0.. {
             let now = begun + MOMENT * moment;
-            if now >= patience.end {
+            if now >= deadline.end {
                 return now - begun;
             }
-            patience.handle_found(length(moment), now);
+            deadline.handle_found(length(moment), now);
         }
         unreachable!("it ends");
     }
@@ -144,8 +144,8 @@ mod tests {
             // It may still come up.
             (Some(30), false, true, false),
         ] {
-            let patience = Patience::new(wait.map(Duration::from_secs), Instant::now());
-            let found = patience.is_over(is_quiet, is_blocked);
+            let deadline = Deadline::new(wait.map(Duration::from_secs), Instant::now());
+            let found = deadline.is_over(is_quiet, is_blocked);
             assert_eq!(found, is_over, "{wait:?} {is_quiet} {is_blocked}");
         }
     }

@@ -89,7 +89,7 @@ impl Codes {
         let host = place.url.host().to_owned();
         let taken = self.take(Which::Taken, place, typed.code, Contents::Invitation);
         let Taken { parcel, waited_for } = taken.await?;
-        self.tell_taken(Which::Taken, &waited_for).await?;
+        self.confirm_taken(Which::Taken, &waited_for).await?;
         if !self.drop_code_if(Which::Taken, |taken| taken.is(&waited_for)) {
             return Err(ErrorCode::CodeCancelled.into());
         }

@@ -57,7 +57,7 @@ impl Codes {
     pub(crate) async fn text_shown(&self) -> Result<(), Error> {
         let taken = self.state().text_taken.as_ref().map(WaitedFor::of);
         if let Some(taken) = taken {
-            let _ = self.tell_taken(Which::TextTaken, &taken).await;
+            let _ = self.confirm_taken(Which::TextTaken, &taken).await;
         }
         Ok(())
     }

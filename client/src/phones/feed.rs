@@ -59,7 +59,7 @@ struct Feed {
 }
 
 /// Tells the phones until the links are closed.
-pub(crate) async fn run(phones: Weak<Phones>, links: Links, bell: Arc<Notify>) {
+pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
     let mut events = links.subscribe();
     let mut feeds = Feeds::default();
     loop {
@@ -68,7 +68,7 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, bell: Arc<Notify>) {
                 Some(event) => Some(event),
                 None => return,
             },
-            () = bell.notified() => None,
+            () = due.notified() => None,
             () = tokio::time::sleep(PATIENCE) => None,
         };
         let Some(phones) = phones.upgrade() else {
@@ -94,8 +94,8 @@ impl Phones {
             .phones
             .retain(|name, _| phones.iter().any(|phone| phone.name == *name));
         let changes = std::mem::take(&mut self.state().changes);
-        let is_told = |phone: &&LinkInfo| !matches!(phone.state, LinkState::Ended(_));
-        let told: Vec<&LinkInfo> = phones.iter().filter(is_told).collect();
+        let is_reported = |phone: &&LinkInfo| !matches!(phone.state, LinkState::Ended(_));
+        let told: Vec<&LinkInfo> = phones.iter().filter(is_reported).collect();
         for phone in &told {
             self.read_outbox(links, &phone.name, feeds).await;
         }

@@ -84,7 +84,7 @@ impl Phones {
         self.state().switched_on.port |= was_off;
         self.change_phones(|settings| settings.on = true)?;
         self.let_phones_in(&profile).await;
-        self.door_answer()?;
+        self.port_result()?;
         let shown_url =
             web_url(&host, self.state().settings.port).map_err(|_| ErrorCode::PhonesNeedNetwork)?;
         let address = shown_url.authority();
@@ -133,7 +133,7 @@ impl Phones {
         );
         if is_unused && switched_on.port {
             self.change_phones(|settings| settings.on = false)?;
-            self.close_door().await;
+            self.close_port().await;
             self.context.changed();
         }
         Ok(is_unused && switched_on.relay && !self.is_relay_used())

@@ -1,4 +1,4 @@
-//! The door that phones come in by: the web port of the relay on this computer.
+//! The port that phones come in by: the web port of the relay on this computer.
 //!
 //! Owns the switch, the port and the order: the links claim their mailboxes, those that no link
 //! has go, then the port opens. The port is drawn at the first use and stays, because for the
@@ -22,9 +22,9 @@ const PORTS: std::ops::Range<u16> = 20_000..32_000;
 /// How many ports are tried.
 const PORT_TRIES: usize = 32;
 
-/// How far the door is.
+/// How far the port is.
 #[derive(Default)]
-pub(crate) enum Door {
+pub(crate) enum Port {
     #[default]
     Closed,
     Opening,
@@ -32,7 +32,7 @@ pub(crate) enum Door {
     Failed(Error),
 }
 
-impl Door {
+impl Port {
     /// What the window shows of it, and why it can't be opened.
     pub(crate) fn view(&self, on: bool, relay_runs: bool) -> (PhoneDoor, Option<Error>) {
         match self {
@@ -58,30 +58,30 @@ impl Phones {
         self.state().switched_on.port = false;
         if args.on {
             self.let_phones_in(&profile).await;
-            return self.door_answer();
+            return self.port_result();
         }
         self.end_pairing(PhonePairingClosed::DoorClosed).await;
-        self.close_door().await;
+        self.close_port().await;
         self.context.changed();
         Ok(())
     }
 
-    /// Tries to open the door once more, where it couldn't be.
+    /// Tries to open the port once more, where it couldn't be.
     ///
     /// # Errors
     ///
     /// `phone-port-in-use`, `closed`.
-    pub(crate) async fn try_phone_door_again(&self) -> Result<(), Error> {
+    pub(crate) async fn retry_phone_port(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
         if self.state().failure.is_some() {
             self.make_links(&profile).await?;
         }
         self.let_phones_in(&profile).await;
-        self.door_answer()
+        self.port_result()
     }
 
-    /// Moves the door to another port, which no phone knows: all have to be paired again.
+    /// Moves the port to another port, which no phone knows: all have to be paired again.
     ///
     /// # Errors
     ///
@@ -90,13 +90,13 @@ impl Phones {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
         self.end_pairing(PhonePairingClosed::AddressChanged).await;
-        self.close_door().await;
+        self.close_port().await;
         self.change_phones(|settings| settings.port = 0)?;
         self.let_phones_in(&profile).await;
-        self.door_answer()
+        self.port_result()
     }
 
-    /// Lets the phones in, if they may come: the links first, then the door. While the links
+    /// Lets the phones in, if they may come: the links first, then the port. While the links
     /// aren't open yet it waits for them.
     pub(crate) async fn let_phones_in(&self, profile: &Arc<Profile>) {
         let (relay, links, is_on) = {
@@ -116,7 +116,7 @@ impl Phones {
         };
         let waits_for_links = links.is_none() && Links::exist(profile.directory());
         if is_on && !waits_for_links {
-            self.open_door(&relay, links).await;
+            self.open_port(&relay, links).await;
         }
         self.context.changed();
     }
@@ -126,20 +126,20 @@ impl Phones {
         self.end_pairing(PhonePairingClosed::DoorClosed).await;
         let mut state = self.state();
         let slot = &mut *state;
-        slot.door = Door::Closed;
+        slot.port = Port::Closed;
         slot.transport = None;
         if let Some(links) = &slot.links {
             links.set_here(None);
         }
     }
 
-    async fn open_door(&self, relay: &Relay, links: Option<Links>) {
+    async fn open_port(&self, relay: &Relay, links: Option<Links>) {
         let transport = {
             let mut state = self.state();
-            if matches!(state.door, Door::Open) {
+            if matches!(state.port, Port::Open) {
                 return;
             }
-            state.door = Door::Opening;
+            state.port = Port::Opening;
             state.transport.clone()
         };
         self.context.changed();
@@ -147,11 +147,11 @@ impl Phones {
             transport.until_claimed(&links.known_mailboxes()).await;
             end_unknown_mailboxes(relay, &links).await;
         }
-        let door = match self.open_a_port(relay).await {
-            Ok(()) => Door::Open,
-            Err(error) => Door::Failed(error),
+        let port = match self.open_a_port(relay).await {
+            Ok(()) => Port::Open,
+            Err(error) => Port::Failed(error),
         };
-        self.state().door = door;
+        self.state().port = port;
         self.context.changed();
     }
 
@@ -180,18 +180,18 @@ impl Phones {
         Err(ErrorCode::Internal.into())
     }
 
-    pub(crate) async fn close_door(&self) {
-        self.state().door = Door::Closed;
+    pub(crate) async fn close_port(&self) {
+        self.state().port = Port::Closed;
         if let Some(relay) = self.relay.running() {
             relay.close_web().await;
         }
     }
 
-    /// Whether the door could be opened.
-    pub(crate) fn door_answer(&self) -> Result<(), Error> {
-        match &self.state().door {
-            Door::Failed(error) => Err(error.clone()),
-            Door::Closed | Door::Opening | Door::Open => Ok(()),
+    /// Whether the port could be opened.
+    pub(crate) fn port_result(&self) -> Result<(), Error> {
+        match &self.state().port {
+            Port::Failed(error) => Err(error.clone()),
+            Port::Closed | Port::Opening | Port::Open => Ok(()),
         }
     }
 }
@@ -206,7 +206,7 @@ async fn end_unknown_mailboxes(relay: &Relay, links: &Links) {
     }
     let known = links.known_mailboxes();
     let known: Vec<_> = known.iter().map(|address| address.mailbox).collect();
-    // What can't be removed now is removed when the door opens the next time.
+    // What can't be removed now is removed when the port opens the next time.
     let _ = relay.mailboxes().retain(&known).await;
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Owns the translation of requests and answers, so that the machine of a link can't tell this
 //! way from HTTP. And which mailboxes have been claimed through it: before all are, no phone
-//! may come in by the web door (amendment 16).
+//! may come in by the web port (amendment 16).
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -24,11 +24,11 @@ use tokio::sync::watch;
 /// it costs little, and somebody may be waiting for a code.
 const STORE_PAUSE_S: u64 = 2;
 
-/// How long the door waits for the links to claim their mailboxes; what is left then, say of a
+/// How long the port waits for the links to claim their mailboxes; what is left then, say of a
 /// link that is stopped, is claimed without it.
-const CLAIM_PATIENCE: Duration = Duration::from_secs(5);
+const CLAIM_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How often a watch says that it is there, as one over the web door does.
+/// How often a watch says that it is there, as one over the web port does.
 const BEAT: Duration = Duration::from_millis(HEARTBEAT_INTERVAL_MS);
 
 /// The way to the relay in this process.
@@ -55,7 +55,7 @@ impl InProcessTransport {
                 .iter()
                 .all(|address| claimed.contains(&address.mailbox))
         });
-        if tokio::time::timeout(CLAIM_PATIENCE, all).await.is_ok() {
+        if tokio::time::timeout(CLAIM_TIMEOUT, all).await.is_ok() {
             return;
         }
         for LinkAddress { mailbox, token } in addresses {
@@ -182,7 +182,7 @@ fn done_page(page: Page) -> Done {
     done
 }
 
-/// The refusal as the web door says it (specification 4.10).
+/// The refusal as the web port says it (specification 4.10).
 fn refused(error: MailboxError) -> Refused {
     let (status, word) = match error {
         MailboxError::Refused(refusal) => match refusal {

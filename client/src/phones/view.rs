@@ -15,7 +15,7 @@ impl Phones {
         let groups = self.groups.ids();
         let runs = self.relay.public_key().is_some();
         let state = &*self.state();
-        let (door, failure) = state.door.view(state.settings.on, runs);
+        let (door, failure) = state.port.view(state.settings.on, runs);
         let links = state.links.as_ref().map(Links::list).unwrap_or_default();
         let newcomer = state.pairing.as_ref().and_then(|pairing| {
             let info = links.iter().find(|info| info.name == *pairing.link());

@@ -130,7 +130,7 @@ async fn closing_the_window_hides_it_only_where_there_is_a_tray() {
     app.controller.handle_window_closed().await;
     app.controller.handle_window_closed().await;
     assert_eq!(app.window.hidden.load(Ordering::SeqCst), 2);
-    let told = |app: &App| app.window.told_closed.lock().unwrap().clone();
+    let told = |app: &App| app.window.reported_closed.lock().unwrap().clone();
     assert_eq!(told(&app), [Closing::Hidden], "it is said once");
     assert!(!*app.window.exited.borrow());
     app.window.has_tray.store(false, Ordering::SeqCst);
@@ -201,12 +201,12 @@ async fn many_changes_are_told_a_few_times() {
     app.window
         .until("the first screen", |view| view.screen == Screen::FirstStart)
         .await;
-    let (before, began) = (app.window.times_told.load(Ordering::SeqCst), Instant::now());
+    let (before, began) = (app.window.emit_count.load(Ordering::SeqCst), Instant::now());
     for _ in 0..2_000 {
         app.controller.context.changed();
         tokio::task::yield_now().await;
     }
-    let told = app.window.times_told.load(Ordering::SeqCst) - before;
+    let told = app.window.emit_count.load(Ordering::SeqCst) - before;
     let allowed = began.elapsed().as_millis() / 50 + 2;
     assert!(
         told as u128 <= allowed,
@@ -262,14 +262,14 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
     assert_eq!(written_at_once, None);
     app.window
         .until("the end", |view| {
-            let is_told = group_is(view, &group, |group| {
+            let is_reported = group_is(view, &group, |group| {
                 group.status_reason == Some(StatusReason::Removed)
             });
             assert!(
-                !is_told || ENDED_GROUPS.get(&profile).remove(&group).is_some(),
+                !is_reported || ENDED_GROUPS.get(&profile).remove(&group).is_some(),
                 "told first"
             );
-            is_told
+            is_reported
         })
         .await;
     assert_eq!(

@@ -742,7 +742,7 @@ async fn a_port_that_is_taken_and_an_address_that_is_gone_have_a_way_out() {
         shown.failure.map(|error| error.code),
         Some(ErrorCode::PhonePortInUse)
     );
-    let again = app.controller.try_phone_door_again().await;
+    let again = app.controller.retry_phone_port().await;
     assert_eq!(
         again.map_err(|error| error.code),
         Err(ErrorCode::PhonePortInUse)

@@ -5,7 +5,7 @@ use ts_rs::TS;
 
 use crate::error::Error;
 
-/// The phones, the door that they come in by, and a pairing that is going on.
+/// The phones, the port that they come in by, and a pairing that is going on.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct PhonesView {

@@ -78,7 +78,7 @@ impl WindowSession {
             return;
         }
         match self
-            .on_desktop(move |window| window.mend_start_at_login(start))
+            .on_desktop(move |window| window.repair_start_at_login(start))
             .await
             .flatten()
         {

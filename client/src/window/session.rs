@@ -195,7 +195,7 @@ impl WindowSession {
                 let before = profile
                     .map(|profile| key.update(&profile, |known| std::mem::replace(known, true)));
                 if matches!(before, Some(Ok(false))) {
-                    window.tell_closed(what);
+                    window.report_closed(what);
                 }
             })
             .await;

@@ -23,7 +23,7 @@ pub enum Answer {
 }
 
 /// What the board is asked to do.
-enum Order {
+enum Command {
     Show(Subject, Words),
     Withdraw(Subject),
     /// A notification is not on the screen any more.
@@ -32,39 +32,39 @@ enum Order {
 
 /// The notifications that are on the screen.
 pub struct Board {
-    orders: Sender<Order>,
+    commands: Sender<Command>,
 }
 
 impl Board {
     /// Starts the board; `on_answer` is called on a thread of its own. `open` is what a button
     /// says that opens the window, on systems whose notifications want one.
     pub fn new(open: String, on_answer: impl Fn(Answer) + Send + Sync + 'static) -> Self {
-        let (orders, received) = mpsc::channel();
-        let ends = orders.clone();
+        let (commands, received) = mpsc::channel();
+        let ends = commands.clone();
         let on_end = Arc::new(move |end| {
-            let _ = ends.send(Order::End(end));
+            let _ = ends.send(Command::End(end));
         });
-        let desk = Desk {
+        let worker = Worker {
             server: Server::new(on_end, open),
             on_answer: Arc::new(on_answer),
             shown: Shown::default(),
         };
         let thread = thread::Builder::new().name("notifications".to_owned());
         // Without the thread nothing is shown, as on a desktop without notifications.
-        if thread.spawn(move || desk.run(&received)).is_err() {
+        if thread.spawn(move || worker.run(&received)).is_err() {
             tracing::warn!("there are no notifications: no thread for them");
         }
-        Self { orders }
+        Self { commands }
     }
 
     /// Shows a notification, in place of the one about the same subject.
     pub fn show(&self, subject: Subject, words: Words) {
-        let _ = self.orders.send(Order::Show(subject, words));
+        let _ = self.commands.send(Command::Show(subject, words));
     }
 
     /// Takes a notification away.
     pub fn withdraw(&self, subject: Subject) {
-        let _ = self.orders.send(Order::Withdraw(subject));
+        let _ = self.commands.send(Command::Withdraw(subject));
     }
 }
 
@@ -104,23 +104,23 @@ impl<T> Shown<T> {
 type OnAnswer = Arc<dyn Fn(Answer) + Send + Sync>;
 
 /// The thread's own.
-struct Desk {
+struct Worker {
     server: Server,
     on_answer: OnAnswer,
     shown: Shown<Handle>,
 }
 
-impl Desk {
-    fn run(mut self, orders: &Receiver<Order>) {
-        while let Ok(order) = orders.recv() {
-            match order {
-                Order::Show(subject, words) => self.show(subject, &words),
-                Order::Withdraw(subject) => {
+impl Worker {
+    fn run(mut self, commands: &Receiver<Command>) {
+        while let Ok(command) = commands.recv() {
+            match command {
+                Command::Show(subject, words) => self.show(subject, &words),
+                Command::Withdraw(subject) => {
                     if let Some(handle) = self.shown.remove(&subject) {
                         self.server.close(handle);
                     }
                 }
-                Order::End(End { number, was_chosen }) => {
+                Command::End(End { number, was_chosen }) => {
                     if let Some(subject) = self.shown.end(number) {
                         (self.on_answer)(if was_chosen {
                             Answer::Chosen(subject)

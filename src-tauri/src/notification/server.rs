@@ -21,11 +21,11 @@ pub(super) use windows_toast::{Handle, Server};
 use std::sync::Arc;
 
 #[cfg(target_os = "linux")]
-pub use freedesktop::say;
+pub use freedesktop::show_once;
 #[cfg(target_os = "macos")]
-pub use user_center::say;
+pub use user_center::show_once;
 #[cfg(windows)]
-pub use windows_toast::say;
+pub use windows_toast::show_once;
 
 /// A notification is not on the screen any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

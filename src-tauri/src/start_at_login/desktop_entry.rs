@@ -30,7 +30,7 @@ impl DesktopEntries {
         remove(&self.path(start))
     }
 
-    pub(super) fn mend(&self, start: &Start, hidden: bool) -> io::Result<bool> {
+    pub(super) fn repair(&self, start: &Start, hidden: bool) -> io::Result<bool> {
         let path = self.path(start);
         let old = match std::fs::read_to_string(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -142,26 +142,26 @@ mod tests {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let old = entry(folder.path(), "/old/A.AppImage");
         let new = entry(folder.path(), "/new/A.AppImage");
-        assert!(!new.mend(LoginStart::Never).expect("nothing to do"));
+        assert!(!new.repair(LoginStart::Never).expect("nothing to do"));
         assert!(!path(&new).exists());
-        assert!(old.mend(LoginStart::Shown).expect("it is written"));
+        assert!(old.repair(LoginStart::Shown).expect("it is written"));
         let read = || std::fs::read_to_string(path(&new)).expect("the entry");
         let changed = read() + "X-GNOME-Autostart-Delay=20\n[Desktop Action x]\nExec=mine\n";
         std::fs::write(path(&new), &changed).expect("it can be written");
-        assert!(new.mend(LoginStart::Hidden).expect("it is mended"));
-        let mended = changed.replace("\"/old/A.AppImage\"", "\"/new/A.AppImage\" --hidden");
-        assert_eq!(read(), mended);
+        assert!(new.repair(LoginStart::Hidden).expect("it is repaired"));
+        let repaired = changed.replace("\"/old/A.AppImage\"", "\"/new/A.AppImage\" --hidden");
+        assert_eq!(read(), repaired);
         for off in [
-            mended.replace("enabled=true", "enabled=false"),
-            mended.replace("Terminal", "Hidden=true\nTerminal"),
+            repaired.replace("enabled=true", "enabled=false"),
+            repaired.replace("Terminal", "Hidden=true\nTerminal"),
         ] {
             std::fs::write(path(&new), &off).expect("it can be written");
-            assert!(!old.mend(LoginStart::Shown).expect("it is read"));
+            assert!(!old.repair(LoginStart::Shown).expect("it is read"));
             assert_eq!(read(), off);
         }
         // The person switches it on again in the app.
         old.set(LoginStart::Shown).expect("it can be written");
-        assert!(old.mend(LoginStart::Shown).expect("it is read"));
+        assert!(old.repair(LoginStart::Shown).expect("it is read"));
     }
 
     #[test]

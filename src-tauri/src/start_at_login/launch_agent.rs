@@ -48,7 +48,7 @@ impl<L: Launchd> Agents<L> {
         remove(&self.path(start))
     }
 
-    pub(super) fn mend(&self, start: &Start, hidden: bool) -> io::Result<bool> {
+    pub(super) fn repair(&self, start: &Start, hidden: bool) -> io::Result<bool> {
         let old = match std::fs::read(self.path(start)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             // launchd makes nothing of what is no property list, and so it is made anew.
@@ -262,12 +262,12 @@ mod tests {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let agents = agents(&folder);
         let (old, new) = (start(OLD), start(NEW));
-        assert!(agents.mend(&old, false).expect("it is written"));
+        assert!(agents.repair(&old, false).expect("it is written"));
         let mut changed = read(&agents, &old);
         changed.insert("ThrottleInterval".to_owned(), Value::from(30));
         // Other programs write the binary kind.
         plist::to_file_binary(agents.path(&old), &changed).expect("it is written");
-        assert!(agents.mend(&new, true).expect("it is mended"));
+        assert!(agents.repair(&new, true).expect("it is repaired"));
         assert_eq!(arguments(&agents, &new), [NEW, "--hidden"]);
         let kept = read(&agents, &new);
         assert_eq!(kept.get("ThrottleInterval"), Some(&Value::from(30)));
@@ -275,11 +275,11 @@ mod tests {
             let mut off = kept.clone();
             off.insert(key.to_owned(), Value::from(value));
             plist::to_file_xml(agents.path(&new), &off).expect("it is written");
-            assert!(!agents.mend(&old, false).expect("it is read"));
+            assert!(!agents.repair(&old, false).expect("it is read"));
             assert_eq!(read(&agents, &new), off);
         }
         agents.write(&old, false).expect("it is written");
-        assert!(agents.mend(&old, false).expect("it is read"));
+        assert!(agents.repair(&old, false).expect("it is read"));
     }
 
     #[test]
@@ -290,18 +290,18 @@ mod tests {
         agents.write(&start, false).expect("it is written");
         for off in ["disabled", "true"] {
             *agents.launchd.0.borrow_mut() = Some(off);
-            assert!(!agents.mend(&start, true).expect("it is read"));
+            assert!(!agents.repair(&start, true).expect("it is read"));
             assert_eq!(arguments(&agents, &start), [NEW]);
         }
         let mut agent = read(&agents, &start);
         agent.insert("Disabled".to_owned(), Value::from(true));
         plist::to_file_xml(agents.path(&start), &agent).expect("it is written");
         *agents.launchd.0.borrow_mut() = Some("enabled");
-        assert!(agents.mend(&start, true).expect("it is mended"));
+        assert!(agents.repair(&start, true).expect("it is repaired"));
         // Chosen in the app, an agent that was switched off is switched on.
         *agents.launchd.0.borrow_mut() = Some("disabled");
         agents.write(&start, true).expect("it is written");
-        assert!(agents.mend(&start, true).expect("it is mended"));
+        assert!(agents.repair(&start, true).expect("it is repaired"));
     }
 
     #[test]
@@ -316,7 +316,7 @@ mod tests {
         ] {
             std::fs::create_dir_all(&agents.folder).expect("a folder");
             std::fs::write(agents.path(&start), damaged).expect("it is written");
-            assert!(agents.mend(&start, false).expect("it is mended"));
+            assert!(agents.repair(&start, false).expect("it is repaired"));
             assert_eq!(arguments(&agents, &start), [NEW]);
         }
     }

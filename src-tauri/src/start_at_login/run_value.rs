@@ -51,7 +51,7 @@ impl<R: Registry> Values<R> {
         self.registry.remove(APPROVED, &name)
     }
 
-    pub(super) fn mend(&self, start: &Start, hidden: bool) -> io::Result<bool> {
+    pub(super) fn repair(&self, start: &Start, hidden: bool) -> io::Result<bool> {
         let (name, command) = (name(start), command(start, hidden)?);
         let record = self.registry.bytes(APPROVED, &name)?.unwrap_or_default();
         if record.first().is_some_and(|state| state % 2 == 1) {
@@ -281,17 +281,17 @@ mod tests {
         assert_eq!(values.run("Sealpost").as_deref(), Some(r#""C:\old\s.exe""#));
         // On, as the Task Manager writes it down once it was off.
         values.switch("Sealpost", 2);
-        assert!(values.mend(&new, true).expect("it is mended"));
-        let mended = Some(r#""C:\new\s.exe" --hidden"#.to_owned());
-        assert_eq!(values.run("Sealpost"), mended);
+        assert!(values.repair(&new, true).expect("it is repaired"));
+        let repaired = Some(r#""C:\new\s.exe" --hidden"#.to_owned());
+        assert_eq!(values.run("Sealpost"), repaired);
         for off in [3, 7] {
             values.switch("Sealpost", off);
-            assert!(!values.mend(&old, false).expect("it is read"));
-            assert_eq!(values.run("Sealpost"), mended);
+            assert!(!values.repair(&old, false).expect("it is read"));
+            assert_eq!(values.run("Sealpost"), repaired);
         }
         // The person switches it on again in the app.
         values.write(&old, false).expect("it is written");
-        assert!(values.mend(&old, false).expect("it is read"));
+        assert!(values.repair(&old, false).expect("it is read"));
         values.remove(&old).expect("it is removed");
         values.remove(&old).expect("nothing to remove is fine");
         assert!(values.registry.0.borrow().is_empty());
@@ -303,11 +303,11 @@ mod tests {
         let home = start(r"C:\s.exe");
         let mut work = start(r"C:\s.exe");
         work.profile = "work".to_owned();
-        assert!(values.mend(&home, false).expect("it is written"));
-        assert!(values.mend(&work, false).expect("it is written"));
+        assert!(values.repair(&home, false).expect("it is written"));
+        assert!(values.repair(&work, false).expect("it is written"));
         values.switch("Sealpost.work", 3);
-        assert!(!values.mend(&work, false).expect("it is read"));
-        assert!(values.mend(&home, false).expect("it is read"));
+        assert!(!values.repair(&work, false).expect("it is read"));
+        assert!(values.repair(&home, false).expect("it is read"));
     }
 
     #[test]
@@ -315,7 +315,7 @@ mod tests {
         let values = values();
         let long = start(&format!(r"C:\{}\s.exe", "ü".repeat(COMMAND_UNITS_MAX)));
         assert!(values.write(&long, false).is_err());
-        assert!(values.mend(&long, false).is_err());
+        assert!(values.repair(&long, false).is_err());
         assert!(values.registry.0.borrow().is_empty());
     }
 }

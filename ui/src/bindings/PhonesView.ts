@@ -6,7 +6,7 @@ import type { PhonePairingView } from "./PhonePairingView";
 import type { PhoneView } from "./PhoneView";
 
 /**
- * The phones, the door that they come in by, and a pairing that is going on.
+ * The phones, the port that they come in by, and a pairing that is going on.
  */
 export type PhonesView = { 
 /**

@@ -111,7 +111,7 @@ export function phoneCommands(app: SampleState) {
       else changePhone(id, { sharing: chosen });
     },
     set_phones_on: ({ on }: Args) => change({ on: on === true, door: on === true ? "open" : "off" }),
-    try_phone_door_again: () => {
+    retry_phone_port: () => {
       throw app.view.phones.failure ?? refusal("internal");
     },
     start_phones_anew: () => change({ failure: null }),

@@ -109,7 +109,7 @@ impl Server {
 }
 
 /// Says something that nobody answers.
-pub fn say(words: &Words) {
+pub fn show_once(words: &Words) {
     // Where nothing shows notifications, there is no other place to say it.
     let _ = Notification::new()
         .appname(PRODUCT_NAME)

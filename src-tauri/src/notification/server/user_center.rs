@@ -80,7 +80,7 @@ impl Server {
 }
 
 /// Says something that nobody answers.
-pub fn say(words: &Words) {
+pub fn show_once(words: &Words) {
     // Where nothing shows notifications, there is no other place to say it.
     if may_show() {
         let _ = block_on(mac_usernotifications::send(plain(words)));

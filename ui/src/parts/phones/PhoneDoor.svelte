@@ -47,7 +47,7 @@
 {:else if phones.failure}
   <ErrorText error={phones.failure} announce={false} />
   <div class="row">
-    <button type="button" class="button" disabled={busy} onclick={() => run(() => fix(() => desk.api.tryPhoneDoorAgain()))} data-testid="phones-try-again">{t("try-again")}</button>
+    <button type="button" class="button" disabled={busy} onclick={() => run(() => fix(() => desk.api.retryPhonePort()))} data-testid="phones-try-again">{t("try-again")}</button>
     {#if phones.failure.code === "phone-port-in-use"}
       <button type="button" class="button" disabled={busy} onclick={() => (asking = "port")} data-testid="phones-new-port">{t("phones-new-port")}</button>
     {:else if phones.failure.code === "phones-lost"}
