@@ -57,7 +57,7 @@ fn profiles(t: &Transcript) {
     tail.expect_where("connection", |line| line["state"] == "connected");
     tail.stop();
     // A holder that serves no socket, as release 0.1 is.
-    let lock = std::fs::File::open(anna.data().join(PROFILE).join("lock")).unwrap();
+    let lock = fs::File::open(anna.data().join(PROFILE).join("lock")).unwrap();
     lock.lock().unwrap();
     t.run(&anna, "group list", &[]);
     drop(lock);
