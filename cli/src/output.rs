@@ -16,28 +16,13 @@ use crate::texts::{self, separate_words};
 /// The code of the failure to write to a pipe whose reader has ended.
 pub(crate) const OUTPUT_CLOSED: &str = "output-closed";
 
-/// A question in JSON.
+/// What is printed as JSON beside reports. The variant's name is the JSON's `type`.
 #[derive(Serialize)]
-struct QuestionObject<'a, A: Serialize> {
-    r#type: &'static str,
-    question: &'a str,
-    answers: &'a [A],
-}
-
-/// A note in JSON.
-#[derive(Serialize)]
-struct NoteObject<'a> {
-    r#type: &'static str,
-    code: &'a str,
-    text: &'a str,
-}
-
-/// Progress in JSON.
-#[derive(Serialize)]
-struct ProgressObject {
-    r#type: &'static str,
-    messages: u64,
-    of: u64,
+#[serde(tag = "type", rename_all = "snake_case")]
+enum Notice<'a> {
+    Question { question: &'a str, answers: Value },
+    Note { code: &'a str, text: &'a str },
+    Progress { messages: u64, of: u64 },
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -99,13 +84,8 @@ impl Output {
         answers: &[impl Serialize],
     ) -> Result<(), Failure> {
         if self.json {
-            return write_out(
-                &(to_json(&QuestionObject {
-                    r#type: "question",
-                    question,
-                    answers,
-                }) + "\n"),
-            );
+            let answers = json!(answers);
+            return write_out(&(to_json(&Notice::Question { question, answers }) + "\n"));
         }
         let _ = write!(io::stderr(), "{prompt} ");
         Ok(())
@@ -115,11 +95,7 @@ impl Output {
     pub(crate) fn note(self, code: &str, id: &str, fields: &Value) {
         let text = texts::text(&format!("note-{id}"), fields);
         print_status(&if self.json {
-            to_json(&NoteObject {
-                r#type: "note",
-                code,
-                text: &text,
-            })
+            to_json(&Notice::Note { code, text: &text })
         } else {
             text
         });
@@ -133,11 +109,7 @@ impl Output {
     /// Shows how many messages are done. Returns whether a line is left open on the terminal.
     pub(crate) fn progress(self, messages: u64, of: u64) -> bool {
         if self.json {
-            print_status(&to_json(&ProgressObject {
-                r#type: "progress",
-                messages,
-                of,
-            }));
+            print_status(&to_json(&Notice::Progress { messages, of }));
         }
         self.overwrite(&texts::text(
             "progress",
