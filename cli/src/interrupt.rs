@@ -10,14 +10,14 @@ const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Listens from now on, and waits until the program is told to end.
 ///
 /// Before the call, and where the system lets nobody listen, a signal ends the program at once.
-pub(crate) fn interrupted() -> impl Future<Output = ()> {
+pub(crate) fn interrupted() -> impl Future<Output = ()> + Unpin {
     let watchdog = signal();
     tokio::spawn(async {
         watchdog.await;
         tokio::time::sleep(EXIT_TIMEOUT).await;
         sealpost_relay::process::exit(Exit::Interrupted as u8);
     });
-    signal()
+    Box::pin(signal())
 }
 
 #[cfg(unix)]

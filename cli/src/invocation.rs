@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use sealpost_client::profile::{self, APP_PROFILE};
 use sealpost_client::rpc::Connection;
-use sealpost_client::{Mode, Setup, view};
+use sealpost_client::{Error, Mode, Setup, view};
 use sealpost_protocol::name;
 use tokio::sync::OnceCell;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use crate::arguments::{Command, Global};
@@ -94,22 +94,9 @@ impl Invocation {
 
     /// The group that the user named, or the only one.
     pub(crate) async fn group(&self, name: Option<&String>) -> Result<OpenGroup<'_>, Failure> {
-        let id = self
-            .api()
-            .await?
-            .find_group(view::FindGroup {
-                name: name.cloned(),
-            })
-            .await?;
-        self.group_with_id(id).await
-    }
-
-    pub(crate) async fn group_with_id(&self, id: String) -> Result<OpenGroup<'_>, Failure> {
-        Ok(OpenGroup {
-            api: self.api().await?,
-            output: self.output,
-            id,
-        })
+        let (api, output, name) = (self.api().await?, self.output, name.cloned());
+        let id = api.find_group(view::FindGroup { name }).await?;
+        Ok(OpenGroup { api, output, id })
     }
 
     /// The group that the user named, or all.
@@ -139,6 +126,22 @@ impl Invocation {
 /// Waits for any event, and no longer than [`POLL_INTERVAL`].
 pub(crate) async fn pause(api: &Connection) {
     let _ = timeout(POLL_INTERVAL, api.next_event()).await;
+}
+
+/// Reads a state until it is reached or the deadline has passed, and returns the last one.
+pub(crate) async fn poll_until<T>(
+    api: &Connection,
+    deadline: Instant,
+    read: impl AsyncFn() -> Result<T, Error>,
+    is_reached: impl Fn(&T) -> bool,
+) -> Result<T, Error> {
+    loop {
+        let state = read().await?;
+        if is_reached(&state) || Instant::now() >= deadline {
+            return Ok(state);
+        }
+        pause(api).await;
+    }
 }
 
 /// The item whose id is `wanted`, or else the only one with that name; without `wanted`, the only

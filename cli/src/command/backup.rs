@@ -86,10 +86,9 @@ async fn follow<T>(
     job: impl Future<Output = Result<T, Error>>,
     output: Output,
 ) -> Result<T, Failure> {
-    let end = interrupted();
+    let mut end = interrupted();
     let mut is_line_open = false;
     let watch = async {
-        tokio::pin!(end);
         while timeout(PROGRESS_INTERVAL, &mut end).await.is_err() {
             if let Ok(Some(view::DataWorkView {
                 done,

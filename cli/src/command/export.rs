@@ -1,7 +1,5 @@
 //! `export`: prints what can be read of the messages, also of a group that doesn't open.
 
-use std::pin::Pin;
-
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, ExportView, GroupView};
 use sealpost_client::{Error, ErrorCode};
@@ -17,7 +15,7 @@ use crate::report::Report;
 
 pub(super) async fn run(cli: &Invocation, wanted: &InGroup) -> Result<(), Failure> {
     let api = cli.api().await?;
-    let mut end = Box::pin(interrupted());
+    let mut end = interrupted();
     let (mut is_found, mut failed) = (wanted.group.is_none(), None);
     for id in api.list_groups().await? {
         let opened = api.open_export(view::OpenExport { id: id.clone() }).await;
@@ -30,7 +28,7 @@ pub(super) async fn run(cli: &Invocation, wanted: &InGroup) -> Result<(), Failur
         }
         is_found = true;
         let printed = match opened {
-            Ok(export) => print(api, id, export, end.as_mut(), cli.output).await,
+            Ok(export) => print(api, id, export, &mut end, cli.output).await,
             Err(error) => Err(error.into()),
         };
         // A group that can't be read doesn't keep the others back.
@@ -55,7 +53,7 @@ async fn print(
     api: &Connection,
     group: String,
     export: ExportView,
-    mut end: Pin<&mut impl Future<Output = ()>>,
+    mut end: impl Future<Output = ()> + Unpin,
     output: Output,
 ) -> Result<(), Failure> {
     let number = GroupView::number(&group).unwrap_or_default();

@@ -16,15 +16,12 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
         Group::New(new) => {
             let relay = read_address(&new.relay)?;
             let name = name::clean(&new.name).ok_or(Error::new(ErrorCode::GroupNameInvalid))?;
-            let api = cli.api().await?;
-            check_connection(probe(&relay).await, cli.output)?;
-            let created = api
-                .create_group(view::CreateGroup {
-                    name,
-                    address: relay.to_text(),
-                })
-                .await?;
-            print(&cli.group_with_id(created.group).await?).await
+            let (api, output) = (cli.api().await?, cli.output);
+            check_connection(probe(&relay).await, output)?;
+            let address = relay.to_text();
+            let args = view::CreateGroup { name, address };
+            let id = api.create_group(args).await?.group;
+            print(&OpenGroup { api, output, id }).await
         }
         Group::List => {
             for group in cli.groups(None).await? {

@@ -21,7 +21,7 @@ use crate::arguments::Join;
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, POLL_INTERVAL, pause};
+use crate::invocation::{Invocation, POLL_INTERVAL, poll_until};
 use crate::open_group::{OpenGroup, check_connection};
 use crate::question::Question;
 use crate::report::Report;
@@ -111,8 +111,8 @@ async fn begin<'a>(
         }
     }
     check_connection(probe(&relay).await, output)?;
-    cli.group_with_id(api.join_group(request).await?.group)
-        .await
+    let id = api.join_group(request).await?.group;
+    Ok(OpenGroup { api, output, id })
 }
 
 /// The join that isn't finished: not admitted yet, or its words not compared.
@@ -158,8 +158,7 @@ async fn wait(
     if !args.no_wait {
         group.receive().await?;
     }
-    let end = interrupted();
-    tokio::pin!(end);
+    let mut end = interrupted();
     let stays_pending = || Failure::new("join-pending", Exit::Interrupted);
     tokio::select! {
         printed = print_request(group) => printed?,
@@ -180,13 +179,7 @@ async fn wait(
     loop {
         let view = group.view().await?;
         match (view.status, &view.join) {
-            (
-                GroupStatus::Member,
-                None
-                | Some(JoinView {
-                    confirmed: true, ..
-                }),
-            ) => {
+            (GroupStatus::Member, join) if join.as_ref().is_none_or(|join| join.confirmed) => {
                 return output.print(Report::Joined {
                     group: view.id,
                     members: view.members.len(),
@@ -286,19 +279,13 @@ fn check_refusal(join: &JoinView) -> Result<(), Failure> {
 async fn why_over(group: &OpenGroup<'_>) -> Failure {
     group.flush().await;
     let deadline = Instant::now() + REASON_TIMEOUT;
-    let code = loop {
-        match group
-            .view()
-            .await
-            .map(|view| view.status_reason.filter(|reason| reason.is_end()))
-        {
-            Ok(Some(StatusReason::Removed)) => break "join-removed",
-            Ok(Some(StatusReason::AdmissionVoid)) => break "join-void",
-            Ok(Some(StatusReason::GroupFull)) => break "join-group-full",
-            Ok(Some(StatusReason::Destroyed)) => break "join-destroyed",
-            Ok(None) if Instant::now() < deadline => pause(group.api).await,
-            _ => break "join-over",
-        }
+    let read = async || Ok(group.view().await?.status_reason.filter(|why| why.is_end()));
+    let code = match poll_until(group.api, deadline, read, Option::is_some).await {
+        Ok(Some(StatusReason::Removed)) => "join-removed",
+        Ok(Some(StatusReason::AdmissionVoid)) => "join-void",
+        Ok(Some(StatusReason::GroupFull)) => "join-group-full",
+        Ok(Some(StatusReason::Destroyed)) => "join-destroyed",
+        _ => "join-over",
     };
     Failure::new(code, Exit::Group)
 }

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use crate::arguments::{Link, OnLink};
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines};
-use crate::invocation::{Invocation, pause, pick};
+use crate::invocation::{Invocation, pick, poll_until};
 use crate::output::Output;
 use crate::question::Question;
 use crate::report::Report;
@@ -104,12 +104,9 @@ impl OpenLink<'_> {
 }
 
 async fn find(api: &Connection, wanted: Option<&str>) -> Result<String, Failure> {
-    match (
-        pick(api.links().await?.links, wanted, |one| {
-            (&one.summary.link, &one.summary.name)
-        }),
-        wanted,
-    ) {
+    let links = api.links().await?.links;
+    let found = pick(links, wanted, |one| (&one.summary.link, &one.summary.name));
+    match (found, wanted) {
         (Ok(found), _) => Ok(found.summary.link),
         (Err(0), None) => Err(Failure::new("link-none", Exit::Group)),
         (Err(0), Some(_)) => Err(Error::new(ErrorCode::PhoneUnknown).into()),
@@ -175,12 +172,5 @@ async fn until(
     limit: Duration,
     is_reached: impl Fn(&LinksView) -> bool,
 ) -> Result<LinksView, Error> {
-    let deadline = Instant::now() + limit;
-    loop {
-        let links = api.links().await?;
-        if is_reached(&links) || Instant::now() >= deadline {
-            return Ok(links);
-        }
-        pause(api).await;
-    }
+    poll_until(api, Instant::now() + limit, || api.links(), is_reached).await
 }

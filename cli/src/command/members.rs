@@ -32,14 +32,7 @@ pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Fail
         return Err(Failure::new("nobody-to-compare", Exit::Group));
     }
     for MemberView { id, name, .. } in members {
-        let code = group
-            .api
-            .compare_code(view::MemberIn {
-                group: group.id.clone(),
-                member: id.clone(),
-            })
-            .await?
-            .code;
+        let code = group.api.compare_code(member_args(&group, &id)).await?.code;
         cli.output.print(Report::CompareCode { id, name, code })?;
     }
     Ok(())
@@ -58,13 +51,8 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
     Question::new("remove")
         .confirm(args.confirmed.yes, &mut None, cli.output)
         .await?;
-    group
-        .api
-        .remove_member(view::MemberIn {
-            group: group.id.clone(),
-            member: member.id.clone(),
-        })
-        .await?;
+    let removed = member_args(&group, &member.id);
+    group.api.remove_member(removed).await?;
     cli.output.print(Report::Removed {
         id: member.id,
         name: member.name,
@@ -90,6 +78,11 @@ pub(super) fn membership(view: &GroupView) -> Option<Report> {
         members,
         cohesion: view.cohesion,
     })
+}
+
+fn member_args(group: &OpenGroup<'_>, member: &str) -> view::MemberIn {
+    let (group, member) = (group.id.clone(), member.to_owned());
+    view::MemberIn { group, member }
 }
 
 fn sorted(view: &GroupView) -> Vec<&MemberView> {

@@ -102,24 +102,16 @@ impl Invitation<'_> {
     async fn answer_requests(
         &mut self,
         code: &mut Option<HandOver>,
-        end: impl Future<Output = ()>,
+        mut end: impl Future<Output = ()> + Unpin,
     ) -> Result<(), Failure> {
-        tokio::pin!(end);
         let (group, output, mut lines) = (self.group, self.group.output, None);
         check_connection(group.view().await?.connection_error, output)?;
         loop {
             let view = group.view().await?;
             if view.pairing_closed == Some(PairingClosed::Accepted) {
                 // In the app's window, which shows the same request.
-                let name = self
-                    .asked
-                    .take()
-                    .map(|request| request.name)
-                    .unwrap_or_default();
-                return output.print(Report::Accepted {
-                    name,
-                    delivered: group.flush().await,
-                });
+                let name = self.asked.take().map(|request| request.name);
+                return self.print_accepted(name.unwrap_or_default()).await;
             }
             if let Some(request) = self.next_request(view)? {
                 if self.args.accept {
@@ -167,47 +159,39 @@ impl Invitation<'_> {
             .into_iter();
         let new =
             requests.find(|request| self.asked.is_none() && self.seen.insert(request.id.clone()));
-        if let Some(JoinRequestView {
-            name,
-            words,
-            looks_like,
-            ..
-        }) = new.clone()
-        {
+        if let Some(request) = new.clone() {
             self.group.output.print(Report::JoinRequest {
-                name,
-                words,
-                looks_like,
+                name: request.name,
+                words: request.words,
+                looks_like: request.looks_like,
             })?;
         }
         Ok(new)
     }
 
     async fn accept(&self, request: JoinRequestView) -> Result<(), Failure> {
-        let group = self.group;
-        group
-            .api
-            .accept_request(view::JoinRequestIn {
-                group: group.id.clone(),
-                request: request.id,
-            })
-            .await?;
-        group.output.print(Report::Accepted {
-            name: request.name,
-            delivered: group.flush().await,
-        })
+        let args = self.request_args(request.id);
+        self.group.api.accept_request(args).await?;
+        self.print_accepted(request.name).await
+    }
+
+    async fn print_accepted(&self, name: String) -> Result<(), Failure> {
+        let (output, delivered) = (self.group.output, self.group.flush().await);
+        output.print(Report::Accepted { name, delivered })
     }
 
     async fn dismiss(&self, request: JoinRequestView) -> Result<(), Failure> {
-        let group = self.group;
-        group
+        let JoinRequestView { id, name, .. } = request;
+        self.group
             .api
-            .dismiss_request(view::JoinRequestIn {
-                group: group.id.clone(),
-                request: request.id,
-            })
+            .dismiss_request(self.request_args(id))
             .await?;
-        group.output.print(Report::Dismissed { name: request.name })
+        self.group.output.print(Report::Dismissed { name })
+    }
+
+    fn request_args(&self, request: String) -> view::JoinRequestIn {
+        let group = self.group.id.clone();
+        view::JoinRequestIn { group, request }
     }
 }
 

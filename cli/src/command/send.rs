@@ -36,20 +36,12 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
         cli.output.note("words-open", "held", &Value::Null);
         return Ok(());
     }
-    let (end, deadline) = (interrupted(), deadline(send.wait));
-    tokio::pin!(end);
+    let (mut end, deadline) = (interrupted(), deadline(send.wait));
     loop {
-        let recipients = outbox
-            .delivery
-            .iter()
-            .flat_map(|delivery| &delivery.recipients);
-        if recipients
-            .clone()
-            .all(|copy| matches!(copy.state, DeliveryState::OnRelay | DeliveryState::Failed))
-        {
-            let failed = recipients
-                .filter(|copy| copy.state == DeliveryState::Failed)
-                .count();
+        let copies = || outbox.delivery.iter().flat_map(|all| &all.recipients);
+        let count = |state| copies().filter(|copy| copy.state == state).count();
+        let failed = count(DeliveryState::Failed);
+        if count(DeliveryState::OnRelay) + failed == copies().count() {
             let (on_relay, of) = outbox
                 .delivery
                 .as_ref()

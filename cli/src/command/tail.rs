@@ -35,8 +35,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
     };
     let mut lines = args.stdin.then(Lines::of_input);
     let mut is_hold_noted = false;
-    let end = interrupted();
-    tokio::pin!(end);
+    let mut end = interrupted();
     follower.handle(Event::Resync).await?;
     loop {
         tokio::select! {

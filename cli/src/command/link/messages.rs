@@ -24,8 +24,7 @@ const FETCH_TIMEOUT: Duration = Duration::from_secs(10);
 impl OpenLink<'_> {
     pub(super) async fn send(&self, text: String, args: &LinkSend) -> Result<(), Failure> {
         let message_id = self.queue(text.clone(), args.key.clone()).await?;
-        let (end, deadline) = (interrupted(), deadline(args.wait));
-        tokio::pin!(end);
+        let (mut end, deadline) = (interrupted(), deadline(args.wait));
         loop {
             let outbox = self.api.link_outbox(self.args()).await?;
             let link = self.view().await?;
@@ -73,18 +72,11 @@ impl OpenLink<'_> {
         let ids = failed.map(|sent| sent.message_id.clone()).collect();
         self.output
             .print_all(outbox.into_iter().map(Report::LinkSent))?;
-        Ok(self
-            .api
-            .dismiss_link_messages(view::LinkMessageIds {
-                link: self.id.clone(),
-                ids,
-            })
-            .await?)
+        Ok(self.api.dismiss_link_messages(self.messages(ids)).await?)
     }
 
     pub(super) async fn tail(&self, mut lines: Option<Lines>) -> Result<(), Failure> {
-        let end = interrupted();
-        tokio::pin!(end);
+        let mut end = interrupted();
         let (output, mut printed) = (self.output, None);
         loop {
             // In this order, so that a text that came with the end is printed before it.
@@ -173,13 +165,13 @@ impl OpenLink<'_> {
                 .collect();
             self.output
                 .print_all(page.into_iter().map(Report::LinkMessage))?;
-            self.api
-                .acknowledge_link(view::LinkMessageIds {
-                    link: self.id.clone(),
-                    ids,
-                })
-                .await?;
+            self.api.acknowledge_link(self.messages(ids)).await?;
         }
+    }
+
+    fn messages(&self, ids: Vec<String>) -> view::LinkMessageIds {
+        let link = self.id.clone();
+        view::LinkMessageIds { link, ids }
     }
 }
 

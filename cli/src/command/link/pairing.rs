@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, LinkPairingView, PhonePairingStep};
-use sealpost_client::{Error, ErrorCode, read_link_code};
+use sealpost_client::{ErrorCode, read_link_code};
 use serde_json::{Value, json};
 use tokio::time::{Instant, timeout};
 
@@ -17,7 +17,7 @@ use crate::arguments::{LinkJoin, LinkNew};
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::interrupt::interrupted;
-use crate::invocation::pause;
+use crate::invocation::poll_until;
 use crate::output::{Output, print_status};
 use crate::question::Question;
 use crate::report::Report;
@@ -111,8 +111,7 @@ impl<'a> Pairing<'a> {
     }
 
     async fn follow(&mut self) -> Result<(), Failure> {
-        let (api, output, end) = (self.link.api, self.link.output, interrupted());
-        tokio::pin!(end);
+        let (api, output, mut end) = (self.link.api, self.link.output, interrupted());
         loop {
             let view = self.link.view().await?;
             check_open(&view)?;
@@ -120,15 +119,9 @@ impl<'a> Pairing<'a> {
                 return self.finish(view.summary.name).await;
             };
             // Nothing was shown or sent yet, so the user can fix this at once.
-            if let (
-                PhonePairingStep::Preparing,
-                Some(
-                    error @ Error {
-                        code: ErrorCode::CodeRelayUnreached,
-                        ..
-                    },
-                ),
-            ) = (pairing.step, view.error)
+            if pairing.step == PhonePairingStep::Preparing
+                && let Some(error) = view.error
+                && error.code == ErrorCode::CodeRelayUnreached
             {
                 return Err(error.into());
             }
@@ -198,16 +191,11 @@ impl<'a> Pairing<'a> {
     /// The other device learns of the link from its first message, so that is sent first.
     async fn finish(&self, name: String) -> Result<(), Failure> {
         let (link, deadline) = (&self.link, Instant::now() + GREETING_TIMEOUT);
-        while link
-            .api
-            .link_outbox(link.args())
-            .await?
-            .iter()
-            .any(|sent| sent.state == "waiting")
-            && Instant::now() < deadline
-        {
-            pause(link.api).await;
-        }
+        let outbox = || link.api.link_outbox(link.args());
+        poll_until(link.api, deadline, outbox, |rows| {
+            rows.iter().all(|sent| sent.state != "waiting")
+        })
+        .await?;
         link.output.print(Report::LinkPaired {
             link: link.id.clone(),
             name,

@@ -16,7 +16,7 @@ use crate::command::send::deadline;
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines, next_text, skip_too_large};
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, pause, pick};
+use crate::invocation::{Invocation, pause, pick, poll_until};
 use crate::output::Output;
 use crate::report::Report;
 
@@ -39,25 +39,16 @@ pub(super) async fn run(cli: &Invocation, command: &KeepCommand) -> Result<(), F
     };
     let find = async |on: &OnWormhole| find(api, on.wormhole.as_deref()).await.map(with_id);
     let open = async |relay: &String, code| {
-        api.open_wormhole(view::OpenWormhole {
-            relay: relay.clone(),
-            code,
-        })
-        .await
+        let relay = relay.clone();
+        let args = view::OpenWormhole { relay, code };
+        let id = api.open_wormhole(args).await?.wormhole;
+        with_id(id).meet().await
     };
     match command {
-        KeepCommand::New(new) => {
-            with_id(open(&new.at.relay, None).await?.wormhole)
-                .meet()
-                .await
-        }
+        KeepCommand::New(new) => open(&new.at.relay, None).await,
         KeepCommand::Join(join) => {
-            let code = understood(WormholeCode::read_any(&join.code), output)?
-                .to_text()
-                .to_string();
-            with_id(open(&join.at.relay, Some(code)).await?.wormhole)
-                .meet()
-                .await
+            let code = understood(WormholeCode::read_any(&join.code), output)?;
+            open(&join.at.relay, Some(code.to_text().to_string())).await
         }
         KeepCommand::List => output.print_all(api.wormholes().await?.into_iter().map(row)),
         KeepCommand::Send(send) => {
@@ -75,29 +66,24 @@ pub(super) async fn run(cli: &Invocation, command: &KeepCommand) -> Result<(), F
             let wormhole = find(on).await?;
             api.retry_wormhole(wormhole.args()).await?;
             let view = wormhole
-                .until(|view| view.is_none_or(|view| view.is_open || view.error.is_some()))
+                .until(|view| view.is_open || view.error.is_some())
                 .await?;
             output.print(row(view.ok_or_else(unknown)?))
         }
         KeepCommand::Move(to) => {
-            let wormhole = find(&to.on).await?.id;
-            api.move_wormhole(view::WormholeText {
-                wormhole: wormhole.clone(),
-                text: to.relay.clone(),
-            })
-            .await?;
-            output.print(Report::KeptMoved { wormhole })
+            let found = find(&to.on).await?;
+            api.move_wormhole(found.with_text(to.relay.clone())).await?;
+            output.print(Report::KeptMoved { wormhole: found.id })
         }
     }
 }
 
 async fn find(api: &Connection, wanted: Option<&str>) -> Result<String, Failure> {
-    match (
-        pick(api.wormholes().await?, wanted, |one| {
-            (&one.summary.wormhole, &one.summary.name)
-        }),
-        wanted,
-    ) {
+    let all = api.wormholes().await?;
+    let found = pick(all, wanted, |one| {
+        (&one.summary.wormhole, &one.summary.name)
+    });
+    match (found, wanted) {
         (Ok(found), _) => Ok(found.summary.wormhole),
         (Err(0), None) => Err(Failure::new("wormhole-none", Exit::Group)),
         (Err(0), Some(_)) => Err(unknown()),
@@ -111,19 +97,13 @@ async fn find(api: &Connection, wanted: Option<&str>) -> Result<String, Failure>
 impl Wormhole<'_> {
     /// Waits until both sides have the wormhole.
     async fn meet(mut self) -> Result<(), Failure> {
-        let end = interrupted();
-        tokio::pin!(end);
+        let mut end = interrupted();
         let mut is_code_printed = false;
         loop {
             let view = self.view().await?.ok_or_else(unknown)?;
             let (summary, wormhole) = (&view.summary, self.id.clone());
             if summary.state == "ended" {
-                self.api
-                    .end_wormhole(view::EndWormhole {
-                        wormhole: self.id.clone(),
-                        forget: false,
-                    })
-                    .await?;
+                self.request_end(false).await?;
             }
             check_running(&view)?;
             self.note(&view);
@@ -156,8 +136,7 @@ impl Wormhole<'_> {
 
     async fn send(mut self, text: String, wait_s: Option<u32>) -> Result<(), Failure> {
         self.queue(text).await?;
-        let (end, deadline) = (interrupted(), deadline(wait_s));
-        tokio::pin!(end);
+        let (mut end, deadline) = (interrupted(), deadline(wait_s));
         loop {
             let view = self.view().await?.ok_or_else(unknown)?;
             let WormholeSummary {
@@ -194,8 +173,7 @@ impl Wormhole<'_> {
     }
 
     async fn tail(mut self, mut lines: Option<Lines>) -> Result<(), Failure> {
-        let end = interrupted();
-        tokio::pin!(end);
+        let mut end = interrupted();
         loop {
             // In this order, so that a text that came with the end is printed before it.
             let view = self.view().await?.ok_or_else(unknown)?;
@@ -215,21 +193,11 @@ impl Wormhole<'_> {
             .view()
             .await?
             .is_some_and(|view| view.summary.state == "ended");
-        self.api
-            .end_wormhole(view::EndWormhole {
-                wormhole: self.id.clone(),
-                forget,
-            })
-            .await?;
-        let is_told = |view: Option<&WormholeView>| {
-            view.is_none_or(|view| view.summary.reason.as_deref() == Some("done"))
-        };
+        self.request_end(forget).await?;
+        let is_told = |view: &WormholeView| view.summary.reason.as_deref() == Some("done");
         let left = self.until(is_told).await?;
-        if let Some(count) = left
-            .as_ref()
-            .map(|view| view.summary.arrived)
-            .filter(|count| *count > 0)
-        {
+        let count = left.as_ref().map_or(0, |view| view.summary.arrived);
+        if count > 0 {
             self.output.note(
                 "wormhole-unread",
                 "wormhole-unread",
@@ -238,18 +206,18 @@ impl Wormhole<'_> {
         }
         self.output.print(Report::KeptEnded {
             wormhole: self.id,
-            told: was_over || (!forget && is_told(left.as_ref())),
+            told: was_over || (!forget && left.as_ref().is_none_or(is_told)),
         })
     }
 
+    async fn request_end(&self, forget: bool) -> Result<(), Error> {
+        let wormhole = self.id.clone();
+        let args = view::EndWormhole { wormhole, forget };
+        self.api.end_wormhole(args).await
+    }
+
     async fn queue(&self, text: String) -> Result<(), Failure> {
-        let number = self
-            .api
-            .send_wormhole(view::WormholeText {
-                wormhole: self.id.clone(),
-                text,
-            })
-            .await?;
+        let number = self.api.send_wormhole(self.with_text(text)).await?;
         self.output.print(Report::KeptQueued {
             wormhole: self.id.clone(),
             number,
@@ -284,29 +252,23 @@ impl Wormhole<'_> {
         Ok(())
     }
 
-    /// Waits a few seconds at most for a state, and returns the last one.
+    /// Waits a few seconds at most for a state or for the wormhole to go, and returns the last view.
     async fn until(
         &self,
-        is_reached: impl Fn(Option<&WormholeView>) -> bool,
-    ) -> Result<Option<WormholeView>, Failure> {
-        let deadline = deadline(None);
-        loop {
-            let view = self.view().await?;
-            if is_reached(view.as_ref()) || Instant::now() >= deadline {
-                return Ok(view);
-            }
-            pause(self.api).await;
-        }
+        is_reached: impl Fn(&WormholeView) -> bool,
+    ) -> Result<Option<WormholeView>, Error> {
+        let is_over = |view: &Option<_>| view.as_ref().is_none_or(&is_reached);
+        poll_until(self.api, deadline(None), || self.view(), is_over).await
     }
 
     /// Prints what is wrong, once and whenever that changes.
     fn note(&mut self, view: &WormholeView) {
         let failure = view.error.clone().map(Failure::from);
         let code = failure.as_ref().map(|failure| failure.code.clone());
-        if std::mem::replace(&mut self.noted, code.clone()) != code {
-            failure
-                .iter()
-                .for_each(|failure| self.output.warn(failure, "plain"));
+        if std::mem::replace(&mut self.noted, code.clone()) != code
+            && let Some(failure) = failure
+        {
+            self.output.warn(&failure, "plain");
         }
     }
 
@@ -317,6 +279,11 @@ impl Wormhole<'_> {
             .await?
             .into_iter()
             .find(|one| one.summary.wormhole == self.id))
+    }
+
+    fn with_text(&self, text: String) -> view::WormholeText {
+        let wormhole = self.id.clone();
+        view::WormholeText { wormhole, text }
     }
 
     fn args(&self) -> view::OnWormhole {
