@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
+use crate::codes::Which;
 use crate::error::{Error, ErrorCode};
 use crate::rpc::Connection;
 use crate::session::Session;
@@ -159,7 +160,7 @@ api! {
         /// Confirms that both devices show the same words.
         words_same(args: InGroup) -> () = this.client.groups.words_same(args).await;
         /// Reads what was typed so far as a short code.
-        read_code(args: ReadCode) -> CodeReading = this.client.codes.read_code(&args);
+        read_code(args: ReadCode) -> CodeReading = Ok(this.client.codes.read_code(&args.text, args.any));
 
         /// The address of a group's relay, or of the embedded one.
         relay_code(args: RelayOf) -> RelayCode = this.client.relay_code(args.group.as_deref());
@@ -244,17 +245,17 @@ api! {
         /// Exchanges a short code for its invitation.
         take_code(args: TakeCode) -> TakenInvitation = this.client.codes.take_code(args).await;
         /// Cancels `take_code`.
-        cancel_taking() -> () = this.client.codes.cancel_taking();
+        cancel_taking() -> () = Ok(this.client.codes.drop_code(Which::Taken));
         /// Gets a short code for a text.
         send_text(args: SendText) -> () = this.client.codes.send_text(args).await;
         /// Cancels `send_text`.
-        cancel_text() -> () = this.client.codes.cancel_text();
+        cancel_text() -> () = Ok(this.client.codes.drop_code(Which::TextGiven));
         /// Exchanges a short code for its text.
         receive_text(args: TakeCode) -> ReceivedText = this.client.codes.receive_text(args).await;
         /// Tells the other side that the text has arrived.
         text_shown() -> () = this.client.codes.text_shown().await;
         /// Cancels `receive_text`, or forgets its text.
-        cancel_receiving() -> () = this.client.codes.cancel_receiving();
+        cancel_receiving() -> () = Ok(this.client.codes.drop_code(Which::TextTaken));
         /// Hides the notice of a code that an earlier run left unfinished.
         dismiss_lost_code() -> () = this.client.codes.dismiss_lost_code();
 

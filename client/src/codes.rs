@@ -15,6 +15,7 @@ mod invitation;
 mod text;
 mod view;
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
@@ -48,10 +49,7 @@ pub(crate) struct Codes {
 
 #[derive(Default)]
 struct State {
-    given: Option<HandedOver>,
-    taken: Option<HandedOver>,
-    text_given: Option<HandedOver>,
-    text_taken: Option<HandedOver>,
+    codes: BTreeMap<Which, HandedOver>,
     lost: Option<LostCode>,
 }
 
@@ -63,6 +61,17 @@ struct Place {
     told: RelayUrl,
     /// Whether it is the relay on this computer.
     is_here: bool,
+}
+
+impl Place {
+    /// A relay that both devices reach at the same URL, unlike the embedded one.
+    fn remote(url: RelayUrl) -> Self {
+        Self {
+            told: url.clone(),
+            url,
+            is_here: false,
+        }
+    }
 }
 
 /// Something that is handed over. Gives it up when dropped.
@@ -121,43 +130,27 @@ impl HandedOver {
 }
 
 /// Which of them.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Which {
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Which {
     Given,
     Taken,
     TextGiven,
     TextTaken,
 }
 
-impl Which {
-    const ALL: [Self; 4] = [Self::Given, Self::Taken, Self::TextGiven, Self::TextTaken];
-}
-
 impl State {
-    fn all(&self) -> impl Iterator<Item = &HandedOver> {
-        let all = [&self.given, &self.taken, &self.text_given, &self.text_taken];
-        all.into_iter().flatten()
-    }
-
-    fn place_of(&mut self, which: Which) -> &mut Option<HandedOver> {
-        match which {
-            Which::Given => &mut self.given,
-            Which::Taken => &mut self.taken,
-            Which::TextGiven => &mut self.text_given,
-            Which::TextTaken => &mut self.text_taken,
-        }
+    /// The hand-over that somebody waits for, unless it was given up or replaced.
+    fn held(&self, which: Which, waited_for: &WaitedFor) -> Option<&HandedOver> {
+        self.codes.get(&which).filter(|one| one.is(waited_for))
     }
 
     fn begun(&self) -> Option<LostCode> {
-        let goes_on = |one: &Option<HandedOver>| one.as_ref().is_some_and(HandedOver::goes_on);
-        let begun = [
-            (LostCode::Given, &self.given),
-            (LostCode::Taken, &self.taken),
-            (LostCode::Text, &self.text_given),
-            (LostCode::Text, &self.text_taken),
-        ];
-        let mut begun = begun.into_iter().filter(|(_, one)| goes_on(one));
-        begun.next().map(|(lost, _)| lost)
+        let (which, _) = self.codes.iter().find(|(_, one)| one.goes_on())?;
+        Some(match which {
+            Which::Given => LostCode::Given,
+            Which::Taken => LostCode::Taken,
+            Which::TextGiven | Which::TextTaken => LostCode::Text,
+        })
     }
 }
 
@@ -223,7 +216,7 @@ impl Codes {
         let waited_for = WaitedFor::of(&one);
         let mut state = self.state();
         state.lost = None;
-        *state.place_of(which) = Some(one);
+        state.codes.insert(which, one);
         drop(state);
         self.note_begun();
         tokio::spawn(follow(self.this.clone(), waited_for.standing.clone()));
@@ -268,7 +261,7 @@ impl Codes {
         };
         match (seen.end(), seen.arrived) {
             // It may have been given up in the same moment.
-            (None, Some(_)) if !self.is_held(which, &waited_for) => {
+            (None, Some(_)) if self.state().held(which, &waited_for).is_none() => {
                 Err(ErrorCode::CodeCancelled.into())
             }
             (None, Some(parcel)) => Ok(Taken { parcel, waited_for }),
@@ -285,12 +278,9 @@ impl Codes {
     ///
     /// `code-cancelled` if it was given up meanwhile, or before.
     async fn confirm_taken(&self, which: Which, waited_for: &WaitedFor) -> Result<(), Error> {
-        {
-            let mut state = self.state();
-            let one = state.place_of(which).as_ref();
-            let one = one.filter(|one| one.is(waited_for));
-            let one = one.ok_or(ErrorCode::CodeCancelled)?;
-            one.courier.keep();
+        match self.state().held(which, waited_for) {
+            Some(one) => one.courier.keep(),
+            None => return Err(ErrorCode::CodeCancelled.into()),
         }
         let WaitedFor { standing, held } = &mut waited_for.clone();
         let told = async { while standing.changed().await.is_ok() {} };
@@ -300,50 +290,39 @@ impl Codes {
             () = given_up => {}
             () = sleep(CONFIRM_TIMEOUT) => {}
         }
-        if self.is_held(which, waited_for) {
-            Ok(())
-        } else {
-            Err(ErrorCode::CodeCancelled.into())
-        }
-    }
-
-    /// Whether nobody has given it up, and nothing has come in its place.
-    fn is_held(&self, which: Which, waited_for: &WaitedFor) -> bool {
-        let mut state = self.state();
-        let one = state.place_of(which).as_ref();
-        one.is_some_and(|one| one.is(waited_for))
+        let held = self.state().held(which, waited_for).map(drop);
+        held.ok_or_else(|| ErrorCode::CodeCancelled.into())
     }
 
     /// Takes one of them off the screen; what goes on is given up.
-    fn drop_code(&self, which: Which) {
+    pub(crate) fn drop_code(&self, which: Which) {
         self.drop_code_if(which, |_| true);
     }
 
     /// The same, if it is the one that is meant. Returns whether it was.
     fn drop_code_if(&self, which: Which, is_meant: impl FnOnce(&HandedOver) -> bool) -> bool {
-        let dropped = self.state().place_of(which).take_if(|one| is_meant(one));
-        let is_news = dropped.is_some();
-        drop(dropped);
-        if is_news {
-            self.note_begun();
-            self.context.changed();
+        let mut state = self.state();
+        if !state.codes.get(&which).is_some_and(is_meant) {
+            return false;
         }
-        is_news
+        let dropped = state.codes.remove(&which);
+        drop(state);
+        drop(dropped);
+        self.note_begun();
+        self.context.changed();
+        true
     }
 
     /// The relay on this computer stops: codes that are valid there are spent.
     pub(crate) fn end_codes_here(&self) {
         let mut is_news = false;
-        let mut state = self.state();
-        for which in Which::ALL {
-            let place = state.place_of(which);
-            if let Some(one) = place.as_mut().filter(|one| one.is_here && one.goes_on()) {
+        for one in self.state().codes.values_mut() {
+            if one.is_here && one.goes_on() {
                 one.failure = Some(ErrorCode::CodeDoorClosed.into());
                 one.courier.cancel();
                 is_news = true;
             }
         }
-        drop(state);
         if is_news {
             self.note_begun();
             self.context.changed();
@@ -353,14 +332,8 @@ impl Codes {
     /// Everything is closed: what goes on is gone, and that is said later.
     pub(crate) fn lose_codes(&self) {
         let mut state = self.state();
-        let lost = state.begun();
-        let codes = std::mem::replace(
-            &mut *state,
-            State {
-                lost,
-                ..State::default()
-            },
-        );
+        state.lost = state.begun();
+        let codes = std::mem::take(&mut state.codes);
         drop(state);
         drop(codes);
     }
@@ -386,7 +359,7 @@ impl Codes {
 
     fn still_has(&self, standing: &watch::Receiver<Standing>) -> bool {
         let state = self.state();
-        let mut all = state.all();
+        let mut all = state.codes.values();
         all.any(|one| one.standing.same_channel(standing))
     }
 
@@ -420,10 +393,5 @@ async fn follow(codes: Weak<Codes>, mut standing: watch::Receiver<Standing>) {
 
 /// Reads name or address of a relay.
 fn read_place(typed: &str) -> Result<Place, Error> {
-    let url = RelayUrl::read_typed(typed)?;
-    Ok(Place {
-        told: url.clone(),
-        url,
-        is_here: false,
-    })
+    Ok(Place::remote(RelayUrl::read_typed(typed)?))
 }

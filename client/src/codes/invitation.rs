@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use super::{Codes, OfWindow, Place, Taken, Which, read_place};
 use crate::error::{Error, ErrorCode};
-use crate::view::{CodeReading, ReadCode, StartCode, TakeCode, TakenInvitation};
+use crate::view::{CodeReading, StartCode, TakeCode, TakenInvitation};
 
 /// How many words are offered to go on with.
 const WORDS_OFFERED: usize = 4;
@@ -37,20 +37,10 @@ impl Codes {
         let place = match &args.relay {
             Some(typed) => read_place(typed)?,
             None if is_here => self.code_place_here()?,
-            None => {
-                let announced = announced_web(&relay, &self.context.setup.discovery.found());
-                let url = match announced {
-                    Some(url) => url,
-                    None => {
-                        RelayUrl::of_relay(&relay).map_err(|_| ErrorCode::RelayAddressInvalid)?
-                    }
-                };
-                Place {
-                    told: url.clone(),
-                    url,
-                    is_here: false,
-                }
-            }
+            None => announced_web(&relay, &self.context.setup.discovery.found())
+                .or_else(|| RelayUrl::of_relay(&relay).ok())
+                .map(Place::remote)
+                .ok_or(ErrorCode::RelayAddressInvalid)?,
         };
         let longest_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
         let until_ms = window.closes_at_ms().min(longest_ms);
@@ -103,25 +93,38 @@ impl Codes {
         })
     }
 
-    /// Gives up the code that was typed.
-    pub(crate) fn cancel_taking(&self) -> Result<(), Error> {
-        self.drop_code(Which::Taken);
-        Ok(())
-    }
-
     /// Reads what was typed so far as a code. Nothing is connected.
-    pub(crate) fn read_code(&self, args: &ReadCode) -> Result<CodeReading, Error> {
-        if !code::is_typed(&args.text) {
-            return Ok(CodeReading {
-                is_code: false,
-                code: None,
-                corrected: false,
-                failure: None,
-                place: 0,
-                words: Vec::new(),
-            });
+    pub(crate) fn read_code(&self, text: &str, any: bool) -> CodeReading {
+        if !code::is_typed(text) {
+            return CodeReading::default();
         }
-        Ok(reading(&args.text, args.any))
+        let (place, words) = offered(text);
+        let read = if any {
+            WormholeCode::read_any(text)
+        } else {
+            WormholeCode::read_typed(text)
+        };
+        let (code, corrected, failure) = match read {
+            Ok(typed) => (Some(typed.code), !typed.corrected.is_empty(), None),
+            Err(error) => (None, false, Some(error)),
+        };
+        // A word that can't be one is more urgent than the one being typed.
+        let (place, words) = match &failure {
+            Some(CodeError::Word { place: wrong, near })
+                if !near.is_empty() && (*wrong != place || words.is_empty()) =>
+            {
+                (*wrong, near.clone())
+            }
+            _ => (place, words),
+        };
+        CodeReading {
+            is_code: true,
+            code: code.map(|code| code.to_text().to_string()),
+            corrected,
+            failure: failure.map(Error::from),
+            place,
+            words: words.into_iter().map(str::to_owned).collect(),
+        }
     }
 }
 
@@ -129,38 +132,6 @@ impl Codes {
 fn announced_web(relay: &RelayAddress, found: &[FoundRelay]) -> Option<RelayUrl> {
     let same = |one: &&FoundRelay| one.relay.public_key() == relay.public_key();
     found.iter().find(same)?.web.clone()
-}
-
-fn reading(text: &str, any: bool) -> CodeReading {
-    let (place, words) = offered(text);
-    let read = if any {
-        WormholeCode::read_any(text)
-    } else {
-        WormholeCode::read_typed(text)
-    };
-    let (code, corrected, failure) = match read {
-        Ok(typed) => (Some(typed.code), !typed.corrected.is_empty(), None),
-        Err(error) => (None, false, Some(error)),
-    };
-    let near = match &failure {
-        Some(CodeError::Word { place, near }) => Some((*place, near.clone())),
-        _ => None,
-    };
-    // A word that can't be one is more urgent than the one being typed.
-    let (place, words) = match near {
-        Some((wrong, near)) if !near.is_empty() && (wrong != place || words.is_empty()) => {
-            (wrong, near)
-        }
-        _ => (place, words),
-    };
-    CodeReading {
-        is_code: true,
-        code: code.map(|code| code.to_text().to_string()),
-        corrected,
-        failure: failure.map(Error::from),
-        place,
-        words: words.into_iter().map(str::to_owned).collect(),
-    }
 }
 
 /// The place of the word that is being typed, and what it may become; nothing behind a word

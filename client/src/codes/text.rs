@@ -44,8 +44,7 @@ impl Codes {
     ///
     /// `code-invalid`, `code-relay-invalid`, and each way in which it can come to nothing.
     pub(crate) async fn receive_text(&self, args: TakeCode) -> Result<ReceivedText, Error> {
-        let read = WormholeCode::read_any(&args.code);
-        let code = read?.code;
+        let code = WormholeCode::read_any(&args.code)?.code;
         let place = read_place(&args.relay)?;
         let taken = self.take(Which::TextTaken, place, code, Contents::Text);
         let Taken { parcel, .. } = taken.await?;
@@ -55,22 +54,10 @@ impl Codes {
 
     /// The text is on the screen: the other side is told.
     pub(crate) async fn text_shown(&self) -> Result<(), Error> {
-        let taken = self.state().text_taken.as_ref().map(WaitedFor::of);
+        let taken = self.state().codes.get(&Which::TextTaken).map(WaitedFor::of);
         if let Some(taken) = taken {
             let _ = self.confirm_taken(Which::TextTaken, &taken).await;
         }
-        Ok(())
-    }
-
-    /// Takes the text that is given back, or what is said of its end off the screen.
-    pub(crate) fn cancel_text(&self) -> Result<(), Error> {
-        self.drop_code(Which::TextGiven);
-        Ok(())
-    }
-
-    /// Gives up the text that is taken, or forgets the one that was.
-    pub(crate) fn cancel_receiving(&self) -> Result<(), Error> {
-        self.drop_code(Which::TextTaken);
         Ok(())
     }
 }

@@ -6,7 +6,7 @@ use sealpost_engine::core::hand_over::{HandOverEnd, Stage};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
 
-use super::{Codes, HandedOver};
+use super::{Codes, HandedOver, Which};
 use crate::error::Error;
 use crate::view::{CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView};
 
@@ -16,11 +16,12 @@ impl Codes {
         self.end_stale_invitation();
         let relays = self.known_relays(found);
         let state = self.state();
+        let view = |which| state.codes.get(&which).map(code_view);
         CodesView {
-            given: state.given.as_ref().map(code_view),
-            taken: state.taken.as_ref().map(code_view),
-            text_given: state.text_given.as_ref().map(code_view),
-            text_taken: state.text_taken.as_ref().map(code_view),
+            given: view(Which::Given),
+            taken: view(Which::Taken),
+            text_given: view(Which::TextGiven),
+            text_taken: view(Which::TextTaken),
             lost: state.lost,
             relays,
         }

@@ -146,7 +146,7 @@ pub struct ReadCode {
 }
 
 /// What was typed so far, read as a code.
-#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct CodeReading {
     /// Whether it is meant as a code at all, and not as a link.
