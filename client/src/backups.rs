@@ -129,13 +129,11 @@ impl Backups {
             return Ok(RestoredBackup::default());
         };
         self.context.apply_preferences(PREFERENCES.get(&unlocked.0));
-        for namespace in restored
-            .groups
-            .iter()
-            .filter(|_| self.context.is_resident())
-        {
-            // It is stored, and the view says why it doesn't open.
-            let _ = self.groups.load(&unlocked, namespace.clone()).await;
+        if self.context.is_resident() {
+            for namespace in &restored.groups {
+                // It is stored, and the view says why it doesn't open.
+                let _ = self.groups.load(&unlocked, namespace.clone()).await;
+            }
         }
         self.groups.update_stage();
         Ok(RestoredBackup {

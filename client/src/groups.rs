@@ -182,6 +182,11 @@ impl Groups {
             .map(|group| access(&mut group.state))
     }
 
+    /// Sets a flag of an open group, and returns whether it was clear.
+    fn set_flag(&self, group: &str, flag: fn(&mut GroupState) -> &mut bool) -> bool {
+        self.with(group, |group| std::mem::replace(flag(group), true)) == Some(false)
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         lock(&self.state)
     }
@@ -197,8 +202,7 @@ pub fn read_address(text: &str) -> Result<RelayAddress, Error> {
 }
 
 /// The beginning of a key in groups of four hexadecimal digits.
-pub(crate) fn fingerprint(key: impl Iterator<Item = u8>) -> String {
-    let bytes: Vec<u8> = key.take(SHORT_KEY_BYTES).collect();
-    let pairs: Vec<String> = bytes.chunks(2).map(hex::encode).collect();
-    pairs.join(" ")
+pub(crate) fn fingerprint(key: &[u8]) -> String {
+    let pairs = key.chunks(2).take(SHORT_KEY_BYTES / 2);
+    pairs.map(hex::encode).collect::<Vec<_>>().join(" ")
 }

@@ -68,10 +68,7 @@ impl LinkStore {
     /// Lists the links. Creates no store, and so no key.
     pub(crate) async fn list(&self) -> Result<LinksView, Error> {
         if !Links::exist(&self.context.setup.directory()) {
-            return Ok(LinksView {
-                links: Vec::new(),
-                erasing: 0,
-            });
+            return Ok(LinksView::default());
         }
         let links = self.open().await?;
         Ok(LinksView {
@@ -265,12 +262,7 @@ fn link_view(link: &LinkInfo) -> LinkView {
     };
     let id = link.name.as_str().to_owned();
     let summary = LinkSummary {
-        name: if link.peer_name.is_empty() {
-            &id
-        } else {
-            &link.peer_name
-        }
-        .clone(),
+        name: name_or_id(&link.peer_name, &id),
         link: id,
         role: if link.role == Role::A { "a" } else { "b" }.to_owned(),
         state: link.state.code().to_owned(),
@@ -301,16 +293,14 @@ fn link_body(content: LinkContent, body: Vec<u8>) -> LinkBody {
         LinkContent::Message => None,
         LinkContent::State { key } => Some(key),
     };
-    match String::from_utf8(body) {
-        Ok(text) => LinkBody {
-            key,
-            text: Some(text),
-            bytes: None,
-        },
-        Err(error) => LinkBody {
-            key,
-            text: None,
-            bytes: Some(hex::encode(error.as_bytes())),
-        },
-    }
+    let (text, bytes) = match String::from_utf8(body) {
+        Ok(text) => (Some(text), None),
+        Err(error) => (None, Some(hex::encode(error.as_bytes()))),
+    };
+    LinkBody { key, text, bytes }
+}
+
+/// A link or wormhole is listed under its id until the other side has sent its name.
+pub(crate) fn name_or_id(name: &str, id: &str) -> String {
+    if name.is_empty() { id } else { name }.to_owned()
 }

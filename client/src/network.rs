@@ -64,7 +64,7 @@ fn found_view(found: &FoundRelay, own: Option<NoisePublic>) -> FoundRelayView {
         name: found.name.clone(),
         host: found.relay.host().to_owned(),
         address: found.relay.to_text(),
-        fingerprint: fingerprint(key.as_bytes().iter().copied()),
+        fingerprint: fingerprint(key.as_bytes()),
         is_here: Some(*key) == own,
     }
 }

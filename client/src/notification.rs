@@ -45,7 +45,7 @@ pub struct NewMessage {
 }
 
 /// What a notification says, before it has words.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub struct Summary {
     /// How many messages or issues.
     pub count: u64,
@@ -80,6 +80,7 @@ pub struct Notifications {
 }
 
 /// The notification about one subject.
+#[derive(Default)]
 struct Entry {
     summary: Summary,
     /// The newest position that it speaks of; zero for issues.
@@ -127,7 +128,10 @@ impl Notifications {
             NotificationPrivacy::WhoAndText => message.text.clone(),
             NotificationPrivacy::Nothing | NotificationPrivacy::Who => None,
         };
-        let entry = self.entry(Subject::Group(message.group));
+        let entry = self
+            .entries
+            .entry(Subject::Group(message.group))
+            .or_default();
         // A message that comes twice is one message.
         if message.position <= entry.position {
             return;
@@ -153,7 +157,7 @@ impl Notifications {
         if is_seen || self.is_muted(now_ms) {
             return;
         }
-        let entry = self.entry(Subject::Issues);
+        let entry = self.entries.entry(Subject::Issues).or_default();
         entry.summary.count += 1;
         entry.is_old = true;
     }
@@ -218,20 +222,6 @@ impl Notifications {
     /// Whether nothing is shown now.
     pub fn is_muted(&self, now_ms: u64) -> bool {
         now_ms < self.muted_until_ms
-    }
-
-    fn entry(&mut self, subject: Subject) -> &mut Entry {
-        self.entries.entry(subject).or_insert_with(|| Entry {
-            summary: Summary {
-                count: 0,
-                authors: Vec::new(),
-                text: None,
-                is_unknown: false,
-            },
-            position: 0,
-            shown_at_ms: None,
-            is_old: false,
-        })
     }
 
     fn withdraw(&mut self, subject: &Subject) {

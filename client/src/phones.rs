@@ -257,11 +257,10 @@ impl Phones {
 
     fn take_links(&self, opened: Result<Links, Error>) -> Result<Links, Error> {
         let mut state = self.state();
-        let slot = &mut *state;
-        slot.failure = opened.as_ref().err().cloned();
+        state.failure = opened.as_ref().err().cloned();
         let links = opened?;
-        slot.links = Some(links.clone());
-        if let Some(transport) = slot.transport.clone() {
+        state.links = Some(links.clone());
+        if let Some(transport) = state.transport.clone() {
             links.set_here(Some(transport));
         }
         Ok(links)

@@ -11,7 +11,7 @@ use std::path::Path;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use image::imageops::{self, FilterType};
-use image::{DynamicImage, GrayImage, ImageReader, Limits};
+use image::{DynamicImage, GrayImage, ImageReader, Limits, Luma};
 use qrcode::{Color, EcLevel, QrCode};
 
 use crate::error::{Error, ErrorCode};
@@ -61,7 +61,7 @@ const MODULE_PIXELS: u32 = 8;
 pub(crate) fn png(text: &str) -> Option<Vec<u8>> {
     let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
     let image = code
-        .render::<image::Luma<u8>>()
+        .render::<Luma<u8>>()
         .module_dimensions(MODULE_PIXELS, MODULE_PIXELS)
         .build();
     let mut file = Cursor::new(Vec::new());
@@ -159,17 +159,12 @@ fn decode(bytes: &[u8]) -> Option<DynamicImage> {
 /// Makes an image grey on white: a code drawn on a transparent ground would be black on
 /// black otherwise.
 fn on_white(image: &DynamicImage) -> GrayImage {
-    let mut pixels = image.to_luma_alpha8();
-    for pixel in pixels.pixels_mut() {
-        let [light, alpha] = pixel.0;
-        let covered = u16::from(light) * u16::from(alpha);
-        let ground = 255 * (255 - u16::from(alpha));
-        pixel.0 = [
-            u8::try_from((covered + ground) / 255).unwrap_or(u8::MAX),
-            u8::MAX,
-        ];
-    }
-    DynamicImage::ImageLumaA8(pixels).into_luma8()
+    let pixels = image.to_luma_alpha8();
+    GrayImage::from_fn(pixels.width(), pixels.height(), |x, y| {
+        let [light, alpha] = pixels.get_pixel(x, y).0.map(u16::from);
+        let blended = (light * alpha + 255 * (255 - alpha)) / 255;
+        Luma([u8::try_from(blended).unwrap_or(u8::MAX)])
+    })
 }
 
 fn inverted(image: &GrayImage) -> GrayImage {

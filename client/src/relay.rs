@@ -106,7 +106,7 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn refresh_stats(&self) {
-        if let Some(stats) = self.with_running(Relay::numbers)
+        if let Some(stats) = self.with_running(|relay| relay.numbers())
             && std::mem::replace(&mut self.state().stats, stats) != stats
         {
             self.context.changed();
@@ -126,15 +126,12 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn running(&self) -> Option<Arc<Relay>> {
-        match &self.state().phase {
-            Phase::On(relay) => Some(Arc::clone(relay)),
-            Phase::Off | Phase::Starting | Phase::Failed(_) => None,
-        }
+        self.with_running(Arc::clone)
     }
 
     /// The running relay's key.
     pub(crate) fn public_key(&self) -> Option<NoisePublic> {
-        self.with_running(Relay::public_key)
+        self.with_running(|relay| relay.public_key())
     }
 
     /// The addresses of this computer, best first.
@@ -253,7 +250,7 @@ impl EmbeddedRelay {
     }
 
     /// Reads the running relay without a clone of it, which would keep `stop` from owning it.
-    fn with_running<T>(&self, read: impl FnOnce(&Relay) -> T) -> Option<T> {
+    fn with_running<T>(&self, read: impl FnOnce(&Arc<Relay>) -> T) -> Option<T> {
         match &self.state().phase {
             Phase::On(relay) => Some(read(relay)),
             Phase::Off | Phase::Starting | Phase::Failed(_) => None,
@@ -276,13 +273,15 @@ impl EmbeddedRelay {
     ) -> Result<Relay, Error> {
         let settings = RELAY.get(profile);
         let key = load_key(profile, keys, settings.is_some()).await?;
+        let serve = |ports| self.serve(profile, &key, ports);
         let relay = match settings {
-            Some(settings) => {
-                self.serve(profile, &key, settings.receive_port, settings.push_port)
-                    .await?
-            }
-            None => self.serve_first(profile, &key).await?,
-        };
+            Some(settings) => serve((settings.receive_port, settings.push_port)).await,
+            // The usual ports, or free ones where another program has one of those.
+            None => match serve(self.context.setup.usual_ports).await {
+                Err(error) if error.code == ErrorCode::RelayPortInUse => serve((0, 0)).await,
+                started => started,
+            },
+        }?;
         let ports = relay.ports();
         let settings = RelaySettings {
             on: true,
@@ -297,23 +296,11 @@ impl EmbeddedRelay {
         Ok(relay)
     }
 
-    /// The usual ports, or free ones where another program has one of those.
-    async fn serve_first(&self, profile: &Profile, key: &NoiseSecret) -> Result<Relay, Error> {
-        let (receive_port, push_port) = self.context.setup.usual_ports;
-        match self.serve(profile, key, receive_port, push_port).await {
-            Err(error) if error.code == ErrorCode::RelayPortInUse => {
-                self.serve(profile, key, 0, 0).await
-            }
-            answer => answer,
-        }
-    }
-
     async fn serve(
         &self,
         profile: &Profile,
         key: &NoiseSecret,
-        receive_port: u16,
-        push_port: u16,
+        (receive_port, push_port): (u16, u16),
     ) -> Result<Relay, Error> {
         let config = Config {
             store_path: profile.relay_directory().join(STORE_FILE),

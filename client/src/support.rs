@@ -6,6 +6,7 @@
 
 use std::fmt::Write as _;
 
+use crate::error::Error;
 use crate::session::Session;
 use crate::view::{
     AppView, ConnectionState, GroupView, IssueView, PhonesView, ReadIssues, SupportBundle,
@@ -96,9 +97,7 @@ fn bundle(view: &AppView, issues: &[IssueView], environment: &Environment) -> St
     if let Some(keychain) = &view.keychain {
         line("keychain", format!("{:?}", keychain.kind));
     }
-    if let Some(failure) = &view.failure {
-        line("failure", format!("{:?} {:?}", failure.code, failure.args));
-    }
+    failure_line("failure", view.failure.as_ref(), &mut line);
     let settings = &view.settings;
     line("keys", format!("{:?}", settings.key_store));
     line("notifications", format!("{:?}", settings.notifications));
@@ -118,15 +117,16 @@ fn bundle(view: &AppView, issues: &[IssueView], environment: &Environment) -> St
     text
 }
 
+fn failure_line(name: &str, failure: Option<&Error>, line: &mut impl FnMut(&str, String)) {
+    if let Some(failure) = failure {
+        line(name, format!("{:?} {:?}", failure.code, failure.args));
+    }
+}
+
 fn relay_lines(view: &AppView, line: &mut impl FnMut(&str, String)) {
     let relay = &view.relay;
     line("relay here", format!("{:?}", relay.state));
-    if let Some(failure) = &relay.failure {
-        line(
-            "relay failure",
-            format!("{:?} {:?}", failure.code, failure.args),
-        );
-    }
+    failure_line("relay failure", relay.failure.as_ref(), line);
     line(
         "relay ports",
         format!("{} {}", relay.receive_port, relay.push_port),
@@ -139,12 +139,7 @@ fn relay_lines(view: &AppView, line: &mut impl FnMut(&str, String)) {
 fn phone_lines(phones: &PhonesView, line: &mut impl FnMut(&str, String)) {
     line("phones", format!("{:?}", phones.door));
     line("phone port", phones.port.to_string());
-    if let Some(failure) = &phones.failure {
-        line(
-            "phones failure",
-            format!("{:?} {:?}", failure.code, failure.args),
-        );
-    }
+    failure_line("phones failure", phones.failure.as_ref(), line);
     if let Some(end) = phones.pairing_closed {
         line("phone pairing", format!("{end:?}"));
     }

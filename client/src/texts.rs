@@ -147,11 +147,8 @@ fn read(language: Language, source: &str) -> FluentBundle<FluentResource> {
     let identifier: LanguageIdentifier = language.tag().parse().unwrap_or_default();
     let mut bundle = FluentBundle::new_concurrent(vec![identifier]);
     // A faulty entry is left out and the rest is used; a test reads all of them.
-    let resource = match FluentResource::try_new(source.to_owned()) {
-        Ok(resource) => resource,
-        Err((resource, _)) => resource,
-    };
-    bundle.add_resource_overriding(resource);
+    let parsed = FluentResource::try_new(source.to_owned());
+    bundle.add_resource_overriding(parsed.unwrap_or_else(|(resource, _)| resource));
     // Fails only if a function of the same name was added before.
     let _ = bundle.add_builtins();
     bundle

@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
+use crate::links::name_or_id;
 use crate::view::{
     AcknowledgeWormhole, EndWormhole, OnWormhole, OpenWormhole, WormholeMessage, WormholeSummary,
     WormholeText, WormholeView,
@@ -168,12 +169,7 @@ fn wormhole_view(info: &WormholeInfo, now_ms: u64) -> WormholeView {
     };
     let id = info.name.as_str().to_owned();
     let summary = WormholeSummary {
-        name: if info.peer_name.is_empty() {
-            &id
-        } else {
-            &info.peer_name
-        }
-        .clone(),
+        name: name_or_id(&info.peer_name, &id),
         wormhole: id,
         state: info.state.code().to_owned(),
         reason: end.map(|end| end.code().to_owned()),

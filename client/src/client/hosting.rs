@@ -166,14 +166,9 @@ impl Client {
         }
         self.stop_relay().await;
         let profile = unlocked.0;
-        if let Some(settings) = RELAY.get(&profile) {
-            RELAY.set(
-                &profile,
-                &Some(RelaySettings {
-                    on: false,
-                    ..settings
-                }),
-            )?;
+        if let Some(mut settings) = RELAY.get(&profile) {
+            settings.on = false;
+            RELAY.set(&profile, &Some(settings))?;
         }
         Ok(())
     }

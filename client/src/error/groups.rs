@@ -12,11 +12,15 @@ use sealpost_relay::{StartError, StoreOpenError};
 
 use super::{Error, ErrorCode};
 
+pub(super) fn storage_error(code: ErrorCode, fault: StorageFault) -> Error {
+    Error::new(code)
+        .with_word("kind", fault.code())
+        .caused_by(fault)
+}
+
 impl From<StorageFault> for Error {
     fn from(fault: StorageFault) -> Self {
-        Self::new(ErrorCode::Storage)
-            .with_word("kind", fault.code())
-            .caused_by(fault)
+        storage_error(ErrorCode::Storage, fault)
     }
 }
 

@@ -12,13 +12,8 @@ use sealpost_engine::wormhole::{WormholesError, WormholesOpenError, WormholesTro
 use sealpost_protocol::link::code::CodeError as LinkCodeError;
 use sealpost_protocol::wormhole::code::CodeError;
 
+use super::groups::storage_error;
 use super::{Error, ErrorCode};
-
-fn link_storage(code: ErrorCode, fault: StorageFault) -> Error {
-    Error::new(code)
-        .with_word("kind", fault.code())
-        .caused_by(fault)
-}
 
 fn link_problem(cause: impl fmt::Debug) -> Error {
     Error::new(ErrorCode::LinkProblem).caused_by(cause)
@@ -35,9 +30,9 @@ impl From<LinksOpenError> for Error {
             LinksOpenError::KeyStore(error) => error.into(),
             LinksOpenError::KeyMissing => named(ErrorCode::PhonesLost, "keyMissing"),
             LinksOpenError::Storage(fault @ StorageFault::Damaged) => {
-                link_storage(ErrorCode::PhonesLost, fault)
+                storage_error(ErrorCode::PhonesLost, fault)
             }
-            LinksOpenError::Storage(fault) => link_storage(ErrorCode::PhonesUnusable, fault),
+            LinksOpenError::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
             LinksOpenError::StoreTooNew { .. } => named(ErrorCode::PhonesUnusable, "tooNew"),
         }
     }
@@ -46,7 +41,7 @@ impl From<LinksOpenError> for Error {
 impl From<LinksError> for Error {
     fn from(error: LinksError) -> Self {
         match error {
-            LinksError::Storage(fault) => link_storage(ErrorCode::PhonesUnusable, fault),
+            LinksError::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
             LinksError::Closed => ErrorCode::Closed.into(),
             LinksError::UnknownLink | LinksError::Ended => {
                 Self::new(ErrorCode::PhoneUnknown).caused_by(error)
@@ -94,7 +89,7 @@ impl From<LinkEnd> for Error {
         match end {
             LinkEnd::ByPeer | LinkEnd::ClaimsClosed => link_problem(end),
             LinkEnd::Pairing(failure) => link_problem(failure),
-            LinkEnd::Storage(fault) => link_storage(ErrorCode::PhonesUnusable, fault),
+            LinkEnd::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
         }
     }
 }
@@ -103,7 +98,7 @@ impl From<LinkTrouble> for Error {
     fn from(trouble: LinkTrouble) -> Self {
         match trouble {
             LinkTrouble::NotReached(failure) => failure.into(),
-            LinkTrouble::Storage(fault) => link_storage(ErrorCode::PhonesUnusable, fault),
+            LinkTrouble::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
             _ => link_problem(trouble),
         }
     }

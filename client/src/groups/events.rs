@@ -39,10 +39,7 @@ impl Groups {
     }
 
     fn start_receiving(&self, group: &str, engine: &Engine) {
-        if self.with(group, |group| {
-            std::mem::replace(&mut group.is_receiving, true)
-        }) != Some(false)
-        {
+        if !self.set_flag(group, |group| &mut group.is_receiving) {
             return;
         }
         let (this, group) = (self.this.clone(), group.to_owned());

@@ -64,8 +64,7 @@ impl Groups {
             relay_host: relay.map(|relay| relay.host().to_owned()),
             relay_text: relay.map(RelayAddress::to_text),
             needs_relay: relay.is_none(),
-            relay_words: relay
-                .map(|relay| fingerprint(relay.public_key().as_bytes().iter().copied())),
+            relay_words: relay.map(|relay| fingerprint(relay.public_key().as_bytes())),
         })
     }
 
@@ -203,18 +202,15 @@ impl Groups {
             let join = engine.pairing().join;
             engine.status() == Status::PendingJoin && join.is_some_and(|join| join.admitter == keys)
         };
-        let engines = self.engines().into_iter();
-        let mut waiting = engines.filter(|(_, engine)| waits(engine));
-        waiting.next().map(|(group, _)| group)
+        let (group, _) = self.engines().into_iter().find(|(_, one)| waits(one))?;
+        Some(group)
     }
 
     /// Puts a group aside that this device is in no more, if nothing ever happened in it.
     async fn retire_if_unused(&self, group: &str) -> Result<(), Error> {
         let engine = self.engine(group)?;
-        let has_past = ENDED_GROUPS
-            .get(&self.context.opened()?.0)
-            .remove(group)
-            .is_some();
+        let (profile, _) = self.context.opened()?;
+        let has_past = ENDED_GROUPS.get(&profile).contains_key(group);
         if !has_past && is_unused(&engine).await? {
             self.retire_group(group).await?;
         }

@@ -70,25 +70,25 @@ fn snippet(text: &str, places: &[Range<usize>]) -> (String, Vec<MatchRange>) {
     let begin = back(text, first, AROUND);
     let end = forth(text, first, AROUND.saturating_mul(2));
     let mut snippet = String::new();
-    let mut units = 0_u32;
     let mut matches: Vec<MatchRange> = Vec::new();
     if begin > 0 {
-        push(&mut snippet, &mut units, '…');
+        snippet.push('…');
     }
     for (at, character) in text.char_indices() {
         if at < begin || at >= end {
             continue;
         }
         let is_found = places.iter().any(|place| place.contains(&at));
-        let start = units;
+        let start = utf16_length(&snippet);
         // A line break has no width in one line.
         let shown = if character.is_control() {
             ' '
         } else {
             character
         };
-        push(&mut snippet, &mut units, shown);
+        snippet.push(shown);
         if is_found {
+            let units = utf16_length(&snippet);
             match matches.last_mut() {
                 Some(last) if last.end == start => last.end = units,
                 _ => matches.push(MatchRange { start, end: units }),
@@ -96,15 +96,13 @@ fn snippet(text: &str, places: &[Range<usize>]) -> (String, Vec<MatchRange>) {
         }
     }
     if end < text.len() {
-        push(&mut snippet, &mut units, '…');
+        snippet.push('…');
     }
     (snippet, matches)
 }
 
-fn push(snippet: &mut String, units: &mut u32, character: char) {
-    snippet.push(character);
-    let length = u32::try_from(character.len_utf16()).unwrap_or(1);
-    *units = units.saturating_add(length);
+fn utf16_length(text: &str) -> u32 {
+    u32::try_from(text.encode_utf16().count()).unwrap_or(u32::MAX)
 }
 
 /// The place some characters before another one.

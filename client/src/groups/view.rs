@@ -77,10 +77,7 @@ impl Groups {
     /// Each flag is set before its read, so that a change during the read clears it again.
     async fn read_store(&self, id: &str, engine: &Engine) {
         let _counting = self.counting.lock().await;
-        if self.with(id, |group| {
-            std::mem::replace(&mut group.members_known, true)
-        }) == Some(false)
-        {
+        if self.set_flag(id, |group| &mut group.members_known) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);
         }
@@ -92,10 +89,7 @@ impl Groups {
                 rows.iter().flatten().for_each(|row| group.observe(row))
             });
         }
-        if self.with(id, |group| {
-            std::mem::replace(&mut group.counted_is_current, true)
-        }) == Some(false)
-        {
+        if self.set_flag(id, |group| &mut group.counted_is_current) {
             let counted = count(engine).await;
             self.with(id, |group| group.counted = counted);
         }
@@ -313,7 +307,7 @@ fn member_view(member: &Member, is_me: bool, group: &GroupState) -> MemberView {
     MemberView {
         id: member.id.as_str().to_owned(),
         name: member.name.as_str().to_owned(),
-        fingerprint: fingerprint(member.keys.signing.as_bytes().iter().copied()),
+        fingerprint: fingerprint(member.keys.signing.as_bytes()),
         is_me,
         phones: group.phones_of(&member.id),
         added_by: known.added_by,

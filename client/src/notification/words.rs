@@ -49,14 +49,14 @@ pub fn words(
             body: catalogue.text("notification-something"),
         },
         (Subject::Group(_), _) => Words {
-            title: clean_name(group_name).unwrap_or_else(product),
+            title: name::clean(group_name).unwrap_or_else(product),
             body: group_body(catalogue, summary, &mut arguments),
         },
     }
 }
 
 fn group_body(catalogue: &Catalogue, summary: &Summary, arguments: &mut FluentArgs<'_>) -> String {
-    let author = summary.authors.last().and_then(|name| clean_name(name));
+    let author = summary.authors.last().and_then(|one| name::clean(one));
     let others = summary.authors.len().saturating_sub(1);
     arguments.set("author", author.unwrap_or_default());
     arguments.set("others", others);
@@ -72,10 +72,6 @@ fn group_body(catalogue: &Catalogue, summary: &Summary, arguments: &mut FluentAr
         }
         None => catalogue.text_with("notification-who", arguments),
     }
-}
-
-fn clean_name(name: &str) -> Option<String> {
-    name::clean(name)
 }
 
 /// One line of visible characters, cut where a notification ends anyway.

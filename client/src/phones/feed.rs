@@ -141,22 +141,14 @@ impl Phones {
         mut changes: BTreeMap<String, BTreeSet<MessageId>>,
         feeds: &mut Feeds,
     ) {
-        let wanted = feeds
-            .phones
-            .values()
-            .flat_map(Feed::wanted)
-            .collect::<BTreeSet<_>>();
-        for group in wanted {
+        for group in feeds.phones.values().flat_map(Feed::wanted) {
             changes.entry(group).or_default();
         }
         for (group, ids) in changes {
             let is_listed = view.iter().any(|one| one.id == group);
-            let Ok(engine) = self.groups.engine(&group) else {
+            let Some(engine) = self.groups.engine(&group).ok().filter(|_| is_listed) else {
                 continue;
             };
-            if !is_listed {
-                continue;
-            }
             let Ok((newest, older)) = changed_messages(&engine, &ids).await else {
                 // It is read again at the next look, or the phone would lack it until more comes.
                 let changes = &mut self.state().changes;
@@ -354,11 +346,7 @@ fn answer_id(question: PayloadId) -> PayloadId {
         .chain_update(LABEL)
         .chain_update(question.as_bytes())
         .finalize();
-    let mut id = [0; 16];
-    for (to, from) in id.iter_mut().zip(hash) {
-        *to = from;
-    }
-    PayloadId::from_bytes(id)
+    PayloadId::from_bytes(std::array::from_fn(|at| hash[at]))
 }
 
 /// The newest messages of a group, and those of `ids` that are older.

@@ -152,14 +152,10 @@ impl Phones {
     pub(crate) async fn confirm_phone(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (links, link) = self.pairing()?;
-        let kept = {
-            let state = self.state();
-            let pairing = state.pairing.as_ref();
-            pairing.map(|pairing| PhoneSettings {
-                sharing: pairing.sharing.clone(),
-                address: Some(pairing.address.clone()),
-            })
-        };
+        let kept = self.state().pairing.as_ref().map(|pairing| PhoneSettings {
+            sharing: pairing.sharing.clone(),
+            address: Some(pairing.address.clone()),
+        });
         // Before it is let in: what it sees must not depend on when this program stops.
         self.change_phones(|settings| {
             let name = link.as_str().to_owned();
@@ -251,12 +247,8 @@ impl Phones {
 
     /// Takes note of how far the pairing has come, after its link has moved.
     pub(crate) async fn follow_pairing(&self, links: &Links) {
-        let followed = {
-            let state = self.state();
-            let pairing = state.pairing.as_ref();
-            pairing.map(|pairing| (pairing.link.clone(), pairing.instead_of.clone()))
-        };
-        let Some((link, instead_of)) = followed else {
+        let of_pairing = |pairing: &Pairing| (pairing.link.clone(), pairing.instead_of.clone());
+        let Some((link, instead_of)) = self.state().pairing.as_ref().map(of_pairing) else {
             return;
         };
         let end = match links.info(&link).map(|info| info.state) {
@@ -268,11 +260,7 @@ impl Phones {
             Some(_) => PhonePairingClosed::Paired,
             None => PhonePairingClosed::PhoneGaveUp,
         };
-        let is_current = {
-            let mut state = self.state();
-            let pairing = &mut state.pairing;
-            pairing.take_if(|pairing| pairing.link == link).is_some()
-        };
+        let ended = self.state().pairing.take_if(|one| one.link == link);
         if end == PhonePairingClosed::Paired {
             if let Some(old) = instead_of {
                 // What can't be removed now stays on the list.
@@ -282,7 +270,7 @@ impl Phones {
             let _ = self.change_phones(|settings| drop(settings.phones.remove(link.as_str())));
         }
         // Another pairing may have begun meanwhile.
-        if is_current {
+        if ended.is_some() {
             self.note_pairing_end(end);
         }
     }
@@ -331,9 +319,10 @@ fn pairing_end(end: LinkEnd) -> PhonePairingClosed {
 pub(super) fn pairing_view(
     state: &State,
     groups: &BTreeSet<String>,
-    info: &LinkInfo,
+    links: &[LinkInfo],
 ) -> Option<PhonePairingView> {
     let pairing = state.pairing.as_ref()?;
+    let info = links.iter().find(|info| info.name == pairing.link)?;
     let LinkState::Pairing(stage) = &info.state else {
         return None;
     };
@@ -358,13 +347,6 @@ pub(super) fn pairing_view(
             .as_ref()
             .map(|phone| phone.as_str().to_owned()),
     })
-}
-
-impl Pairing {
-    /// What its link is called.
-    pub(crate) fn link(&self) -> &LinkName {
-        &self.link
-    }
 }
 
 #[cfg(test)]

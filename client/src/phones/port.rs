@@ -104,15 +104,14 @@ impl Phones {
             let Some(relay) = self.relay.running() else {
                 return;
             };
-            let slot = &mut *state;
-            if slot.transport.is_none() {
+            if state.transport.is_none() {
                 let transport = Arc::new(InProcessTransport::new(relay.mailboxes()));
-                slot.transport = Some(Arc::clone(&transport));
-                if let Some(links) = &slot.links {
+                state.transport = Some(Arc::clone(&transport));
+                if let Some(links) = &state.links {
                     links.set_here(Some(transport));
                 }
             }
-            (relay, slot.links.clone(), slot.settings.on)
+            (relay, state.links.clone(), state.settings.on)
         };
         let waits_for_links = links.is_none() && Links::exist(profile.directory());
         if is_on && !waits_for_links {
@@ -125,10 +124,9 @@ impl Phones {
     pub(crate) async fn part_phones_from_relay(&self) {
         self.end_pairing(PhonePairingClosed::DoorClosed).await;
         let mut state = self.state();
-        let slot = &mut *state;
-        slot.port = Port::Closed;
-        slot.transport = None;
-        if let Some(links) = &slot.links {
+        state.port = Port::Closed;
+        state.transport = None;
+        if let Some(links) = &state.links {
             links.set_here(None);
         }
     }

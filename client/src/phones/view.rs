@@ -17,10 +17,6 @@ impl Phones {
         let state = &*self.state();
         let (door, failure) = state.port.view(state.settings.on, runs);
         let links = state.links.as_ref().map(Links::list).unwrap_or_default();
-        let newcomer = state.pairing.as_ref().and_then(|pairing| {
-            let info = links.iter().find(|info| info.name == *pairing.link());
-            pairing_view(state, &groups, info?)
-        });
         let addresses = self.own_hosts(state);
         let phones = links.iter().filter(|info| is_phone(info));
         PhonesView {
@@ -29,7 +25,7 @@ impl Phones {
             failure: state.failure.clone().or(failure),
             port: state.settings.port,
             host: self.relay.host(),
-            pairing: newcomer,
+            pairing: pairing_view(state, &groups, &links),
             pairing_closed: state.closed,
             phones: phones
                 .map(|info| phone_view(state, &groups, info, &addresses))

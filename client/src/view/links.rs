@@ -6,7 +6,7 @@ use super::PhonePairingStep;
 use crate::error::Error;
 
 /// The result of `links`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LinksView {
     /// The links, oldest first.
     pub links: Vec<LinkView>,

@@ -122,15 +122,14 @@ impl WindowSession {
         stored
     }
 
-    async fn lowest_position(&self, group: &str, rows: ChangedRows) -> Option<u64> {
+    async fn lowest_position(&self, group: &str, mut rows: ChangedRows) -> Option<u64> {
         let engine = self.client.groups.engine(group).ok()?;
-        let mut from = rows.from;
-        for id in rows.ids {
+        for id in std::mem::take(&mut rows.ids) {
             if let Ok(Some(message)) = engine.message(id).await {
-                from = Some(from.map_or(message.position, |from| from.min(message.position)));
+                rows.add_position(message.position);
             }
         }
-        from
+        rows.from
     }
 }
 

@@ -4,7 +4,6 @@
 //! here. The page never names a path: it can only ask for what the person has just dropped.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use super::session::WindowSession;
 use crate::context::blocking;
@@ -56,8 +55,7 @@ impl WindowSession {
     ///
     /// `clipboard-empty`, `image-unreadable`, `image-holds-no-code`.
     pub(super) async fn read_pasted(&self) -> Result<InvitationText, Error> {
-        let window = Arc::clone(&self.window);
-        let read = blocking(move || {
+        let read = self.on_desktop(|window| {
             let image = window.clipboard_image().ok_or(ErrorCode::ClipboardEmpty)?;
             qr_code::read_image(&image.into())
         });

@@ -72,7 +72,7 @@ impl WindowSession {
     /// user has switched off elsewhere stays off.
     pub(crate) async fn repair_login_entry(&self) {
         let _lifecycle = self.context.lifecycle.lock().await;
-        let chosen = self.context.preferences();
+        let mut chosen = self.context.preferences();
         let start = login_start(&chosen);
         if start == LoginStart::Never {
             return;
@@ -83,27 +83,19 @@ impl WindowSession {
             .flatten()
         {
             Ok(true) => {}
-            // What can't be stored is found again at the next start.
-            Ok(false) => drop(
-                self.context
-                    .save_preferences(Preferences {
-                        start_at_login: false,
-                        ..chosen
-                    })
-                    .await,
-            ),
+            Ok(false) => {
+                chosen.start_at_login = false;
+                // What can't be stored is found again at the next start.
+                let _ = self.context.save_preferences(chosen).await;
+            }
             Err(_) => tracing::warn!("the login entry could not be repaired"),
         }
     }
 
     async fn keep_mute(&self, until_ms: Option<u64>) -> Result<(), Error> {
-        let muted_until_ms = until_ms.map(|until| until.min(MUTED_FOR_GOOD_MS));
-        self.context
-            .save_preferences(Preferences {
-                muted_until_ms,
-                ..self.context.preferences()
-            })
-            .await
+        let mut chosen = self.context.preferences();
+        chosen.muted_until_ms = until_ms.map(|until| until.min(MUTED_FOR_GOOD_MS));
+        self.context.save_preferences(chosen).await
     }
 
     /// Mutes until the person says otherwise, or shows notifications again. Chosen twice in a
