@@ -273,7 +273,7 @@ fn split_port(authority: &str) -> Result<(&str, Option<&str>), AddressError> {
 }
 
 /// A port in plain decimal: no sign, no leading zero, not zero.
-fn port(digits: &str) -> Option<u16> {
+pub(crate) fn port(digits: &str) -> Option<u16> {
     let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit()) && !digits.starts_with('0');
     if is_plain { digits.parse().ok() } else { None }
 }

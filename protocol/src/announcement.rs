@@ -11,7 +11,7 @@ use thiserror::Error;
 
 use crate::key::NoisePublic;
 use crate::limit::{ANNOUNCEMENT_BYTES_MAX, KEY_BYTES};
-use crate::name;
+use crate::{address, name};
 
 /// The name of the service.
 pub const SERVICE: &str = "_trueseal._tcp";
@@ -262,9 +262,7 @@ pub enum AnnouncementError {
 
 /// A port in plain decimal: no sign, no leading zero, not zero.
 fn port(digits: &[u8]) -> Option<u16> {
-    let is_plain = digits.iter().all(u8::is_ascii_digit) && !digits.starts_with(b"0");
-    let digits = core::str::from_utf8(digits).ok()?;
-    if is_plain { digits.parse().ok() } else { None }
+    address::port(core::str::from_utf8(digits).ok()?)
 }
 
 #[cfg(test)]

@@ -133,13 +133,7 @@ fn is_line_break(c: char) -> bool {
 
 /// Removes the one slash that may follow host and port.
 fn without_slash(address: &str) -> String {
-    let (front, query) = match address
-        .find('?')
-        .and_then(|at| address.split_at_checked(at))
-    {
-        Some((front, query)) => (front, query),
-        None => (address, ""),
-    };
+    let (front, query) = address.split_at(address.find('?').unwrap_or(address.len()));
     let front = match front.strip_suffix('/') {
         Some(stripped) if !stripped.ends_with('/') => stripped,
         _ => front,
