@@ -80,10 +80,9 @@ fn scale(number: &str, unit_ns: u64) -> Result<u64, DurationError> {
     if (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
         return Err(DurationError::NoNumber);
     }
-    let whole = if whole.is_empty() {
-        0
-    } else {
-        parse_digits(whole)?
+    let whole: u64 = match whole {
+        "" => 0,
+        digits => digits.parse().map_err(|_| DurationError::TooLong)?,
     };
     let mut total = whole.checked_mul(unit_ns).ok_or(DurationError::TooLong)?;
     let mut place_ns = unit_ns;
@@ -96,10 +95,6 @@ fn scale(number: &str, unit_ns: u64) -> Result<u64, DurationError> {
         total = total.checked_add(share).ok_or(DurationError::TooLong)?;
     }
     Ok(total)
-}
-
-fn parse_digits(digits: &str) -> Result<u64, DurationError> {
-    digits.parse().map_err(|_| DurationError::TooLong)
 }
 
 #[cfg(test)]

@@ -10,29 +10,25 @@ use super::{Config, Hosts, TlsFiles, WebConfig, WormholeConfig};
 
 /// Every setting of the file and its value, as TOML.
 pub fn effective_toml(config: &Config, key_path: &Path) -> String {
-    let mut text = "[relay]\n".to_owned();
-    for (name, value) in relay_values(config, key_path) {
-        text.push_str(&format!("{name} = {value}\n"));
-    }
-    text.push_str("\n[web]\n");
-    for (name, value) in web_values(config) {
-        text.push_str(&format!("{name} = {value}\n"));
-    }
-    text.push_str("\n[wormhole]\n");
-    for (name, value) in wormhole_values(config) {
-        text.push_str(&format!("{name} = {value}\n"));
-    }
-    text.push_str("\n[store]\n");
     let (store, path) = (&config.store, text_of(&config.store_path.to_string_lossy()));
-    for (name, value) in [
+    let store_values = vec![
         ("type", text_of("sqlite")),
         ("sqlite_path", path),
         ("max_bytes", store.total_bytes_max.to_string()),
         ("min_free_bytes", store.disk_free_bytes_min.to_string()),
-    ] {
-        text.push_str(&format!("{name} = {value}\n"));
-    }
-    text
+    ];
+    let sections = [
+        section("relay", &relay_values(config, key_path)),
+        section("web", &web_values(config)),
+        section("wormhole", &wormhole_values(config)),
+        section("store", &store_values),
+    ];
+    sections.join("\n")
+}
+
+fn section(name: &str, values: &[(&str, String)]) -> String {
+    let lines = values.iter().map(|(key, text)| format!("{key} = {text}\n"));
+    format!("[{name}]\n{}", String::from_iter(lines))
 }
 
 fn relay_values(config: &Config, key_path: &Path) -> Vec<(&'static str, String)> {
