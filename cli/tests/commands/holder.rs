@@ -253,6 +253,23 @@ fn a_long_path_gets_a_short_socket_that_the_next_holder_removes() {
 }
 
 #[test]
+fn holder_and_caller_may_name_the_folder_differently() {
+    let folder = tempfile::tempdir().unwrap();
+    let (short, long) = (folder.path().join("s"), folder.path().join("l".repeat(150)));
+    for (real, link) in [(&short, &long), (&long, &short)] {
+        init(real, "cli");
+        std::os::unix::fs::symlink(real, link).unwrap();
+        let (mut daemon, _) = daemon(&short, "cli");
+        assert_eq!(Ended::run(&long, "cli", &["group", "list"]).exit, 0);
+        daemon.child.kill().unwrap();
+        daemon.child.wait().unwrap();
+        assert_eq!(Ended::run(&long, "cli", &["group", "list"]).exit, 0);
+        fs::remove_file(link).unwrap();
+        fs::remove_dir_all(real).unwrap();
+    }
+}
+
+#[test]
 fn the_apps_profile_is_used_until_init_makes_one() {
     let folder = tempfile::tempdir().unwrap();
     let (_relay, address) = relay(folder.path());

@@ -36,6 +36,8 @@ mod system {
         /// Listens at `path`, in place of what a killed holder left. A socket's path has at most
         /// about 100 bytes, so a longer one becomes a link into a private temporary folder.
         pub(in crate::rpc) fn bind(path: PathBuf) -> io::Result<Self> {
+            // Callers may know the folder by another name, so its real one decides.
+            let path = super::path(&path.parent().unwrap_or(&path).canonicalize()?);
             if let Ok(stale) = fs::read_link(&path)
                 && fs::metadata(&stale).is_ok_and(|file| file.file_type().is_socket())
             {
@@ -75,8 +77,7 @@ mod system {
 
     /// Fails with `PermissionDenied` if another user listens.
     pub(in crate::rpc) async fn connect(path: &Path) -> io::Result<UnixStream> {
-        let target = fs::read_link(path).unwrap_or_else(|_| path.to_owned());
-        check_owner(UnixStream::connect(target).await?)
+        check_owner(UnixStream::connect(path.canonicalize()?).await?)
     }
 
     fn check_owner(stream: UnixStream) -> io::Result<UnixStream> {
