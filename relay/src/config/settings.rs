@@ -11,7 +11,6 @@ use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::ops::{Range, RangeInclusive};
 use std::path::PathBuf;
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use sealpost_protocol::key::NoiseSecret;
@@ -134,7 +133,7 @@ impl Settings {
 struct Setting {
     key: Option<&'static str>,
     variable: &'static str,
-    apply: Apply,
+    apply: fn(&mut Settings, &str) -> Result<(), Reason>,
 }
 
 impl Setting {
@@ -149,104 +148,171 @@ impl Setting {
 
 const VARIABLE_PREFIX: &str = "TRUESEAL_RELAY_";
 
-/// Parses a value and stores it.
-type Apply = fn(&mut Settings, &str) -> Result<(), Reason>;
+/// Shorthand for a row of [`SETTINGS`].
+const fn setting(
+    key: &'static str,
+    variable: &'static str,
+    apply: fn(&mut Settings, &str) -> Result<(), Reason>,
+) -> Setting {
+    Setting {
+        key: Some(key),
+        variable,
+        apply,
+    }
+}
 
-/// The keys of the file. Each has a variable too: see [`variable_of`].
-const KEYS: &[(&str, Apply)] = &[
-    ("relay.keypair_path", |to, text| {
-        path(text).map(|path| to.key_path = Some(path))
-    }),
-    ("relay.listen_receive", |to, text| {
-        address(text).map(|address| to.config.listen_receive = address)
-    }),
-    ("relay.listen_push", |to, text| {
-        address(text).map(|address| to.config.listen_push = address)
-    }),
-    ("relay.listen_health", |to, text| {
-        if text == "off" {
-            to.config.listen_health = None;
-            return Ok(());
-        }
-        address(text).map(|address| to.config.listen_health = Some(address))
-    }),
-    ("relay.announce", |to, text| {
+const SETTINGS: &[Setting] = &[
+    setting(
+        "relay.keypair_path",
+        "TRUESEAL_RELAY_KEYPAIR_PATH",
+        |to, text| path(text).map(|path| to.key_path = Some(path)),
+    ),
+    setting(
+        "relay.listen_receive",
+        "TRUESEAL_RELAY_LISTEN_RECEIVE",
+        |to, text| address(text).map(|address| to.config.listen_receive = address),
+    ),
+    setting(
+        "relay.listen_push",
+        "TRUESEAL_RELAY_LISTEN_PUSH",
+        |to, text| address(text).map(|address| to.config.listen_push = address),
+    ),
+    setting(
+        "relay.listen_health",
+        "TRUESEAL_RELAY_LISTEN_HEALTH",
+        |to, text| {
+            if text == "off" {
+                to.config.listen_health = None;
+                return Ok(());
+            }
+            address(text).map(|address| to.config.listen_health = Some(address))
+        },
+    ),
+    setting("relay.announce", "TRUESEAL_RELAY_ANNOUNCE", |to, text| {
         switch(text).map(|on| to.config.announce = on)
     }),
-    ("relay.announce_name", |to, text| {
-        to.config.announce_name = (!text.is_empty()).then(|| text.to_owned());
-        Ok(())
-    }),
-    ("relay.ttl", |to, text| {
+    setting(
+        "relay.announce_name",
+        "TRUESEAL_RELAY_ANNOUNCE_NAME",
+        |to, text| {
+            to.config.announce_name = (!text.is_empty()).then(|| text.to_owned());
+            Ok(())
+        },
+    ),
+    setting("relay.ttl", "TRUESEAL_RELAY_TTL", |to, text| {
         let life_ms = u64::try_from(duration(text)?.as_millis()).unwrap_or(u64::MAX);
         check_life(life_ms).map(|()| to.config.life_ms = life_ms)
     }),
-    ("relay.reap_interval", |to, text| {
-        deadline(text).map(|interval| to.config.reap_interval = interval)
+    setting(
+        "relay.reap_interval",
+        "TRUESEAL_RELAY_REAP_INTERVAL",
+        |to, text| deadline(text).map(|interval| to.config.reap_interval = interval),
+    ),
+    setting(
+        "relay.max_body_bytes",
+        "TRUESEAL_RELAY_MAX_BODY_BYTES",
+        |to, text| {
+            let bytes = number(text, 0, u64::MAX)?;
+            check_body(bytes)?;
+            size(bytes).map(|bytes| to.config.sessions.body_bytes_max = bytes)
+        },
+    ),
+    setting(
+        "relay.max_connections",
+        "TRUESEAL_RELAY_MAX_CONNECTIONS",
+        |to, text| {
+            let connections = size(number_in(text, CONNECTIONS)?)?;
+            to.config.sessions.connections_max = connections;
+            Ok(())
+        },
+    ),
+    setting(
+        "relay.max_receive_sessions_per_key",
+        "TRUESEAL_RELAY_MAX_RECEIVE_SESSIONS_PER_KEY",
+        |to, text| {
+            let sessions = size(number_in(text, SESSIONS_PER_KEY)?)?;
+            to.config.sessions.receive_sessions_per_key_max = sessions;
+            Ok(())
+        },
+    ),
+    setting("relay.push_rate", "TRUESEAL_RELAY_PUSH_RATE", |to, text| {
+        rate(text).map(|rate| to.config.sessions.push_rate.per_second = rate)
     }),
-    ("relay.max_body_bytes", |to, text| {
-        let bytes = number(text, 0, u64::MAX)?;
-        check_body(bytes)?;
-        to.config.sessions.body_bytes_max = bytes.try_into().map_err(|_| Reason::NotNumber)?;
-        Ok(())
-    }),
-    ("relay.max_connections", |to, text| {
-        number_in(text, CONNECTIONS).map(|max| to.config.sessions.connections_max = max)
-    }),
-    ("relay.max_receive_sessions_per_key", |to, text| {
-        number_in(text, SESSIONS_PER_KEY)
-            .map(|max| to.config.sessions.receive_sessions_per_key_max = max)
-    }),
-    ("relay.push_rate", |to, text| {
-        number_in(text, PUSH_RATE).map(|rate| to.config.sessions.push_rate.per_second = rate)
-    }),
-    ("relay.push_burst", |to, text| {
-        number_in(text, PUSH_RATE).map(|burst| to.config.sessions.push_rate.burst = burst)
-    }),
-    ("relay.handshake_timeout", |to, text| {
-        deadline(text).map(|limit| to.config.sessions.handshake = limit)
-    }),
-    ("relay.push_session_timeout", |to, text| {
-        deadline(text).map(|limit| to.config.sessions.push_session = limit)
-    }),
-    ("relay.receive_idle_timeout", |to, text| {
-        deadline(text).map(|limit| to.config.sessions.receive_idle = limit)
-    }),
-    ("relay.shutdown_drain", |to, text| {
-        let drain = duration(text)?;
-        check_drain(drain).map(|()| to.config.shutdown_drain = drain)
-    }),
-    ("relay.inbox_max_blobs", |to, text| {
-        number(text, 1, COUNT_MAX).map(|blobs| to.config.store.inbox_blobs_max = blobs)
-    }),
-    ("relay.inbox_max_bytes", |to, text| {
-        number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.inbox_bytes_max = bytes)
-    }),
-    ("relay.max_inboxes", |to, text| {
-        number(text, 1, COUNT_MAX).map(|inboxes| to.config.store.inboxes_max = inboxes)
-    }),
-    ("store.type", |_, text| {
+    setting(
+        "relay.push_burst",
+        "TRUESEAL_RELAY_PUSH_BURST",
+        |to, text| rate(text).map(|burst| to.config.sessions.push_rate.burst = burst),
+    ),
+    setting(
+        "relay.handshake_timeout",
+        "TRUESEAL_RELAY_HANDSHAKE_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.config.sessions.handshake = limit),
+    ),
+    setting(
+        "relay.push_session_timeout",
+        "TRUESEAL_RELAY_PUSH_SESSION_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.config.sessions.push_session = limit),
+    ),
+    setting(
+        "relay.receive_idle_timeout",
+        "TRUESEAL_RELAY_RECEIVE_IDLE_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.config.sessions.receive_idle = limit),
+    ),
+    setting(
+        "relay.shutdown_drain",
+        "TRUESEAL_RELAY_SHUTDOWN_DRAIN",
+        |to, text| {
+            let drain = duration(text)?;
+            check_drain(drain).map(|()| to.config.shutdown_drain = drain)
+        },
+    ),
+    setting(
+        "relay.inbox_max_blobs",
+        "TRUESEAL_RELAY_INBOX_MAX_BLOBS",
+        |to, text| number(text, 1, COUNT_MAX).map(|blobs| to.config.store.inbox_blobs_max = blobs),
+    ),
+    setting(
+        "relay.inbox_max_bytes",
+        "TRUESEAL_RELAY_INBOX_MAX_BYTES",
+        |to, text| {
+            number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.inbox_bytes_max = bytes)
+        },
+    ),
+    setting(
+        "relay.max_inboxes",
+        "TRUESEAL_RELAY_MAX_INBOXES",
+        |to, text| number(text, 1, COUNT_MAX).map(|inboxes| to.config.store.inboxes_max = inboxes),
+    ),
+    setting("store.type", "TRUESEAL_RELAY_STORE_TYPE", |_, text| {
         if text == "sqlite" {
             Ok(())
         } else {
             Err(Reason::UnknownStore)
         }
     }),
-    ("store.sqlite_path", |to, text| {
-        to.config.store_path = path(text)?;
-        to.store_path_is_set = true;
-        Ok(())
-    }),
-    ("store.max_bytes", |to, text| {
-        number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.total_bytes_max = bytes)
-    }),
-    ("store.min_free_bytes", |to, text| {
-        number(text, 0, BYTES_MAX).map(|bytes| to.config.store.disk_free_bytes_min = bytes)
-    }),
-];
-
-/// Settings that the file can't hold.
-const VARIABLES: [Setting; 3] = [
+    setting(
+        "store.sqlite_path",
+        "TRUESEAL_RELAY_STORE_SQLITE_PATH",
+        |to, text| {
+            to.config.store_path = path(text)?;
+            to.store_path_is_set = true;
+            Ok(())
+        },
+    ),
+    setting(
+        "store.max_bytes",
+        "TRUESEAL_RELAY_STORE_MAX_BYTES",
+        |to, text| {
+            number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.total_bytes_max = bytes)
+        },
+    ),
+    setting(
+        "store.min_free_bytes",
+        "TRUESEAL_RELAY_STORE_MIN_FREE_BYTES",
+        |to, text| {
+            number(text, 0, BYTES_MAX).map(|bytes| to.config.store.disk_free_bytes_min = bytes)
+        },
+    ),
     Setting {
         key: None,
         variable: "TRUESEAL_RELAY_DEV",
@@ -270,22 +336,8 @@ const VARIABLES: [Setting; 3] = [
 
 /// Every setting.
 fn all() -> impl Iterator<Item = &'static Setting> {
-    static ALL: LazyLock<Vec<Setting>> = LazyLock::new(|| {
-        let keys = KEYS.iter().chain(web::KEYS).chain(wormhole::KEYS);
-        let settings = keys.map(|&(key, apply)| Setting {
-            key: Some(key),
-            variable: variable_of(key).leak(),
-            apply,
-        });
-        settings.chain(VARIABLES).collect()
-    });
-    ALL.iter()
-}
-
-/// `relay.ttl` is `TRUESEAL_RELAY_TTL`, and `web.hosts` is `TRUESEAL_RELAY_WEB_HOSTS`.
-fn variable_of(key: &str) -> String {
-    let name = key.strip_prefix("relay.").unwrap_or(key).replace('.', "_");
-    format!("{VARIABLE_PREFIX}{}", name.to_ascii_uppercase())
+    let endpoints = web::SETTINGS.iter().chain(wormhole::SETTINGS);
+    SETTINGS.iter().chain(endpoints)
 }
 
 /// The key, where there is one, and the variable of every setting.
@@ -305,9 +357,17 @@ fn number(text: &str, min: u64, max: u64) -> Result<u64, Reason> {
     check_range(value, min, max).map(|()| value)
 }
 
-fn number_in<T: TryFrom<u64>>(text: &str, range: RangeInclusive<u64>) -> Result<T, Reason> {
-    let value = number(text, *range.start(), *range.end())?;
-    T::try_from(value).map_err(|_| Reason::NotNumber)
+fn number_in(text: &str, range: RangeInclusive<u64>) -> Result<u64, Reason> {
+    number(text, *range.start(), *range.end())
+}
+
+fn size(value: u64) -> Result<usize, Reason> {
+    usize::try_from(value).map_err(|_| Reason::NotNumber)
+}
+
+fn rate(text: &str) -> Result<u32, Reason> {
+    let value = number_in(text, PUSH_RATE)?;
+    u32::try_from(value).map_err(|_| Reason::NotNumber)
 }
 
 fn duration(text: &str) -> Result<Duration, Reason> {
@@ -329,8 +389,10 @@ fn path(text: &str) -> Result<PathBuf, Reason> {
 
 fn address(text: &str) -> Result<SocketAddr, Reason> {
     if let Some(port) = text.strip_prefix(':') {
-        let port = number_in(port, 0..=u16::MAX.into());
-        return port.map(everywhere).map_err(|_| Reason::NotAddress);
+        let port = number(port, 0, u64::from(u16::MAX)).map_err(|_| Reason::NotAddress)?;
+        return u16::try_from(port)
+            .map(everywhere)
+            .map_err(|_| Reason::NotAddress);
     }
     text.parse().map_err(|_| Reason::NotAddress)
 }

@@ -1,6 +1,6 @@
 //! The settings of the web endpoint.
 
-use super::{Apply, Reason, Settings, address, deadline, number_in, path, switch};
+use super::{Reason, Setting, Settings, address, deadline, number_in, path, setting, size, switch};
 use crate::config::web::{CREATIONS_PERIOD, MINUTE, RATE};
 use crate::config::{CONNECTIONS, Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere};
 use crate::limits::Rate;
@@ -71,9 +71,15 @@ impl WebDraft {
     }
 }
 
+/// Shorthand for the numbers that are counts.
+fn rate(text: &str) -> Result<u32, Reason> {
+    let value = number_in(text, RATE)?;
+    u32::try_from(value).map_err(|_| Reason::NotNumber)
+}
+
 /// So many in a period, and as many at once.
 pub(super) fn even(text: &str, period: std::time::Duration) -> Result<Rate, Reason> {
-    number_in(text, RATE).map(|count| Rate {
+    rate(text).map(|count| Rate {
         count,
         period,
         burst: count,
@@ -150,65 +156,110 @@ fn set_page(to: &mut Settings, text: &str) -> Result<(), Reason> {
     Ok(())
 }
 
-pub(super) const KEYS: &[(&str, Apply)] = &[
-    ("relay.listen_web", |to, text| {
-        to.web.is_on = text != "off";
-        if to.web.is_on {
-            to.web.config.listen = address(text)?;
-        }
-        Ok(())
-    }),
-    ("web.hosts", set_hosts),
-    ("web.origins", set_origins),
-    ("web.claims", set_claims),
-    ("web.tls_cert", |to, text| {
+pub(super) const SETTINGS: &[Setting] = &[
+    setting(
+        "relay.listen_web",
+        "TRUESEAL_RELAY_LISTEN_WEB",
+        |to, text| {
+            to.web.is_on = text != "off";
+            if to.web.is_on {
+                to.web.config.listen = address(text)?;
+            }
+            Ok(())
+        },
+    ),
+    setting("web.hosts", "TRUESEAL_RELAY_WEB_HOSTS", set_hosts),
+    setting("web.origins", "TRUESEAL_RELAY_WEB_ORIGINS", set_origins),
+    setting("web.claims", "TRUESEAL_RELAY_WEB_CLAIMS", set_claims),
+    setting("web.tls_cert", "TRUESEAL_RELAY_WEB_TLS_CERT", |to, text| {
         file(text).map(|file| to.web.cert = file)
     }),
-    ("web.tls_key", |to, text| {
+    setting("web.tls_key", "TRUESEAL_RELAY_WEB_TLS_KEY", |to, text| {
         file(text).map(|file| to.web.key = file)
     }),
-    ("web.page", set_page),
-    ("web.behind_proxy", |to, text| {
-        switch(text).map(|is_behind| to.web.config.behind_proxy = is_behind)
-    }),
-    ("web.max_mailboxes", |to, text| {
-        number_in(text, RATE).map(|mailboxes| to.config.mailboxes.mailboxes_max = mailboxes)
-    }),
-    ("web.max_watches", |to, text| {
-        number_in(text, RATE).map(|max| to.config.mailboxes.watches_max = max)
-    }),
-    ("web.max_connections", |to, text| {
-        number_in(text, CONNECTIONS).map(|max| to.web.config.limits.connections_max = max)
-    }),
-    ("web.max_connections_per_address", |to, text| {
-        number_in(text, CONNECTIONS)
-            .map(|max| to.web.config.limits.connections_per_address_max = max)
-    }),
-    ("web.request_rate", |to, text| {
-        number_in(text, RATE).map(|count| to.web.config.limits.request_rate.count = count)
-    }),
-    ("web.request_burst", |to, text| {
-        number_in(text, RATE).map(|burst| to.web.config.limits.request_rate.burst = burst)
-    }),
-    ("web.put_rate", |to, text| {
+    setting("web.page", "TRUESEAL_RELAY_WEB_PAGE", set_page),
+    setting(
+        "web.behind_proxy",
+        "TRUESEAL_RELAY_WEB_BEHIND_PROXY",
+        |to, text| switch(text).map(|is_behind| to.web.config.behind_proxy = is_behind),
+    ),
+    setting(
+        "web.max_mailboxes",
+        "TRUESEAL_RELAY_WEB_MAX_MAILBOXES",
+        |to, text| {
+            number_in(text, RATE).map(|mailboxes| to.config.mailboxes.mailboxes_max = mailboxes)
+        },
+    ),
+    setting(
+        "web.max_watches",
+        "TRUESEAL_RELAY_WEB_MAX_WATCHES",
+        |to, text| {
+            let watches = size(number_in(text, RATE)?)?;
+            to.config.mailboxes.watches_max = watches;
+            Ok(())
+        },
+    ),
+    setting(
+        "web.max_connections",
+        "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS",
+        |to, text| {
+            let connections = size(number_in(text, CONNECTIONS)?)?;
+            to.web.config.limits.connections_max = connections;
+            Ok(())
+        },
+    ),
+    setting(
+        "web.max_connections_per_address",
+        "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS_PER_ADDRESS",
+        |to, text| {
+            let connections = size(number_in(text, CONNECTIONS)?)?;
+            to.web.config.limits.connections_per_address_max = connections;
+            Ok(())
+        },
+    ),
+    setting(
+        "web.request_rate",
+        "TRUESEAL_RELAY_WEB_REQUEST_RATE",
+        |to, text| rate(text).map(|count| to.web.config.limits.request_rate.count = count),
+    ),
+    setting(
+        "web.request_burst",
+        "TRUESEAL_RELAY_WEB_REQUEST_BURST",
+        |to, text| rate(text).map(|burst| to.web.config.limits.request_rate.burst = burst),
+    ),
+    setting("web.put_rate", "TRUESEAL_RELAY_WEB_PUT_RATE", |to, text| {
         even(text, MINUTE).map(|rate| to.web.config.limits.put_rate = rate)
     }),
-    ("web.failure_rate", |to, text| {
-        even(text, MINUTE).map(|rate| to.web.config.limits.failure_rate = rate)
-    }),
-    ("web.failure_pause", |to, text| {
-        deadline(text).map(|pause| to.web.config.limits.failure_pause = pause)
-    }),
-    ("web.creation_rate", |to, text| {
-        even(text, CREATIONS_PERIOD).map(|rate| to.web.config.limits.creation_rate = rate)
-    }),
-    ("web.header_timeout", |to, text| {
-        deadline(text).map(|limit| to.web.config.limits.header_read = limit)
-    }),
-    ("web.body_timeout", |to, text| {
-        deadline(text).map(|limit| to.web.config.limits.body_read = limit)
-    }),
-    ("web.idle_timeout", |to, text| {
-        deadline(text).map(|limit| to.web.config.limits.idle = limit)
-    }),
+    setting(
+        "web.failure_rate",
+        "TRUESEAL_RELAY_WEB_FAILURE_RATE",
+        |to, text| even(text, MINUTE).map(|rate| to.web.config.limits.failure_rate = rate),
+    ),
+    setting(
+        "web.failure_pause",
+        "TRUESEAL_RELAY_WEB_FAILURE_PAUSE",
+        |to, text| deadline(text).map(|pause| to.web.config.limits.failure_pause = pause),
+    ),
+    setting(
+        "web.creation_rate",
+        "TRUESEAL_RELAY_WEB_CREATION_RATE",
+        |to, text| {
+            even(text, CREATIONS_PERIOD).map(|rate| to.web.config.limits.creation_rate = rate)
+        },
+    ),
+    setting(
+        "web.header_timeout",
+        "TRUESEAL_RELAY_WEB_HEADER_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.web.config.limits.header_read = limit),
+    ),
+    setting(
+        "web.body_timeout",
+        "TRUESEAL_RELAY_WEB_BODY_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.web.config.limits.body_read = limit),
+    ),
+    setting(
+        "web.idle_timeout",
+        "TRUESEAL_RELAY_WEB_IDLE_TIMEOUT",
+        |to, text| deadline(text).map(|limit| to.web.config.limits.idle = limit),
+    ),
 ];
