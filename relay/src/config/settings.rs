@@ -1,25 +1,28 @@
 //! Settings as operators give them: a TOML file, the environment, options of the command line.
 //!
-//! Owns: the one table of names, and how each value is read. Every source goes through the
+//! Owns: the one table of names. Every source goes through the
 //! same table, so no two of them can disagree about a range. Later sources win: file, then
 //! environment, then options. Never does: read the file or the environment itself.
 
+mod value;
 mod web;
 mod wormhole;
 
 use std::ffi::OsString;
-use std::net::SocketAddr;
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 use std::path::PathBuf;
-use std::time::Duration;
 
 use sealpost_protocol::key::NoiseSecret;
 use toml::de::{DeTable, DeValue};
 
+use self::value::{
+    BYTES_MAX, COUNT, QUOTA_BYTES, address, body_bytes, checked, deadline, duration, milliseconds,
+    number, path, switch, unless, words,
+};
 use self::web::WebDraft;
 use super::{
-    CONNECTIONS, Config, ConfigError, PUSH_RATE, Place, Reason, SESSIONS_PER_KEY, check_body,
-    check_deadline, check_drain, check_life, check_range, everywhere, parse_duration,
+    CONNECTIONS, Config, ConfigError, PUSH_RATE, Place, Reason, SESSIONS_PER_KEY, check_drain,
+    check_life,
 };
 use crate::key_file;
 use crate::text_file::trim;
@@ -148,171 +151,78 @@ impl Setting {
 
 const VARIABLE_PREFIX: &str = "TRUESEAL_RELAY_";
 
-/// Shorthand for a row of [`SETTINGS`].
-const fn setting(
-    key: &'static str,
-    variable: &'static str,
-    apply: fn(&mut Settings, &str) -> Result<(), Reason>,
-) -> Setting {
-    Setting {
-        key: Some(key),
-        variable,
-        apply,
-    }
+/// A table of settings. Each row has a key, a variable, and the expression that parses `text` and
+/// stores it in `to`.
+macro_rules! settings {
+    (|$to:ident, $text:ident| $($key:literal, $variable:literal => $apply:expr;)*) => {
+        &[$(Setting {
+            key: Some($key),
+            variable: $variable,
+            apply: |$to, $text| {
+                $apply;
+                Ok(())
+            },
+        }),*]
+    };
 }
+use settings;
 
-const SETTINGS: &[Setting] = &[
-    setting(
-        "relay.keypair_path",
-        "TRUESEAL_RELAY_KEYPAIR_PATH",
-        |to, text| path(text).map(|path| to.key_path = Some(path)),
-    ),
-    setting(
-        "relay.listen_receive",
-        "TRUESEAL_RELAY_LISTEN_RECEIVE",
-        |to, text| address(text).map(|address| to.config.listen_receive = address),
-    ),
-    setting(
-        "relay.listen_push",
-        "TRUESEAL_RELAY_LISTEN_PUSH",
-        |to, text| address(text).map(|address| to.config.listen_push = address),
-    ),
-    setting(
-        "relay.listen_health",
-        "TRUESEAL_RELAY_LISTEN_HEALTH",
-        |to, text| {
-            if text == "off" {
-                to.config.listen_health = None;
-                return Ok(());
-            }
-            address(text).map(|address| to.config.listen_health = Some(address))
-        },
-    ),
-    setting("relay.announce", "TRUESEAL_RELAY_ANNOUNCE", |to, text| {
-        switch(text).map(|on| to.config.announce = on)
-    }),
-    setting(
-        "relay.announce_name",
-        "TRUESEAL_RELAY_ANNOUNCE_NAME",
-        |to, text| {
-            to.config.announce_name = (!text.is_empty()).then(|| text.to_owned());
-            Ok(())
-        },
-    ),
-    setting("relay.ttl", "TRUESEAL_RELAY_TTL", |to, text| {
-        let life_ms = u64::try_from(duration(text)?.as_millis()).unwrap_or(u64::MAX);
-        check_life(life_ms).map(|()| to.config.life_ms = life_ms)
-    }),
-    setting(
-        "relay.reap_interval",
-        "TRUESEAL_RELAY_REAP_INTERVAL",
-        |to, text| deadline(text).map(|interval| to.config.reap_interval = interval),
-    ),
-    setting(
-        "relay.max_body_bytes",
-        "TRUESEAL_RELAY_MAX_BODY_BYTES",
-        |to, text| {
-            let bytes = number(text, 0, u64::MAX)?;
-            check_body(bytes)?;
-            size(bytes).map(|bytes| to.config.sessions.body_bytes_max = bytes)
-        },
-    ),
-    setting(
-        "relay.max_connections",
-        "TRUESEAL_RELAY_MAX_CONNECTIONS",
-        |to, text| {
-            let connections = size(number_in(text, CONNECTIONS)?)?;
-            to.config.sessions.connections_max = connections;
-            Ok(())
-        },
-    ),
-    setting(
-        "relay.max_receive_sessions_per_key",
-        "TRUESEAL_RELAY_MAX_RECEIVE_SESSIONS_PER_KEY",
-        |to, text| {
-            let sessions = size(number_in(text, SESSIONS_PER_KEY)?)?;
-            to.config.sessions.receive_sessions_per_key_max = sessions;
-            Ok(())
-        },
-    ),
-    setting("relay.push_rate", "TRUESEAL_RELAY_PUSH_RATE", |to, text| {
-        rate(text).map(|rate| to.config.sessions.push_rate.per_second = rate)
-    }),
-    setting(
-        "relay.push_burst",
-        "TRUESEAL_RELAY_PUSH_BURST",
-        |to, text| rate(text).map(|burst| to.config.sessions.push_rate.burst = burst),
-    ),
-    setting(
-        "relay.handshake_timeout",
-        "TRUESEAL_RELAY_HANDSHAKE_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.config.sessions.handshake = limit),
-    ),
-    setting(
-        "relay.push_session_timeout",
-        "TRUESEAL_RELAY_PUSH_SESSION_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.config.sessions.push_session = limit),
-    ),
-    setting(
-        "relay.receive_idle_timeout",
-        "TRUESEAL_RELAY_RECEIVE_IDLE_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.config.sessions.receive_idle = limit),
-    ),
-    setting(
-        "relay.shutdown_drain",
-        "TRUESEAL_RELAY_SHUTDOWN_DRAIN",
-        |to, text| {
-            let drain = duration(text)?;
-            check_drain(drain).map(|()| to.config.shutdown_drain = drain)
-        },
-    ),
-    setting(
-        "relay.inbox_max_blobs",
-        "TRUESEAL_RELAY_INBOX_MAX_BLOBS",
-        |to, text| number(text, 1, COUNT_MAX).map(|blobs| to.config.store.inbox_blobs_max = blobs),
-    ),
-    setting(
-        "relay.inbox_max_bytes",
-        "TRUESEAL_RELAY_INBOX_MAX_BYTES",
-        |to, text| {
-            number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.inbox_bytes_max = bytes)
-        },
-    ),
-    setting(
-        "relay.max_inboxes",
-        "TRUESEAL_RELAY_MAX_INBOXES",
-        |to, text| number(text, 1, COUNT_MAX).map(|inboxes| to.config.store.inboxes_max = inboxes),
-    ),
-    setting("store.type", "TRUESEAL_RELAY_STORE_TYPE", |_, text| {
-        if text == "sqlite" {
-            Ok(())
-        } else {
-            Err(Reason::UnknownStore)
-        }
-    }),
-    setting(
-        "store.sqlite_path",
-        "TRUESEAL_RELAY_STORE_SQLITE_PATH",
-        |to, text| {
-            to.config.store_path = path(text)?;
-            to.store_path_is_set = true;
-            Ok(())
-        },
-    ),
-    setting(
-        "store.max_bytes",
-        "TRUESEAL_RELAY_STORE_MAX_BYTES",
-        |to, text| {
-            number(text, 65_536, BYTES_MAX).map(|bytes| to.config.store.total_bytes_max = bytes)
-        },
-    ),
-    setting(
-        "store.min_free_bytes",
-        "TRUESEAL_RELAY_STORE_MIN_FREE_BYTES",
-        |to, text| {
-            number(text, 0, BYTES_MAX).map(|bytes| to.config.store.disk_free_bytes_min = bytes)
-        },
-    ),
+const SETTINGS: &[Setting] = settings! { |to, text|
+    "relay.keypair_path", "TRUESEAL_RELAY_KEYPAIR_PATH" =>
+        to.key_path = Some(path(text)?);
+    "relay.listen_receive", "TRUESEAL_RELAY_LISTEN_RECEIVE" =>
+        to.config.listen_receive = address(text)?;
+    "relay.listen_push", "TRUESEAL_RELAY_LISTEN_PUSH" =>
+        to.config.listen_push = address(text)?;
+    "relay.listen_health", "TRUESEAL_RELAY_LISTEN_HEALTH" =>
+        to.config.listen_health = unless(text, "off", address)?;
+    "relay.announce", "TRUESEAL_RELAY_ANNOUNCE" =>
+        to.config.announce = switch(text)?;
+    "relay.announce_name", "TRUESEAL_RELAY_ANNOUNCE_NAME" =>
+        to.config.announce_name = words(text);
+    "relay.ttl", "TRUESEAL_RELAY_TTL" =>
+        to.config.life_ms = checked(milliseconds(text)?, check_life)?;
+    "relay.reap_interval", "TRUESEAL_RELAY_REAP_INTERVAL" =>
+        to.config.reap_interval = deadline(text)?;
+    "relay.max_body_bytes", "TRUESEAL_RELAY_MAX_BODY_BYTES" =>
+        to.config.sessions.body_bytes_max = body_bytes(text)?;
+    "relay.max_connections", "TRUESEAL_RELAY_MAX_CONNECTIONS" =>
+        to.config.sessions.connections_max = number(text, CONNECTIONS)?;
+    "relay.max_receive_sessions_per_key", "TRUESEAL_RELAY_MAX_RECEIVE_SESSIONS_PER_KEY" =>
+        to.config.sessions.receive_sessions_per_key_max = number(text, SESSIONS_PER_KEY)?;
+    "relay.push_rate", "TRUESEAL_RELAY_PUSH_RATE" =>
+        to.config.sessions.push_rate.per_second = number(text, PUSH_RATE)?;
+    "relay.push_burst", "TRUESEAL_RELAY_PUSH_BURST" =>
+        to.config.sessions.push_rate.burst = number(text, PUSH_RATE)?;
+    "relay.handshake_timeout", "TRUESEAL_RELAY_HANDSHAKE_TIMEOUT" =>
+        to.config.sessions.handshake = deadline(text)?;
+    "relay.push_session_timeout", "TRUESEAL_RELAY_PUSH_SESSION_TIMEOUT" =>
+        to.config.sessions.push_session = deadline(text)?;
+    "relay.receive_idle_timeout", "TRUESEAL_RELAY_RECEIVE_IDLE_TIMEOUT" =>
+        to.config.sessions.receive_idle = deadline(text)?;
+    "relay.shutdown_drain", "TRUESEAL_RELAY_SHUTDOWN_DRAIN" =>
+        to.config.shutdown_drain = checked(duration(text)?, check_drain)?;
+    "relay.inbox_max_blobs", "TRUESEAL_RELAY_INBOX_MAX_BLOBS" =>
+        to.config.store.inbox_blobs_max = number(text, COUNT)?;
+    "relay.inbox_max_bytes", "TRUESEAL_RELAY_INBOX_MAX_BYTES" =>
+        to.config.store.inbox_bytes_max = number(text, QUOTA_BYTES)?;
+    "relay.max_inboxes", "TRUESEAL_RELAY_MAX_INBOXES" =>
+        to.config.store.inboxes_max = number(text, COUNT)?;
+    "store.sqlite_path", "TRUESEAL_RELAY_STORE_SQLITE_PATH" =>
+        (to.config.store_path, to.store_path_is_set) = (path(text)?, true);
+    "store.max_bytes", "TRUESEAL_RELAY_STORE_MAX_BYTES" =>
+        to.config.store.total_bytes_max = number(text, QUOTA_BYTES)?;
+    "store.min_free_bytes", "TRUESEAL_RELAY_STORE_MIN_FREE_BYTES" =>
+        to.config.store.disk_free_bytes_min = number(text, 0..=BYTES_MAX)?;
+};
+
+/// The settings that store nothing or that only the environment can give.
+const SPECIAL_SETTINGS: &[Setting] = &[
+    Setting {
+        key: Some("store.type"),
+        variable: "TRUESEAL_RELAY_STORE_TYPE",
+        apply: |_, text| (text == "sqlite").then_some(()).ok_or(Reason::UnknownStore),
+    },
     Setting {
         key: None,
         variable: "TRUESEAL_RELAY_DEV",
@@ -337,72 +247,13 @@ const SETTINGS: &[Setting] = &[
 /// Every setting.
 fn all() -> impl Iterator<Item = &'static Setting> {
     let endpoints = web::SETTINGS.iter().chain(wormhole::SETTINGS);
-    SETTINGS.iter().chain(endpoints)
+    SETTINGS.iter().chain(SPECIAL_SETTINGS).chain(endpoints)
 }
 
 /// The key, where there is one, and the variable of every setting.
 #[cfg(test)]
 pub(super) fn names() -> impl Iterator<Item = (Option<&'static str>, &'static str)> {
     all().map(|setting| (setting.key, setting.variable))
-}
-
-const COUNT_MAX: u64 = 1_000_000_000;
-const BYTES_MAX: u64 = 1 << 50;
-
-fn number(text: &str, min: u64, max: u64) -> Result<u64, Reason> {
-    if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(Reason::NotNumber);
-    }
-    let value = text.parse().map_err(|_| Reason::OutOfRange { min, max })?;
-    check_range(value, min, max).map(|()| value)
-}
-
-fn number_in(text: &str, range: RangeInclusive<u64>) -> Result<u64, Reason> {
-    number(text, *range.start(), *range.end())
-}
-
-fn size(value: u64) -> Result<usize, Reason> {
-    usize::try_from(value).map_err(|_| Reason::NotNumber)
-}
-
-fn rate(text: &str) -> Result<u32, Reason> {
-    let value = number_in(text, PUSH_RATE)?;
-    u32::try_from(value).map_err(|_| Reason::NotNumber)
-}
-
-fn duration(text: &str) -> Result<Duration, Reason> {
-    parse_duration(text).map_err(Reason::NotDuration)
-}
-
-fn deadline(text: &str) -> Result<Duration, Reason> {
-    let duration = duration(text)?;
-    check_deadline(duration).map(|()| duration)
-}
-
-fn path(text: &str) -> Result<PathBuf, Reason> {
-    if text.is_empty() {
-        Err(Reason::EmptyPath)
-    } else {
-        Ok(PathBuf::from(text))
-    }
-}
-
-fn address(text: &str) -> Result<SocketAddr, Reason> {
-    if let Some(port) = text.strip_prefix(':') {
-        let port = number(port, 0, u64::from(u16::MAX)).map_err(|_| Reason::NotAddress)?;
-        return u16::try_from(port)
-            .map(everywhere)
-            .map_err(|_| Reason::NotAddress);
-    }
-    text.parse().map_err(|_| Reason::NotAddress)
-}
-
-fn switch(text: &str) -> Result<bool, Reason> {
-    match text {
-        "1" | "true" => Ok(true),
-        "0" | "false" | "" => Ok(false),
-        _ => Err(Reason::NotSwitch),
-    }
 }
 
 /// Variables that container schedulers add for a service called `trueseal-relay`.

@@ -1,8 +1,10 @@
 //! Settings of every source, their order and their faults.
 
+use std::time::Duration;
+
 use super::*;
 use crate::config::WormholeConfig;
-use crate::config::{Claims, Hosts, TlsFiles, WebConfig};
+use crate::config::{Claims, Hosts, TlsFiles, WebConfig, everywhere};
 use crate::limits::{Rate, WebLimits};
 use crate::limits::{WormholeLimits, WormholeRates, WormholeTimes};
 use crate::wormhole::{Rules, Welcome};

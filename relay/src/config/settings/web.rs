@@ -1,8 +1,10 @@
 //! The settings of the web endpoint.
 
-use super::{Reason, Setting, Settings, address, deadline, number_in, path, setting, size, switch};
+use super::value::{address, deadline, number, path, switch, unless};
+use super::{Reason, Setting, settings};
 use crate::config::web::{CREATIONS_PERIOD, MINUTE, RATE};
 use crate::config::{CONNECTIONS, Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere};
+use crate::endpoints::web::Authority;
 use crate::limits::Rate;
 use sealpost_protocol::limit;
 
@@ -20,7 +22,7 @@ enum Page {
 /// settings may come before its port.
 #[derive(Debug)]
 pub(super) struct WebDraft {
-    is_on: bool,
+    listen: Option<std::net::SocketAddr>,
     /// Whether it has the wormhole endpoint.
     pub(super) has_wormhole: bool,
     config: WebConfig,
@@ -32,7 +34,7 @@ pub(super) struct WebDraft {
 impl Default for WebDraft {
     fn default() -> Self {
         Self {
-            is_on: false,
+            listen: None,
             has_wormhole: true,
             config: WebConfig::server(everywhere(limit::WEB_PORT)),
             page: Page::default(),
@@ -57,7 +59,8 @@ impl WebDraft {
             Page::On => true,
             Page::Off => false,
         };
-        self.is_on.then(|| WebConfig {
+        self.listen.map(|listen| WebConfig {
+            listen,
             tls,
             page,
             wormhole: self.config.wormhole.clone().filter(|_| self.has_wormhole),
@@ -71,15 +74,9 @@ impl WebDraft {
     }
 }
 
-/// Shorthand for the numbers that are counts.
-fn rate(text: &str) -> Result<u32, Reason> {
-    let value = number_in(text, RATE)?;
-    u32::try_from(value).map_err(|_| Reason::NotNumber)
-}
-
 /// So many in a period, and as many at once.
 pub(super) fn even(text: &str, period: std::time::Duration) -> Result<Rate, Reason> {
-    rate(text).map(|count| Rate {
+    number(text, RATE).map(|count| Rate {
         count,
         period,
         burst: count,
@@ -98,168 +95,86 @@ fn names(text: &str, word: &str) -> Vec<String> {
         .collect()
 }
 
-fn file(text: &str) -> Result<Option<std::path::PathBuf>, Reason> {
-    if text.is_empty() {
-        return Ok(None);
+fn claims(text: &str) -> Result<Claims, Reason> {
+    match text {
+        "open" => Ok(Claims::Open),
+        "local" => Ok(Claims::Local),
+        _ => Err(Reason::NotClaims),
     }
-    path(text).map(Some)
 }
 
-fn set_claims(to: &mut Settings, text: &str) -> Result<(), Reason> {
-    to.web.config.claims = match text {
-        "open" => Claims::Open,
-        "local" => Claims::Local,
-        _ => return Err(Reason::NotClaims),
-    };
-    Ok(())
-}
-
-fn set_hosts(to: &mut Settings, text: &str) -> Result<(), Reason> {
+fn hosts(text: &str) -> Result<Hosts, Reason> {
     let listed = names(text, "any");
-    if listed
-        .iter()
-        .any(|name| crate::endpoints::web::Authority::parse(name).is_none())
-    {
-        return Err(Reason::NotHosts);
+    if listed.is_empty() {
+        return Ok(Hosts::Any);
     }
-    to.web.config.hosts = if listed.is_empty() {
-        Hosts::Any
-    } else {
-        Hosts::Listed(listed)
-    };
-    Ok(())
+    let are_hosts = listed.iter().all(|name| Authority::parse(name).is_some());
+    are_hosts
+        .then_some(Hosts::Listed(listed))
+        .ok_or(Reason::NotHosts)
 }
 
-fn set_origins(to: &mut Settings, text: &str) -> Result<(), Reason> {
+fn origins(text: &str) -> Result<Vec<String>, Reason> {
     let origins = names(text, "none");
-    let is_origin = |origin: &String| {
+    let are_origins = origins.iter().all(|origin| {
         let site = origin
             .strip_prefix("https://")
             .or_else(|| origin.strip_prefix("http://"));
-        site.and_then(crate::endpoints::web::Authority::parse)
-            .is_some()
-    };
-    if !origins.iter().all(is_origin) {
-        return Err(Reason::NotOrigins);
+        site.and_then(Authority::parse).is_some()
+    });
+    are_origins.then_some(origins).ok_or(Reason::NotOrigins)
+}
+
+fn page(text: &str) -> Result<Page, Reason> {
+    match text {
+        "tls" => Ok(Page::WithTls),
+        "on" => Ok(Page::On),
+        "off" => Ok(Page::Off),
+        _ => Err(Reason::NotPage),
     }
-    to.web.config.origins = origins;
-    Ok(())
 }
 
-fn set_page(to: &mut Settings, text: &str) -> Result<(), Reason> {
-    to.web.page = match text {
-        "tls" => Page::WithTls,
-        "on" => Page::On,
-        "off" => Page::Off,
-        _ => return Err(Reason::NotPage),
-    };
-    Ok(())
-}
-
-pub(super) const SETTINGS: &[Setting] = &[
-    setting(
-        "relay.listen_web",
-        "TRUESEAL_RELAY_LISTEN_WEB",
-        |to, text| {
-            to.web.is_on = text != "off";
-            if to.web.is_on {
-                to.web.config.listen = address(text)?;
-            }
-            Ok(())
-        },
-    ),
-    setting("web.hosts", "TRUESEAL_RELAY_WEB_HOSTS", set_hosts),
-    setting("web.origins", "TRUESEAL_RELAY_WEB_ORIGINS", set_origins),
-    setting("web.claims", "TRUESEAL_RELAY_WEB_CLAIMS", set_claims),
-    setting("web.tls_cert", "TRUESEAL_RELAY_WEB_TLS_CERT", |to, text| {
-        file(text).map(|file| to.web.cert = file)
-    }),
-    setting("web.tls_key", "TRUESEAL_RELAY_WEB_TLS_KEY", |to, text| {
-        file(text).map(|file| to.web.key = file)
-    }),
-    setting("web.page", "TRUESEAL_RELAY_WEB_PAGE", set_page),
-    setting(
-        "web.behind_proxy",
-        "TRUESEAL_RELAY_WEB_BEHIND_PROXY",
-        |to, text| switch(text).map(|is_behind| to.web.config.behind_proxy = is_behind),
-    ),
-    setting(
-        "web.max_mailboxes",
-        "TRUESEAL_RELAY_WEB_MAX_MAILBOXES",
-        |to, text| {
-            number_in(text, RATE).map(|mailboxes| to.config.mailboxes.mailboxes_max = mailboxes)
-        },
-    ),
-    setting(
-        "web.max_watches",
-        "TRUESEAL_RELAY_WEB_MAX_WATCHES",
-        |to, text| {
-            let watches = size(number_in(text, RATE)?)?;
-            to.config.mailboxes.watches_max = watches;
-            Ok(())
-        },
-    ),
-    setting(
-        "web.max_connections",
-        "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS",
-        |to, text| {
-            let connections = size(number_in(text, CONNECTIONS)?)?;
-            to.web.config.limits.connections_max = connections;
-            Ok(())
-        },
-    ),
-    setting(
-        "web.max_connections_per_address",
-        "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS_PER_ADDRESS",
-        |to, text| {
-            let connections = size(number_in(text, CONNECTIONS)?)?;
-            to.web.config.limits.connections_per_address_max = connections;
-            Ok(())
-        },
-    ),
-    setting(
-        "web.request_rate",
-        "TRUESEAL_RELAY_WEB_REQUEST_RATE",
-        |to, text| rate(text).map(|count| to.web.config.limits.request_rate.count = count),
-    ),
-    setting(
-        "web.request_burst",
-        "TRUESEAL_RELAY_WEB_REQUEST_BURST",
-        |to, text| rate(text).map(|burst| to.web.config.limits.request_rate.burst = burst),
-    ),
-    setting("web.put_rate", "TRUESEAL_RELAY_WEB_PUT_RATE", |to, text| {
-        even(text, MINUTE).map(|rate| to.web.config.limits.put_rate = rate)
-    }),
-    setting(
-        "web.failure_rate",
-        "TRUESEAL_RELAY_WEB_FAILURE_RATE",
-        |to, text| even(text, MINUTE).map(|rate| to.web.config.limits.failure_rate = rate),
-    ),
-    setting(
-        "web.failure_pause",
-        "TRUESEAL_RELAY_WEB_FAILURE_PAUSE",
-        |to, text| deadline(text).map(|pause| to.web.config.limits.failure_pause = pause),
-    ),
-    setting(
-        "web.creation_rate",
-        "TRUESEAL_RELAY_WEB_CREATION_RATE",
-        |to, text| {
-            even(text, CREATIONS_PERIOD).map(|rate| to.web.config.limits.creation_rate = rate)
-        },
-    ),
-    setting(
-        "web.header_timeout",
-        "TRUESEAL_RELAY_WEB_HEADER_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.web.config.limits.header_read = limit),
-    ),
-    setting(
-        "web.body_timeout",
-        "TRUESEAL_RELAY_WEB_BODY_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.web.config.limits.body_read = limit),
-    ),
-    setting(
-        "web.idle_timeout",
-        "TRUESEAL_RELAY_WEB_IDLE_TIMEOUT",
-        |to, text| deadline(text).map(|limit| to.web.config.limits.idle = limit),
-    ),
-];
+pub(super) const SETTINGS: &[Setting] = settings! { |to, text|
+    "relay.listen_web", "TRUESEAL_RELAY_LISTEN_WEB" =>
+        to.web.listen = unless(text, "off", address)?;
+    "web.hosts", "TRUESEAL_RELAY_WEB_HOSTS" =>
+        to.web.config.hosts = hosts(text)?;
+    "web.origins", "TRUESEAL_RELAY_WEB_ORIGINS" =>
+        to.web.config.origins = origins(text)?;
+    "web.claims", "TRUESEAL_RELAY_WEB_CLAIMS" =>
+        to.web.config.claims = claims(text)?;
+    "web.tls_cert", "TRUESEAL_RELAY_WEB_TLS_CERT" =>
+        to.web.cert = unless(text, "", path)?;
+    "web.tls_key", "TRUESEAL_RELAY_WEB_TLS_KEY" =>
+        to.web.key = unless(text, "", path)?;
+    "web.page", "TRUESEAL_RELAY_WEB_PAGE" =>
+        to.web.page = page(text)?;
+    "web.behind_proxy", "TRUESEAL_RELAY_WEB_BEHIND_PROXY" =>
+        to.web.config.behind_proxy = switch(text)?;
+    "web.max_mailboxes", "TRUESEAL_RELAY_WEB_MAX_MAILBOXES" =>
+        to.config.mailboxes.mailboxes_max = number(text, RATE)?;
+    "web.max_watches", "TRUESEAL_RELAY_WEB_MAX_WATCHES" =>
+        to.config.mailboxes.watches_max = number(text, RATE)?;
+    "web.max_connections", "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS" =>
+        to.web.config.limits.connections_max = number(text, CONNECTIONS)?;
+    "web.max_connections_per_address", "TRUESEAL_RELAY_WEB_MAX_CONNECTIONS_PER_ADDRESS" =>
+        to.web.config.limits.connections_per_address_max = number(text, CONNECTIONS)?;
+    "web.request_rate", "TRUESEAL_RELAY_WEB_REQUEST_RATE" =>
+        to.web.config.limits.request_rate.count = number(text, RATE)?;
+    "web.request_burst", "TRUESEAL_RELAY_WEB_REQUEST_BURST" =>
+        to.web.config.limits.request_rate.burst = number(text, RATE)?;
+    "web.put_rate", "TRUESEAL_RELAY_WEB_PUT_RATE" =>
+        to.web.config.limits.put_rate = even(text, MINUTE)?;
+    "web.failure_rate", "TRUESEAL_RELAY_WEB_FAILURE_RATE" =>
+        to.web.config.limits.failure_rate = even(text, MINUTE)?;
+    "web.failure_pause", "TRUESEAL_RELAY_WEB_FAILURE_PAUSE" =>
+        to.web.config.limits.failure_pause = deadline(text)?;
+    "web.creation_rate", "TRUESEAL_RELAY_WEB_CREATION_RATE" =>
+        to.web.config.limits.creation_rate = even(text, CREATIONS_PERIOD)?;
+    "web.header_timeout", "TRUESEAL_RELAY_WEB_HEADER_TIMEOUT" =>
+        to.web.config.limits.header_read = deadline(text)?;
+    "web.body_timeout", "TRUESEAL_RELAY_WEB_BODY_TIMEOUT" =>
+        to.web.config.limits.body_read = deadline(text)?;
+    "web.idle_timeout", "TRUESEAL_RELAY_WEB_IDLE_TIMEOUT" =>
+        to.web.config.limits.idle = deadline(text)?;
+};
