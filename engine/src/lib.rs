@@ -12,6 +12,8 @@
 //! Never logs a name, a key, an address, an id that lasts, or a text, at any level.
 
 #[macro_use]
+mod random_id;
+#[macro_use]
 mod redact;
 
 mod actor;

@@ -48,20 +48,6 @@ const DATABASE_SUFFIX: &str = ".db";
 pub struct ProfileId([u8; 16]);
 
 impl ProfileId {
-    /// Draws a fresh id.
-    #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
-        let mut id = [0; 16];
-        rng.fill_bytes(&mut id);
-        Self(id)
-    }
-
-    /// The id as bytes.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; 16] {
-        &self.0
-    }
-
     /// The id as 32 hexadecimal digits.
     #[must_use]
     pub fn to_text(&self) -> String {
@@ -77,7 +63,7 @@ impl ProfileId {
     }
 }
 
-redacted_debug!(ProfileId);
+random_id!(ProfileId);
 
 /// Which key store a profile uses. The person chose it; nothing falls back by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

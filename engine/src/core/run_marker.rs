@@ -23,26 +23,6 @@ const BODY_LABEL: &[u8] = b"\xff\xff\xff\xff\xffsealpost run v1";
 pub struct RunMarker([u8; 16]);
 
 impl RunMarker {
-    /// Draws a fresh marker.
-    #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
-        let mut marker = [0; 16];
-        rng.fill_bytes(&mut marker);
-        Self(marker)
-    }
-
-    /// The marker that was stored as `bytes`.
-    #[must_use]
-    pub const fn from_bytes(bytes: [u8; 16]) -> Self {
-        Self(bytes)
-    }
-
-    /// The marker as bytes.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; 16] {
-        &self.0
-    }
-
     /// The body of the message that carries the marker.
     pub(super) fn to_body(self) -> Vec<u8> {
         [BODY_LABEL, &self.0].concat()
@@ -55,7 +35,7 @@ impl RunMarker {
     }
 }
 
-redacted_debug!(RunMarker);
+random_id!(RunMarker);
 
 /// What the machine knows of runs of its own.
 #[derive(Default)]

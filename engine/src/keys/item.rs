@@ -207,29 +207,7 @@ redacted_debug!(KeyItem);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IdentityId([u8; 16]);
 
-impl IdentityId {
-    /// Draws a fresh id.
-    #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
-        let mut id = [0; 16];
-        rng.fill_bytes(&mut id);
-        Self(id)
-    }
-
-    /// The id that was stored as `bytes`.
-    #[must_use]
-    pub const fn from_bytes(bytes: [u8; 16]) -> Self {
-        Self(bytes)
-    }
-
-    /// The id as bytes.
-    #[must_use]
-    pub const fn as_bytes(&self) -> &[u8; 16] {
-        &self.0
-    }
-}
-
-redacted_debug!(IdentityId);
+random_id!(IdentityId);
 
 /// The private keys of one device in one group, with the id the database knows them by.
 pub struct Identity {
