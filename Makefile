@@ -90,7 +90,7 @@ bench-send: setup ## time `sealpost send` with and without a holder, beside rele
 	@scripts/compat build
 	@cargo build --quiet --release --locked --manifest-path target/compat/0.1.0/source/Cargo.toml --target-dir target --package sealpost-cli
 	@cp target/release/sealpost target/release/sealpost-0.1
-	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost --bin sealpost-relay --bin bench-send
+	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools,sealpost-relay/vendored-openssl --bin sealpost --bin sealpost-relay --bin bench-send
 	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-send target/release/sealpost-0.1
 
 bench-membership: setup ## count what one admission sends, beside the published rule
