@@ -22,6 +22,7 @@ mod texts;
 
 use std::ffi::OsString;
 
+use sealpost_client::Mode;
 use sealpost_relay::command_line;
 use sealpost_relay::process::exit;
 
@@ -51,8 +52,14 @@ fn main() -> ! {
 }
 
 fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure> {
+    // A plain command has little to do at once, and passing its tasks between threads is slower.
+    let workers = if command.mode() == Mode::Command {
+        1
+    } else {
+        2
+    };
     let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(2)
+        .worker_threads(workers)
         .enable_all()
         .build();
     let runtime =

@@ -18,7 +18,8 @@ pub use self::connection::{Connection, PassphraseSource};
 pub(crate) use self::server::Server;
 pub use self::socket::path as socket_path;
 
-/// How many events may wait for a slow subscriber before it gets `resync` instead.
+/// How many events may wait for a slow subscriber before it gets `resync` instead. They
+/// wait in boxes, because a queue allocates all its slots at once.
 const EVENTS_MAX: usize = 1_024;
 
 /// The last notification of a holder that has answered every request that it ran.

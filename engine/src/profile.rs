@@ -20,7 +20,7 @@ pub(crate) mod settings;
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Read, Seek, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
@@ -411,8 +411,9 @@ fn lock(path: &Path) -> Result<File, ProfileError> {
     }
     // Only for the message that a second opener gets; a failure here costs nothing else.
     let pid = std::process::id().to_string();
-    let noted = file.set_len(0).and_then(|()| file.rewind());
-    drop(noted.and_then(|()| file.write_all(pid.as_bytes())));
+    // Overwritten in place: after emptying a file, ext4 allocates and writes its block anew.
+    let noted = file.write_all(pid.as_bytes());
+    drop(noted.and_then(|()| file.set_len(pid.len() as u64)));
     Ok(file)
 }
 

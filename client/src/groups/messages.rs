@@ -77,12 +77,15 @@ impl Groups {
     /// What waits for the relay, and why.
     pub(crate) async fn outbox(&self, args: ReadOutbox) -> Result<OutboxView, Error> {
         let engine = self.engine(&args.group)?;
-        let message = match args.message.as_deref().and_then(MessageId::parse) {
-            Some(id) => engine.message(id).await?,
-            None => None,
+        let message = async {
+            match args.message.as_deref().and_then(MessageId::parse) {
+                Some(id) => engine.message(id).await,
+                None => Ok(None),
+            }
         };
+        let (message, copies) = tokio::try_join!(message, engine.outbox_copies())?;
         Ok(OutboxView {
-            copies: engine.outbox_copies().await?,
+            copies,
             is_kept: engine.is_group_of_one(),
             is_held: engine.pairing().join.is_some_and(|join| !join.confirmed),
             error: engine.push_failure().map(Error::from),

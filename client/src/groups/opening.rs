@@ -152,9 +152,11 @@ impl Groups {
             },
         );
         self.listen(&id, &engine);
-        self.count_issues(&id, &engine).await;
-        self.load_draft(&id, &engine).await;
-        self.load_device_infos(&id, &engine).await;
+        tokio::join!(
+            self.count_issues(&id, &engine),
+            self.load_draft(&id, &engine),
+            self.load_device_infos(&id, &engine)
+        );
         Ok(())
     }
 

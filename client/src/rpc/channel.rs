@@ -39,7 +39,7 @@ pub(super) enum End {
 
 impl Channel {
     /// Starts reading. Events go to `events`, and the connection's end as [`Event::Resync`].
-    pub(super) fn new(stream: impl Stream, events: broadcast::Sender<Event>) -> Self {
+    pub(super) fn new(stream: impl Stream, events: broadcast::Sender<Box<Event>>) -> Self {
         let (input, output) = tokio::io::split(stream);
         let state = Arc::<Mutex<State>>::default();
         let shared = Arc::clone(&state);
@@ -75,7 +75,7 @@ impl Channel {
                 end: Some(end),
                 ..State::default()
             };
-            let _ = events.send(Event::Resync);
+            let _ = events.send(Event::Resync.into());
         });
         Self {
             output: tokio::sync::Mutex::new(Box::new(output)),

@@ -42,8 +42,8 @@ pub struct Connection {
     ask_passphrase: PassphraseSource,
     passphrase: OnceLock<Option<Zeroizing<String>>>,
     route: tokio::sync::Mutex<Option<Route>>,
-    events: broadcast::Sender<Event>,
-    incoming: tokio::sync::Mutex<broadcast::Receiver<Event>>,
+    events: broadcast::Sender<Box<Event>>,
+    incoming: tokio::sync::Mutex<broadcast::Receiver<Box<Event>>>,
 }
 
 struct Route {
@@ -70,6 +70,8 @@ impl Connection {
         if !profile::exists(&setup.directory()) {
             return Err(ErrorCode::ProfileMissing.into());
         }
+        // The cipher takes 3 ms to initialise, which can pass while the profile is opened.
+        tokio::task::spawn_blocking(crate::settle_cipher);
         let (events, incoming) = broadcast::channel(EVENTS_MAX);
         let connection = Self {
             setup,
@@ -90,7 +92,7 @@ impl Connection {
             .await
             .recv()
             .await
-            .unwrap_or(Event::Resync)
+            .map_or(Event::Resync, |event| *event)
     }
 
     /// Whether this process holds the profile.
@@ -266,7 +268,7 @@ pub(crate) async fn acquire(setup: &Setup) -> Result<Acquired, Error> {
 async fn acquire_with(
     setup: &Setup,
     not_before: Instant,
-    events: &broadcast::Sender<Event>,
+    events: &broadcast::Sender<Box<Event>>,
 ) -> Result<Acquired, Error> {
     let path = socket::path(&setup.directory());
     let (mut holder, mut deadline) = (None, Instant::now() + HOLDER_TIMEOUT);

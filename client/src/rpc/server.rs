@@ -67,7 +67,7 @@ struct Peer {
     /// Whether the caller has given the passphrase, or is this process.
     is_trusted: AtomicBool,
     is_subscribed: AtomicBool,
-    events: broadcast::Sender<Event>,
+    events: broadcast::Sender<Box<Event>>,
     locked: CancellationToken,
     /// Set when the caller asked for the profile and didn't get it.
     dependent: OnceLock<TaskTrackerToken>,
@@ -284,14 +284,18 @@ impl Peer {
     }
 
     /// Sends events, and never returns.
-    async fn forward(&self, mut events: broadcast::Receiver<Event>, sender: &mpsc::Sender<Value>) {
+    async fn forward(
+        &self,
+        mut events: broadcast::Receiver<Box<Event>>,
+        sender: &mpsc::Sender<Value>,
+    ) {
         let mut changes = self.session.client.context.watch();
         let mut quiet_until = Instant::now();
         loop {
             let event = tokio::select! {
                 biased;
                 event = events.recv() => match event {
-                    Ok(event) => event,
+                    Ok(event) => *event,
                     Err(RecvError::Lagged(_) | RecvError::Closed) => Event::Resync,
                 },
                 _ = async { sleep_until(quiet_until).await; changes.changed().await } => {
@@ -332,7 +336,9 @@ impl Listener for Peer {
     fn handle(&self, event: &Event) {
         match event {
             Event::Locked => self.locked.cancel(),
-            _ if self.is_subscribed.load(Ordering::SeqCst) => drop(self.events.send(event.clone())),
+            _ if self.is_subscribed.load(Ordering::SeqCst) => {
+                drop(self.events.send(event.clone().into()))
+            }
             _ => {}
         }
     }

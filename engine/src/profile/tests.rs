@@ -26,6 +26,9 @@ fn a_profile_is_made_once_and_found_again() {
 #[test]
 fn a_second_opener_is_told_who_has_it() {
     let data = tempfile::tempdir().unwrap();
+    // An earlier holder's id is longer than any other.
+    drop(Profile::open(data.path(), "default").unwrap());
+    fs::write(data.path().join("default/lock"), u32::MAX.to_string()).unwrap();
     let first = Profile::open(data.path(), "default").unwrap();
     let refused = Profile::open(data.path(), "default").unwrap_err();
     assert_eq!(
