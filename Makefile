@@ -86,10 +86,13 @@ bench-waits: setup ## how long pairing, reconnecting and the doctor keep a perso
 	@SEALPOST_ENFORCE_TIME_GOALS=1 SEALPOST_PROGRAMS_BUILT=1 SEALPOST_DISCOVERY=off PATH="$(CURDIR)/.tools/bin:$$PATH" \
 		cargo nextest run --profile waits --no-capture
 
-bench-send: setup ## time `sealpost send` with and without a holder, beside release 0.1
+# Built in its own folder, so that its own Cargo configuration applies.
+target/release/sealpost-0.1: | setup
 	@scripts/compat build
-	@cargo build --quiet --release --locked --manifest-path target/compat/0.1.0/source/Cargo.toml --target-dir target --package sealpost-cli
-	@cp target/release/sealpost target/release/sealpost-0.1
+	@cd target/compat/0.1.0/source && cargo build --quiet --release --locked --target-dir $(CURDIR)/target --package sealpost-cli
+	@cp target/release/sealpost $@
+
+bench-send: setup target/release/sealpost-0.1 ## time `sealpost send` with and without a holder, beside release 0.1
 	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools,sealpost-relay/vendored-openssl --bin sealpost --bin sealpost-relay --bin bench-send
 	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-send target/release/sealpost-0.1
 

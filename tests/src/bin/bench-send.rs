@@ -2,7 +2,8 @@
 //!
 //! Usage: `bench-send OLD_PROGRAM`. Each variant has its own group of two on one relay, and the
 //! variants take turns. A time runs from starting the process to its exit, which follows the
-//! relay's acknowledgement.
+//! relay's acknowledgement. Two copies of one program can differ by 5 %, so each variant runs
+//! from many copies.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -14,7 +15,9 @@ use sealpost_tests::program::Program;
 use sealpost_tests::relay_process::RelayProcess;
 use sealpost_tests::terminal::say;
 
-const ROUNDS: usize = 200;
+const COPIES: usize = 40;
+const ROUNDS_PER_COPY: usize = 20;
+const ROUNDS: usize = COPIES * ROUNDS_PER_COPY;
 
 fn main() -> anyhow::Result<()> {
     let old: PathBuf = std::env::args_os()
@@ -41,9 +44,16 @@ fn main() -> anyhow::Result<()> {
     }
     let mut daemon = variants[2].2.start(&["daemon"])?;
     daemon.wait_for("daemon_running")?;
-    for _ in 0..ROUNDS {
-        for (_, program, sender, times) in &mut variants {
-            times.push(send(program, sender)?);
+    for _ in 0..COPIES {
+        let folder = tempfile::tempdir()?;
+        for (name, program, ..) in &variants {
+            std::fs::copy(program, folder.path().join(name))?;
+            std::fs::File::open(folder.path().join(name))?.sync_all()?;
+        }
+        for _ in 0..ROUNDS_PER_COPY {
+            for (name, _, sender, times) in &mut variants {
+                times.push(send(&folder.path().join(name), sender)?);
+            }
         }
     }
     let mut reference = None;
