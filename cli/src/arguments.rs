@@ -75,8 +75,11 @@ pub(crate) struct Global {
     pub(crate) log_level: LogLevel,
 }
 
+// Only the chosen subcommand's arguments are built. A doc comment on their type would then replace
+// the subcommand's summary, so those types have plain comments.
 /// What to do.
 #[derive(Debug, Subcommand)]
+#[command(defer = true)]
 pub(crate) enum Command {
     /// Make the profile: this device's name and the place of its keys.
     Init(Init),
@@ -142,7 +145,7 @@ pub(crate) enum Command {
     },
 }
 
-/// Arguments of `daemon`.
+// Arguments of `daemon`.
 #[derive(Args, Debug)]
 pub(crate) struct Daemon {
     /// Host name or address that phones and invitations use for this computer.
@@ -150,7 +153,7 @@ pub(crate) struct Daemon {
     pub(crate) relay_host: Option<String>,
 }
 
-/// Arguments of `relays`.
+// Arguments of `relays`.
 #[derive(Args, Debug)]
 pub(crate) struct Relays {
     /// How long to look where nothing announces itself; a few seconds when left out.
@@ -158,7 +161,7 @@ pub(crate) struct Relays {
     pub(crate) wait: Option<u64>,
 }
 
-/// Arguments of `init`.
+// Arguments of `init`.
 #[derive(Args, Debug)]
 pub(crate) struct Init {
     /// Name that the others see; this computer's name when left out.
@@ -180,7 +183,7 @@ pub(crate) enum KeyStoreChoice {
     File,
 }
 
-/// Arguments of `group`.
+// Arguments of `group`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Group {
     /// Make a group on a relay.
@@ -195,7 +198,7 @@ pub(crate) enum Group {
     Destroy(Confirmed),
 }
 
-/// Arguments of `group rename`.
+// Arguments of `group rename`.
 #[derive(Args, Debug)]
 pub(crate) struct GroupRename {
     /// The new name.
@@ -204,7 +207,7 @@ pub(crate) struct GroupRename {
     pub(crate) group: InGroup,
 }
 
-/// Arguments of `group relay`.
+// Arguments of `group relay`.
 #[derive(Args, Debug)]
 pub(crate) struct GroupRelay {
     /// The relay's address, as `sealpost-relay address` prints it. The others of the group have
@@ -214,7 +217,7 @@ pub(crate) struct GroupRelay {
     pub(crate) group: InGroup,
 }
 
-/// Arguments of `group new`.
+// Arguments of `group new`.
 #[derive(Args, Debug)]
 pub(crate) struct GroupNew {
     /// Name of the group.
@@ -224,7 +227,7 @@ pub(crate) struct GroupNew {
     pub(crate) relay: String,
 }
 
-/// The group that a command is about.
+// The group that a command is about.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct InGroup {
     /// Group, by its name or by its number in `group list`; needed when there are several.
@@ -232,7 +235,7 @@ pub(crate) struct InGroup {
     pub(crate) group: Option<String>,
 }
 
-/// Arguments of `members`.
+// Arguments of `members`.
 #[derive(Args, Debug)]
 pub(crate) struct Members {
     #[command(flatten)]
@@ -248,7 +251,7 @@ pub(crate) struct Members {
     pub(crate) limit: Option<usize>,
 }
 
-/// Arguments of `remove`.
+// Arguments of `remove`.
 #[derive(Args, Debug)]
 pub(crate) struct Remove {
     /// The member, by its id or its name in `members`.
@@ -257,7 +260,7 @@ pub(crate) struct Remove {
     pub(crate) confirmed: Confirmed,
 }
 
-/// A group, and whether to ask before something that can't be undone.
+// A group, and whether to ask before something that can't be undone.
 #[derive(Args, Debug)]
 pub(crate) struct Confirmed {
     #[command(flatten)]
@@ -267,7 +270,7 @@ pub(crate) struct Confirmed {
     pub(crate) yes: bool,
 }
 
-/// Arguments of `pair`.
+// Arguments of `pair`.
 #[derive(Args, Debug)]
 pub(crate) struct Pair {
     #[command(flatten)]
@@ -293,7 +296,7 @@ pub(crate) struct Pair {
     pub(crate) cancel: bool,
 }
 
-/// Arguments of `join`.
+// Arguments of `join`.
 #[derive(Args, Debug)]
 pub(crate) struct Join {
     /// Invitation, pairing token or typed code; left out, the join that is waiting goes on.
@@ -324,7 +327,7 @@ pub(crate) struct Join {
     pub(crate) cancel: bool,
 }
 
-/// Arguments of `send`.
+// Arguments of `send`.
 #[derive(Args, Debug)]
 pub(crate) struct Send {
     /// The text; `-` reads it from the input.
@@ -336,7 +339,7 @@ pub(crate) struct Send {
     pub(crate) wait: Option<u32>,
 }
 
-/// Arguments of `tail`.
+// Arguments of `tail`.
 #[derive(Args, Debug)]
 pub(crate) struct Tail {
     #[command(flatten)]
@@ -352,7 +355,7 @@ pub(crate) struct Tail {
     pub(crate) members: bool,
 }
 
-/// Arguments of `messages`.
+// Arguments of `messages`.
 #[derive(Args, Debug)]
 pub(crate) struct Messages {
     #[command(flatten)]
@@ -362,7 +365,7 @@ pub(crate) struct Messages {
     pub(crate) after: u64,
 }
 
-/// Arguments of `issues`.
+// Arguments of `issues`.
 #[derive(Args, Debug)]
 pub(crate) struct Issues {
     /// Group, by its name or by its number in `group list`; needed when there are several.
@@ -372,7 +375,7 @@ pub(crate) struct Issues {
     pub(crate) command: Option<IssuesCommand>,
 }
 
-/// What else to do about delivery issues.
+// What else to do about delivery issues.
 #[derive(Debug, Subcommand)]
 pub(crate) enum IssuesCommand {
     /// Take an issue off the list, or all of them.
@@ -386,7 +389,7 @@ pub(crate) enum IssuesCommand {
     },
 }
 
-/// Arguments of `backup`.
+// Arguments of `backup`.
 #[derive(Args, Debug)]
 pub(crate) struct Backup {
     /// File to write, in place of an earlier one.
@@ -395,7 +398,7 @@ pub(crate) struct Backup {
     pub(crate) passphrase: BackupPassphrase,
 }
 
-/// Arguments of `restore`.
+// Arguments of `restore`.
 #[derive(Args, Debug)]
 pub(crate) struct Restore {
     /// File that `backup` wrote.
@@ -404,7 +407,7 @@ pub(crate) struct Restore {
     pub(crate) passphrase: BackupPassphrase,
 }
 
-/// Where the passphrase of a backup comes from.
+// Where the passphrase of a backup comes from.
 #[derive(Args, Debug)]
 pub(crate) struct BackupPassphrase {
     /// File whose first line is the passphrase of the backup, `-` for the input; asked for, or
@@ -413,7 +416,7 @@ pub(crate) struct BackupPassphrase {
     pub(crate) passphrase_file: Option<PathBuf>,
 }
 
-/// Arguments of `relay`.
+// Arguments of `relay`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Relay {
     /// Run until interrupted.
@@ -422,7 +425,7 @@ pub(crate) enum Relay {
     Test(Doctor),
 }
 
-/// Arguments of `doctor` and of `relay test`.
+// Arguments of `doctor` and of `relay test`.
 #[derive(Args, Debug)]
 pub(crate) struct Doctor {
     /// Address of the relay, or an invitation that names one; the relay of the group when left
@@ -437,7 +440,7 @@ pub(crate) struct Doctor {
     pub(crate) web: Option<String>,
 }
 
-/// Arguments of `relay run`.
+// Arguments of `relay run`.
 #[derive(Args, Debug)]
 pub(crate) struct RelayRun {
     /// Host name or address that other devices use; this computer's name when left out.
@@ -493,6 +496,16 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Arguments::command().debug_assert();
+    }
+
+    #[test]
+    fn building_a_subcommand_keeps_its_summary() {
+        for listed in Arguments::command().get_subcommands() {
+            let mut built = listed.clone();
+            built.build();
+            assert!(listed.get_about().is_some(), "{listed}");
+            assert_eq!(built.get_about(), listed.get_about(), "{listed}");
+        }
     }
 
     #[test]

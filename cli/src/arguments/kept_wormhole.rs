@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 
-/// Arguments of `wormhole keep`.
+// Arguments of `wormhole keep`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeepCommand {
     /// Print a code for the other side, and make a wormhole with it that stays.
@@ -23,7 +23,7 @@ pub(crate) enum KeepCommand {
     Move(KeepMove),
 }
 
-/// Where the relay is, and how long the other side is waited for.
+// Where the relay is, and how long the other side is waited for.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct KeepAt {
     /// Web door of the relay that both sides use: http://HOST:PORT or https://HOST.
@@ -31,14 +31,14 @@ pub(crate) struct KeepAt {
     pub(crate) relay: String,
 }
 
-/// Arguments of `wormhole keep new`.
+// Arguments of `wormhole keep new`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepNew {
     #[command(flatten)]
     pub(crate) at: KeepAt,
 }
 
-/// Arguments of `wormhole keep join`.
+// Arguments of `wormhole keep join`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepJoin {
     /// The code, as the other side says it.
@@ -47,7 +47,7 @@ pub(crate) struct KeepJoin {
     pub(crate) at: KeepAt,
 }
 
-/// The wormhole that a command is about.
+// The wormhole that a command is about.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct OnWormhole {
     /// Wormhole, by the other side's name or by its own in `wormhole keep list`; needed when
@@ -56,7 +56,7 @@ pub(crate) struct OnWormhole {
     pub(crate) wormhole: Option<String>,
 }
 
-/// Arguments of `wormhole keep send`.
+// Arguments of `wormhole keep send`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepSend {
     /// The text; `-` reads it from the input.
@@ -68,7 +68,7 @@ pub(crate) struct KeepSend {
     pub(crate) wait: Option<u32>,
 }
 
-/// Arguments of `wormhole keep tail`.
+// Arguments of `wormhole keep tail`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepTail {
     #[command(flatten)]
@@ -78,7 +78,7 @@ pub(crate) struct KeepTail {
     pub(crate) stdin: bool,
 }
 
-/// Arguments of `wormhole keep end`.
+// Arguments of `wormhole keep end`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepEnd {
     #[command(flatten)]
@@ -88,7 +88,7 @@ pub(crate) struct KeepEnd {
     pub(crate) forget: bool,
 }
 
-/// Arguments of `wormhole keep move`.
+// Arguments of `wormhole keep move`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepMove {
     /// The new address of the web door of the same relay.

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 
-/// Arguments of `link`.
+// Arguments of `link`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Link {
     /// Show a code to a phone or to another device, and pair with it.
@@ -25,7 +25,7 @@ pub(crate) enum Link {
     Outbox(LinkOutbox),
 }
 
-/// Arguments of `link new`.
+// Arguments of `link new`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkNew {
     /// Web door of the relay as the other device reaches it: http://HOST:PORT or https://HOST.
@@ -39,7 +39,7 @@ pub(crate) struct LinkNew {
     pub(crate) no_qr: bool,
 }
 
-/// Arguments of `link join`.
+// Arguments of `link join`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkJoin {
     /// What the QR code says: the whole address with what stands after the #; `-` reads it
@@ -50,7 +50,7 @@ pub(crate) struct LinkJoin {
     pub(crate) yes: bool,
 }
 
-/// Arguments of `link list`.
+// Arguments of `link list`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkList {
     /// You have seen what could not be read: list it no more.
@@ -58,7 +58,7 @@ pub(crate) struct LinkList {
     pub(crate) seen: bool,
 }
 
-/// The link that a command is about.
+// The link that a command is about.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct OnLink {
     /// Link, by the other device's name or by the link's own in `link list`; needed when there
@@ -67,7 +67,7 @@ pub(crate) struct OnLink {
     pub(crate) link: Option<String>,
 }
 
-/// Arguments of `link rename`.
+// Arguments of `link rename`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkRename {
     /// The new name of the other device.
@@ -76,7 +76,7 @@ pub(crate) struct LinkRename {
     pub(crate) link: OnLink,
 }
 
-/// Arguments of `link unpair`.
+// Arguments of `link unpair`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkUnpair {
     #[command(flatten)]
@@ -86,7 +86,7 @@ pub(crate) struct LinkUnpair {
     pub(crate) yes: bool,
 }
 
-/// Arguments of `link send`.
+// Arguments of `link send`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkSend {
     /// The text; `-` reads it from the input.
@@ -101,7 +101,7 @@ pub(crate) struct LinkSend {
     pub(crate) wait: Option<u32>,
 }
 
-/// Arguments of `link tail`.
+// Arguments of `link tail`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkTail {
     #[command(flatten)]
@@ -111,7 +111,7 @@ pub(crate) struct LinkTail {
     pub(crate) stdin: bool,
 }
 
-/// Arguments of `link outbox`.
+// Arguments of `link outbox`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkOutbox {
     #[command(flatten)]

@@ -4,7 +4,7 @@ use clap::{Args, Subcommand};
 
 use super::kept_wormhole::KeepCommand;
 
-/// Arguments of `wormhole`.
+// Arguments of `wormhole`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum WormholeCommand {
     /// Send a text to whoever gets the code that is printed.
@@ -16,7 +16,7 @@ pub(crate) enum WormholeCommand {
     Keep(KeepCommand),
 }
 
-/// Arguments of `wormhole send`.
+// Arguments of `wormhole send`.
 #[derive(Args, Debug)]
 pub(crate) struct WormholeSend {
     /// The text; `-` reads it from the input.
@@ -25,7 +25,7 @@ pub(crate) struct WormholeSend {
     pub(crate) server: AtServer,
 }
 
-/// Arguments of `wormhole receive`.
+// Arguments of `wormhole receive`.
 #[derive(Args, Debug)]
 pub(crate) struct WormholeReceive {
     /// The code, as the other side says it.
@@ -34,7 +34,7 @@ pub(crate) struct WormholeReceive {
     pub(crate) server: AtServer,
 }
 
-/// The server that both sides use.
+// The server that both sides use.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct AtServer {
     /// Web door of the relay that both sides use: a host, http://HOST:PORT or https://HOST.
