@@ -22,9 +22,9 @@ mod texts;
 
 use std::ffi::OsString;
 
-use sealpost_client::Mode;
 use sealpost_relay::command_line;
 use sealpost_relay::process::exit;
+use tokio::runtime::Builder;
 
 use crate::arguments::{Arguments, Command, Global};
 use crate::failure::{Exit, Failure};
@@ -52,16 +52,12 @@ fn main() -> ! {
 }
 
 fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure> {
-    // A plain command has little to do at once, and passing its tasks between threads is slower.
-    let workers = if command.mode() == Mode::Command {
-        1
-    } else {
-        2
+    // `send` is brief and reads its input first, so it needs no thread to serve others meanwhile.
+    let mut builder = match command {
+        Command::Send(_) => Builder::new_current_thread(),
+        _ => Builder::new_multi_thread(),
     };
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(workers)
-        .enable_all()
-        .build();
+    let runtime = builder.worker_threads(2).enable_all().build();
     let runtime =
         runtime.map_err(|error| Failure::new("internal", Exit::Other).with_system(&error))?;
     let outcome = runtime.block_on(async {

@@ -91,6 +91,8 @@ struct GroupState {
     clock: ClockWitnesses,
     /// Whether the window was last told that it is off.
     clock_shown_off: bool,
+    /// Whether the draft, the issue count and the device infos have been read.
+    has_details: bool,
     /// What was typed and not sent.
     draft: String,
     /// What was counted in its store.

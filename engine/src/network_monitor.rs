@@ -23,6 +23,9 @@ use crate::mutex::lock;
 /// How often it is looked.
 const LOOK_EVERY: Duration = Duration::from_secs(3);
 
+/// The first look only records the state, so it leaves the processor to a program that is starting.
+const FIRST_LOOK_AFTER: Duration = Duration::from_millis(20);
+
 /// A time of day that moves by this much more or less than the process means that the
 /// computer slept or its clock was set.
 const JUMP_MIN: Duration = Duration::from_secs(20);
@@ -114,6 +117,7 @@ fn start(state: &mut State) {
 
 /// Looks until nobody wants to know.
 fn run() {
+    thread::sleep(FIRST_LOOK_AFTER);
     let began = Instant::now();
     let first = look();
     let mut uplinks = Uplinks::new(first.uplinks);

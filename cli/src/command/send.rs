@@ -6,15 +6,16 @@
 use std::time::Duration;
 
 use sealpost_client::Error;
+use sealpost_client::event::Event;
 use sealpost_client::view::{self, DeliveryState, OutboxView};
 use serde_json::Value;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use crate::arguments::Send;
 use crate::failure::{Exit, Failure};
 use crate::input;
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, pause};
+use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::report::Report;
@@ -25,7 +26,7 @@ const DEFAULT_WAIT: Duration = Duration::from_secs(5);
 pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let text = input::message(&send.text)?;
     let group = cli.group(send.group.group.as_ref()).await?;
-    let (message_id, mut outbox) = queue(&group, text).await?;
+    let (message_id, outbox) = queue(&group, text).await?;
     if outbox.is_kept {
         return Ok(());
     }
@@ -38,6 +39,11 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     }
     let (mut end, deadline) = (interrupted(), deadline(send.wait));
     loop {
+        tokio::select! {
+            _ = timeout(POLL_INTERVAL, delivery_changed(&group)) => {}
+            () = &mut end => return Err(interrupted_send("group")),
+        }
+        let outbox = group.outbox(Some(&message_id)).await?;
         let copies = || outbox.delivery.iter().flat_map(|all| &all.recipients);
         let count = |state| copies().filter(|copy| copy.state == state).count();
         let failed = count(DeliveryState::Failed);
@@ -62,11 +68,11 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
         if Instant::now() >= deadline || (send.wait.is_none() && outbox.error.is_some()) {
             return unfinished(outbox.error, send.wait, "group", cli.output);
         }
-        tokio::select! {
-            () = pause(group.api) => outbox = group.outbox(Some(&message_id)).await?,
-            () = &mut end => return Err(interrupted_send("group")),
-        }
     }
+}
+
+async fn delivery_changed(group: &OpenGroup<'_>) {
+    while !matches!(group.next_event().await, Event::MessageChanged { .. }) {}
 }
 
 /// Stores a text and prints its Message ID.

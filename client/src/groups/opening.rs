@@ -152,11 +152,10 @@ impl Groups {
             },
         );
         self.listen(&id, &engine);
-        tokio::join!(
-            self.count_issues(&id, &engine),
-            self.load_draft(&id, &engine),
-            self.load_device_infos(&id, &engine)
-        );
+        if self.context.is_resident() {
+            self.load_details(&id, &engine).await;
+        }
+        self.context.changed();
         Ok(())
     }
 

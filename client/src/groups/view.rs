@@ -74,9 +74,19 @@ impl Groups {
         }
     }
 
+    /// Reads, once, what is kept up to date from then on. A command that shows no view needs none of it.
+    pub(super) async fn load_details(&self, id: &str, engine: &Engine) {
+        if self.set_flag(id, |group| &mut group.has_details) {
+            self.count_issues(id, engine).await;
+            self.load_draft(id, engine).await;
+            self.load_device_infos(id, engine).await;
+        }
+    }
+
     /// Each flag is set before its read, so that a change during the read clears it again.
     async fn read_store(&self, id: &str, engine: &Engine) {
         let _counting = self.counting.lock().await;
+        self.load_details(id, engine).await;
         if self.set_flag(id, |group| &mut group.members_known) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);

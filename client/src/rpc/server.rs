@@ -64,6 +64,8 @@ pub(crate) struct Server {
 /// One connection.
 struct Peer {
     session: Session,
+    /// Whether the caller is this process.
+    is_local: bool,
     /// Whether the caller has given the passphrase, or is this process.
     is_trusted: AtomicBool,
     is_subscribed: AtomicBool,
@@ -123,13 +125,14 @@ impl Server {
         self.tasks.wait().await;
     }
 
-    fn serve(&self, stream: impl Stream, is_trusted: bool) {
+    fn serve(&self, stream: impl Stream, is_local: bool) {
         let Some(client) = self.client.upgrade() else {
             return;
         };
         let peer = Arc::new_cyclic(|this: &Weak<Peer>| Peer {
             session: Session::new(client, this.clone()),
-            is_trusted: is_trusted.into(),
+            is_local,
+            is_trusted: is_local.into(),
             is_subscribed: false.into(),
             events: broadcast::Sender::new(EVENTS_MAX),
             locked: CancellationToken::new(),
@@ -318,7 +321,10 @@ impl Peer {
 
     async fn notification(&self, event: &Event) -> Value {
         let mut notification = json!(event);
-        if let Event::Message { group, position } = event {
+        // A `Connection` reads messages by their position, and would discard this one.
+        if let Event::Message { group, position } = event
+            && !self.is_local
+        {
             let next = MessagesAfter {
                 group: group.clone(),
                 after: position.saturating_sub(1),
