@@ -39,12 +39,11 @@ async fn a_mailbox_that_is_open_counts_as_active_at_every_pass() {
     .await;
     let (mut person, _) = Person::opened(door.port, "a", "open").await;
     person.add("p", "", None).await;
-    let (other, _) = Person::opened(door.port, "a", "left").await;
-    drop(other);
-    until("one is left", || door.relay.stats().wormhole_openings == 1).await;
     for _ in 0..3 {
         let (other, _) = Person::opened(door.port, "a", "left").await;
         drop(other);
+        // Until the relay has seen the close, a pass would mark this mailbox as active too.
+        until("one is left", || door.relay.stats().wormhole_openings == 1).await;
         door.clock.advance(60 * MINUTE_MS);
         until("a pass has removed the one that was left", || {
             door.relay.stats().wormhole_mailboxes == 1
