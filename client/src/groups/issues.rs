@@ -122,6 +122,9 @@ impl Groups {
             None => engine.dismiss_all_issues().await.map(|()| true)?,
         };
         self.count_issues(group, &engine).await;
+        for (id, engine) in self.engines() {
+            self.load_details(&id, &engine).await;
+        }
         if self
             .state()
             .open
