@@ -29,6 +29,10 @@ impl Caller {
 
     fn send(&mut self, line: &str) -> Value {
         writeln!(self.0.get_mut(), "{line}").unwrap();
+        self.read()
+    }
+
+    fn read(&mut self) -> Value {
         let mut answer = String::new();
         self.0.read_line(&mut answer).unwrap();
         serde_json::from_str(&answer).unwrap()
@@ -141,6 +145,28 @@ fn a_send_repeated_at_the_next_holder_is_stored_once() {
     }
     assert!(ids[0].is_string() && ids[0] == ids[1], "{ids:?}");
     assert_eq!(received(folder.path()), ["once"]);
+}
+
+#[test]
+fn a_message_event_has_its_message_unless_the_subscriber_omits_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let _relay = paired(folder.path());
+    let (_daemon, socket) = daemon(folder.path(), "host");
+    let subscribers = [Value::Null, json!({ "omitMessages": true })].map(|params| {
+        let mut caller = Caller::connect(&socket);
+        assert_eq!(caller.call("subscribe", &params)["error"], Value::Null);
+        caller
+    });
+    assert_eq!(Ended::run(folder.path(), "host", &["send", "hi"]).exit, 0);
+    let [whole, short] = subscribers.map(|mut caller| {
+        let mut events = std::iter::repeat_with(|| caller.read());
+        events.find(|event| event["method"] == "message").unwrap()["params"].take()
+    });
+    assert_eq!(whole["message"]["position"], whole["position"]);
+    assert_eq!(
+        short,
+        json!({ "group": whole["group"], "position": whole["position"] })
+    );
 }
 
 #[test]

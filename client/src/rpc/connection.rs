@@ -189,11 +189,12 @@ impl Connection {
                 continue;
             };
             let channel = Arc::clone(&route.insert(new).channel);
+            let params = json!({ "omitMessages": true });
             // A holder that was stopped, as by Ctrl+Z, accepts connections and never answers.
-            let answered = timeout(HOLDER_TIMEOUT, channel.call("subscribe", &Value::Null)).await;
+            let answered = timeout(HOLDER_TIMEOUT, channel.call("subscribe", &params)).await;
             let subscribed = match answered.map_err(|_| ErrorCode::ProfileInUse)? {
                 Ok(Err(error)) if error.code == ErrorCode::PassphraseNeeded => {
-                    self.call_authenticated(&channel, "subscribe", &Value::Null)
+                    self.call_authenticated(&channel, "subscribe", &params)
                         .await
                 }
                 answer => answer,

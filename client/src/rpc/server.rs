@@ -12,6 +12,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use sealpost_engine::profile::{KeyStoreKind, Profile};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::io::{
     AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader, DuplexStream,
@@ -64,15 +65,22 @@ pub(crate) struct Server {
 /// One connection.
 struct Peer {
     session: Session,
-    /// Whether the caller is this process.
-    is_local: bool,
     /// Whether the caller has given the passphrase, or is this process.
     is_trusted: AtomicBool,
     is_subscribed: AtomicBool,
+    /// Whether `message` events carry only the position.
+    omits_messages: AtomicBool,
     events: broadcast::Sender<Box<Event>>,
     locked: CancellationToken,
     /// Set when the caller asked for the profile and didn't get it.
     dependent: OnceLock<TaskTrackerToken>,
+}
+
+/// The parameters of `subscribe`.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Subscribe {
+    omit_messages: bool,
 }
 
 impl Server {
@@ -125,15 +133,15 @@ impl Server {
         self.tasks.wait().await;
     }
 
-    fn serve(&self, stream: impl Stream, is_local: bool) {
+    fn serve(&self, stream: impl Stream, is_trusted: bool) {
         let Some(client) = self.client.upgrade() else {
             return;
         };
         let peer = Arc::new_cyclic(|this: &Weak<Peer>| Peer {
             session: Session::new(client, this.clone()),
-            is_local,
-            is_trusted: is_local.into(),
+            is_trusted: is_trusted.into(),
             is_subscribed: false.into(),
+            omits_messages: false.into(),
             events: broadcast::Sender::new(EVENTS_MAX),
             locked: CancellationToken::new(),
             dependent: OnceLock::new(),
@@ -245,6 +253,8 @@ impl Peer {
             return Err(ErrorCode::PassphraseNeeded.into());
         }
         if method == "subscribe" {
+            let Subscribe { omit_messages } = decode(params)?;
+            self.omits_messages.store(omit_messages, Ordering::SeqCst);
             self.is_subscribed.store(true, Ordering::SeqCst);
             return Ok(Value::Null);
         }
@@ -321,9 +331,8 @@ impl Peer {
 
     async fn notification(&self, event: &Event) -> Value {
         let mut notification = json!(event);
-        // A `Connection` reads messages by their position, and would discard this one.
         if let Event::Message { group, position } = event
-            && !self.is_local
+            && !self.omits_messages.load(Ordering::SeqCst)
         {
             let next = MessagesAfter {
                 group: group.clone(),
