@@ -86,7 +86,7 @@ pub(super) async fn queue(
         id: Some(view::new_client_id()),
     };
     let id = group.api.send_message(args).await?.id;
-    let (outbox, message_id) = (group.outbox(Some(&id)).await, id.clone());
+    let (outbox, message_id) = (group.outbox(None).await, id.clone());
     // The text is stored, whatever became of the second call.
     let is_kept = outbox.as_ref().is_ok_and(|outbox| outbox.is_kept);
     group.output.print(if is_kept {

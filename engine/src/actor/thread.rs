@@ -11,6 +11,7 @@ use tokio::sync::oneshot;
 
 use crate::core::error::StorageFault;
 use crate::mutex::lock;
+use crate::store::encrypted::reserve_heap;
 
 /// The part of a handle that waits for the actor's end. The handle asks for that end first.
 #[derive(Default)]
@@ -31,13 +32,16 @@ impl ActorThread {
         let (opened, is_opened) = oneshot::channel();
         let thread = thread::Builder::new()
             .name(name.to_owned())
-            .spawn(move || match open() {
-                Ok((handle, run)) => {
-                    // If nobody waits any more, the dropped handle ends the actor.
-                    drop(opened.send(Ok(handle)));
-                    run();
+            .spawn(move || {
+                reserve_heap();
+                match open() {
+                    Ok((handle, run)) => {
+                        // If nobody waits any more, the dropped handle ends the actor.
+                        drop(opened.send(Ok(handle)));
+                        run();
+                    }
+                    Err(error) => drop(opened.send(Err(error))),
                 }
-                Err(error) => drop(opened.send(Err(error))),
             })
             .map_err(|_| StorageFault::Unavailable)?;
         // Who gives up here doesn't wait: the keychain may be asking a person.

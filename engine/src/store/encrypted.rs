@@ -39,14 +39,16 @@ const WAL_BYTES_MAX: i64 = 4 * 1024 * 1024;
 /// Every store of this crate does this before it opens. A program that has something else that
 /// uses SQLite, such as a relay, calls it before that.
 pub fn settle_cipher() {
-    reserve_heap();
     static INITIALIZED: Once = Once::new();
-    INITIALIZED.call_once(|| drop(Connection::open_in_memory()));
+    INITIALIZED.call_once(|| {
+        reserve_heap();
+        drop(Connection::open_in_memory());
+    });
 }
 
 /// Grows this thread's heap in a few steps. glibc otherwise makes a system call for each page
 /// that SQLite and OpenSSL need while they start. Each block is below its `mmap` threshold.
-fn reserve_heap() {
+pub(crate) fn reserve_heap() {
     let blocks: [Vec<u8>; 8] = std::array::from_fn(|_| Vec::with_capacity(120_000));
     std::hint::black_box(blocks);
 }

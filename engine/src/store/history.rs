@@ -43,16 +43,13 @@ impl Store {
 
     /// The message called `id`, under whichever of its ids.
     pub(crate) fn message(&self, id: &MessageId) -> Result<Option<StoredMessage>, StorageFault> {
-        let position: Option<i64> = self.connection.optional(
-            "SELECT position FROM message WHERE id = ?1
-             UNION ALL SELECT position FROM resend WHERE id = ?1",
-            [id.as_bytes()],
-        )?;
-        let Some(position) = position else {
-            return Ok(None);
-        };
-        let sql = format!("SELECT {COLUMNS} FROM message WHERE position = ?1 LIMIT ?2");
-        Ok(self.page(&sql, position, 1)?.pop())
+        let sql = format!(
+            "SELECT {COLUMNS} FROM message WHERE position = (
+                 SELECT position FROM message WHERE id = ?1
+                 UNION ALL SELECT position FROM resend WHERE id = ?1)"
+        );
+        let read = |row: &Row<'_>| self.read_with_deliveries(row);
+        Ok(self.connection.all(&sql, [id.as_bytes()], read)?.pop())
     }
 
     /// Up to `before` messages before `position` and up to `after` from there on, oldest first.
@@ -171,13 +168,16 @@ impl Store {
         limit: usize,
     ) -> Result<Vec<StoredMessage>, StorageFault> {
         let limit = i64::try_from(limit.min(PAGE_ROWS_MAX)).unwrap_or(i64::MAX);
-        self.connection.all(sql, [position, limit], |row| {
-            let mut message = read_message(row)?;
-            if message.own {
-                message.deliveries = self.deliveries(message.position)?;
-            }
-            Ok(message)
-        })
+        self.connection
+            .all(sql, [position, limit], |row| self.read_with_deliveries(row))
+    }
+
+    fn read_with_deliveries(&self, row: &Row<'_>) -> Result<StoredMessage, StorageFault> {
+        let mut message = read_message(row)?;
+        if message.own {
+            message.deliveries = self.deliveries(message.position)?;
+        }
+        Ok(message)
     }
 
     pub(super) fn deliveries(&self, position: u64) -> Result<Vec<Delivery>, StorageFault> {
