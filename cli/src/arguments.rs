@@ -126,7 +126,8 @@ pub(crate) enum Command {
     #[command(subcommand)]
     Wormhole(WormholeCommand),
     /// Run a relay in this process, or test one.
-    #[command(subcommand)]
+    // Otherwise its man pages would have the names of those of the program `sealpost-relay`.
+    #[command(subcommand, display_name = "sealpost-cli-relay")]
     Relay(Relay),
     /// Print which relays announce themselves on this network.
     Relays(Relays),

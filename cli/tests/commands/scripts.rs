@@ -173,3 +173,19 @@ fn a_backup_opens_with_the_visible_passphrase_however_it_was_saved() {
         run(profile, "restore", passphrase);
     }
 }
+
+#[test]
+fn no_man_page_has_a_name_of_the_relay_program() {
+    let folder = tempfile::tempdir().unwrap();
+    let pages = folder.path().join("man1");
+    let man = Ended::run(folder.path(), "cli", &["man", pages.to_str().unwrap()]);
+    assert_eq!(man.exit, 0, "{man:?}");
+    assert!(pages.join("sealpost-cli-relay-run.1").is_file());
+    for page in fs::read_dir(pages).unwrap() {
+        let name = page.unwrap().file_name().into_string().unwrap();
+        assert!(
+            name != "sealpost-relay.1" && !name.starts_with("sealpost-relay-"),
+            "{name}"
+        );
+    }
+}
