@@ -5,7 +5,9 @@ use std::fs;
 use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::core::link::{Answer, LinkRequest, PageEnvelope};
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
-use sealpost_engine::link::{LinkAddress, Links, LinksOpenError};
+use sealpost_engine::link::{
+    HttpTransport, LinkAddress, LinkTransport as _, Links, LinksOpenError,
+};
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_PAGE_ENVELOPES_MAX};
 use sealpost_protocol::link::key::{Direction, LinkToken};
 use sealpost_testkit::TestRelay;
@@ -127,8 +129,13 @@ async fn a_page_of_nothing_but_damaged_envelopes_ends_and_is_removed() {
     send_all(&pair.a, &pair.on_a, "a", 3).await;
     let b = pair.homes.1.open(&relay).await;
     assert_eq!(received(&b, &pair.on_b, 3).await, numbered("a", 3));
+    let transport = HttpTransport::new(relay.url());
     until_async("the mailbox is empty", async || {
-        page(&relay, &mailbox, Direction::AToB).await.is_empty()
+        let (direction, after) = (Direction::AToB, 0);
+        let request = LinkRequest::Page { direction, after };
+        // The relay cuts the connection if the page is pruned while it is being sent.
+        let answer = transport.perform(mailbox.clone(), request).await;
+        matches!(answer, Ok(Answer::Done(done)) if done.envelopes.is_empty())
     })
     .await;
     b.close().await;
