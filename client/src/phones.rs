@@ -1,15 +1,14 @@
 //! The phones of this profile: pages in a browser that see some of its groups.
 //!
-//! Owns the links of the profile, the switch and the port that phones come in by, a pairing
-//! that is going on, and what each phone sees. The rules of links and pairing are the engine's
-//! ([`sealpost_engine::link`]), what a phone is told is decided by
-//! [`sealpost_engine::core::phone_feed`]; the relay is the one on this computer.
+//! Owns the profile's links, the setting and the port for phones, the pairing in progress, and
+//! which groups each phone sees. The rules of links and pairing are in [`sealpost_engine::link`],
+//! and [`sealpost_engine::core::phone_feed`] decides what a phone is sent. Phones use the relay on
+//! this computer.
 //!
 //! Invariants:
-//! - the port opens only after every known link has claimed its mailbox (amendment 16), and
-//!   closes with the relay;
-//! - what a phone sees is kept before the phone is let in;
-//! - the links are open while the groups are, and closed with them.
+//! - the port opens only after every known link has claimed its mailbox, and closes with the relay;
+//! - which groups a phone sees is saved before the phone is admitted;
+//! - the links open and close together with the groups.
 
 mod feed;
 mod pairing;

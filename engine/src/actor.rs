@@ -1,17 +1,17 @@
-//! The one thread that owns a group: its store, its keys and its machine.
+//! The thread that owns a group: its store, its keys and its state machine.
 //!
-//! Owns the order of things. Inputs come through one channel; what belongs together is given
-//! to the machine (`core::device`), drained into one step, committed in one transaction, and
-//! only then answered and its effects run. Holds no rule of delivery, pairing or membership.
+//! Inputs arrive on one channel. The actor feeds a batch of them to the machine (`core::device`),
+//! drains one step and commits it in one transaction. Only then does it reply and run the effects.
+//! It holds no rule of delivery, pairing or membership.
 //!
 //! Invariants:
-//! - nothing is pushed, acknowledged, answered or told before the commit it follows from;
-//!   only the handler may be called for the next message while the record of the last one
-//!   waits to share a commit;
-//! - a commit that fails drops the machine and everything in flight, and a new machine is
-//!   built from the store: what wasn't committed didn't happen;
-//! - a change of identity goes key store, database, key store, so that either of them names
-//!   keys that exist (amendment 11).
+//! - nothing is pushed, acknowledged, answered or emitted before the commit that it follows from.
+//!   The one exception: the handler may be called for the next message while the record of the
+//!   previous one waits to share a commit;
+//! - a failed commit drops the machine and everything in flight, and a new machine is built from
+//!   the store;
+//! - a new identity is added to the key store, then committed to the database, and only then is the
+//!   old one removed, so the database always names keys that exist.
 
 mod call;
 mod group;

@@ -1,8 +1,7 @@
 //! An encrypted backup of a profile in one file, and the way back from it.
 //!
-//! Owns the file: its bytes (`seal.rs`), the records in it (`record.rs`), how one is written
-//! (`make.rs`, `place.rs`) and how one is brought back (`restore.rs`). The bytes are described in
-//! `docs/backup.md`.
+//! Owns the file: its encryption (`seal.rs`), its records (`record.rs`), writing (`make.rs`,
+//! `place.rs`) and restoring (`restore.rs`). The format is described in `docs/wire/backup.md`.
 //!
 //! A backup never holds a key of a device. What is restored is history: each group comes back
 //! beside those that are there, in a database and under keys that are new, and is a member of

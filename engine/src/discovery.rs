@@ -1,13 +1,13 @@
-//! Relays on the local network: hearing them, and finding one again that went silent.
+//! Discovers relays on the local network, and finds a relay again when it stops answering.
 //!
-//! Owns the browser ([`Discovery`]) and the search that stands on it ([`Finder`]). The rules are in
-//! [`crate::core::neighbourhood`] and [`crate::core::finding`]. Never connects to an address
-//! that nobody announced, never sends anything to a relay that hasn't proven its key, and never
-//! logs an address, a key or a name. Product decision 7.
+//! Owns the mDNS browser ([`Discovery`]) and the search built on it ([`Finder`]). The rules are in
+//! [`crate::core::neighbourhood`] and [`crate::core::finding`]. Never connects to an address that
+//! nobody announced, never sends anything to a relay that hasn't proven its key, and never logs an
+//! address, a key or a name.
 //!
-//! To ask tells everybody on the network that this device looks for a relay. So nothing is asked
-//! unless the relay's own address is one of a local network, or the relay is silent, or a person
-//! looks at the list.
+//! A query reveals to the whole network that this device is looking for a relay. So queries are
+//! sent only if the relay has a local address, the relay doesn't answer, or the user is viewing the
+//! list of relays.
 
 mod browser;
 mod finder;

@@ -1,4 +1,4 @@
-//! The handle that a program uses for one group (specification, section 6).
+//! The handle that a program uses for one group.
 //!
 //! Owns the public calls and nothing else: each becomes an input of the group's actor
 //! (`actor.rs`) and answers once what it asked for is durable. Never touches the
@@ -61,8 +61,8 @@ pub const fn versions() -> Versions {
     }
 }
 
-/// A device was let in only a moment ago. Two members that let somebody in and leave at the
-/// same time tear the group: their newcomers never hear of each other (amendment 2).
+/// A device was admitted only a moment ago. If two members each admit a device and leave at the
+/// same time, the group splits: the two newcomers never learn of each other.
 #[derive(Clone, PartialEq, Eq)]
 pub struct LeavingWarning {
     /// The name of the device that was let in.
@@ -368,7 +368,7 @@ impl Engine {
             .await
     }
 
-    /// Forgets the group on this computer without waiting for the relay (amendment 9).
+    /// Forgets the group on this computer without waiting for the relay.
     ///
     /// # Errors
     ///

@@ -1,11 +1,11 @@
-//! The shell of the links: what stands around the machines of [`crate::core::link`].
+//! The I/O shell around the state machines of [`crate::core::link`].
 //!
-//! Owns the links of a profile as a program uses them: their encrypted store, their key, the
-//! way to their relays and the one thread that keeps the order of things. Holds no rule of
-//! delivery or pairing. Paired mailbox, sections 5 to 8, amendments 11 and 16 to 18.
+//! Owns a profile's links: their encrypted store, its key, the connections to their relays and the
+//! thread that serialises all work on them. Holds no rule of delivery or pairing. The protocol is
+//! described in `docs/wire/link.md`.
 //!
 //! - [`Links`]: the calls;
-//! - [`LinkTransport`]: the way to a relay, over HTTP ([`HttpTransport`]) or within a process.
+//! - [`LinkTransport`]: reaches a relay over HTTP ([`HttpTransport`]) or within the process.
 //!
 //! Never logs a name, an id, a key, a token, an address or what a mailbox is called.
 

@@ -1,8 +1,7 @@
-//! The name of one group's corner of a profile.
+//! The name of one group's part of a profile.
 //!
-//! A namespace selects one identity and at most one group (specification, 6.3). It is chosen
-//! by this program, carries nothing of the group it stands for, and is safe as part of a
-//! file name on every platform.
+//! A namespace selects one identity and at most one group. It is chosen by this program, reveals
+//! nothing about its group, and is safe as part of a file name on every platform.
 
 use rand_core::{CryptoRng, RngCore};
 

@@ -1,14 +1,13 @@
-//! Events and delivery issues on their way to listeners.
+//! Dispatches events and delivery issues to listeners.
 //!
-//! Owns the listeners, the queue in front of them and the thread that calls them one after
-//! the other, so that a slow listener delays neither messages nor the actor. Events from
-//! before the first listener wait for it; issues don't, because the store keeps them
-//! (amendment 7).
+//! Owns the listeners, their queue and the thread that calls them one at a time, so that a slow
+//! listener delays neither messages nor the actor. Events are queued until the first listener is
+//! registered. Issues are not, because the store keeps them.
 //!
 //! Invariants:
-//! - what is told is told in order;
-//! - of the states that replace each other (members, connection, pairing) only the latest
-//!   waits, so that a listener that is slow or not there yet costs a bounded amount of memory.
+//! - listeners are called in the order of emission;
+//! - of the states that replace each other (members, connection, pairing) only the latest is
+//!   queued, so a slow or missing listener costs a bounded amount of memory.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::{discriminant, take};

@@ -1,11 +1,11 @@
-//! When the screen of this computer is locked.
+//! Detects when this computer's screen is locked.
 //!
-//! Owns the signals that desktops send for it: the screen saver's on the session bus, and the
-//! login manager's on the system bus, which also says when the computer goes to sleep. A
-//! desktop that sends none locks nothing here; the person can still do it by hand, or let
-//! the app lock after some minutes without use.
-//! Windows and macOS tell it by a message to a window procedure and by a callback of C, which
-//! code without `unsafe` can't be, so there the settings don't offer it (decision 225).
+//! Listens for the screen saver's signals on the session bus and the login manager's on the system
+//! bus, which also announce sleep. On a desktop that sends neither, the user can still lock the app
+//! by hand or have it lock after some idle minutes.
+//!
+//! Windows reports a locked screen to a window procedure, and macOS to a C callback. Both need
+//! `unsafe`, so the setting isn't offered there.
 
 /// Calls back whenever the screen is locked, for as long as the app runs.
 #[cfg(target_os = "linux")]

@@ -1,8 +1,9 @@
-//! The port that phones come in by: the web port of the relay on this computer.
+//! The port that phones connect to: the web port of the relay on this computer.
 //!
-//! Owns the switch, the port and the order: the links claim their mailboxes, those that no link
-//! has go, then the port opens. The port is drawn at the first use and stays, because for the
-//! browser of a phone another port is another page, with nothing in it (amendment 20).
+//! Owns the on/off setting, the port and the start-up order: the links claim their mailboxes,
+//! mailboxes without a link are removed, then the port opens. The port is chosen at first use and
+//! then kept, because a phone's browser treats another port as another origin, which has none of
+//! the stored keys.
 
 use std::sync::Arc;
 

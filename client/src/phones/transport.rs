@@ -1,8 +1,8 @@
-//! The way from the links to the relay on this computer: in the same process.
+//! The in-process transport between the links and the relay on this computer.
 //!
-//! Owns the translation of requests and answers, so that the machine of a link can't tell this
-//! way from HTTP. And which mailboxes have been claimed through it: before all are, no phone
-//! may come in by the web port (amendment 16).
+//! Translates requests and responses, so that a link's state machine sees the same as over HTTP. It
+//! also tracks which mailboxes were claimed through it, because the web port must stay closed to
+//! phones until all of them are.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -182,7 +182,7 @@ fn done_page(page: Page) -> Done {
     done
 }
 
-/// The refusal as the web port says it (specification 4.10).
+/// Maps a mailbox error to the refusal that the web port would return for it.
 fn refused(error: MailboxError) -> Refused {
     let (status, word) = match error {
         MailboxError::Refused(refusal) => match refusal {

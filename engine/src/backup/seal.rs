@@ -6,7 +6,7 @@
 //! shows, and each of these has an error of its own. The head carries a proof of the key, so
 //! that a wrong passphrase is told from damage.
 //!
-//! Bytes: `docs/backup.md`. Integers are big-endian.
+//! The format is described in `docs/wire/backup.md`. Integers are big-endian.
 
 use std::io::{Read, Write};
 

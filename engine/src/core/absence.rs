@@ -1,8 +1,8 @@
 //! How long the device was without its relay.
 //!
-//! A relay keeps what waits for a device for [`limit::RELAY_LIFE_MS_MAX`] at most (spec 2.7),
-//! and nobody is told what it drops then: the senders have long heard that it is on the relay.
-//! So the device says itself, when it is back, from which time on messages may be missing.
+//! A relay keeps a device's blobs for at most [`limit::RELAY_LIFE_MS_MAX`] and then drops them
+//! without notice: their senders already have the relay's Ack. So the device itself reports, when
+//! it is back, from which time on messages may be missing.
 //!
 //! A clock may be set, or the computer sleep, while a session is up, and neither can be told from
 //! the other here. So a step of the clock says nothing by itself: the shell starts the sessions

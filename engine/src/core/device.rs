@@ -14,7 +14,8 @@
 //! - a machine restored from the committed writes at any point goes on where this one was,
 //!   but for what is memory only: pushes in flight, the pairing window, handler attempts.
 //!
-//! Spec: 3 to 8 and appendix B; the wipe and its order: 5.6, 5.7.
+//! The protocol rules are in `docs/wire/delivery.md`, `docs/wire/pairing.md` and
+//! `docs/wire/membership.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -630,8 +631,8 @@ impl Device {
         }
     }
 
-    /// The next sequence number: above the last one, and not below the clock, so that a
-    /// restored store doesn't use a number twice (amendment 1).
+    /// The next sequence number: above the last one and not below the clock, so that a restored
+    /// store doesn't reuse a number.
     fn next_sequence(&self, now_ms: u64) -> Result<u64, EngineError> {
         let next = self
             .last_sequence

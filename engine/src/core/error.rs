@@ -1,4 +1,4 @@
-//! The errors of the engine's calls (spec 6.2), each with a stable code.
+//! The errors of the engine's calls, each with a stable code.
 //!
 //! `Display` is log-safe: variants carry numbers and enums, never text from outside.
 
@@ -128,7 +128,7 @@ pub enum StorageFault {
     /// Another program holds it.
     #[error("in use")]
     InUse,
-    /// The sequence counter reached its end, so nothing more can be sent (spec 3.4).
+    /// The sequence numbers are used up, so nothing more can be sent.
     #[error("sequence exhausted")]
     SequenceExhausted,
 }

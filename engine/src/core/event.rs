@@ -1,7 +1,7 @@
-//! What the engine tells the app apart from messages and delivery issues (spec 6.2).
+//! What the engine reports to the app, apart from messages and delivery issues.
 //!
-//! Owns the event values and the values that events and queries share: members, join
-//! requests, the state of pairing. Events are told only after the commit they follow from.
+//! Owns the event values and the values that events and queries share: members, join requests, the
+//! state of pairing. An event is emitted only after the commit that it follows from.
 
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::manifest;
@@ -19,7 +19,7 @@ pub enum Event {
     StatusChanged {
         /// The new status.
         status: Status,
-        /// Why, where the specification names a reason.
+        /// Why it changed; not every change has a reason.
         reason: Option<StatusReason>,
     },
     /// The list of the other members changed; this is the whole list.
@@ -134,7 +134,7 @@ pub struct JoinRequest {
     pub id: JoinRequestId,
     /// The name that the device gives itself.
     pub name: DeviceName,
-    /// The four words that both screens show (amendment 3).
+    /// The four words that both screens show.
     pub words: [String; 4],
     /// The member, perhaps this device, whose name looks like this one. Either is only what
     /// its device says.
@@ -157,7 +157,7 @@ pub struct PairingState {
 pub struct PairingWindow {
     /// What the joining device needs to be given.
     pub token: PairingToken,
-    /// When the window was opened; the app closes it (amendment 3).
+    /// When the window was opened. The app, not the engine, closes it when its time is up.
     pub opened_at_ms: u64,
     /// Requests whose words are known, in the order of arrival.
     pub requests: Vec<JoinRequest>,

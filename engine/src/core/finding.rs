@@ -1,9 +1,8 @@
 //! How a relay that went silent is found again.
 //!
-//! Owns which address is tried when, and what is remembered. Pure: it is told how the relay is
-//! reached, what is announced with the relay's own key and what came of a trial, and answers
-//! with the address to try next. It is never given an announcement with another key. Product
-//! decision 7.
+//! Decides which address is tried when, and which is remembered. It is pure: its inputs are the
+//! state of the connection, the announcements with the relay's key and the result of each attempt,
+//! and its output is the next address to try. It is never given an announcement with another key.
 //!
 //! A relay has one address that somebody gave, and beside it perhaps one at which it was found.
 //! The one that was given is never forgotten: a name or a public address works again when this

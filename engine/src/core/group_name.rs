@@ -1,10 +1,10 @@
-//! The name of the group, and which of two names it has.
+//! The group's name, and which of two names wins.
 //!
-//! Owns the order of names: the greater version, then the greater text. It needs no clock, so
-//! devices that have seen the same names show the same one, whatever came first; and a name
-//! that comes again, as it does with each newcomer, changes nothing. It never sends anything.
+//! Names are ordered by version, then by text. The order needs no clock, so devices that have seen
+//! the same names show the same one, whichever arrived first. A repeated name, as is sent for each
+//! newcomer, changes nothing. This module sends nothing.
 //!
-//! Amendment 15; the bytes: `docs/wire/app-message.md`.
+//! The format is described in `docs/wire/app-message.md`.
 
 use sealpost_protocol::name;
 

@@ -1,23 +1,22 @@
 //! The inbox: blobs that were delivered and not decided yet, one at a time.
 //!
-//! Owns the queue of the Receive Session that is up, the one run of the message handler, and
-//! the checks that need no group (appendix B down to the tag). What a tag means in which
-//! status is [`super::device`]'s.
+//! Owns the queue of the current Receive Session, the single run of the message handler, and the
+//! checks that need no group: everything before the message's tag is examined. [`super::device`]
+//! decides what a tag means in each status.
 //!
 //! Invariants:
-//! - a blob is decided only after everything before it in its session is;
-//! - every decided blob is acknowledged or held, after the commit that says which;
-//! - a session that ends takes its blobs with it, for the relay delivers them again, but not
-//!   the run of the handler: one that ends well afterwards is recorded all the same, and the
-//!   blob that comes again is a duplicate;
-//! - a run is abandoned only when its message is delivered again meanwhile (amendment 8), or
-//!   when it doesn't come again and the run holds up what does: the relay may have let go of
-//!   its blob. The message is here, so it is tried again from here;
-//! - a message whose handler ended well, or gave up, is recorded before its blob is
-//!   acknowledged, and never handed to the handler again while a copy of it could pass the
-//!   Replay Window.
+//! - a blob is decided only after everything before it in its session;
+//! - every decided blob is acknowledged or held, after the commit that records which;
+//! - when a session ends its blobs are dropped, because the relay delivers them again. The
+//!   handler's run continues: if it succeeds it is still recorded, and the redelivered blob is a
+//!   duplicate;
+//! - a run is abandoned only if its message is redelivered meanwhile, or if it isn't and the run
+//!   blocks other blobs. In the second case the relay may have dropped the blob, so the message is
+//!   retried from the local copy;
+//! - a message whose handler succeeded or gave up is recorded before its blob is acknowledged, and
+//!   is never passed to the handler again while a copy of it could pass the Replay Window.
 //!
-//! Spec: 3.7, 3.8, 7.3, appendix B; seed "Sending and receiving", section Recipient.
+//! The rules are in `docs/wire/delivery.md`.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -394,7 +393,7 @@ pub(super) fn acknowledge(at: BlobRef, step: &mut Step) {
     });
 }
 
-/// Records a rejection, then acknowledges the blob (amendment 7).
+/// Records a rejection, then acknowledges the blob.
 pub(super) fn reject(at: BlobRef, issue: DeliveryIssue, now_ms: u64, step: &mut Step) {
     raise(issue, now_ms, step);
     acknowledge(at, step);

@@ -1,7 +1,7 @@
-//! Delivery issues: every exception to the delivery promise, by name (spec 6.2, 7.5).
+//! Delivery issues: the named exceptions to the delivery promise (`docs/delivery-issues.md`).
 //!
-//! An issue is written in the same transaction as the rejection it reports and only then
-//! acknowledged or shown (amendment 7), so none is lost to a crash. Holds no message text.
+//! An issue is committed in the same transaction as the rejection that it reports. Only then is the
+//! blob acknowledged or the issue shown, so a crash loses none. An issue holds no message text.
 
 use std::borrow::Cow;
 

@@ -9,7 +9,7 @@ use sealpost_protocol::name::DeviceName;
 use super::event::Member;
 use super::issue::SendFailure;
 
-/// The id that an application body carries itself; shown once per author (amendment 15).
+/// The id inside an application body. Each id is shown once per author.
 pub type AppMessageId = [u8; 16];
 
 /// A received message on its way to the message handler.

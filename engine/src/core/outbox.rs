@@ -16,7 +16,7 @@
 //! - at most [`timing::COPIES_REMOVED_AT_ONCE_MAX`] copies in all expire, are withdrawn for who is
 //!   gone or given up in one step; those of a message that is deleted go with it.
 //!
-//! Spec: 2.5, 7.2, 4.6; seed "Sending and receiving", section Sender.
+//! The sending rules are in `docs/wire/delivery.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

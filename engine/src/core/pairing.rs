@@ -19,7 +19,7 @@
 //!   remembered, the refusals for each, and one computation of words for each request that can
 //!   still be shown.
 //!
-//! Spec: 4; amendments 3 and 13.
+//! The protocol is described in `docs/wire/pairing.md`.
 
 use std::collections::{BTreeMap, VecDeque};
 

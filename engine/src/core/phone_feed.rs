@@ -1,9 +1,9 @@
 //! What a phone is shown of this device's groups, and what becomes of what it sends.
 //!
-//! Owns the decisions between the history of the groups and the link to one phone: which
-//! states and pages go out when, how much of them, and what a message of the phone leads to.
-//! It reads no history and no link: the shell hands in what stands there, and carries out
-//! what comes back. Specification: paired mailbox 7.3; bodies: [`sealpost_protocol::link::feed`].
+//! Sits between the groups' history and the link to one phone. It decides which states and pages
+//! are sent, when and how large, and what a message from the phone causes. It reads neither history
+//! nor link: the shell passes in their contents and runs the results. The bodies are defined in
+//! [`sealpost_protocol::link::feed`] and described in `docs/wire/link.md`.
 //!
 //! | part | file |
 //! |---|---|

@@ -1,13 +1,11 @@
-//! What every change means: the rows of one group, in memory.
+//! The rows of one group in memory: the reference for what every change means.
 //!
-//! Owns the plainest store there can be, beside which the one on disk is an optimisation. The
-//! tests of the machines and the simulation of whole groups rest on it, so that a change has
-//! one meaning there. The program itself keeps its rows in [`crate::store`].
+//! This is the simplest possible store, and the one on disk must behave like it. The tests of the
+//! machines and the simulation of whole groups share it, so a change means the same in all of them.
+//! The program itself keeps its rows in [`crate::store`].
 //!
-//! Never checks what it is given and never fails: the machines' own tests do the first, and
-//! those who simulate a disk the second.
-//!
-//! Spec: 8.
+//! It never validates its input and never fails: the machines' own tests do the first, and the disk
+//! simulations the second.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,7 @@
 //! Where a device stands in its group, and how well it reaches its relay.
 //!
-//! Owns the value sets of spec 5.8 and 6.2 for status, status reason and connection, with
-//! the stable codes under which they are stored and shown. Holds no rule: the machine that
-//! moves between the values is [`super::device`].
+//! Owns the values of status, status reason and connection, with the stable codes under which they
+//! are stored and shown. The transitions between them are in [`super::device`].
 
 use std::fmt;
 
@@ -41,7 +40,7 @@ impl fmt::Display for Status {
     }
 }
 
-/// Why the status changed, where the specification names a reason.
+/// Why the status changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum StatusReason {
     /// This device created the group.
@@ -178,7 +177,7 @@ impl Phase {
     }
 }
 
-/// How the device reaches its relay: the state of its one Receive Session (spec 2.6).
+/// How the device reaches its relay: the state of its Receive Session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Connection {
     /// Dialling or in the handshake.

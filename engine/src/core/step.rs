@@ -105,7 +105,7 @@ pub enum Change {
     LeaveWanted(bool),
     /// The last time at which there was a session with the relay, in Unix ms.
     SeenSaved(u64),
-    /// The last used sequence number (spec 3.4). Only ever grows; survives until a wipe.
+    /// The last used sequence number. It only grows, and is kept until a wipe.
     SequenceSaved(u64),
     /// The one unfinished join; replaces an earlier one.
     JoinSaved(JoinRecord),
@@ -203,15 +203,14 @@ pub enum Change {
     Membership(MembershipChange),
     /// A line of the membership history, which nothing rests on.
     MembershipNoted(MembershipNote),
-    /// The group is over: outbox, join, membership, dedup rows, held blobs and sequence go.
-    /// Message history, membership history, delivery issues and the group's name stay
-    /// (amendment 9), the name as [`GroupName::left_over`]; deliveries that still wait become
+    /// The group has ended: outbox, join, membership, dedup rows, held blobs and sequence are
+    /// deleted. Message history, membership history, delivery issues and the group's name are kept,
+    /// the name as [`GroupName::left_over`]. Pending deliveries become
     /// [`DeliveryState::Withdrawn`].
     GroupWiped,
-    /// The device takes a fresh identity, at most once in a step; the last write of a wipe.
-    /// The shell adds the
-    /// secrets to the key store before the commit and removes the old ones after it
-    /// (amendment 11).
+    /// The device takes a new identity. This happens at most once in a step, as the last write of a
+    /// wipe. The shell adds the new secrets to the key store before the commit and removes the old
+    /// ones after it.
     IdentityReplaced(DeviceSecrets),
 }
 
@@ -255,8 +254,8 @@ pub enum Effect {
         /// What to handle.
         message: Message,
     },
-    /// Cancel the run, or ignore its result: its group ends, or its message was delivered
-    /// again after the session ended under it (amendment 8).
+    /// Cancel the run, or ignore its result: its group is ending, or its session ended and its
+    /// message was delivered again.
     AbandonHandler(HandlerRun),
     /// Compute pairing words off this thread (Argon2id, about 0.2 s), then report by
     /// [`super::device::Device::handle_words`].
@@ -410,7 +409,7 @@ pub struct JoinRecord {
     pub refusal: Option<RefusalReason>,
 }
 
-/// A manifest that arrived while the admission was still awaited (membership rule, 3.1).
+/// A manifest that arrived while this device was still waiting for its admission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BufferedManifest {
     /// Who sent it, which needn't be who issued it.
@@ -443,8 +442,8 @@ pub struct OutboxMessage {
     pub sequence: u64,
     /// What it is.
     pub kind: OutboxKind,
-    /// The recipient whose copy has to be done with before any other goes out: a newcomer
-    /// hears of its admission first (spec 4.6).
+    /// The recipient whose copy must leave the outbox before any other is sent, so that a newcomer
+    /// is the first to learn of its admission.
     pub first: Option<NoisePublic>,
     /// The failures for which `sendFailed` was raised already.
     pub reported: Vec<SendFailure>,

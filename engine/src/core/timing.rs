@@ -9,15 +9,15 @@ pub const BACKOFF_MAX_MS: u64 = 300_000;
 /// How far a delay is moved at random, in per cent to either side.
 pub const JITTER_PERCENT: u64 = 20;
 
-/// How many pushes may be unanswered at once, over all recipients (spec 2.5).
+/// How many pushes may be unanswered at once, over all recipients.
 pub const PUSHES_IN_FLIGHT_MAX: usize = 32;
 
 /// How many copies are given up or taken back in one step, for whatever reasons. Each takes its rows with it, and a
 /// body has up to 60 KiB: all of a full outbox at once would be a transaction as large as that.
 pub const COPIES_REMOVED_AT_ONCE_MAX: usize = 200;
 
-/// How long no push is tried after the relay refused the Transport Version. The refusal isn't
-/// authenticated, so it is asked again (spec 2.1).
+/// How long pushes pause after the relay refused the Transport Version. The refusal isn't
+/// authenticated, so it is not treated as final.
 pub const VERSION_RETRY_MS: u64 = 300_000;
 
 /// After how many temporary refusals of the copy that goes first the others stop waiting for
@@ -42,7 +42,7 @@ pub const HANDLER_DELAY_MAX_MS: u64 = 8_000;
 /// blob comes before that if there still is one.
 pub const RUN_IN_THE_WAY_MS: u64 = 60_000;
 
-/// `heldForUpgrade` is raised at most once per version in this time (spec 3.8).
+/// `heldForUpgrade` is raised at most once per version in this time.
 pub const HELD_ISSUE_INTERVAL_MS: u64 = 60_000;
 
 /// For how many versions that interval is remembered; beyond it nothing is raised.
@@ -51,8 +51,8 @@ pub const HELD_ISSUE_VERSIONS_MAX: usize = 16;
 /// How many delivered blobs may wait for their decision before the shell stops reading.
 pub const INBOX_WAITING_MAX: usize = 256;
 
-/// How long a pairing window stays open. Whoever shows the code closes the window then, the
-/// app and the command line alike (amendment 3); the machine never does by itself.
+/// How long a pairing window stays open. The front end that shows the code (the app or the command
+/// line) closes it after this time; the state machine never does.
 pub const PAIRING_WINDOW_MS: u64 = 600_000;
 
 /// How many spent pairing secrets are remembered, to tell who comes too late from who guesses.
@@ -71,9 +71,9 @@ pub const JOIN_REQUESTS_MAX: usize = 32;
 /// again.
 pub const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
 
-/// How long after an admission a leave is asked about first. Two that let a device in and
-/// leave at the same time tear the group, and no rule can mend that (amendment 2); within this
-/// time the others have usually heard of each other.
+/// How long after an admission leaving asks for confirmation. If two members each admit a device
+/// and leave at the same time, the group splits, and no rule can repair that. After this time the
+/// others have usually learnt of each other.
 pub const LEAVING_WARNING_MS: u64 = 10 * 60 * 1_000;
 
 /// The longest name of a group that is taken from another member, in bytes.

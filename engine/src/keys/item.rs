@@ -1,11 +1,9 @@
 //! What is kept in a key store: its name and its bytes.
 //!
-//! One item per group holds the key of that group's database and up to two identities, each
-//! with an id (amendment 11); the database names the identity in use. One item holds the
-//! key of the relay inside the app, one the key of the database with the links, and one that of
-//! the database with the wormholes. Every item
-//! names the profile that it belongs to and carries a check, so that a damaged item and one of
-//! another profile are told apart.
+//! Each group has one item, which holds its database key and up to two identities, each with an id;
+//! the database names the identity in use. The relay inside the app, the links database and the
+//! wormholes database each have one item for their key. Every item carries its profile's id and a
+//! checksum, so that a damaged item can be distinguished from one of another profile.
 //!
 //! Layout: `"SPK"` · format `u8` · kind `u8` · profile id `[16]` · payload · check `[8]`.
 //! The payload of a group is database key `[32]` · marker of the last run `[16]`, zero if there

@@ -1,7 +1,7 @@
-//! The way to a relay's web door over HTTP (paired mailbox, sections 4 and 5).
+//! The HTTP transport to a relay's web port (`docs/wire/link.md`).
 //!
-//! Owns how a request and its answer look on the wire, http and https, the limits of section 2
-//! and the frames of a watch. Decides nothing: what an answer means is the machine's business.
+//! Owns the wire form of requests, responses and watch frames, over http and https, and their time
+//! and size limits. The link's state machine interprets the responses.
 //!
 //! - [`exchange`]: one request, and the connections between requests;
 //! - [`socket`]: the WebSocket client;

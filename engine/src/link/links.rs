@@ -1,4 +1,4 @@
-//! The handle that a program uses for its links (paired mailbox, sections 6 to 8).
+//! The handle that a program uses for its links.
 //!
 //! Owns the public calls and nothing else: each becomes an input of the one thread that has
 //! all links of the profile, and answers once what it asked for is durable. Never touches the
@@ -110,8 +110,8 @@ impl Links {
         view.links.iter().find(|link| link.name == *name).cloned()
     }
 
-    /// The mailboxes that links have on the relay in this program: all of them have to be
-    /// claimed before its web door opens (amendment 16).
+    /// The mailboxes that links have on the in-process relay. All of them must be claimed before
+    /// its web port opens.
     #[must_use]
     pub fn known_mailboxes(&self) -> Vec<LinkAddress> {
         self.actor.view().here.clone()

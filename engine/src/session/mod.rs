@@ -1,4 +1,4 @@
-//! The two connections of a group to its relay (specification, 2.5 and 2.6).
+//! The two connections of a group to its relay (`docs/wire/sessions.md`).
 //!
 //! Owns sockets, deadlines, heartbeats and reconnecting. Decides nothing about messages:
 //! what arrives is reported to the actor, what is to be pushed comes from it.

@@ -166,8 +166,8 @@ pub(crate) fn configure(connection: &Connection) -> rusqlite::Result<()> {
     connection.pragma_update(None, "journal_size_limit", WAL_BYTES_MAX)
 }
 
-/// A number as SQLite stores it. Larger ones don't occur: times and sequence numbers end at
-/// 2⁶³−1 (amendment 1), and a saturated "for ever" stays one.
+/// Converts a number to SQLite's integer, saturating at 2⁶³−1. Times and sequence numbers never
+/// exceed that, and a value that means "for ever" keeps its meaning.
 pub(crate) fn integer(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }

@@ -1,4 +1,4 @@
-//! Session State: the encrypted database of one group (specification, section 8).
+//! Session State: the encrypted database of one group.
 //!
 //! Owns the file, its encryption, its versions and every SQL statement. Decides nothing:
 //! what is written follows from the core's [`Change`](crate::core::step::Change)s and a few
@@ -9,8 +9,8 @@
 //! Invariants:
 //! - [`Store::apply`] writes all changes of a step in one transaction or none;
 //! - a store of a newer version is refused and not one byte of it changes;
-//! - a wrong key and a damaged file are a fault, never a reset (amendment 10);
-//! - the message history, the issues and the label survive a wipe (amendment 9).
+//! - a wrong key or a damaged file is an error and never causes a reset;
+//! - the message history, the issues and the label survive a wipe.
 
 mod apply;
 mod backup;

@@ -1,8 +1,8 @@
-//! Store Reset (specification, section 8): what is too old to be understood is emptied.
+//! Store Reset: empties a store that is too old for this version to read.
 //!
-//! Only ever after the file opened under its key and showed a version below the floor
-//! (amendment 10). Everything in it goes, the message history too, because nothing can read
-//! it any more; the identity is a new one, which the keys must hold before this is called.
+//! A reset happens only after the file has opened under its key and shown a version below the
+//! oldest supported one. Everything is deleted, including the message history, which can't be read
+//! any more. The device gets a new identity, which must be in the key store before the reset.
 
 use std::path::Path;
 

@@ -1,17 +1,17 @@
-//! Takes over what can be read of a damaged store into a new one.
+//! Copies what can be read of a damaged store into a new one.
 //!
-//! Owns the way around pages that can't be read. The damaged file is kept beside the new one,
-//! under its name with `.damaged-` and a number. Never touches a file whose key doesn't fit
-//! or whose first page is damaged: those two can't be told apart (amendment 10). Never puts
-//! a store in place that its machine can't be built from: then nothing has changed. Never reads
-//! a store of another version than it knows: that one is refused or reset as it stands.
+//! Unreadable pages are skipped. The damaged file is kept beside the new one, under its name with
+//! `.damaged-` and a number. Nothing is changed if:
+//! - the key is wrong or the first page is damaged, because the two can't be distinguished;
+//! - the state machine can't be built from the new store;
+//! - the store has another version, in which case it is refused or reset as usual.
 //!
-//! Putting the new store in place takes two steps, and between them the damaged file stands
-//! without the WAL that belongs to it. The mark says so from before the first until after the
-//! second; whoever opens the store calls [`finish`] first.
+//! Putting the new store in place takes two steps, and between them the damaged file is without its
+//! WAL. A marker exists from before the first step until after the second, so callers must call
+//! [`finish`] before they open the store.
 //!
-//! A page that fails its check breaks SQLCipher's connection for good, so that each failure
-//! opens the file anew.
+//! A page that fails its check breaks SQLCipher's connection permanently, so the file is reopened
+//! after each failure.
 
 use std::fs;
 use std::io;

@@ -20,7 +20,7 @@ const DELIVERIES_AT_ONCE: i64 = 2_000;
 /// Stands between the name of a table that was set aside and what makes the name its own.
 const ASIDE: &str = "_aside_";
 
-/// Ends the group on this device. What the person read and wrote stays (amendment 9).
+/// Ends the group on this device. The message history is kept.
 pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     set_outbox_aside(transaction).map_err(fault)?;
     transaction.execute_batch(

@@ -1,9 +1,9 @@
 //! The store of the lasting wormholes of a profile: one encrypted database beside the others.
 //!
-//! Owns its schema, its versions and every SQL statement. Decides nothing: what is written
-//! follows from the core's [`WormholeChange`]s. The file is one as [`crate::store::encrypted`]
-//! makes it, under a key of its own ([`crate::keys::KeyItemName::wormholes`]); the seeds stand
-//! in it (amendment 11), so that seed, counters and messages can't come apart.
+//! Owns its schema, its versions and every SQL statement. What is written follows from the core's
+//! [`WormholeChange`]s. The file is created by [`crate::store::encrypted`] under its own key
+//! ([`crate::keys::KeyItemName::wormholes`]). The wormholes' seeds are stored here and not in the
+//! key store, so that seed, counters and messages stay consistent.
 //!
 //! Invariants:
 //! - [`WormholeStore::apply`] writes all changes of a step in one transaction or none;

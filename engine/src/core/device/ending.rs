@@ -1,11 +1,12 @@
 //! The end of a group for this device: left, removed, destroyed, and the wipe after it.
 //!
-//! A group ends in two steps. First the end is made durable together with the messages that
-//! tell the others of it, and nothing but those goes out any more. When the last of them is
-//! done with, everything is wiped in one transaction whose last write is the new identity.
-//! The message history stays (amendment 9).
+//! A group ends in two steps. First the end is committed together with the messages that announce
+//! it to the others, and from then on only those are sent. When none of them is left in the outbox,
+//! everything is wiped in one transaction whose last write is the new identity. The message history
+//! is kept: any former member can destroy a group, and must not be able to erase other people's
+//! history.
 //!
-//! Spec: 5.6, 5.7, 8; membership rule 3.7.
+//! See `docs/wire/membership.md` for leaving and removal, and `docs/wire/delivery.md` for Revoke.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic};
@@ -37,8 +38,8 @@ impl Device {
         }
     }
 
-    /// Forgets a group whose end can't be told to the others, because its relay is gone for
-    /// good (amendment 9).
+    /// Forgets a group whose end can't be announced to the others, because its relay is gone for
+    /// good.
     ///
     /// # Errors
     ///

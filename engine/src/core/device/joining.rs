@@ -1,6 +1,6 @@
 //! Pairing as the device acts on it: admitting, asking, entering a group.
 //!
-//! Spec: 4.4 to 4.7; amendments 3 and 13.
+//! See `docs/wire/pairing.md`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::{ControlMessage, RefusalReason};

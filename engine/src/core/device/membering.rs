@@ -1,6 +1,6 @@
 //! Membership as the device acts on it: removing, leaving, and whatever the rule asks for.
 //!
-//! Spec: membership rule 3.4 to 3.7; TrueSeal 5.6.
+//! The rule is described in `docs/wire/membership.md`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
@@ -126,8 +126,8 @@ impl Device {
         }
     }
 
-    /// Writes what the rule changed and does what it asks for. `first` hears of its
-    /// admission before anybody else does (spec 4.6).
+    /// Records the membership machine's changes and runs its effects. `first` is a newcomer that is
+    /// sent its admission before anybody else is.
     pub(super) fn run_membership_effects(&mut self, first: Option<NoisePublic>, now_ms: u64) {
         let Some(membership) = &mut self.membership else {
             return;

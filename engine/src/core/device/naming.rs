@@ -1,10 +1,8 @@
-//! The group's name as the device acts on it: giving one, taking one, telling newcomers.
+//! The group's name: setting it, receiving it and sending it to newcomers.
 //!
-//! Which of two names the group has is [`GroupName`]'s to say. A name goes to everybody when
-//! it is given, and later to each newcomer: from whoever admits it, and from whoever gave the
-//! name, which the admitter may not have heard of yet.
-//!
-//! Amendment 15.
+//! [`GroupName`] decides which of two names wins. A name is sent to every member when it is set.
+//! Each later newcomer gets it from its admitter, and also from the device that set it, because the
+//! admitter may not have received it yet.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::DeviceKeys;

@@ -1,6 +1,6 @@
-//! Receiving: the decision about one blob after another (appendix B).
+//! Receiving: decides what happens to each blob, one at a time.
 //!
-//! Spec: 3.9, 7.3, appendix B; amendments 7 and 8.
+//! The rules are in `docs/wire/delivery.md`.
 
 use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope};
@@ -26,7 +26,7 @@ enum Meeting {
     New,
     /// It was handled: a copy that the network or the relay repeated.
     Again,
-    /// It was sent once more under another Message ID (amendment 15).
+    /// It was sent again under another Message ID.
     SameContent,
     /// Its id belongs to a message that says something else.
     OtherContent,
@@ -274,7 +274,7 @@ impl Device {
 
     fn receive_revoke(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
         let is_held = match (self.phase, &self.membership) {
-            // Ignored because of the status, whoever sent it (spec 5.7).
+            // Without a group, a Revoke is ignored whoever sent it.
             (Phase::NotJoined | Phase::PendingJoin, _) | (_, None) => {
                 acknowledge(at, &mut self.step);
                 return;
@@ -291,7 +291,7 @@ impl Device {
         acknowledge(at, &mut self.step);
     }
 
-    /// Whether exactly one of the two keys belongs to a member (amendment 13).
+    /// Whether exactly one of the two keys belongs to a member.
     fn is_half_known(&self, body: &PairBody) -> bool {
         self.view().any(|member| {
             (member.keys.noise == body.keys.noise) != (member.keys.signing == body.keys.signing)

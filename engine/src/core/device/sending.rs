@@ -1,7 +1,7 @@
-//! Sending: own messages into the outbox, and out of it as sealed envelopes; and keeping them
-//! where there is nobody to send them to.
+//! Sending: queues this device's messages in the outbox and seals them into envelopes. A message
+//! without recipients is only stored.
 //!
-//! Spec: 3.4, 7.2.
+//! The rules are in `docs/wire/delivery.md`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
@@ -43,9 +43,9 @@ impl Device {
         Ok(id)
     }
 
-    /// Keeps a message of a group that nobody else was ever in: a row of the history that goes
-    /// to nobody, then or later. Its sequence number is used up, so that its id stays its own;
-    /// numbers follow the clock and have gaps anyway (amendment 1).
+    /// Stores a message in the history of a group that never had another member. It is never sent.
+    /// It still uses up a sequence number, so that its id stays unique; sequence numbers follow the
+    /// clock and have gaps anyway.
     ///
     /// # Errors
     ///
@@ -105,8 +105,8 @@ impl Device {
         id
     }
 
-    /// Sends a message of the history once more, to those recipients at which it failed. It
-    /// keeps the id in its body, so that nobody is shown it twice (amendment 15).
+    /// Resends a message from the history to the recipients for which it failed. The id in its body
+    /// stays the same, so that no device shows it twice.
     ///
     /// # Errors
     ///

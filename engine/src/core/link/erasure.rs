@@ -1,4 +1,4 @@
-//! Erasing a mailbox of a link that is over (specification 6.7).
+//! Erases the mailbox of a link that has ended.
 //!
 //! Owns one row of the erase queue: first the sealed `bye`, then the erase, tried for 30 days.
 //! It needs no key of the link: what it puts was sealed before the key was forgotten.

@@ -411,8 +411,8 @@ impl Link {
         }
     }
 
-    /// The relay has no mailbox for this link and makes none. The key stays: only the close
-    /// frame, a `bye` or the person ends a link (amendment 16).
+    /// The relay has no mailbox for this link and refuses to create one. The key is kept: only the
+    /// close frame, a `bye` or the user ends a link.
     fn lose(&mut self, asked: Asked, now_ms: u64) {
         if asked != Asked::Claim {
             self.misbehaves(now_ms);
@@ -508,8 +508,9 @@ impl Link {
         self.end();
     }
 
-    /// The other device said `bye`, which means the same (amendment 19). Erasing twice does no
-    /// harm, and the other device may be gone before it gets to it.
+    /// The other device sent `bye`, which ends the link as an erased mailbox does. This device
+    /// erases the mailbox too: erasing twice is harmless, and the other device may be gone before
+    /// it does so.
     pub(super) fn end_by_bye(&mut self, now_ms: u64) {
         self.queue_erase(None, now_ms);
         self.end_by_peer();

@@ -1,9 +1,8 @@
-//! The Link: two paired devices and their mailbox, without doing any of it.
+//! The Link: the state machines for two paired devices and their mailbox, without I/O.
 //!
-//! Owns the rules of sections 6, 7 and 8 of "paired-mailbox/1" (and amendments 16 to 20): when
-//! the mailbox is claimed, what is sent under which number, what counts as received, what is
-//! pruned, asked again, given up. Never reads a clock, draws randomness of its own, or touches
-//! a socket or a table.
+//! Decides when the mailbox is claimed, what is sent under which number, what counts as received,
+//! and what is pruned, retried or given up. Never reads a clock, generates randomness, or touches a
+//! socket or a table. The protocol is described in `docs/wire/link.md`.
 //!
 //! | part | file |
 //! |---|---|

@@ -114,8 +114,8 @@ impl LinkOutbox {
         true
     }
 
-    /// Queues again what the relay doesn't have any more: rows of another incarnation of the
-    /// mailbox, or above its last sequence (specification 6.3 step 2).
+    /// Queues again the rows that the relay has lost: those sent to another incarnation of the
+    /// mailbox, or above its last sequence number.
     pub(super) fn requeue_lost(&mut self, created_ms: u64, last: u64, step: &mut LinkStep) {
         self.requeue(step, |stored| {
             stored.created_ms != created_ms || stored.sequence > last

@@ -1,8 +1,8 @@
-//! Receiving: pages, what counts, what is pruned (specification 6.4 and 7.2).
+//! Receiving: fetches pages, accepts envelopes and prunes the mailbox.
 //!
-//! The cursor is the relay's slot number and moves past everything that was looked at; what is
-//! durable moves only with what was authenticated. The headers of the first page are checked
-//! the way 6.4 checks a HEAD, which saves the HEAD.
+//! The cursor is the relay's slot number and moves past everything that was examined; the durable
+//! position moves only past what was authenticated. The headers of the first page show whether the
+//! mailbox was restarted, which saves a HEAD request.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::{LINK_LAST_MAX, LINK_SEQUENCE_MAX};
@@ -157,8 +157,8 @@ impl Link {
         }
     }
 
-    /// Counts an envelope that can't be accepted: a delivery issue (6.4). The count is of use
-    /// to a person only, and nothing is decided by it.
+    /// Counts an envelope that can't be accepted as a delivery issue. The count is only shown to
+    /// the user; no decision depends on it.
     fn pass_over(&mut self, slot: u64, created_ms: Option<u64>, now_ms: u64) {
         let is_counted = |counted: (_, u64)| counted.0 == created_ms && slot <= counted.1;
         if self.counted.is_some_and(is_counted) {

@@ -1,7 +1,7 @@
-//! What an answer means for the next try (specification 6.8), and how long it waits.
+//! Whether a request is retried after a response, and after which delay.
 //!
-//! Owns the table's columns as [`Verdict`]s and the one backoff of a link. Every request is
-//! safe to repeat, so there is no "it may have happened" among them.
+//! Owns the [`Verdict`]s and the single backoff of a link. Every request is safe to repeat, so no
+//! verdict is needed for "it may have happened".
 
 use rand_core::RngCore;
 

@@ -1,5 +1,4 @@
-//! Sending: the next number, what is sealed under it, what its answer means (specification
-//! 6.3 and 7.2).
+//! Sending: picks the next number, seals an envelope under it and handles the response.
 //!
 //! Invariants: the floor is durable before the PUT that needs it; a repeated PUT carries the
 //! same bytes under the same number; a pending envelope belongs to one row and is dropped as

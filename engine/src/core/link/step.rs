@@ -1,9 +1,9 @@
 //! The values that cross between the machine of a link and the shell around it.
 //!
-//! As for groups ([`crate::core::step`]): the shell feeds one input, drains the [`LinkStep`],
-//! commits all its [`LinkChange`]s in **one** transaction and then carries out its
-//! [`LinkEffect`]s in order. Nothing is sent or told before the commit; above all no PUT before
-//! the floor that it needs (specification 6.3).
+//! As for groups ([`crate::core::step`]), the shell feeds one input, drains the [`LinkStep`],
+//! commits all its [`LinkChange`]s in **one** transaction and then runs its [`LinkEffect`]s in
+//! order. Nothing is sent or emitted before the commit. In particular, no PUT is sent before the
+//! sequence floor that it needs is durable.
 //!
 //! Rules for the shell:
 //! - If a commit fails, drop the machine and the step's effects, close its watches, and build
@@ -91,7 +91,7 @@ redacted_debug!(
     Accepted, AcceptedForgotten, LinkAdded, Forgotten, EraseQueued, EraseRemoved
 );
 
-/// What is durable of a link besides its key and its tables (specification 6.1).
+/// The durable state of a link, apart from its key and its tables.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LinkRow {
     /// The last sequence that was accepted.

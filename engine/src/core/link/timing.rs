@@ -1,5 +1,5 @@
-//! The Link's own delays and bounds (specification sections 2, 6 and 7). What both devices or
-//! the relay have to agree on is in `protocol::limit`.
+//! The Link's local delays and limits. Those that both devices or the relay must agree on are in
+//! `protocol::limit`.
 
 use sealpost_protocol::limit::LINK_PAIRING_MS;
 

@@ -1,7 +1,7 @@
-//! The watches: when one is opened, when again, what its closing means (specification 5).
+//! Watches: when one is opened or reopened, and what its closing means.
 //!
-//! Frames are hints. A watch on the direction that is read is open while somebody is looking;
-//! one on the direction that is written only while that one is full.
+//! Frames are only hints. The incoming direction is watched while the user is looking, and the
+//! outgoing direction only while it is full.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::LINK_SLOTS;

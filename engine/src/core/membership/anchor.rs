@@ -1,6 +1,4 @@
-//! The anchor: the first manifest that a joining device takes, and what it keeps until then.
-//!
-//! Spec: TrueSeal 4.5, membership rule 3.5 (1).
+//! The anchor: the first manifest that a joining device accepts, and what it buffers until then.
 
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest::SignedManifest;

@@ -1,7 +1,6 @@
-//! The numbers of rule R that no other part of the engine needs.
+//! The limits and delays of the membership rule (`docs/wire/membership.md`).
 //!
-//! What concerns the wire (32 members, 2^63-1) stands in `sealpost_protocol::limit`.
-//! Spec: membership rule, sections 3.1 to 3.8.
+//! Limits of the wire format (32 members, 2^63-1) are in `sealpost_protocol::limit`.
 
 const SECOND_MS: u64 = 1_000;
 pub(super) const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;
@@ -19,7 +18,7 @@ pub(super) const PARKED_MAX: usize = 64;
 
 /// Manifests by others than its admitter that a device keeps while it waits for its anchor.
 ///
-/// The rule's 64, and half as many again for those of whoever sends without end.
+/// This leaves room for 64 from members, and 32 more for authors that flood.
 pub const BUFFERED_MANIFESTS_MAX: usize = 96;
 
 /// How many of these may come from one author: two merges and what they rest on. With eight, a

@@ -1,11 +1,11 @@
-//! How well this device holds together with the others, as far as it can see.
+//! Whether this device appears to be cut off from the rest of its group.
 //!
-//! Two situations can't be repaired by any rule (amendment 2): an admission by a device that
-//! was removed at the same time is void, and a group whose common members have all gone is
-//! torn. No message says so to the device itself, so what it can see is put together here. It
-//! changes nothing and decides nothing; it is there to be shown.
+//! No membership rule can repair two situations: an admission by a concurrently removed device is
+//! void, and a group splits when all members common to its parts have gone. No message reports
+//! either to the affected device, so this module collects the signs that it can see. The result is
+//! only displayed; no decision depends on it.
 //!
-//! Spec: membership rule, section 4 (1, 2).
+//! See `docs/design/membership.md` for the limits of the rule.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Folding old manifests into the base, so that the rows stay bounded.
 //!
-//! A wrong guess here makes a device unsatisfied, and a merge corrects it.
-//! Spec: membership rule, section 3.8.
+//! If compaction guesses wrong, the current manifest differs from the device's view, and a merge
+//! corrects that.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,7 @@
 //! Issuing manifests: admit, remove, leave, and the one place that signs.
 //!
-//! Every manifest states the issuer's whole view, plus or minus the change, and goes to
-//! everybody that it or its parent lists, before its parent where that one is missing.
-//! Spec: membership rule, section 3.4.
+//! Every manifest states the issuer's whole view, plus or minus the change. It is sent to everybody
+//! that it or its parent lists; a recipient that lacks the parent is sent that afterwards.
 
 use std::collections::{BTreeMap, BTreeSet};
 

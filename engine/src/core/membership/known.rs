@@ -1,7 +1,7 @@
 //! The rows that membership rests on, and the questions about descent they answer.
 //!
-//! Owns [`MembershipSnapshot`]: the known manifests and what is remembered about keys
-//! (membership rule, section 3.1). It never judges a manifest; that is `view`'s.
+//! Owns [`MembershipSnapshot`]: the known manifests and what is remembered about keys. It never
+//! judges a manifest; `view` does.
 //!
 //! Invariants:
 //! - it changes only through [`MembershipSnapshot::apply`], so the machine in memory and a

@@ -4,7 +4,7 @@
 //! part, so that usually one device issues the merge and the others see it in time. The
 //! delay counts only while the device is online and has drained its inbox.
 //!
-//! The timer is volatile: a restart derives it again. Spec: membership rule, section 3.6.
+//! The timer is not stored: a restart derives it again.
 
 use std::collections::{BTreeSet, VecDeque};
 

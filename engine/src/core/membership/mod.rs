@@ -1,4 +1,4 @@
-//! Who belongs to the group: rule R, membership that converges.
+//! Who belongs to the group: the convergent membership rule (`docs/wire/membership.md`).
 //!
 //! Owns the known manifests of one group and everything that follows from them: the members
 //! (the *view*), the current manifest (the *winner*), the manifests to issue and to send,
@@ -18,45 +18,44 @@
 //! - parked manifests never influence view, winner or removals;
 //! - nothing is ever sent to a device that no accepted manifest lists.
 //!
-//! Spec: the membership rule, section 3; issuing, leaving and wiping: TrueSeal 5.6.
+//! Edge cases:
+//! - a manifest that doesn't list its issuer is a leave, whatever its parent;
+//! - the removals of one manifest are applied before a greater one is judged;
+//! - where manifests differ in a member's noise key or name, the greatest decides;
+//! - a member that was never sent a new manifest's parent gets it afterwards, with up to seven
+//!   further ancestors that it wasn't sent either, nearest first;
+//! - if no manifest lists both devices of a removal, a merge is issued first as its parent;
+//! - admitting a member again sends it a manifest by its admitter, newly issued if necessary;
+//! - a full table of parked manifests rejects only manifests that would be parked;
+//! - no hello is sent to a device known to be removed; one is always sent to a member whose own
+//!   anchor, once it arrives, doesn't list this device;
+//! - a device that isn't in its own view still announces its leave, for those who count it as a
+//!   member. The parent is a manifest that nobody was sent, so the leave removes nobody else, and
+//!   its list is the view, so it names no Sybil key;
+//! - in an overfull group only leaves and the merge that shrinks it are issued; other changes wait
+//!   for that merge;
+//! - a newcomer is sent the child of a removal proof before the parent, so that it never treats the
+//!   removed device as a member or sends it a hello;
+//! - a merge closes unconfirmed (limbo) keys only if all of them are due, and each device does so
+//!   at a different time;
+//! - an unconfirmed key is queried first, and answers if it counts the querying device as a member;
+//! - a device that is itself unconfirmed leaves after fifteen days;
+//! - manifests from a removed admitter are not trusted as history, but the anchor's ancestors are,
+//!   whoever sends them;
+//! - the removals kept per key, and the keys kept to authorise a Revoke, are capped;
+//! - a key's own leaves restrict what it signed just as removals by others do, so a later or
+//!   backdated leave adds nobody. They don't count towards the cap on removals.
 //!
-//! Where the rule's text leaves room, or stress runs showed more, this holds:
-//! - a manifest that doesn't list its issuer is a leave, whatever its parent (step 4);
-//! - the removals of one manifest are taken before a greater one is judged (step 4);
-//! - where manifests differ in a member's noise key or name, the greatest decides (step 5);
-//! - a member that was never sent a new manifest's parent gets it afterwards, and up to seven
-//!   of its ancestors that it wasn't sent either, nearest first (3.4);
-//! - a removal for which no manifest lists both devices issues a merge to build on (3.4);
-//! - admitting a member again sends it a manifest by its admitter, issued anew if need be;
-//! - a full table of parked manifests keeps out only what would be parked (3.5);
-//! - nobody greets a device that it knows to be removed, and everybody a member whose own
-//!   anchor, once it arrives, doesn't list this device (3.5);
-//! - a device that is no member in its own view and leaves says so, on a manifest that nobody
-//!   was sent, so that nobody who counts it in goes on doing so; its list is the view, so that it
-//!   names no puppet, and on such a parent it removes nobody but itself (3.4);
-//! - in an overfull group only leaves and the merge that mends it are issued; other changes
-//!   wait for it (3.4);
-//! - a newcomer is sent the child of a proof before the parent, so that it never takes the
-//!   removed device for a member, not for a moment, and doesn't greet it (3.4);
-//! - a merge closes only limbo keys that are all due, each device at another time (3.6);
-//! - a key in limbo is asked before, and whoever counts the asker in answers (3.6);
-//! - a device that is in limbo itself leaves after fifteen days (3.6);
-//! - nothing is history that comes from an admitter which was removed, but what the anchor
-//!   descends from is, whoever sends it (3.1);
-//! - there are caps on the removals kept per key, and on the keys kept for a Revoke (3.8);
-//! - a key's own leaves cut what it signed as others' removals do, so that a later one, or one
-//!   that is dated back, names nobody new; none fills the cap on removals (3.8).
-//!
-//! | section | file |
+//! | part | file |
 //! |---|---|
-//! | 3.1 data, 3.2 terms | `known` |
-//! | 3.3 compute | `view`, `roll` |
-//! | 3.4 issue | `issue` |
-//! | 3.5 receive, hello | `receive`, `anchor` |
-//! | 3.6 merge timer | `merge` |
-//! | 3.6 keys in limbo | `unconfirmed` |
-//! | 3.8 bounds, compaction | `bound`, `compaction` |
-//! | 4 what can't be repaired | `cohesion` |
+//! | the stored data | `known` |
+//! | computing the view | `view`, `roll` |
+//! | issuing | `issue` |
+//! | receiving, hello | `receive`, `anchor` |
+//! | the merge timer | `merge` |
+//! | unconfirmed keys | `unconfirmed` |
+//! | limits, compaction | `bound`, `compaction` |
+//! | what can't be repaired | `cohesion` |
 
 use std::collections::{BTreeMap, BTreeSet};
 

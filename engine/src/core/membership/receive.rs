@@ -1,8 +1,7 @@
 //! What becomes of a manifest that arrived, and whom a new member greets.
 //!
-//! The issuer decides about a manifest, never the Envelope's author; the author only tells
-//! that the device that sent it is alive and what it holds.
-//! Spec: membership rule, section 3.5.
+//! A manifest is judged by its issuer, never by the Envelope's author. The author only shows that
+//! the sending device is alive and which manifest it holds.
 
 use std::collections::BTreeSet;
 

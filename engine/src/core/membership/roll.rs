@@ -1,10 +1,8 @@
 //! The known manifests of one computation, with keys and manifests as small numbers.
 //!
-//! Owns [`Rolls`], which `view` computes on: it asks hundreds of times who lists whom, and sets
-//! of numbers answer that at once, where sets of keys would be compared byte by byte. It is
-//! made anew for each computation, holds nothing that the rows don't, and judges nothing.
-//!
-//! Spec: membership rule, section 3.3.
+//! Owns [`Rolls`], the input of `view`, which asks hundreds of times who lists whom. Sets of
+//! numbers answer that quickly, whereas sets of keys would be compared byte by byte. It is rebuilt
+//! from the rows for each computation and holds no other state and no rule.
 
 use std::collections::BTreeMap;
 

@@ -1,20 +1,19 @@
-//! What becomes of a key that is listed and that nobody with authority admitted.
+//! Handles unconfirmed keys: listed in a manifest, but admitted by nobody with authority.
 //!
-//! Such a key, in *limbo*, may be a puppet of a removed device; or a member whose admission is
-//! still on its way; or a device of another part of the group that counts this one in and, for
-//! want of a word, would do so for ever. So nobody is removed for being silent:
+//! Such a key (in *limbo*) may be a Sybil key of a removed device, a member whose admission is
+//! still in transit, or a device in another part of the group that counts this one as a member and
+//! would do so for ever unless notified. So no key is removed merely for being silent:
 //!
-//! - after half a day it is asked, once: it is sent the current manifest, which doesn't list it.
-//!   Whoever counts the asker in answers with what speaks for it, and so is heard of;
-//! - after a day a merge on a manifest that lists it removes it expressly, if it was heard of;
-//! - a device that finds itself in limbo leaves after fifteen days, once it has been online for
-//!   hours with nothing left to read. Nobody who could let it in has done so, and those who count
-//!   it in may be unable to hear anybody else.
+//! - after half a day it is queried once: it is sent the current manifest, which doesn't list it. A
+//!   device that counts the sender as a member answers with the evidence for its own membership;
+//! - after a day, if the key was heard from, a merge on a manifest that lists it removes it
+//!   explicitly;
+//! - a device that is itself unconfirmed leaves after fifteen days, once it has been online for
+//!   hours with an empty inbox. By then nobody with authority has admitted it, and the devices that
+//!   count it as a member may be unable to hear anybody else.
 //!
-//! The devices ask and close each at another time of a half day: two parts of a group that hold
-//! each other in limbo would otherwise close each other at once, and nobody be left.
-//!
-//! Spec: membership rule, section 3.6.
+//! Each device queries and closes at a different time within half a day. Otherwise two parts of a
+//! group that hold each other unconfirmed would remove each other at once, leaving nobody.
 
 use std::collections::BTreeSet;
 

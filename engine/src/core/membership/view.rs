@@ -1,10 +1,9 @@
 //! What the known manifests say: authority, removals, view and current manifest.
 //!
-//! [`compute`] is a pure function of the rows; it is the whole of section 3.3 of the
-//! membership rule, one function per step, and is run after every change. Removals grow
-//! only and win; additions come from whole member lists of manifests whose issuer has
-//! authority. It never writes: the removals it finds are returned for the caller to keep.
-//! Within it keys and manifests are the numbers that `roll` gives them.
+//! [`compute`] is a pure function of the rows and runs after every change. Its steps are numbered
+//! in this file. Removals only grow and always win; additions come from the whole member lists of
+//! manifests whose issuer has authority. It never writes: it returns the removals that it finds for
+//! the caller to store. Internally, keys and manifests are the numbers that `roll` assigns.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

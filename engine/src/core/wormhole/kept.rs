@@ -1,10 +1,10 @@
-//! The own messages that the peer may not have yet.
+//! This side's messages that the peer may not have yet.
 //!
-//! Owns them, and whether the server has each. A wormhole by code drops a message with its
-//! echo. A lasting one keeps it until `opened` says that the peer has acknowledged it: a server
-//! that forgot its mailbox, or was restored from an old copy, is sent it again, the same bytes
-//! under the same number (specification 12.6). How far the peer is shows only in `opened`, so
-//! the mailbox is opened again now and then while something is kept.
+//! Tracks them, and whether the server has each. A wormhole by code drops a message when its echo
+//! arrives. A lasting one keeps it until `opened` shows that the peer has acknowledged it. If the
+//! server lost the mailbox or was restored from an old copy, the message is sent again with the
+//! same bytes and number. Only `opened` shows the peer's progress, so the mailbox is reopened
+//! periodically while any message is kept.
 
 use std::collections::BTreeMap;
 

@@ -1,9 +1,9 @@
 //! The machine of one wormhole: a mailbox that two sides meet in by a code, or keep for weeks.
 //!
-//! Owns when what is asked of a mailbox server, what its answers mean, the numbers of messages
-//! and what is held until its turn. Never opens a connection and never waits: frames, the time
-//! and randomness are arguments. Specification "Mailbox server over WebSocket", sections 10, 12
-//! and 14; amendments 23 and 24.
+//! Decides which commands are sent to a mailbox server and when, interprets the responses, numbers
+//! the messages and holds those that arrive early. Never opens a connection and never waits:
+//! frames, the time and randomness are arguments. The protocol is described in
+//! `docs/wire/wormhole.md`.
 //!
 //! | part | file |
 //! |---|---|

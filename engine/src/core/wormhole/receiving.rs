@@ -1,11 +1,10 @@
-//! What comes in: echoes, and the peer's messages one at a time and in order.
+//! Receiving: echoes, and the peer's messages one at a time and in order.
 //!
-//! Owns the re-ordering filter (section 14, amendment 24). A message with a number is taken
-//! when the one before it is done; one without is told from its repetitions by its phase.
-//! What comes too early is held, and when too much is held all of it is dropped and the
-//! mailbox opened again: the server still has it. Where a lasting wormhole has asked whether
-//! anything fills the gap, it drops the highest only, and opens the mailbox again once it knows:
-//! else the answer would never be waited for.
+//! Owns the reordering filter. A numbered message is processed once its predecessor is done; an
+//! unnumbered one is deduplicated by its phase. Early messages are held. If too much is held, all
+//! of it is dropped and the mailbox is reopened, since the server still has it. While a lasting
+//! wormhole waits to learn whether anything fills the gap, it drops only the highest message and
+//! reopens once it knows; otherwise it would never get the answer.
 
 use std::collections::BTreeMap;
 

@@ -30,7 +30,7 @@ pub(crate) struct RawConnection {
     pub(crate) ip_route: Option<IpRoute>,
 }
 
-/// Connects within the time that the specification gives.
+/// Connects to the relay, and gives up after `CONNECT_MAX`.
 pub(crate) async fn open(url: &RelayUrl) -> Result<RawConnection, LinkFailure> {
     timeout(CONNECT_MAX, connect(url))
         .await

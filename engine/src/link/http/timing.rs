@@ -1,4 +1,4 @@
-//! The delays and bounds of the HTTP transport (specification, section 2).
+//! The timeouts and limits of the HTTP transport.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! Two devices, a lasting wormhole between them and a real relay: making, delivery, restarts,
-//! relays that forget, and ends ("Mailbox server over WebSocket", sections 12 and 14).
+//! A lasting wormhole between two devices over a real relay: creation, delivery, restarts, relays
+//! that lose data, and the ways it ends.
 
 mod log_canary;
 mod rig;

@@ -1,5 +1,5 @@
-//! Two devices, their links and a relay's web door: pairing, delivery, every way to unpair, and
-//! relays and other devices that do what they must not (paired mailbox, section 11).
+//! Links between two devices over a relay's web port: pairing, delivery, every way to unpair, and
+//! misbehaving relays and peers.
 
 mod bad_input;
 mod log_canary;

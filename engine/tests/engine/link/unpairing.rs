@@ -1,5 +1,5 @@
-//! Unpairing while the other device is there, while the relay is away, and while the other
-//! device is away (paired mailbox, 6.7).
+//! Unpairing with the other device online, with the relay unreachable, and with the other device
+//! offline.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
@@ -192,7 +192,7 @@ async fn a_device_that_slept_knows_that_the_link_is_lost_on_a_relay_of_one_owner
     relay.running().open_web(door).unwrap();
     let b = pair.homes.1.open(&relay).await;
     until("B has lost it", || state(&b, &pair.on_b) == "lost").await;
-    // The key is kept until the person says otherwise (amendment 16).
+    // The key is kept until the user deletes the link.
     send(&b, &pair.on_b, "waits").await;
     assert_eq!(info(&b, &pair.on_b).waiting, 1);
     b.unpair(&pair.on_b).await.unwrap();

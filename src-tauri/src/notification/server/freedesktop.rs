@@ -1,11 +1,11 @@
 //! The notification server of a Linux desktop, as the Desktop Notifications Specification
 //! describes it.
 //!
-//! GNOME and dunst tell what the person did only to the connection that showed the notification;
-//! others tell everybody. So one connection shows all of them and listens from before the first,
-//! and no click comes too early or goes elsewhere. Numbers of notifications that other programs
-//! show may come through here too. `notify-rust` makes a connection for each notification, and
-//! says only what nobody answers (decision 241).
+//! GNOME and dunst report a click only to the connection that showed the notification; other
+//! servers broadcast it. So one connection shows all notifications and subscribes before the first,
+//! and no click is missed. It may also receive the ids of other programs' notifications.
+//! `notify-rust` opens a connection per notification, so it is used only for those that can't be
+//! clicked.
 
 use std::collections::HashMap;
 use std::sync::Arc;

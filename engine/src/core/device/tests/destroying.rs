@@ -1,4 +1,5 @@
-//! Table 5.7 row by row, and the end of a group through every crash.
+//! Destroying a group and receiving a Revoke in each status, and the end of a group with a crash at
+//! every point.
 
 use std::collections::BTreeSet;
 

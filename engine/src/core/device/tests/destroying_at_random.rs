@@ -1,12 +1,10 @@
-//! A group is destroyed while its members come, go, leave, restart and are away: whole devices,
-//! everything at random, each history from its seed.
+//! Randomised tests with whole devices: a group is destroyed while its members join, leave, restart
+//! and go offline. Each history is determined by its RNG seed.
 //!
-//! Whoever learns that the group is over tells everybody in its list before it is wiped. So at
-//! the end nobody is left whom such a device listed; where nobody destroyed the group, nobody
-//! is told so. A device can be left over only if nobody who was told knew it: it was let in by
-//! one that left or was removed at the same moment.
-//!
-//! Spec: 5.6, 5.7.
+//! A device that learns of the destruction notifies everybody in its member list before it wipes.
+//! So in the end no device remains that such a device listed, and if nobody destroyed the group, no
+//! device reports that. A device can remain only if no notified device knew it: its admitter left
+//! or was removed at the same moment.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,4 @@
-//! Pairing with a restart of either side at every step: table 4.7, and that nothing but the
-//! open window is ever lost.
+//! Pairing with a restart of either side at every step. Only the open pairing window may be lost.
 
 use std::collections::BTreeMap;
 

@@ -356,7 +356,7 @@ fn in_status(status: Status) -> Rig {
 }
 
 #[test]
-fn every_call_of_pairing_is_refused_where_the_specification_says() {
+fn pairing_calls_are_refused_in_the_wrong_status() {
     let token = open_window(&mut Rig::new(52, "yet another"));
     for status in [
         Status::NotJoined,

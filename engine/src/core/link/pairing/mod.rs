@@ -1,20 +1,20 @@
-//! From a scanned code to a link (specification section 8, amendment 18).
+//! Pairing: from a scanned code to a link (`docs/wire/link.md`).
 //!
-//! Owns the order of the four messages on both sides, the five minutes, and everything that
-//! ends a pairing early. A shows the code, B scanned it; one machine is both, because all but
-//! the messages is the same: [`a`] and [`b`] answer what arrives.
+//! Owns the order of the four messages on both sides, the five-minute timeout, and everything that
+//! ends a pairing early. A shows the code and B scans it. One machine serves both roles, because
+//! only the messages differ: [`a`] and [`b`] handle those.
 //!
 //! Invariants:
-//! - B accepts exactly one `challenge`, A exactly one `hello` and one `reveal`; a different
-//!   second one before the person confirmed ends the pairing. The same one again does nothing;
-//! - A sends nothing of the app, and makes no link, before its person has confirmed; B makes
-//!   none before its person has confirmed *and* a `welcome` came that proves the exchange;
-//! - whatever ends a pairing erases the code's mailbox; where two devices used the code, A
-//!   alone does. The row for that is durable before the code is claimed, so a crash leaves
-//!   nothing behind either. Of A's link, which is there before B comes over, the link's machine
-//!   takes care from then on;
-//! - nothing of a pairing survives the process but that row and the finished link: after a
-//!   restart there is no half of an exchange (amendment 18: stored together, or both dropped).
+//! - B accepts exactly one `challenge`, A exactly one `hello` and one `reveal`. A different second
+//!   one before the user has confirmed ends the pairing; an identical one is ignored;
+//! - A sends no app data and creates no link before its user has confirmed. B creates none before
+//!   its user has confirmed *and* a `welcome` has proven the exchange;
+//! - whatever ends a pairing erases the code's mailbox; if two devices used the code, only A erases
+//!   it. The row for that is durable before the code is claimed, so a crash leaves nothing behind
+//!   either. A's link exists before B switches to it, and from then on the link's machine is
+//!   responsible for it;
+//! - only that row and the finished link survive the process, so a restart never finds half an
+//!   exchange.
 
 mod a;
 mod b;

@@ -371,7 +371,7 @@ fn rows_tell_how_far_they_are() {
     assert_eq!(told.count(), 1);
 }
 
-/// Crashes at every point of both machines, from what was committed (sections 6.3, 6.4, 6.6).
+/// Crashes both machines at every point, and restarts them from what was committed.
 #[test]
 fn a_crash_at_any_line_loses_nothing_and_shows_nothing_twice() {
     let points = {

@@ -1,4 +1,4 @@
-//! Section 4: what no rule repairs, and what a device sees of it.
+//! Situations that the membership rule can't repair, and how a device detects them.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Section 3.8: old manifests are folded away, and nobody is lost by it.
+//! Compaction drops old manifests without losing a member.
 
 use super::super::bound::{KNOWN_KEPT, KNOWN_MAX};
 use super::super::{Membership, MembershipChange};

@@ -1,4 +1,4 @@
-//! Section 3.4: what is issued, on which parent, and who is sent what in which order.
+//! What is issued, on which parent, and who is sent what in which order.
 
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::manifest::SignedManifest;

@@ -1,4 +1,4 @@
-//! Section 3.6: what becomes of keys in limbo, and of a device that finds itself there.
+//! What happens to unconfirmed (limbo) keys, and to a device that is itself unconfirmed.
 
 use std::collections::BTreeSet;
 

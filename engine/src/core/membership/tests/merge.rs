@@ -1,4 +1,4 @@
-//! Section 3.6: when a merge is issued, by whom, and what it does.
+//! When a merge is issued, by whom, and what it does.
 
 use sealpost_protocol::manifest::SignedManifest;
 

@@ -1,4 +1,4 @@
-//! Tests of the membership machine, one file per section of the rule.
+//! Tests of the membership machine, one file per part of the rule.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;

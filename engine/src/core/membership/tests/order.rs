@@ -1,4 +1,4 @@
-//! Section 3.3: what is known decides, and not in which order it came.
+//! The view depends on which manifests are known, not on their order of arrival.
 //!
 //! It holds as long as every issuer keeps its authority: here all of them are in the genesis.
 //! Where a removal voids the admission of an issuer, a removal by that issuer stands if it was

@@ -1,4 +1,4 @@
-//! Section 3.5: what is taken, parked, dropped or refused, and who greets whom.
+//! Which received manifests are accepted, parked, dropped or refused, and who is sent a hello.
 
 use sealpost_protocol::limit::MANIFEST_VERSION_MAX;
 use sealpost_protocol::manifest::{GroupId, Manifest, SignedManifest};

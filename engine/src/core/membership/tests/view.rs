@@ -1,4 +1,4 @@
-//! Section 3.3, step by step, on known manifests that are written down by hand.
+//! Each step of computing the view, on fixed sets of known manifests.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! A small model of a mailbox server's rules: one nameplate, one mailbox, any number of
-//! connections. It keeps what the specification says that a server keeps, and no more.
+//! A small model of a mailbox server: one nameplate, one mailbox, any number of connections. It
+//! keeps only the state that the protocol requires of a server (`docs/wire/wormhole.md`).
 
 use std::collections::BTreeMap;
 
