@@ -14,7 +14,8 @@
 //!   from the rows is equal to the one that goes on, but for the merge timer;
 //! - an issued manifest states the issuer's whole view, plus or minus the change, and is in the
 //!   rows of the same step; the one exception is a leave where the view lacks the device or is
-//!   too long, which states its parent's list and may name keys that this device knows to be removed;
+//!   too long, which states its parent's list and may name keys that this device knows to be
+//!   removed;
 //! - parked manifests never influence view, winner or removals;
 //! - nothing is ever sent to a device that no accepted manifest lists.
 //!
