@@ -1,7 +1,7 @@
 //! The Relay Address: key, host and both ports of a relay.
 //!
-//! Owns its grammar. It never resolves a host and never prints itself: text is asked for by
-//! name ([`RelayAddress::to_text`]), `Debug` gives a fixed word. Specification section 1.4.
+//! Owns its grammar (`docs/wire/address.md`). It never resolves a host and is never printed by
+//! accident: only [`RelayAddress::to_text`] returns the text, and `Debug` prints a fixed word.
 //!
 //! Invariants: the key isn't of low order; the host is a DNS name in lower case and without a dot
 //! at its end, an IPv4 or an IPv6 address in its usual form, without brackets; one of a single

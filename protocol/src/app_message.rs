@@ -1,8 +1,8 @@
 //! What an app puts into the body of a `Sync` message.
 //!
-//! Owns the one registry of its fields. A device shows each id once, whatever it receives
-//! twice. Fields that aren't known yet are passed over; a message made of nothing else is
-//! [`AppMessageKind::Unknown`] and can be shown as such. Amendment 15.
+//! Owns the only registry of its fields (`docs/wire/app-message.md`). A device shows each id once,
+//! even if it receives it twice. Unknown fields are ignored; a message that has only unknown fields
+//! is [`AppMessageKind::Unknown`] and can be shown as such.
 //!
 //! | Number | Field | State |
 //! |---|---|---|

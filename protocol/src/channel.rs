@@ -1,8 +1,8 @@
 //! The Noise channel between a device and a relay, without any input or output of its own.
 //!
-//! Owns both handshakes, the encryption of frames and the cutting of a byte stream into Noise
-//! messages. It opens no socket, keeps no time and draws no randomness of its own: bytes come
-//! in, bytes to be written go out. Specification sections 2.1 and 2.2.
+//! Owns both handshakes, the encryption of frames and the splitting of a byte stream into Noise
+//! messages (`docs/wire/transport.md`). It opens no socket, reads no clock and draws no randomness
+//! of its own: it takes received bytes and returns bytes to write.
 //!
 //! A Receive Session is `Noise_XX`: [`receive_start`] and [`ExpectReceiveReply`] on the
 //! device, [`ExpectReceiveHello`] and [`ExpectReceiveFinish`] on the relay. A Push Session is

@@ -1,8 +1,8 @@
 //! The Envelope: one signed message, sealed for one recipient.
 //!
-//! Owns the outer protobuf, the sealed layout, the signature and Addressed Encryption. It
-//! doesn't decide whether an author may send something, whether a message is too old or was
-//! seen before. Specification sections 3.1 to 3.5.
+//! Owns the outer protobuf, the sealed layout, the signature and Addressed Encryption
+//! (`docs/wire/envelope.md`). It doesn't decide whether an author may send something, or whether a
+//! message is too old or was seen before.
 //!
 //! Invariants of an [`OpenedEnvelope`]: it was addressed to the key it was opened with, its
 //! author signed every field of it for that recipient, and its numbers fit a database.

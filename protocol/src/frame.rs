@@ -1,8 +1,8 @@
 //! Frames: what a device and a relay say to each other inside a session.
 //!
-//! Owns the one registry of frame types and refusal codes, and their bytes. It doesn't know
-//! which frame may come when or from whom; each end of a session judges that. Specification
-//! sections 2.3 and 2.4.
+//! Owns the only registry of frame types and refusal codes, and their encoding
+//! (`docs/wire/transport.md`). Each end of a session checks for itself which frame may come when
+//! and from whom.
 //!
 //! Invariant: one frame fills one Noise message exactly.
 

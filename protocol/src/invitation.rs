@@ -1,8 +1,7 @@
 //! The invitation: a Relay Address and a pairing token in one link.
 //!
-//! Owns the link's grammar and the mending of what mail programs and people do to it. It never
-//! connects anywhere: the person confirms the relay first. Specification section 1.4 and
-//! amendment 4.
+//! Owns the link's grammar (`docs/wire/address.md`) and the repair of links that mail programs or
+//! people have mangled. It never connects anywhere: the user confirms the relay first.
 //!
 //! A link is the address, a hash sign and the token. What is mended: white space, quotes,
 //! angle brackets and invisible format characters around it, line breaks inside it with the

@@ -1,7 +1,7 @@
 //! Device and relay keys: X25519 for Noise and Addressed Encryption, Ed25519 for signatures.
 //!
-//! Owns the four key types and the pairs made of them. It never derives one key from another
-//! and never prints one. Specification sections 1.2 and 1.3.
+//! Owns the four key types and the pairs made of them. It never derives one key from another and
+//! never prints one.
 //!
 //! Invariants: a secret is wiped when dropped; `Debug` prints a fixed word; comparing secrets
 //! takes constant time.

@@ -1,11 +1,10 @@
 //! Every domain-separation label, each in this one place.
 //!
-//! A label stands in front of whatever is hashed, signed, keyed or authenticated, so that
-//! bytes made for one purpose never verify for another. Each ends in a zero byte that the text
-//! can't contain, which makes the set free of prefixes; [`LINK_SALT`], a salt, and
-//! [`WORMHOLE_PHASE`], which others chose, have none. A label is never reused and never
-//! changed; a new meaning gets a new text. Specification sections 3.2, 3.6, 4.2, 4.3, 5.1 and
-//! amendment 3; those of links: "paired-mailbox/1" sections 3, 7 and 8, and amendment 18.
+//! A label precedes whatever is hashed, signed, keyed or authenticated, so that bytes made for one
+//! purpose never verify for another. Each ends in a zero byte that its text can't contain, which
+//! makes the set prefix-free; the exceptions are [`LINK_SALT`], a salt, and [`WORMHOLE_PHASE`],
+//! which Magic Wormhole defines. A label is never reused or changed; a new meaning gets a new text.
+//! The pages in `docs/wire/` show where each is used.
 
 /// In front of what an Envelope's signature covers.
 pub const ENVELOPE_SIGNATURE: &[u8] = b"trueseal-sync envelope signature v1\0";

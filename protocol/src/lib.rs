@@ -13,8 +13,7 @@
 //! - a type whose only constructor checks something is the proof that it was checked
 //!   ([`manifest::SignedManifest`], [`envelope::OpenedEnvelope`], [`name::DeviceName`]).
 //!
-//! The byte formats are described in `docs/wire/`, one page each. "Specification" in the
-//! modules means the protocol specification named there.
+//! The byte formats are described in `docs/wire/`, one page each.
 //!
 //! # Examples
 //!

@@ -1,8 +1,7 @@
 //! Every number of the protocol, each in this one place.
 //!
-//! Owns the constants of specification section 0.3 that more than one program has to agree
-//! on. Settings that belong to one side alone live there: a relay's quotas with the relay,
-//! retry and timer values with the engine.
+//! Owns the constants that more than one program has to agree on. Settings that concern one side
+//! only are defined there: quotas in the relay, retry and timer values in the engine.
 
 /// The version of the Device-to-Relay protocol that this build speaks.
 pub const TRANSPORT_VERSION: u16 = 1;
@@ -131,7 +130,7 @@ pub const LINK_COLLAPSE_BYTES_MAX: usize = 128;
 /// The highest sequence of a link: what JavaScript counts exactly.
 pub const LINK_SEQUENCE_MAX: u64 = (1 << 53) - 1;
 
-/// A relay that reports a last sequence above this misbehaves (amendment 17).
+/// A relay that reports a last sequence above this is misbehaving.
 pub const LINK_LAST_MAX: u64 = 1 << 52;
 
 /// How far a sequence may lie above the last one of its direction.

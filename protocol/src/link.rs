@@ -7,8 +7,8 @@
 //! ([`feed`]). It never decides when something is sent or whether it counts: that is the
 //! engine's `core::link`.
 //!
-//! Specification: "paired-mailbox/1", sections 3, 7 and 8, and amendments 16 to 20. The name
-//! is part of the key derivation and so never changes.
+//! The format is described in `docs/wire/link.md`. Its name, `paired-mailbox/1`, is an input to the
+//! key derivation and so never changes.
 
 pub mod code;
 pub mod envelope;

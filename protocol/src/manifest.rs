@@ -1,7 +1,7 @@
 //! The group manifest: the signed list of a group's members.
 //!
-//! Owns its bytes, its hash, its signature and its shape. Which manifest wins, and who may
-//! issue one, is decided elsewhere. Specification section 5.1.
+//! Owns its encoding, hash, signature and validation (`docs/wire/manifest.md`). The engine decides
+//! which manifest wins and who may issue one (`docs/wire/membership.md`).
 //!
 //! Invariants of a [`SignedManifest`]: its signature is its issuer's; it lists 1 to 32
 //! members, sorted by signing key, no key twice, every key usable; its version is 1 or higher
@@ -363,8 +363,8 @@ struct WireManifest {
     parent: Option<Vec<u8>>,
 }
 
-/// The name is bytes here and text in the specification: the same on the wire, and a name that
-/// isn't UTF-8 is replaced like any other that can't be shown.
+/// The name is `bytes` here and `string` in `docs/wire/manifest.md`. Both have the same encoding,
+/// and this way a name that isn't UTF-8 is replaced like any other that can't be shown.
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireMember {
     #[prost(bytes = "vec", tag = "1")]

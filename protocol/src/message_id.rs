@@ -1,7 +1,7 @@
 //! The identifier of one message of one author.
 //!
-//! Owns its derivation and its text. Both inputs come from inside the ciphertext, so a relay
-//! can't choose them. Apps compare the text and never take it apart. Specification section 3.6.
+//! Owns its derivation and text form (`docs/wire/envelope.md`). Both inputs come from inside the
+//! ciphertext, so a relay can't choose them. Apps compare the text and never parse it.
 
 use sha2::{Digest as _, Sha256};
 

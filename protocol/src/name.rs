@@ -1,8 +1,7 @@
 //! Device names that are safe to show.
 //!
-//! Owns the cleaning of names that came from outside and the two-word name derived from a
-//! signing key. A name is a label and never proves anything. Specification section 1.2 and
-//! amendment 13.
+//! Owns the cleaning of untrusted names and the two-word name derived from a signing key. A name is
+//! only a label and proves nothing.
 //!
 //! Invariants of a [`DeviceName`]: 1 to 64 bytes of UTF-8 in normal form C; no control,
 //! format, private or unassigned character and no invisible filler; no white space at an end

@@ -1,8 +1,7 @@
 //! The body of a `Pair` message: a joiner's keys and name, with proof that it saw the token.
 //!
-//! Owns the body's bytes and the proof. Whether a window is open, and whether the Envelope's
-//! author is the signing key in the body, is for the caller to check. Specification section
-//! 4.3.
+//! Owns the body's encoding and the proof (`docs/wire/pairing.md`). The caller checks that a
+//! pairing window is open and that the Envelope's author is the signing key in the body.
 
 use hmac::digest::generic_array::GenericArray;
 use hmac::{Hmac, Mac as _};

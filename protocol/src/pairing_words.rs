@@ -1,8 +1,8 @@
 //! The four words that both sides of a pairing compare, and the code that members compare.
 //!
-//! Owns both derivations. What the words protect against: somebody who saw the token and
-//! stands between the two devices with keys of their own. They are stretched, because the
-//! token's holder could otherwise try keys offline until the words agree. Amendment 3.
+//! Owns both derivations (`docs/wire/pairing.md`). The words protect against a man in the middle
+//! who has seen the token and substitutes their own keys. The derivation is deliberately slow,
+//! because such an attacker could otherwise try keys offline until the words match.
 
 pub(crate) mod list;
 

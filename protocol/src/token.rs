@@ -1,8 +1,8 @@
 //! The pairing token: the admitter's keys and a single-use secret, carried out of band.
 //!
-//! Owns the token's text and the secret's type. It says nothing about relays (see
-//! [`crate::invitation`]) and nothing about time: a token lives as long as the pairing window
-//! it came from. Specification section 4.2.
+//! Owns the token's text form (`docs/wire/pairing.md`) and the secret's type. A token names no
+//! relay (see [`crate::invitation`]) and has no expiry time: it is valid for as long as its pairing
+//! window is open.
 //!
 //! Invariants: the keys of a token are usable ones; the secret is wiped when dropped; neither
 //! type prints anything of itself.

@@ -1,8 +1,7 @@
 //! The version prefix in front of every handshake, and a relay's answer to one it can't serve.
 //!
-//! Owns those bytes. The answer isn't authenticated: whoever is on the path can forge it, so
-//! it may change what is shown and how often is retried, and nothing else. Specification
-//! section 2.1.
+//! Owns those bytes (`docs/wire/transport.md`). The reply isn't authenticated and anyone on the
+//! path can forge it, so it may only affect what is shown and how often the device retries.
 
 use thiserror::Error;
 

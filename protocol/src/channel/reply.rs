@@ -1,7 +1,7 @@
 //! The first bytes that a client reads: a handshake, or that its version isn't spoken.
 //!
-//! Every handshake answer starts with a zero byte, the high half of its length; the other
-//! answer starts with a letter. Specification section 2.1.
+//! Every handshake reply starts with a zero byte, the high byte of its length; the other reply
+//! starts with a letter. See `docs/wire/transport.md`.
 
 use thiserror::Error;
 

@@ -1,7 +1,8 @@
 //! The pairing code: a URL that a phone's camera opens, with everything secret in its fragment.
 //!
-//! Owns the URL's shape (section 8.1). It never decides whether a code is still valid: A does,
-//! by erasing the mailbox; the time in it is for a countdown, and no clock is trusted.
+//! Owns the URL's format (`docs/wire/link.md`). It never decides whether a code is still valid:
+//! device A, which shows the code, ends it by erasing the mailbox. The time in the code is only for
+//! a countdown; no clock is trusted.
 //!
 //! ```text
 //! http://192.168.1.20:48787/p#v=1&i=<22>&k=<43>&x=<unix seconds>&n=<name>
@@ -309,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_is_the_url_of_the_specification() {
+    fn a_code_has_the_documented_url_format() {
         let url = code("Tom's Büro").to_url();
         assert_eq!(
             *url,

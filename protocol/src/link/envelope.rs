@@ -1,7 +1,7 @@
 //! One sealed envelope: what a relay stores in a slot.
 //!
-//! Owns the bytes of section 7.0 and the order of checks of 6.5. It has no state: which
-//! sequence is next and which was accepted last are arguments.
+//! Owns the layout (`docs/wire/link.md`) and the order of the checks in [`open`]. It has no state:
+//! the next sequence and the last accepted one are arguments.
 //!
 //! ```text
 //!  0  u8   version = 1

@@ -1,7 +1,7 @@
 //! What two linked devices share, and everything that follows from it.
 //!
-//! Owns the link's key and id, and the derivation of mailbox, token and the two envelope keys.
-//! Nothing derived needs storing. Specification section 3.
+//! Owns the link's key and id, and the derivation of the mailbox id, the token and the two envelope
+//! keys (`docs/wire/link.md`). Nothing derived needs to be stored.
 //!
 //! Invariants: secrets are wiped when dropped; nothing of this module prints itself; separate
 //! keys per direction, so that an envelope that the relay reflects doesn't open.
@@ -240,7 +240,7 @@ impl LinkKeys {
 
 redacted_debug!(LinkKeys);
 
-/// `X(label, n)` of the specification: the id follows the label and its own length.
+/// HKDF-Expand with `label ‖ length of the id ‖ id` as the info.
 fn expand(hkdf: &Hkdf<Sha256>, label: &[u8], id: &LinkId, out: &mut [u8]) {
     let length = [u8::try_from(LINK_ID_BYTES).unwrap_or(u8::MAX)];
     let expanded = hkdf.expand_multi_info(&[label, &length, id.as_bytes()], out);

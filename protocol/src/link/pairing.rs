@@ -1,9 +1,9 @@
 //! The bodies of the four messages of a pairing, as JSON.
 //!
-//! Owns their fields and what is checked of each alone. The order of the messages is the
-//! engine's. Keys, commitments and ids are base64url without padding; fields that aren't known
-//! are passed over. Names are as they came: whoever shows one cleans it
-//! ([`crate::name::clean`]). Section 8.3, amendment 18.
+//! Owns their fields (`docs/wire/link.md`) and the validation of each single message; the engine
+//! checks their order. Keys, commitments and ids are base64url without padding, and unknown fields
+//! are ignored. Names are returned as received: clean one with [`crate::name::clean`] before
+//! showing it.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! What is inside an envelope: a small header that the Link reads, and a body for the app.
 //!
-//! Owns the bytes of section 7.1: `u16be header length ‖ header, JSON ‖ body`. It never looks
-//! into a body. A header field that isn't known is passed over, a kind that isn't known is
-//! [`Kind::Unknown`]: it is accepted and does nothing.
+//! Owns the layout, `u16be header length ‖ header, JSON ‖ body` (`docs/wire/link.md`). It never
+//! inspects a body. Unknown header fields are ignored. An unknown kind is [`Kind::Unknown`]: it is
+//! accepted and has no effect.
 
 use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bytes_are_those_of_the_specification() {
+    fn a_payload_has_the_documented_layout() {
         let header = r#"{"t":"msg","id":"p6enp6enp6enp6enp6enpw","ack":{"seq":17,"in":1795000000000},"ts":1795000001234,"k":"tail:home"}"#;
         let bytes = [&[0, 112][..], header.as_bytes(), b"hello"].concat();
         assert_eq!(header.len(), 112);

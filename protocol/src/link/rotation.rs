@@ -1,8 +1,8 @@
 //! From the scanned key to one that no picture of the code gives away.
 //!
-//! Owns the commitment, the exchange, the six digits, the new key and id, and the proof in a
-//! `welcome` (section 8.4, amendment 18). Rotation is always done. Which message may come when
-//! is the engine's.
+//! Owns the commitment, the key exchange, the six digits, the new key and id, and the proof in a
+//! `welcome` (`docs/wire/link.md`). Every pairing rotates the key. The engine checks the order of
+//! the messages.
 //!
 //! Why a commitment: whoever photographed the code can stand between the two devices, and
 //! could otherwise search for a key that makes both screens show the same six digits.

@@ -6,7 +6,7 @@
 pub enum Application {
     /// Texts, to and from every magic-wormhole client.
     Transfer,
-    /// An invitation to a group, for a typed code (amendment 23).
+    /// An invitation to a group, handed over by a typed code.
     Invitation,
     /// A wormhole between two engines that stays open for weeks.
     Lasting,

@@ -1,8 +1,7 @@
 //! The client's side of a magic-wormhole mailbox: its frames, codes and keys.
 //!
-//! Owns the bytes that cross between this program, the mailbox server and the peer. What is
-//! done with them, and when, is decided elsewhere. Specification "Mailbox server over
-//! WebSocket", sections 2, 12 and 14; `docs/wire/wormhole.md`.
+//! Owns the bytes exchanged between this program, the mailbox server and the peer
+//! (`docs/wire/wormhole.md`). What is done with them, and when, is decided elsewhere.
 //!
 //! Invariants: a code, a key, a side and a text never print themselves; no input from outside
 //! makes anything here panic.
