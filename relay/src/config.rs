@@ -1,8 +1,8 @@
 //! How a relay is set up.
 //!
-//! Owns: [`Config`], its defaults and its ceilings; the file and the environment are read in
-//! [`settings`], durations in [`duration`]. Never does: open a file or a socket. Implements
-//! specification 2.8 and 2.9 with amendments 5 and 6.
+//! Owns [`Config`], its defaults and its upper bounds (`docs/relay/configuration.md`). The file and
+//! the environment are read in [`settings`], durations in [`duration`]. This module opens no file
+//! or socket.
 //!
 //! Invariant: a lifetime or a body limit above the protocol's ceiling never starts a relay,
 //! wherever it came from.
@@ -151,7 +151,7 @@ const SESSIONS_PER_KEY: RangeInclusive<u64> = 1..=1_000;
 /// Pushes per second, and at once.
 const PUSH_RATE: RangeInclusive<u64> = 1..=1_000_000_000;
 
-/// The longest that a stopping relay may wait (specification 2.10).
+/// The longest that a stopping relay may wait for pushes in progress.
 const SHUTDOWN_DRAIN_MAX: Duration = Duration::from_secs(10);
 
 /// A duration that something waits for; none at all would close everything at once.

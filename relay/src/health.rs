@@ -1,9 +1,9 @@
 //! The health endpoint: whether this relay serves, which Transport Version it speaks, and what
 //! it has counted.
 //!
-//! Owns: `/healthz` (specification 2.10), answered only after the store has read something, and
-//! `/metrics`.
-//! Never does: say anything about a device, an inbox or a connection.
+//! Owns `/healthz`, which responds only after a read from the store, and `/metrics`
+//! (`docs/relay/monitoring.md`). Neither reveals anything about a single device, inbox or
+//! connection.
 //!
 //! Invariant: no more connections than [`HealthLimits`] says, each with one deadline over
 //! everything that it asks, so that nobody keeps the relay from its file descriptors.

@@ -133,7 +133,9 @@ impl Mailboxes {
     ///
     /// # Errors
     ///
-    /// The rules of specification 4.6, or the store can't write.
+    /// Fails with [`MailboxError::Refused`] if the mailbox, the token, the sequence or the
+    /// Envelope's size is wrong or there is no room, and otherwise if the store can't write or the
+    /// clock isn't set.
     pub async fn put(
         &self,
         mailbox: &MailboxId,

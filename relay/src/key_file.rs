@@ -1,7 +1,7 @@
 //! The relay's long-term key on disk.
 //!
-//! Owns: the file of 64 hex digits, readable by its owner only (specification 1.3). Never
-//! does: replace a key that exists, print or log one.
+//! The file holds 64 hex digits and is readable by its owner only. An existing key is never
+//! replaced, and no key is printed or logged.
 //!
 //! Invariants:
 //! - the file appears complete or not at all, whenever the power fails, where the file system

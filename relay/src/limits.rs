@@ -1,10 +1,9 @@
 //! What one recipient, one device and the whole relay may use.
 //!
-//! Owns: every number that bounds use (specification 0.3 and 2.8, and 4.11 of
-//! "paired-mailbox/1"), and ([`rates`]) the token buckets. Never does: read a clock, lock, or
-//! keep an address longer than its bucket takes to fill. In the native endpoint everything is keyed
-//! on the recipient, the device key or a global count; only the web endpoint's is on addresses
-//! (amendment 14).
+//! Owns every number that limits use of the relay, and the token buckets ([`rates`]). It reads no
+//! clock, takes no lock, and keeps an address no longer than its bucket takes to fill. The native
+//! endpoint's limits are keyed on the recipient, the device key or a global count; only the web
+//! endpoint's are keyed on addresses.
 
 mod rates;
 mod web;
@@ -53,10 +52,9 @@ pub struct StoreLimits {
     /// Inboxes that may hold blobs at the same time. A quarter more is kept for devices that
     /// are connected, so that strangers who fill inboxes of nobody don't cut them off.
     pub inboxes_max: u64,
-    /// Bytes that may wait in all inboxes together (amendment 6), and a quarter more for
-    /// devices that are connected.
+    /// Bytes that may wait in all inboxes together. Connected devices may use a quarter more.
     pub total_bytes_max: u64,
-    /// Bytes that must stay free on the disk (amendment 6).
+    /// Bytes that must stay free on the disk.
     pub disk_free_bytes_min: u64,
 }
 

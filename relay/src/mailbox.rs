@@ -1,10 +1,9 @@
 //! The rules of paired-device mailboxes: what each request is answered and what it changes.
 //!
-//! Owns: claiming, storing, paging, pruning, erasing and expiry (specification
-//! "paired-mailbox/1", section 4, with amendments 16 and 17), on values. The database's writer,
-//! the store of the tests and the model of faults run the same functions. Never does: read a
-//! clock, look into an Envelope, write anything; what has to be written comes out as
-//! [`Change`]s.
+//! Owns claiming, storing, paging, pruning, erasing and expiry (`docs/wire/link.md`), on values in
+//! memory. The database writer, the test store and the fault simulation run the same functions.
+//! They read no clock, never inspect an Envelope and write nothing; what has to be written is
+//! returned as [`Change`]s.
 //!
 //! Invariants:
 //! - only a stored Envelope and a claim extend a mailbox's life, and nothing shortens it: a clock

@@ -1,8 +1,8 @@
 //! A relay inside a process: starting it, asking it, stopping it.
 //!
-//! Owns: the order of both. Starting opens the ports first and the store second, so that a
-//! port in use is told before anything on disk is touched; stopping follows the four steps of
-//! specification 2.10.
+//! Owns the order of startup and shutdown. Startup opens the ports before the store, so that a port
+//! in use is reported before anything on disk is touched. Shutdown stops accepting connections,
+//! lets pushes in progress commit, cancels the remaining sessions and closes the store.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -218,8 +218,8 @@ impl Relay {
         self.mailboxes.clone()
     }
 
-    /// Opens the web port and tells its number. Inside an app, claim the mailboxes of all known
-    /// links first: a phone that comes earlier would take its link for lost (amendment 16).
+    /// Opens the web port and returns its number. Inside an app, claim the mailboxes of all known
+    /// links first: a phone that connects before that would conclude that its link is lost.
     ///
     /// # Errors
     ///

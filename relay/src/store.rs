@@ -5,7 +5,7 @@
 //! the suites in `conformance` and `mailbox_conformance`. Never does: look into an Envelope,
 //! know which device pushed, or remember a deleted blob.
 //!
-//! Invariants (specification 2.7, and 4.6 of "paired-mailbox/1"):
+//! Invariants:
 //! - a put, of either kind, is answered only after the commit that contains it;
 //! - ids grow in arrival order and are never given twice, not even over restarts;
 //! - a blob is deleted only on behalf of the device whose inbox holds it, or when it expires;

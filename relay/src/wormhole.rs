@@ -1,11 +1,10 @@
 //! The rules of wormhole mailboxes: what each command is answered and what it changes.
 //!
-//! Owns: nameplates, two-sided mailboxes, acknowledgement, pruning and usage records
-//! (specification "Mailbox server over WebSocket", sections 2 to 8 and 12), on rows that a
-//! [`Shelf`] keeps; and what one connection may say when ([`Connection`]). The database's
-//! writer runs them inside its transaction, the model test and the fuzz target on a
-//! [`MemoryShelf`]. Never does: read a clock, a socket or the system's randomness; send
-//! anything.
+//! Owns nameplates, two-sided mailboxes, acknowledgement, pruning and usage records
+//! (`docs/wire/wormhole.md`), on rows that a [`Shelf`] keeps, and which commands a connection may
+//! send when ([`Connection`]). The database writer runs these rules inside its transaction; the
+//! model test and the fuzz target run them on a [`MemoryShelf`]. They use no clock, socket or
+//! system randomness, and send nothing.
 //!
 //! Invariants:
 //! - a mailbox has two sides at most; once a third has asked, nobody enters it any more;
@@ -88,7 +87,7 @@ client_text! {
     Mood,
 }
 
-/// The number that a client gives to a message (section 12.5).
+/// The number that a client assigns to a message.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Seqnum(u64);
 

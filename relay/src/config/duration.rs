@@ -1,7 +1,7 @@
 //! Durations as operators write them: `720h`, `1h30m`, `1.5s`, `250ms`.
 //!
-//! Owns: the grammar (Go's, specification 2.9) without sign. Never rounds: a fraction finer
-//! than a nanosecond is refused.
+//! The grammar is that of Go's `time.ParseDuration`, without a sign. Nothing is rounded: a fraction
+//! finer than a nanosecond is refused.
 
 use std::time::Duration;
 

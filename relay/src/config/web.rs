@@ -127,7 +127,7 @@ fn check_rate(rate: Rate) -> Result<(), Reason> {
     check_deadline(rate.period)
 }
 
-/// Who may make a mailbox (specification "paired-mailbox/1" 4.4, amendment 16).
+/// Who may create a mailbox.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Claims {
     /// Whoever reaches the relay.

@@ -16,8 +16,8 @@ pub struct WormholeConfig {
     pub listing: bool,
     /// What every client is told first.
     pub welcome: Welcome,
-    /// Whether pages of any site may connect. The relay inside an app lets only programs and
-    /// its own page in (amendment 22).
+    /// Whether web pages of any origin may connect. The relay inside the app admits only its own
+    /// page and programs that send no `Origin`.
     pub any_origin: bool,
 }
 

@@ -1,8 +1,8 @@
-//! The endpoint of links: mailboxes of paired devices over HTTP and WebSocket (specification
-//! "paired-mailbox/1", sections 4 and 5).
+//! The link endpoint: mailboxes of paired devices over HTTP and WebSocket (`docs/wire/link.md`).
 //!
-//! Owns: what a request is answered, in the order of 4.3 with amendment 19. Never does: decide
-//! about a mailbox (that is [`crate::mailbox`]), log a path, a token or an address.
+//! Owns the response to each request. The route is checked first, then the token's form, then the
+//! mailbox. The rules of mailboxes are in [`crate::mailbox`]. Paths, tokens and addresses are never
+//! logged.
 
 mod answer;
 mod page_body;

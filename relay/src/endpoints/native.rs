@@ -1,4 +1,4 @@
-//! The native endpoint: Push Sessions and Receive Sessions over Noise (specification 2).
+//! The native endpoint: Push Sessions and Receive Sessions over Noise (`docs/wire/sessions.md`).
 //!
 //! Owns: what all its sessions share, accepting connections, the caps on them, and stopping in
 //! order. Never does: decode an Envelope, or keep, log or compare a peer's address.
@@ -62,7 +62,7 @@ pub(crate) struct NativeEndpoint {
     receive_tasks: TaskTracker,
 }
 
-/// The steps of stopping (specification 2.10).
+/// The stages of a shutdown, in order.
 struct Stops {
     /// No new connections.
     accepting: CancellationToken,
@@ -149,7 +149,8 @@ impl NativeEndpoint {
         }
     }
 
-    /// Stops in the order of specification 2.10, but for the store.
+    /// Stops accepting connections and pushes, waits up to `drain` for the pushes already read to
+    /// be committed and answered, then cancels all sessions. The caller closes the store.
     pub(crate) async fn stop(&self, drain: Duration) {
         self.stops.accepting.cancel();
         self.stops.pushing.cancel();

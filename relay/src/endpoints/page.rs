@@ -1,4 +1,4 @@
-//! The phone's page, out of the relay's own binary (specification "paired-mailbox/1" 9).
+//! The page for phones, served from the relay's own binary.
 //!
 //! Owns: which files there are and the headers that they go out with. Never does: read a file
 //! at run time, or load anything from elsewhere.

@@ -1,9 +1,9 @@
 //! The web endpoint: one port for phones and browsers, HTTP or HTTPS.
 //!
-//! Owns: connections and how long they may take, the checks that every request passes first
-//! (host, origin, rate), and who answers which path: `/v1/…` is the endpoint of links, `/p` the
-//! phone's page; exactly `/` and `/v1` belong to wormholes (amendment 22). Never does: log or
-//! store an address, a path or a header.
+//! Owns the connections and their timeouts, the checks that every request passes first (host,
+//! origin, rate), and routing: `/v1/…` goes to the link endpoint, `/p` to the page for phones, and
+//! exactly `/` and `/v1` to the wormhole endpoint. Addresses, paths and headers are never logged or
+//! stored.
 //!
 //! Invariants:
 //! - a connection that says nothing, says it slowly or doesn't read ends in time, and holds
@@ -375,7 +375,7 @@ impl WebEndpoint {
         let wormhole = self.config.wormhole.as_ref();
         let wormhole = wormhole.filter(|_| wormhole::is_path(path));
         let from = match self.names.check(&parts.headers, local) {
-            // The wormhole endpoint has its own rule for origins (amendment 22).
+            // The wormhole endpoint has its own rule for origins.
             Err(Stranger::OriginDenied) if wormhole.is_some_and(|one| one.any_origin) => {
                 Ok(From::Here)
             }

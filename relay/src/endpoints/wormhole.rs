@@ -1,5 +1,5 @@
-//! The endpoint of wormholes: a mailbox server that existing magic-wormhole clients use unchanged
-//! (specification "Mailbox server over WebSocket"; amendments 6 and 22).
+//! The wormhole endpoint: a mailbox server that existing Magic Wormhole clients use unchanged
+//! (`docs/wire/wormhole.md`).
 //!
 //! Owns: exactly `/` and `/v1` of the web port, what a connection is told first, and pruning.
 //! Never does: decide about a mailbox (that is [`crate::wormhole`]), log a name, a side, a
@@ -175,8 +175,8 @@ fn too_many(pause: Duration) -> Response<Body> {
     answer
 }
 
-/// Where a client is. A proxy on this computer may tell (section 1); a port that can't be read
-/// is left out.
+/// The client's address. A proxy on this computer may supply it in `X-Real-IP` and `X-Real-Port`; a
+/// port that can't be parsed is left out.
 fn address_of(headers: &HeaderMap, asked: &Asked) -> Address {
     let forwarded = |name: &HeaderName| headers.get(name)?.to_str().ok();
     let real = forwarded(&REAL_IP).and_then(|ip| ip.trim().parse::<IpAddr>().ok());

@@ -1,5 +1,5 @@
-//! What the web endpoint lets an address, a direction and everybody do (specification 4.11 of
-//! "paired-mailbox/1").
+//! The web endpoint's limits: per address, per direction of a mailbox, and in total
+//! (`docs/wire/link.md`).
 
 use std::net::IpAddr;
 use std::time::Duration;

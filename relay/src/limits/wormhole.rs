@@ -1,11 +1,10 @@
-//! What wormhole mailboxes and their connections may use (specification "Mailbox server over
-//! WebSocket", section 9).
+//! Limits of wormhole mailboxes and their connections (`docs/wire/wormhole.md`).
 
 use std::time::Duration;
 
 use super::Rate;
 
-/// Bounds of wormhole mailboxes (section 9, amendment 6).
+/// Limits of wormhole mailboxes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct WormholeLimits {
     /// Mailboxes of the relay.

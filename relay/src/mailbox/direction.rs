@@ -1,6 +1,6 @@
 //! The slots of one direction.
 //!
-//! Owns: the order in which a put is checked (specification 4.6), pages and pruning.
+//! Owns the order of the checks on a put (`docs/wire/link.md`), paging and pruning.
 //!
 //! Invariants: at most `LINK_SLOTS` Envelopes; no stored sequence above the last.
 
@@ -96,7 +96,7 @@ impl DirectionSlots {
             Some(last) if sequence > last.saturating_add(limit::LINK_JUMP_MAX) => {
                 return SlotAnswer::Jump;
             }
-            // While nothing was ever stored, any number may be the first (amendment 17).
+            // The first sequence ever stored in a direction may be any number.
             Some(_) | None => {}
         }
         if self.stored.len() >= limit::LINK_SLOTS {

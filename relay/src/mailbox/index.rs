@@ -304,7 +304,9 @@ impl MailboxIndex {
     ///
     /// # Errors
     ///
-    /// The rules of specification 4.6.
+    /// In this order: the mailbox doesn't exist or has another token; the sequence is out of range,
+    /// not above the last one, or too far above it; the direction is full; the relay has no room.
+    /// Repeating a put with the same sequence and bytes is not an error.
     pub fn put(
         &mut self,
         access: &MailboxAccess,

@@ -10,7 +10,7 @@ use crate::folder::folder_of;
 /// What a batch writes beside its Envelopes.
 const SLACK_BYTES: u64 = 1_024 * 1_024;
 
-/// The floor of free space under the store (amendment 6).
+/// The minimum of free space on the store's disk.
 pub(super) struct DiskFloor {
     folder: PathBuf,
     free_bytes_min: u64,

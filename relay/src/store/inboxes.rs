@@ -130,8 +130,7 @@ pub(super) struct Inboxes {
     reserved_blobs: u64,
     reserved_bytes: u64,
     filled: u64,
-    /// What the mailboxes of links are charged with, against the bound of the whole relay
-    /// (amendment 6).
+    /// The bytes that link mailboxes count against the storage limit of the whole relay.
     mailbox_charge: u64,
     /// The same of wormhole mailboxes.
     wormhole_charge: u64,

@@ -1,5 +1,4 @@
-//! What the mailboxes of every store must do, run against each of them (specification
-//! "paired-mailbox/1" 4 and 11).
+//! Conformance tests for link mailboxes (`docs/wire/link.md`), run against every store.
 //!
 //! A test here takes a fresh store and knows nothing of its kind.
 
@@ -474,7 +473,7 @@ async fn sweeping_removes_what_is_over_and_nothing_else(store: Store) {
     assert_eq!(store.mailbox_sums().0, stats(1, 0));
 }
 
-/// One bound for all endpoints (amendment 6).
+/// All endpoints share one storage limit.
 async fn envelopes_count_against_the_bytes_of_the_whole_relay(store: Store) {
     let store = claimed(store).await;
     let large = |sequence| (sequence, Bytes::from(vec![7; 60_000]));

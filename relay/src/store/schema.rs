@@ -1,6 +1,6 @@
 //! The database file: its layout, its version, and who may open it.
 //!
-//! Owns: creating, recognising and refusing store files (specification 2.7). The tables:
+//! Creates, recognises and refuses store files. The tables:
 //!
 //! - `meta`: one row with the store's version and the ids given out so far;
 //! - `recipients`: one row per inbox that holds blobs, with their count and bytes;

@@ -1,4 +1,4 @@
-//! Acknowledgement: three forms on the wire, one operation inside (section 12).
+//! Acknowledgement: three forms on the wire (`docs/wire/wormhole.md`), one operation inside.
 //!
 //! Owns: the one table of its names, keys and refusals. If upstream settles on other words, a
 //! row of it changes. The rules know only [`Retire`].

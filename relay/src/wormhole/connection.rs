@@ -1,4 +1,4 @@
-//! What one connection may say, and when (sections 2 to 6).
+//! Which commands a connection may send, and when (`docs/wire/wormhole.md`).
 //!
 //! Owns: the state of a connection, the order of the checks and the words of the refusals.
 //! A command that passes them becomes a [`Request`] to the rules; what they answer comes back

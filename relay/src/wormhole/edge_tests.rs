@@ -1,5 +1,6 @@
-//! Sections 2 to 8, in [`acks`] the rows of 12.8, in [`matrix`] those of 13, in [`faults`]
-//! those of 11 and in [`overtaking`] what is refused and what comes behind it, against a whole server in memory.
+//! Edge cases of the commands in `docs/wire/wormhole.md`, against a whole server in memory.
+//! [`acks`] covers acknowledgement, [`matrix`] the combinations of clients, [`faults`] the bugs of
+//! the upstream server, and [`overtaking`] refused messages and those that follow them.
 
 mod acks;
 mod crowds;

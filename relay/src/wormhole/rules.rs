@@ -1,4 +1,4 @@
-//! What a command does to the rows (sections 4, 5, 7, 9 and 12.5).
+//! How each command changes the rows (`docs/wire/wormhole.md`).
 //!
 //! A command that is refused may have changed something all the same: the third side of a
 //! mailbox is remembered. So both are returned inside one result of the store, and committed.
@@ -330,7 +330,7 @@ impl Rules {
         }))
     }
 
-    /// Adds a message to an open mailbox (sections 5 and 12.5).
+    /// Adds a message to an open mailbox.
     ///
     /// # Errors
     ///
@@ -390,7 +390,7 @@ impl Rules {
         }
     }
 
-    /// Forgets what the other side has said is done (section 12.5). Not an activity.
+    /// Deletes the messages that the other side has acknowledged. Doesn't count as activity.
     ///
     /// # Errors
     ///
@@ -458,8 +458,8 @@ impl Rules {
         Ok(Ok(()))
     }
 
-    /// Removes some of the mailboxes whose time is over, and tells whether there may be more.
-    /// Those that somebody has open count as active now (section 7).
+    /// Removes a batch of expired mailboxes and returns whether there may be more. A mailbox that a
+    /// client has open counts as active now.
     ///
     /// # Errors
     ///

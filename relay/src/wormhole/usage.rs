@@ -1,4 +1,4 @@
-//! Records of use, off unless an operator asks for them (section 8).
+//! Usage records, off unless the operator enables them.
 //!
 //! They name an application and, for a client's version, its side; never a mailbox, a nameplate
 //! or an address. Moments are rounded down to a multiple of the blur, durations are not.

@@ -1,4 +1,4 @@
-//! Storing, delivering, acknowledging (specification 2.5 to 2.7).
+//! Storing, delivering and acknowledging (`docs/wire/sessions.md`).
 
 use std::time::{Duration, Instant};
 
@@ -267,7 +267,7 @@ pub(crate) async fn a_large_inbox_is_delivered_complete_and_in_order(relay: Rela
         .await;
 }
 
-/// Amendment 12: reader and writer of a session are independent.
+/// The reader and the writer of a session are independent.
 pub(crate) async fn a_device_that_does_not_read_still_heartbeats_and_acknowledges() {
     let idle = Duration::from_millis(1_500);
     let relay = TestRelay::start_with(|config| {

@@ -1,4 +1,5 @@
-//! Frames that break the rules (specification 2.3): a generic Error, and a close at the 16th.
+//! Invalid frames (`docs/wire/sessions.md`): each gets a generic Error, and the 16th closes the
+//! session.
 
 use sealpost_protocol::address::RelayAddress;
 use tokio::io::AsyncWriteExt;

@@ -1,4 +1,4 @@
-//! The version prefix and the handshake (specification 2.1 and 2.2).
+//! The version prefix and the handshake (`docs/wire/transport.md`).
 
 use sealpost_protocol::address::RelayAddress;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -81,7 +81,7 @@ pub(crate) async fn half_a_prefix_and_a_half_close_are_answered(relay: RelayAddr
 
 /// By the Noise library alone: names of the patterns, the prefix as prologue, empty payloads,
 /// 32, 96 and 64 bytes, 48 and 48, and the key of the address.
-pub(crate) async fn both_handshakes_are_those_of_the_specification(relay: RelayAddress) {
+pub(crate) async fn both_handshakes_follow_the_wire_format(relay: RelayAddress) {
     RawClient::push(&relay).await;
     RawClient::receive(&relay, &new_device()).await;
 }

@@ -1,4 +1,4 @@
-//! Quotas, rates and caps (specification 2.8).
+//! Quotas, rates and caps.
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Refusal;

@@ -1,4 +1,5 @@
-//! What every relay must do, over real sockets (specification 2), with one verdict per rule.
+//! What every relay must do (`docs/wire/transport.md`, `docs/wire/sessions.md`), tested over real
+//! sockets, with one verdict per rule.
 //!
 //! It starts a relay of its own. With `SEALPOST_RELAY=trueseal://…` it asks that one instead,
 //! which must have default settings; checks that need a relay of their own are then ignored,
@@ -112,7 +113,7 @@ fn add_sessions(suite: &mut Suite) {
         every_byte_of_the_prefix_counts,
         the_answer_to_another_version_outlives_what_is_sent_behind,
         half_a_prefix_and_a_half_close_are_answered,
-        both_handshakes_are_those_of_the_specification,
+        both_handshakes_follow_the_wire_format,
         the_prefix_is_bound_into_the_handshake,
         a_prefix_in_pieces_is_read_like_one_in_a_piece,
         a_wrong_handshake_is_closed_without_a_word,

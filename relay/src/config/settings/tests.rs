@@ -137,8 +137,7 @@ fn a_relay_can_be_without_a_wormhole_door() {
     }
 }
 
-/// A relay that the internet reaches serves the page only with a certificate
-/// (amendment 21).
+/// A relay that is reachable from the internet serves the page only with a certificate.
 #[test]
 fn the_page_needs_a_certificate_unless_somebody_says_otherwise() {
     let page = |rest: &str| {

@@ -11,7 +11,7 @@ use sealpost_protocol::limit;
 /// When the page is served.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 enum Page {
-    /// Where this relay speaks TLS (amendment 21).
+    /// Only if this relay serves TLS.
     #[default]
     WithTls,
     On,

@@ -1,5 +1,4 @@
-//! What the endpoint of links says: status, headers, bodies (specification "paired-mailbox/1"
-//! 4.1 and 4.10).
+//! The responses of the link endpoint: status, headers and bodies (`docs/wire/link.md`).
 
 use std::time::Duration;
 

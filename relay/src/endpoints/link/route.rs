@@ -1,8 +1,7 @@
 //! Which request this is: method, path and query of the endpoint of links.
 //!
-//! Owns: the table of routes (specification "paired-mailbox/1" 4.2) and the order in which a
-//! request that fits none is refused (amendment 19): not found, then the method, then the
-//! syntax. Pure.
+//! Owns the table of routes (`docs/wire/link.md`) and the order of errors for a request that
+//! matches none: unknown path, then wrong method, then bad syntax. It does no I/O.
 
 use sealpost_protocol::limit;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};

@@ -1,4 +1,4 @@
-//! A watch as a WebSocket (specification "paired-mailbox/1" 5).
+//! A watch over a WebSocket (`docs/wire/link.md`).
 //!
 //! Owns: frames, beats, pings and close codes. No data travels here and nothing is
 //! acknowledged here: frames are hints.

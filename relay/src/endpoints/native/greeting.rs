@@ -1,4 +1,4 @@
-//! The version prefix in front of every handshake (specification 2.1).
+//! The version prefix that precedes every handshake (`docs/wire/transport.md`).
 //!
 //! Owns: reading it, and the answer to everything that isn't the version spoken here. Nothing
 //! after an unknown prefix is ever decoded.

@@ -1,4 +1,4 @@
-//! Push Sessions: a device without a name stores Envelopes for others (specification 2.5).
+//! Push Sessions: an anonymous device stores Envelopes for others (`docs/wire/sessions.md`).
 //!
 //! Owns: the order of checks on a push, and one answer per frame in the order of the frames.
 //! Reading and answering are independent, so that many pushes share one commit; how far
@@ -105,8 +105,8 @@ async fn read_pushes(
     }
 }
 
-/// Checks in this order: size, form, rate, quota, store (specification 2.8). Form comes
-/// before size only where there is no size to speak of.
+/// Checks in this order: size, form, rate, quota, store. Form comes before size only if the push is
+/// too malformed to have a size.
 async fn take_frame(endpoint: &NativeEndpoint, frame: Bytes) -> Answer {
     let Ok(Frame::Push {
         recipient,

@@ -1,9 +1,9 @@
-//! Receive Sessions: a device takes what waits for it (specification 2.6).
+//! Receive Sessions: a device fetches the blobs in its inbox (`docs/wire/sessions.md`).
 //!
-//! Owns: delivering in arrival order, once per session, and deleting what the device
-//! acknowledges. Reader and writer are independent (amendment 12): a device that doesn't read
-//! can still acknowledge and heartbeat, and only its silence ends the session. Everything that
-//! is written passes through the one owner of the cipher state.
+//! Delivers blobs in arrival order, once per session, and deletes those that the device
+//! acknowledges. Reader and writer are independent: a device that doesn't read can still send
+//! acknowledgements and heartbeats, and only its silence ends the session. All writes go through
+//! the single owner of the cipher state.
 //!
 //! Invariants:
 //! - the cursor only grows, so no blob goes out twice in one session;

@@ -1,7 +1,7 @@
 //! What one address has used of the endpoint.
 //!
-//! Owns: the only place of the relay where addresses are kept: in memory, as [`AddressKey`],
-//! until their buckets are full again (amendment 14). Never does: log or store one.
+//! This is the only place where the relay keeps client addresses: in memory, as [`AddressKey`],
+//! until their token buckets are full again. They are never logged or stored.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

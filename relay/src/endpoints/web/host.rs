@@ -1,7 +1,7 @@
 //! What a request calls this relay, and which page it comes from.
 //!
-//! Owns: the checks against rebinding of names and against pages of other sites
-//! (specification "paired-mailbox/1" 9.6). Pure.
+//! Owns the checks against DNS rebinding and cross-origin requests (`docs/wire/link.md`). It does
+//! no I/O.
 
 use std::net::IpAddr;
 

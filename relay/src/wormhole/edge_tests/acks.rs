@@ -1,4 +1,4 @@
-//! Acknowledgement, section 12.8 row by row.
+//! Edge cases of acknowledgement.
 
 use serde_json::json;
 

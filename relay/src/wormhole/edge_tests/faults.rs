@@ -1,4 +1,4 @@
-//! What upstream's server gets wrong (section 11), each fault the other way round.
+//! Bugs of the upstream Python mailbox server, and the correct behaviour in each case.
 
 use serde_json::json;
 

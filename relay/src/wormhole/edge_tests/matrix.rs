@@ -1,4 +1,4 @@
-//! Who can talk to whom (section 13): clients that count their messages and clients that don't.
+//! Interoperability of clients that number their messages and clients that don't.
 
 use serde_json::{Value, json};
 

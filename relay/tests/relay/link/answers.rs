@@ -1,4 +1,4 @@
-//! What each route answers, header by header (specification 4.1 to 4.10).
+//! The response of each route, header by header.
 
 use sealpost_protocol::limit::LINK_MAILBOX_LIFE_MS;
 

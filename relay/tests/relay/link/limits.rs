@@ -1,4 +1,4 @@
-//! Rates and caps (specification 4.11, amendment 6).
+//! Rates and caps.
 
 use std::time::Duration;
 

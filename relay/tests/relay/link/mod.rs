@@ -1,6 +1,6 @@
-//! The door of links over real sockets on the loopback interface: everything that
-//! specification "paired-mailbox/1" asks of a relay in section 11, as another program sees it.
-//! The rules themselves are tested on values, in `store::mailbox_conformance`.
+//! The link endpoint over real sockets on the loopback interface: what `docs/wire/link.md` requires
+//! of a relay, as a client sees it. The rules themselves are tested without sockets, in
+//! `store::mailbox_conformance`.
 
 mod answers;
 pub(crate) mod client;

@@ -1,4 +1,4 @@
-//! Which answer comes first where several fit (specification 4.3, amendments 19 and 22).
+//! Which response takes precedence when several apply.
 
 use super::client::Request;
 use super::door::{Door, MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, envelope};

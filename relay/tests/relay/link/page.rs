@@ -1,4 +1,4 @@
-//! The phone's page: its headers, and where it isn't served (specification 9.4, amendment 21).
+//! The page for phones: its headers, and when it isn't served.
 
 use super::client::Request;
 use super::door::Door;

@@ -1,4 +1,4 @@
-//! Names and origins (specification 9.6).
+//! The checks of `Host` and `Origin`.
 
 use sealpost_relay::Hosts;
 

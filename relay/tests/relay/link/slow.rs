@@ -1,4 +1,4 @@
-//! Whoever is slow ends in time and holds nobody up (specification 4.11).
+//! Slow clients time out and don't block others.
 //!
 //! The times are configured short, and nothing here measures how long something took.
 

@@ -1,4 +1,4 @@
-//! Watches over WebSocket (specification 5).
+//! Watches over WebSocket.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The health endpoint (specification 2.10).
+//! The health endpoint.
 
 use sealpost_testkit::TestRelay;
 use tokio::io::AsyncWriteExt;

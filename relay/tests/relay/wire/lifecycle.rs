@@ -104,7 +104,7 @@ async fn the_same_ports_can_be_taken_again_after_a_stop() {
     assert_eq!(relay.running().ports(), ports);
 }
 
-/// Step 2 of stopping: what was read is committed and answered.
+/// During shutdown, pushes that were already read are committed and answered.
 #[tokio::test]
 async fn a_stopping_relay_answers_what_it_has_taken() {
     let mut relay = TestRelay::start_with(|config| config.sessions.push_rate.burst = 10_000).await;

@@ -1,4 +1,4 @@
-//! What a frame may be (sections 1, 2, 6 and 9).
+//! Which frames are accepted and which are refused.
 
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;

@@ -1,4 +1,4 @@
-//! How long mailboxes live, and what outlives the relay's process (sections 5, 7 and 8).
+//! How long mailboxes live, and what survives a restart of the relay.
 
 use std::time::Duration;
 

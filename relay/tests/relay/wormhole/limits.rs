@@ -1,4 +1,4 @@
-//! What a connection and an address may use (section 9), and how long the relay waits.
+//! Limits per connection and per address, and the relay's timeouts.
 
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
-//! The wormhole door over real WebSockets at a real relay: what of the specification "Mailbox
-//! server over WebSocket" can break on the way between the rules and a client. The rules
-//! themselves are tested on values, in `wormhole::edge_tests`.
+//! The wormhole endpoint over real WebSockets on a real relay: the parts of `docs/wire/wormhole.md`
+//! that can break between the rules and a client. The rules themselves are tested without sockets,
+//! in `wormhole::edge_tests`.
 
 mod crowd;
 mod frames;

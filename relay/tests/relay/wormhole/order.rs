@@ -1,5 +1,5 @@
-//! Acks, messages, errors and replies in the order of section 2, also under load and with slow
-//! readers.
+//! The order of acks, messages, errors and replies (`docs/wire/wormhole.md`), also under load and
+//! with slow readers.
 
 use std::time::Duration;
 
