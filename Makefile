@@ -52,7 +52,7 @@ sim: setup ## simulated histories for SECONDS seconds (SECONDS=600)
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history
 	@$(SIMULATION) sim-membership -- --seconds $(SECONDS) --only "$(ONLY)" --seed "$(SEED)"
 
-sim-link: setup ## faults of links, HISTORIES=4000 for each row of the table; FIRST= begins at another seed
+sim-link: setup ## faults of links, HISTORIES=4000 for each combination of faults; FIRST= begins at another seed
 	@$(SIMULATION) sim-link -- --histories $(HISTORIES) --first $(or $(FIRST),1)
 
 bench: setup ## measure the relay against this disk

@@ -1,4 +1,4 @@
-//! Frames and refusals as they come out of a Noise message (specification 2.3 and 2.4).
+//! Frames and refusals as they come out of a Noise message (`docs/wire/transport.md`).
 
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;

@@ -1,5 +1,5 @@
-//! Both handshakes, on both sides (specification 2.2). The first byte says which message is
-//! taken; the rest is the message.
+//! Both handshakes, on both sides (`docs/wire/transport.md`). The first byte selects the handshake
+//! message; the rest of the input is that message.
 //!
 //! The random numbers are fixed, so that the one true message of each kind is among the seeds
 //! and the search also reaches what lies behind it.

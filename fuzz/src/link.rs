@@ -1,5 +1,5 @@
-//! What a link reads from others: envelopes from a mailbox, payloads and the bodies of a
-//! pairing from the other device, a code from a picture ("paired-mailbox/1" sections 7 and 8).
+//! The untrusted input of a link: envelopes from a mailbox, payloads and pairing messages from the
+//! other device, and a scanned pairing code (`docs/wire/link.md`).
 
 use rand_chacha::ChaCha12Rng;
 use rand_core::SeedableRng as _;

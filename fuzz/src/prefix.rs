@@ -1,4 +1,4 @@
-//! The first bytes of a connection, on either side (specification 2.1).
+//! The first bytes of a connection, on either side (`docs/wire/transport.md`).
 
 use sealpost_protocol::channel::reply::{self, Reply};
 use sealpost_protocol::version::{PREFIX, Unsupported, check_prefix};

@@ -1,5 +1,5 @@
-//! Cutting a stream into Noise messages (specification 2.2). The first byte says in pieces of
-//! which size the rest arrives.
+//! Splitting a stream into Noise messages (`docs/wire/transport.md`). The first byte sets the size
+//! of the chunks in which the rest arrives.
 
 use sealpost_protocol::channel::RecordBuffer;
 

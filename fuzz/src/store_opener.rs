@@ -1,5 +1,5 @@
-//! What a relay finds on its disk when it starts (specification 2.7). The first byte says what
-//! the rest is: the database, its write-ahead log, or changes of single bytes to either.
+//! The files that a relay finds on disk when it starts. The first byte selects what the rest is:
+//! the database, its write-ahead log, or changes of single bytes to either.
 //!
 //! Whatever is there, the relay starts or says why it doesn't, and what it refuses is left
 //! byte for byte as it was.

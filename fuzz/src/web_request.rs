@@ -1,6 +1,6 @@
-//! What the web door reads of a request before it knows who asks: method, path, query, token,
-//! host and origin ("paired-mailbox/1" 4.1 to 4.3 and 9.6). The bytes are a method, a target,
-//! a token, subprotocols and a host, each on a line.
+//! The parts of a request that the web endpoint parses before authentication: method, path, query,
+//! token, host and origin (`docs/wire/link.md`). The input is a method, a target, a token,
+//! subprotocols and a host, each on its own line.
 //!
 //! Whatever is there, it fits one route or is refused in one way, and what was read can be
 //! written and read again.

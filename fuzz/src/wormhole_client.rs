@@ -1,6 +1,5 @@
-//! What a mailbox server, and through it the other side, can send to a client: frames, one on
-//! each line, the bodies in them, and codes as people type them ("Mailbox server over WebSocket",
-//! section 14).
+//! The untrusted input of a wormhole client: frames from the mailbox server, one per line, the
+//! peer's bodies inside them, and codes as people type them (`docs/wire/wormhole.md`).
 //!
 //! Whatever comes, it is read in one way or refused; what a client makes of it is within its
 //! bounds, and a server can read it.

@@ -1,13 +1,12 @@
 //! Links under faults: the engine's own machine against the relay's own rules, in one thread.
 //!
-//! The fault model of "paired-mailbox/1" section 13.3. Two devices send each other messages
-//! and states through one mailbox; a tenth of all requests and a tenth of all answers are lost,
-//! devices crash between any write and any effect, the mailbox vanishes, the relay is set back
-//! to an older copy of itself, and so are devices. Afterwards it is quiet, and whatever was
-//! queued must have arrived, once, and no slot may stay taken.
+//! Two devices send each other messages and states through one mailbox. A tenth of all requests and
+//! a tenth of all responses are lost, devices crash between any write and any effect, the mailbox
+//! vanishes, and the relay and the devices are restored from older copies. Then the faults stop:
+//! everything queued must have arrived exactly once, and no slot may stay occupied.
 //!
-//! Beside it run the rules that the first description of the mailbox gave, to the letter
-//! ([`Rules::Seed`]), through the same faults: they show what the faults are worth.
+//! A naive baseline client ([`Rules::Seed`]) runs through the same faults, to show that they are
+//! severe enough to lose messages.
 //!
 //! One history is one [`Row`], one rule and one seed, and the same seed gives the same history.
 
@@ -38,7 +37,7 @@ pub enum Row {
 }
 
 impl Row {
-    /// All rows of the table.
+    /// Every combination of faults.
     pub const ALL: [Self; 5] = [
         Self::Plain,
         Self::Vanishing,
@@ -77,7 +76,7 @@ impl Row {
 pub enum Rules {
     /// The engine's machine.
     Product,
-    /// The first description's, to the letter.
+    /// The naive baseline: a client that doesn't recover from a lost or restored mailbox.
     Seed,
 }
 

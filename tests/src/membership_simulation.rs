@@ -1,9 +1,9 @@
 //! Membership alone, in stress: the engine's own machine on a simulated clock and network.
 //!
-//! Random groups, random changes at the same time, long offline periods, repeated blobs,
-//! crashes, a removed device that goes on signing; afterwards everybody comes online, and the
-//! devices must agree. It reproduces section 1 of the membership rule, with the published rule
-//! (specification 5.3 to 5.6) beside it. Results and limits: `docs/membership.md`.
+//! Random groups, random concurrent changes, long offline periods, duplicate blobs, crashes, and a
+//! removed device that keeps signing. Afterwards all devices come online and must agree. The
+//! engine's rule (`docs/wire/membership.md`) is compared with the one that `TrueSeal` published
+//! ([`Rule::Published`]). Results and limits: `docs/design/membership.md`.
 //!
 //! One history is one scenario and one seed, and the same seed gives the same history. It
 //! stands here and not in the engine because it needs nothing that isn't public there. It
@@ -39,7 +39,7 @@ use published::Published;
 pub enum Rule {
     /// The engine's.
     Product,
-    /// The published one.
+    /// The rule that `TrueSeal` published, as a baseline.
     Published,
 }
 

@@ -260,7 +260,7 @@ impl Server {
     #[expect(
         clippy::too_many_arguments,
         clippy::needless_pass_by_value,
-        reason = "the signature is that of the specification"
+        reason = "org.freedesktop.Notifications defines this signature"
     )]
     fn notify(
         &self,

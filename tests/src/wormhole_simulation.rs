@@ -1,5 +1,5 @@
-//! Lasting wormholes under faults: the engine's own machine against the door's own rules, in
-//! one thread ("Mailbox server over WebSocket", sections 12.5 to 12.8 and 14).
+//! Lasting wormholes (`docs/wire/wormhole.md`) under faults: the engine's state machine against the
+//! relay's own rules, in one thread.
 //!
 //! Two sides send each other messages through one mailbox. Connections are lost in the middle of
 //! what is under way, messages are doubled and overtake each other, a process ends between any
@@ -38,7 +38,7 @@ pub enum Row {
 }
 
 impl Row {
-    /// All rows of the table.
+    /// Every combination of faults.
     pub const ALL: [Self; 6] = [
         Self::Plain,
         Self::Pruned,

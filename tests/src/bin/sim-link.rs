@@ -1,8 +1,8 @@
-//! `make sim-link`: the fault model of links, a line per row of its table.
+//! `make sim-link`: the fault simulation of links, with a line for each combination of faults.
 //!
-//! `--histories N` runs so many per row, `--first N` begins at a seed of one's own. Beside the
-//! engine's rules stand those of the mailbox's first description. Fails where the engine's lose
-//! anything, leave a slot taken or deliver twice in a row without restored devices.
+//! `--histories N` sets the number of histories per combination, `--first N` the first seed. The
+//! engine is compared with a naive baseline client. Fails if the engine loses a message, leaves a
+//! slot occupied or delivers twice, unless devices were restored from older copies.
 
 use std::process::ExitCode;
 use std::time::Instant;
@@ -35,12 +35,12 @@ fn simulate() -> anyhow::Result<bool> {
     }
     let mut is_kept = true;
     for row in Row::ALL {
-        for rules in [Rules::Product, Rules::Seed] {
+        for (rules, label) in [(Rules::Product, "engine"), (Rules::Seed, "baseline")] {
             let begun = Instant::now();
             let account = run_many(row, rules, first, histories);
             let seconds = begun.elapsed().as_secs();
             say(&format!(
-                "{}, {rules:?}: {} ({seconds} s)",
+                "{}, {label}: {} ({seconds} s)",
                 row.name(),
                 account.line()
             ));

@@ -1,10 +1,10 @@
-//! The rules of the mailbox's first description, to the letter, through the same faults.
+//! A naive baseline client, run through the same faults as the engine.
 //!
-//! No floor, no memory of incarnations, no acknowledgements: a message is done with on 201, the
-//! next sequence is one more than the last stored one of the process or of HEAD, the reader
-//! prunes what it saw. A message whose PUT got no answer is tried again later; the description
-//! says no more. Devices act one whole operation at a time, which is kinder to these rules than
-//! what the engine's machine gets.
+//! It has no sequence floor, no record of mailbox incarnations and no acknowledgements. A message
+//! counts as delivered on 201, the next sequence is one above the last that the process stored or
+//! that HEAD reported, and the reader prunes what it has seen. A PUT without a response is retried
+//! later. Devices perform one whole operation at a time, which is easier on this client than the
+//! interleaving that the engine gets.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ const LOSS_PER_MILLE: u64 = 100;
 const CRASH_PER_MILLE: u64 = 50;
 const TAKEN_ATTEMPTS: u32 = 5;
 
-/// A device that follows the description.
+/// A device that runs the baseline client.
 struct Literal {
     role: Role,
     disk: Disk,

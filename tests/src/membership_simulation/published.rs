@@ -1,9 +1,8 @@
-//! The published rule, beside which the product's is measured; the product doesn't use it.
+//! The membership rule that `TrueSeal` 0.6.0 published: only a baseline for the engine's rule.
 //!
-//! Sections 5.3, 5.4 and 5.6 of the specification as printed, without the fixes of 5.5: the
-//! greatest manifest by a member of the current one is the current one; a change is kept until
-//! a manifest states it or descends from one that stated it, and is issued again on every
-//! other. Everything is durable, and nothing takes time.
+//! The greatest manifest issued by a member of the current manifest becomes the current one. A
+//! device keeps its own change pending until a manifest states it or descends from one that did,
+//! and reissues it on top of any other manifest. All state is durable, and nothing takes time.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

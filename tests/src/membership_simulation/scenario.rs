@@ -6,12 +6,12 @@ use super::world::Weather;
 
 pub(super) const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Calibrated on the published rule: with it that rule breaks as many histories of S1 to S3 as
-/// the specification reports.
+/// Calibrated so that the published rule fails in about 16, 14 and 40 % of the histories of the
+/// scenarios `s1`, `s2` and `s3`.
 const REFERENCE_GAP_STEPS: u64 = 60;
 
-/// Far too few for a manifest to go round; calibrated in the same way on S4 and the exact
-/// setting.
+/// Far too few for a manifest to reach every device. Calibrated so that the published rule fails in
+/// about 72 % of the histories of `s4` and 85 % of those of `exact`.
 const BURST_GAP_STEPS: u64 = 15;
 
 /// A schedule.
@@ -122,7 +122,7 @@ const JOINERS_ACT: Scenario = Scenario {
 
 const EXACT: Scenario = Scenario {
     id: "exact",
-    title: "exact 5.5 setting",
+    title: "S4, exactly 3 founders and 12 changes",
     goal: Goal::PerMillion(2_000),
     weight: 20,
     founders: (3, 3),

@@ -1,4 +1,4 @@
-//! Judges a history that has come to rest; section 1 of the membership rule.
+//! Checks the final state of a history, once no device has anything left to do.
 //!
 //! An admission is excused if somebody who removed its admitter didn't list the newcomer at
 //! that moment, and then so is what the newcomer did. Two outcomes that no rule can mend are

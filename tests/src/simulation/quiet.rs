@@ -13,9 +13,9 @@ use super::world::{DAY_MS, World};
 /// Rounds of a second after which a history that goes on is taken never to end.
 const ROUNDS_MAX: usize = 3_000;
 
-/// Rounds of a second after which only a full inbox that nobody reads any more can hold up the
-/// end of a group. Revokes are tried for ever (spec 5.7), so the group ends when the relay lets
-/// go of what is in that inbox.
+/// The number of one-second rounds after which only a full, abandoned inbox can still delay the end
+/// of a group. Revokes are retried indefinitely (`docs/wire/delivery.md`), so the group ends when
+/// the blobs in that inbox expire.
 const ENDING_ROUNDS: usize = 1_000;
 
 /// Days in which the relay has let go of everything. From then on each day, which is a round,

@@ -1,4 +1,4 @@
-//! The fault model of links (specification 13.3): the same histories for each row of its table.
+//! Links under faults: the same seeds for each combination of faults.
 //!
 //! `SEALPOST_LINK_HISTORIES=n` sets how many, `SEALPOST_LINK_FIRST=n` from which seed on.
 //! `make sim-link` runs for long.
@@ -65,7 +65,7 @@ fn hardly_more_than_a_device_forgot_is_lost_when_devices_are_restored() {
     assert!(sum.lost - sum.set_back <= sum.sent / 1_000, "{line}");
 }
 
-/// The rules of the first description, through the same faults: what the model is worth.
+/// The naive baseline client under the same faults, to show that they can lose messages.
 mod first_rules {
     use super::{Account, FIRST_SEED, HISTORIES, Row, Rules, run_many};
 

@@ -61,7 +61,7 @@ fn joiners_that_act_at_once_hardly_ever_break_the_rule() {
     assert_unbroken("s4", histories());
 }
 
-/// Histories that broke the rule once, each traced; `docs/membership.md` tells of the kinds.
+/// Regression seeds: histories that once violated the rule, by scenario.
 const MENDED: [(&str, &[u64]); 3] = [
     (
         "exact",
@@ -171,7 +171,8 @@ fn the_published_rule_breaks_its_promise_in_the_same_histories() {
     assert!(account.violations * 2 > account.histories);
 }
 
-/// The reference's figures for it are 16, 14, 40, 72 and 85 %: the schedules are as hard.
+/// Keeps the scenarios from getting easier: the published rule must fail at about the rates to
+/// which they were calibrated.
 #[test]
 fn the_schedules_are_as_hard_as_the_reference() {
     let reference = [

@@ -67,7 +67,7 @@ fn the_same_seed_gives_the_same_log() {
     }
 }
 
-/// The table of `docs/validation.md` is what this prints.
+/// Each mutation must cause a violation. Prints the first seed that detects it.
 #[test]
 fn every_mutation_is_found() {
     let found: Vec<_> = Mutation::ALL

@@ -1,4 +1,4 @@
-//! Lasting wormholes under faults: the same histories for each row of the table.
+//! Lasting wormholes under faults: the same seeds for each combination of faults.
 //!
 //! `SEALPOST_WORMHOLE_HISTORIES=n` sets how many, `SEALPOST_WORMHOLE_FIRST=n` from which seed
 //! on. A history that goes wrong is told with its seed.
