@@ -1,8 +1,8 @@
-//! What is told of many measured values.
+//! Summary statistics.
 
 use std::time::Duration;
 
-/// The middle of what there is, or half way between the two in the middle.
+/// The median; for an even count, the mean of the two middle values.
 pub(crate) fn median(numbers: &[f64]) -> f64 {
     let mut sorted: Vec<f64> = numbers
         .iter()
@@ -14,7 +14,7 @@ pub(crate) fn median(numbers: &[f64]) -> f64 {
     f64::midpoint(at(sorted.len().saturating_sub(1) / 2), at(sorted.len() / 2))
 }
 
-/// The median and the 99th of a hundred, in milliseconds.
+/// The median and the 99th percentile, in milliseconds.
 pub(crate) fn spread(mut times: Vec<Duration>) -> (f64, f64) {
     times.sort_unstable();
     let at = |of_hundred: usize| {
@@ -32,7 +32,7 @@ pub(crate) struct Cell {
 }
 
 impl Cell {
-    /// Of operations that took so long each, `seconds` together.
+    /// Summarises the latencies of the operations that completed in `seconds`.
     pub(crate) fn new(times: Vec<Duration>, seconds: f64) -> Self {
         let count = u32::try_from(times.len()).unwrap_or(u32::MAX);
         let (p50, p99) = spread(times);
@@ -55,7 +55,7 @@ pub(crate) fn column(cells: &[Cell]) -> String {
     )
 }
 
-/// The median over the rounds of how many times as fast one is as the other.
+/// The median over the rounds of the ratio of two rates.
 pub(crate) fn ratio(ours: &[Cell], theirs: &[Cell]) -> f64 {
     let rounds = ours.iter().zip(theirs);
     let ratios: Vec<f64> = rounds

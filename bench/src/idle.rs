@@ -1,8 +1,8 @@
-//! `bench-idle`: what the relay costs while nothing happens, and what is left after much has.
+//! `make bench-idle`: the relay's cost with idle devices, a burst of connects and a full store.
 //!
-//! Owns: the order of the parts and what they share. Each part starts a relay of its own, the
-//! program that a user would run, on an empty folder on this disk, and measures it from
-//! outside: memory and processor time as the kernel counts them, files as they lie there.
+//! Each part starts the real relay program on an empty folder and measures it from outside:
+//! memory and CPU time from the kernel, and file sizes from the disk. A session's memory is the
+//! growth of the process's private memory, so it excludes the kernel's socket buffers.
 //!
 //! The devices run in this process, on the same cores.
 
@@ -25,17 +25,17 @@ use self::table::Table;
 /// Devices that are connected at the same time.
 const DEVICES: usize = 10_000;
 
-/// Open files beside the connections: the database, the log, the standard streams.
+/// File descriptors needed besides the connections: database, WAL and standard streams.
 const OTHER_FILES: u64 = 200;
 
-/// The longest wait for anything that should take seconds.
+/// Timeout for steps that should take seconds.
 const PATIENCE: Duration = Duration::from_secs(90);
 
 /// Measures everything and prints the table.
 ///
 /// # Errors
 ///
-/// Tells what couldn't be measured; a goal that is missed is no error.
+/// Fails if something can't be measured. A missed goal is not an error.
 pub fn run() -> Result<()> {
     raise_file_limit()?;
     let program = std::env::current_exe()?;
@@ -62,7 +62,7 @@ async fn measure(relay: &Path, folder: &Path) -> Result<Table> {
     Ok(table)
 }
 
-/// One line about what is being done, beside the table.
+/// Prints a progress line.
 fn tell(text: &str) -> Result<()> {
     Ok(writeln!(io::stderr().lock(), "bench-idle: {text}")?)
 }

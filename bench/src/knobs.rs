@@ -1,11 +1,11 @@
-//! What can be chosen for a comparison of two servers.
+//! Options for the two-server comparisons.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::Context as _;
 
-/// The knobs of a run.
+/// The options of a run.
 pub(crate) struct Knobs {
     pub(crate) rounds: usize,
     pub(crate) seconds: Duration,
@@ -13,7 +13,7 @@ pub(crate) struct Knobs {
 }
 
 impl Knobs {
-    /// Reads `ROUNDS`, `SECONDS_EACH` and `BENCH_FOLDER`.
+    /// Reads `ROUNDS` (default 3), `SECONDS_EACH` (3) and `BENCH_FOLDER` (`target`).
     pub(crate) fn read() -> anyhow::Result<Self> {
         let text = |name: &str| std::env::var(name).ok().filter(|text| !text.is_empty());
         let seconds: f64 = text("SECONDS_EACH").map_or(Ok(3.0), |text| text.parse())?;

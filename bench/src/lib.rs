@@ -1,4 +1,4 @@
-//! What the measurements share.
+//! The relay's benchmarks. Results are in `docs/performance.md`.
 
 mod figures;
 

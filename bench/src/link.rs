@@ -1,19 +1,16 @@
-//! The relay's mailboxes for phones, beside etcd, in one run.
+//! `make bench-link`: compares the relay's phone mailboxes with etcd in one run.
 //!
-//! Owns: the load that both get and the table that comes out. Never does: touch a service of the
-//! system; both servers are children of this process, with their data on the disk that is
-//! measured.
+//! Both servers are children of this process, with their data on the measured disk. `ROUNDS` and
+//! `SECONDS_EACH` set the length of the run.
 //!
-//! Why etcd: it answers a put over HTTP only once it is on the disk, shares one sync among the
-//! puts that wait, tells who watches a key, and gives the value when it is asked for: the same
-//! work, by a server that much depends on. ntfy, which people would name first, isn't packaged
-//! for the systems that this runs on, and keeps its messages in memory or writes them without
-//! waiting for the disk.
+//! etcd does the same work as a mailbox: it answers an HTTP put only once it is on disk, shares a
+//! sync among waiting puts, notifies watchers and serves the value. ntfy is the more obvious peer,
+//! but it doesn't wait for the disk and isn't packaged for the systems that this runs on.
 //!
-//! How the comparison is kept fair:
-//! - one connection per put in flight, each with a mailbox (a prefix of keys) of its own;
-//! - what was put is pruned after every [`PRUNE_EVERY`] puts, in the time that is measured;
-//! - both take turns within each round, and what is told are medians of the rounds.
+//! To keep the comparison fair:
+//! - each put in flight has its own connection and mailbox (in etcd, a key prefix);
+//! - mailboxes are pruned after every [`PRUNE_EVERY`] puts, within the measured time;
+//! - the servers take turns within each round, and results are medians of the rounds.
 
 mod etcd;
 mod http;
@@ -35,7 +32,7 @@ use crate::queue::process::Start;
 /// Payloads of 300 B and 60 KiB, as the envelopes that carry them: padded to 256, and 50 more.
 const SIZES: [(&str, usize); 2] = [("300 B", 562), ("60 KiB", 61_746)];
 
-/// Puts at the same time.
+/// Concurrent puts.
 const DEPTHS: [usize; 3] = [1, 16, 64];
 
 /// Half of what a direction holds.
@@ -59,7 +56,7 @@ trait Target {
     /// A writer whose mailbox nobody used before.
     fn writer(&self) -> impl Future<Output = anyhow::Result<Self::Writer>>;
 
-    /// The times from the begin of a put until whoever watches has fetched it.
+    /// Latencies from the start of a put until a watcher has fetched it.
     fn watched(
         &self,
         body: &[u8],
@@ -71,7 +68,7 @@ trait Target {
 ///
 /// # Errors
 ///
-/// Tells what keeps it from measuring.
+/// Fails if a server can't be started or measured.
 pub fn run() -> anyhow::Result<()> {
     let knobs = Knobs::read()?;
     let runtime = tokio::runtime::Runtime::new()?;
@@ -118,7 +115,7 @@ async fn compare(knobs: &Knobs) -> anyhow::Result<()> {
     watch(&relay, &etcd).await
 }
 
-/// How many puts are followed to whoever watches.
+/// How many puts are timed through to a watcher.
 const WATCHED: usize = 100;
 
 async fn watch(relay: &Relay, etcd: &Etcd) -> anyhow::Result<()> {

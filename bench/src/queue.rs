@@ -1,21 +1,47 @@
-//! The relay beside the durable queues that a user could run instead, in one run.
+//! `make bench-relay`: compares the relay with other durable queues in one run.
 //!
-//! Owns: the load that every queue gets ([`load`], [`cell`]), what speaks to each of them
-//! ([`peer`] over the network, [`local`] in a process of its own), and the tables and goals
-//! that come out. Never does: touch a service of the system; every server is a child of this
-//! process with its data under the build folder, on the disk that is measured.
+//! [`load`] and [`cell`] generate the load, [`peer`] has the network clients, and [`local`] the
+//! baselines without a network. Each peer's module describes its configuration. Every server is a
+//! child of this process, with its data on the measured disk; no system service is touched.
 //!
-//! How the comparison is kept fair:
-//! - every queue stores a message durably before it confirms it, hands it to a connected
-//!   consumer and deletes it after that consumer's acknowledgement;
-//! - a message is in flight from its publication until both its confirmation and its delivery
-//!   are seen, so nobody's backlog can grow unseen;
-//! - the bodies are random bytes, as ciphertext is: nothing gains by compressing them;
-//! - queues take turns within each round, so that all see the same minutes of the machine;
-//! - the clients of the peers are written for this and do nothing but encode and count, so
-//!   that they leave more of the two cores to their servers than a client library would.
+//! # Options
 //!
-//! How each queue is set up, and why, stands at the top of its module.
+//! | variable | meaning | default |
+//! |---|---|---|
+//! | `ROUNDS` | rounds; results are their medians | 3 |
+//! | `SECONDS_EACH` | measured time per load and queue | 0.6 |
+//! | `ONLY` | parts of queue names, such as `Sealpost,Redis` | all |
+//! | `SIZES` | any of 300, 4096 and 61440 bytes | all |
+//! | `IN_FLIGHT` | any of 1, 16, 64 and 256, spread over 1, 4, 8 and 16 inboxes | all |
+//! | `MARKDOWN` | a file that also gets the tables | none |
+//!
+//! `ROUNDS=1 SIZES=300 IN_FLIGHT=64 make bench-relay` takes about a minute.
+//!
+//! # Fairness
+//!
+//! - Every queue stores a message durably before confirming it, delivers it to a connected
+//!   consumer, and deletes it when that consumer acknowledges.
+//! - A message is in flight until both its confirmation and its delivery are seen, so no queue can
+//!   hide a backlog.
+//! - Bodies are random bytes, like ciphertext, so compression gains nothing.
+//! - Queues take turns within each round, because sync time can vary fourfold between minutes.
+//! - The peers' clients only encode and count, which leaves their servers more CPU than a client
+//!   library would.
+//! - Each peer also runs over TLS 1.3, since the relay always encrypts.
+//!
+//! # Columns
+//!
+//! - `messages/s`: messages both confirmed and delivered.
+//! - `ack`, `deliver`: milliseconds from publication to confirmation and to delivery.
+//! - `CPU µs`: the server's user and system time per message, over all its processes. Clients run
+//!   on the same cores but aren't counted, except in the rows without a network.
+//! - `syncs`: durability system calls per message. They are counted in a separate pass under
+//!   `strace`, which slows the server and enlarges its commit groups, so the count is slightly low
+//!   with many messages in flight. TLS rows have none, because TLS doesn't affect it.
+//! - `RSS`: the memory of all the server's processes after the load; shared pages count once.
+//!
+//! F is the median time of a 300 B append with fdatasync, sampled before every load. The store can
+//! beat the bare log, because it is better at guessing when a commit group is complete.
 
 mod cell;
 mod certificate;

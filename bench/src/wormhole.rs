@@ -1,15 +1,14 @@
-//! The relay's wormhole door, beside the Python mailbox server, in one run.
+//! `make bench-wormhole`: compares the relay with the Python mailbox server in one run.
 //!
-//! Owns: the load that both get and the table that comes out. Never does: touch a service of the
-//! system; both servers are children of this process, with their databases on the disk that is
-//! measured.
+//! Both servers are children of this process, with their databases on the measured disk. `ROUNDS`
+//! and `SECONDS_EACH` set the length of the run.
 //!
-//! How the comparison is kept fair:
-//! - each of so many mailboxes has two sides; one adds a message of [`BODY_BYTES`] and waits until
-//!   both have it, again and again, as the clients of both servers do;
-//! - the load needs less of the processor than either server: it makes its frames without a
-//!   library and reads only as much of an answer as it has to;
-//! - both take turns within each round, and what is told are medians of the rounds.
+//! To keep the comparison fair:
+//! - in each mailbox, one side adds a message of [`BODY_BYTES`] and waits until both sides have
+//!   it, in a loop;
+//! - the clients use less CPU than either server: they build frames without a library and read no
+//!   more of a response than they need;
+//! - the servers take turns within each round, and results are medians of the rounds.
 
 mod client;
 
@@ -25,7 +24,7 @@ use crate::figures::{Cell, column, ratio};
 use crate::knobs::Knobs;
 use crate::queue::process::{self, Server, Start};
 
-/// Mailboxes in which a message is on its way at the same time.
+/// Numbers of mailboxes, each with one message in flight.
 const MAILBOXES: [usize; 4] = [1, 16, 64, 256];
 
 /// Bytes of a message; twice as many as hex, as clients send them.
@@ -34,7 +33,7 @@ const BODY_BYTES: usize = 150;
 /// Idle connections.
 const IDLE: [usize; 2] = [1_000, 10_000];
 
-/// What is raised, so that bounds meant for one person don't end the load.
+/// Raised limits, so that those meant for one user don't throttle the load.
 const RAISED: [(&str, &str); 6] = [
     ("WEB_MAX_CONNECTIONS", "20000"),
     ("WEB_MAX_CONNECTIONS_PER_ADDRESS", "20000"),
@@ -48,7 +47,7 @@ const RAISED: [(&str, &str); 6] = [
 ///
 /// # Errors
 ///
-/// Tells what keeps it from measuring.
+/// Fails if a server can't be started or measured.
 pub fn run() -> anyhow::Result<()> {
     let knobs = Knobs::read()?;
     let runtime = tokio::runtime::Runtime::new()?;
@@ -85,13 +84,13 @@ async fn compare(knobs: &Knobs) -> anyhow::Result<()> {
             ratio(&our, &their),
         ))?;
     }
-    // Each of them fresh: what a load has left in memory isn't what an idle connection holds.
+    // Use fresh servers, so that memory left over from the load isn't counted.
     drop((relay, python));
     let (server, port) = self::relay(&start("relay-bound"))?;
     idle("the relay, bound", &server, (port, false)).await?;
     let (server, port) = self::relay(&start("relay-open"))?;
     idle("the relay, with a mailbox each", &server, (port, true)).await?;
-    // Ten thousand mailboxes would take that one minutes.
+    // Opening 10,000 mailboxes would take the Python server minutes.
     let (server, port) = self::python(&start("python-bound"))?;
     idle("the Python server, bound", &server, (port, false)).await
 }
@@ -175,7 +174,7 @@ async fn exchange(
 }
 
 async fn idle(name: &str, server: &Server, (port, is_open): (u16, bool)) -> anyhow::Result<()> {
-    // The first ones make what all of them share.
+    // Warm up, so that shared allocations aren't counted.
     let mut clients = Vec::new();
     for number in 0..32 {
         clients.push(pair(port, &format!("first {number}")).await?.0);

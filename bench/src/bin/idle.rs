@@ -1,4 +1,4 @@
-//! What ten thousand devices that say nothing cost, and what is left after much was said.
+//! Measures the relay with 10,000 idle devices and with a full store.
 
 use std::process::ExitCode;
 
@@ -6,7 +6,7 @@ fn main() -> ExitCode {
     match sealpost_bench::idle::run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            // Nobody is left to tell if this can't be written.
+            // A failure to write to stderr can't be reported.
             let _ = std::io::Write::write_fmt(
                 &mut std::io::stderr().lock(),
                 format_args!("bench-idle: {error:#}\n"),

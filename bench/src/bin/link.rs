@@ -1,4 +1,4 @@
-//! The relay's mailboxes for phones beside etcd.
+//! Compares the relay's phone mailboxes with etcd.
 
 fn main() -> anyhow::Result<()> {
     sealpost_bench::link::run()

@@ -1,4 +1,4 @@
-//! The relay beside every durable queue that a user could run instead.
+//! Compares the relay with other durable queues.
 
 fn main() -> anyhow::Result<()> {
     sealpost_bench::queue::run()

@@ -1,4 +1,4 @@
-//! The relay's wormhole door beside the Python mailbox server.
+//! Compares the relay's wormhole endpoint with the Python mailbox server.
 
 fn main() -> anyhow::Result<()> {
     sealpost_bench::wormhole::run()

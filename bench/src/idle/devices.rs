@@ -1,4 +1,4 @@
-//! Devices as the relay sees them: sessions over TCP with nothing behind them.
+//! Minimal devices: sessions over TCP, without an engine.
 
 use anyhow::{Context as _, Result, bail};
 use rand_core::OsRng;
@@ -18,7 +18,7 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// Connects as a device that takes what waits for it.
+    /// Opens a receive session.
     pub(super) async fn receive(relay: &RelayAddress, device: &NoiseSecret) -> Result<Self> {
         let (state, hello) = channel::receive_start(device, relay.public_key(), &mut OsRng)?;
         let mut stream = connect(relay, relay.receive_port(), &hello).await?;
@@ -35,7 +35,7 @@ impl Session {
         })
     }
 
-    /// Connects as somebody who pushes.
+    /// Opens a push session.
     pub(super) async fn push(relay: &RelayAddress) -> Result<Self> {
         let (state, hello) = channel::push_start(relay.public_key(), &mut OsRng)?;
         let mut stream = connect(relay, relay.push_port(), &hello).await?;
@@ -50,7 +50,7 @@ impl Session {
         })
     }
 
-    /// Says something and waits for the echo: only then both sides have shaken hands.
+    /// Sends a heartbeat and waits for the echo, which proves that the handshake is complete.
     pub(super) async fn echo(&mut self) -> Result<()> {
         self.write(&[Frame::Heartbeat]).await?;
         match Frame::decode(&self.read().await?)? {
@@ -129,7 +129,7 @@ async fn next_record(stream: &mut TcpStream, buffer: &mut RecordBuffer) -> Resul
         if let Some(record) = buffer.next_record()? {
             return Ok(record);
         }
-        // Nothing is held while nothing comes: ten thousand devices share this process.
+        // Hold no buffer while idle: 10,000 devices share this process.
         let count = stream.read(&mut bytes).await?;
         match bytes.get(..count) {
             Some([]) | None => bail!("the relay has closed a connection"),

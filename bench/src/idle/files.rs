@@ -1,4 +1,4 @@
-//! What lies on the disk: the log while much is written, the file once all is taken.
+//! File sizes: the WAL under load, and the database after it is drained.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use super::process::{Files, Place, RelayProcess};
 use super::table::{Goal, Table};
 use super::{PATIENCE, tell};
 
-/// Pairs of one that pushes and one that takes.
+/// Pairs of a sender and a receiver.
 const PAIRS: usize = 8;
 
 /// Pushes of each pair that wait for their answer.
@@ -30,12 +30,12 @@ const LOAD: Duration = Duration::from_secs(20);
 /// Envelopes that wait before the drain, for each device.
 const FILLED: usize = 2_560;
 
-/// How often the files are looked at.
+/// How often the file sizes are sampled.
 const LOOK: Duration = Duration::from_millis(50);
 
 const MIB: f64 = 1_048_576.0;
 
-/// See the module.
+/// Runs this part of the benchmark.
 pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> Result<()> {
     tell("20 s of 4 KiB pushes, with readers")?;
     let place = Place::new(relay, folder)?;
@@ -133,7 +133,7 @@ async fn push_until(
     Ok(pushes)
 }
 
-/// The largest file, and what lies there once it has stopped shrinking.
+/// The database's peak size, and the file sizes once it has stopped shrinking.
 async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
     let devices: Vec<_> = (0..PAIRS)
         .map(|_| NoiseSecret::generate(&mut OsRng))
@@ -160,7 +160,7 @@ async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
             while taken < FILLED {
                 taken += session.take_some().await?;
             }
-            // The echo says that the relay has read the acknowledgements before it.
+            // The echo proves that the relay has read the earlier acknowledgements.
             session.echo().await
         });
     }
@@ -179,7 +179,7 @@ async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
     Ok((peak, process.files()?))
 }
 
-/// A file that hasn't become smaller for so long stays as it is.
+/// A file that hasn't shrunk for this long has reached its final size.
 const SHRUNK: Duration = Duration::from_secs(6);
 
 async fn finish(tasks: &mut JoinSet<Result<()>>) -> Result<()> {

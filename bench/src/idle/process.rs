@@ -1,6 +1,4 @@
-//! One relay as a process, and what the kernel says of it.
-//!
-//! Owns: starting it, stopping it, and ending it when the measurement ends early.
+//! Starts and stops a relay process, and reads its resource usage from the kernel.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
@@ -29,8 +27,8 @@ impl Place {
         })
     }
 
-    /// Starts a relay on what lies in the folder. Its bounds are far above what one
-    /// measurement needs: who asks for much here is always the same.
+    /// Starts a relay on this folder. Its limits are raised, because all load comes from one
+    /// address.
     pub(super) fn start(&self) -> Result<RelayProcess> {
         let began = Instant::now();
         let child = Command::new(&self.program)
@@ -71,13 +69,13 @@ pub(super) struct RelayProcess {
 /// Memory of a process, in bytes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Memory {
-    /// What is its own, in memory.
+    /// Private resident memory.
     pub(super) private: u64,
-    /// All that is in memory, shared or not.
+    /// All resident memory, shared or not.
     pub(super) resident: u64,
 }
 
-/// A file and its log.
+/// A database and its WAL.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Files {
     pub(super) database: u64,
@@ -104,7 +102,7 @@ impl RelayProcess {
                 self.address = Some(RelayAddress::parse(&address)?);
             }
         }
-        // What it still prints has to go somewhere.
+        // Drain the rest of its output.
         std::thread::spawn(move || lines.for_each(drop));
         Ok(())
     }
@@ -155,7 +153,7 @@ impl RelayProcess {
         })
     }
 
-    /// Stops it in order, as a service manager would.
+    /// Stops it gracefully, as a service manager would.
     pub(super) fn stop(mut self) -> Result<()> {
         let pid = Pid::from_child(&self.child);
         kill_process(pid, Signal::TERM)?;
@@ -173,7 +171,7 @@ impl RelayProcess {
 
 impl Drop for RelayProcess {
     fn drop(&mut self) {
-        // Of no effect on one that has been stopped.
+        // No effect if it has already stopped.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }

@@ -1,4 +1,4 @@
-//! Ten thousand Receive Sessions that say nothing, and as many that connect at once.
+//! 10,000 idle receive sessions, and as many simultaneous connects.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,10 +16,10 @@ use super::process::{Place, RelayProcess};
 use super::table::{Goal, Table};
 use super::{DEVICES, tell};
 
-/// Devices that connect at the same time where nothing is said of a storm.
+/// Concurrent connects, except in the burst test.
 const CALM: usize = 32;
 
-/// Sessions before the first look, so that what the relay sets up once is set up.
+/// Warm-up sessions, so that one-time allocations aren't counted.
 const WARM_UP: usize = 64;
 
 /// How long processor time is counted.
@@ -28,7 +28,7 @@ const IDLE: Duration = Duration::from_secs(5);
 /// For the relay to settle after the last connection.
 const SETTLE: Duration = Duration::from_secs(1);
 
-/// The longest time of one connection in a storm.
+/// Timeout for one connection in the burst.
 const CONNECT_MAX: Duration = Duration::from_secs(30);
 
 const KIB: f64 = 1_024.0;
@@ -57,7 +57,7 @@ pub(super) async fn measure_idle(relay: &Path, folder: &Path, table: &mut Table)
     );
     table.aim(2.5);
     let ticks = idle_ticks(&process).await?;
-    // One tick is what the kernel counts for anything at all.
+    // Any activity at all can cost one tick.
     table.add(
         "processor time of 10,000 idle sessions in 5 s",
         ticks as f64,
@@ -118,7 +118,7 @@ async fn idle_ticks(process: &RelayProcess) -> Result<u64> {
     Ok(process.ticks()?.saturating_sub(before))
 }
 
-/// What became of many connections.
+/// The outcome of many connects.
 #[derive(Default)]
 struct Connected {
     sessions: Vec<Session>,

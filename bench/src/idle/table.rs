@@ -1,8 +1,8 @@
-//! The one table: what was measured beside what is wanted.
+//! The table of results and goals.
 
 use std::io::{self, Write};
 
-/// What a value has to be.
+/// The goal for a value.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Goal {
     AtMost(f64),
@@ -20,7 +20,7 @@ struct Row {
     aim: Option<f64>,
 }
 
-/// See the module.
+/// The table of results.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     rows: Vec<Row>,
@@ -38,7 +38,7 @@ impl Table {
         });
     }
 
-    /// The same with a value that would be better still.
+    /// The same, with a stretch goal.
     pub(super) fn aim(&mut self, aim: f64) {
         if let Some(row) = self.rows.last_mut() {
             row.aim = Some(aim);
@@ -72,7 +72,7 @@ impl Row {
     }
 }
 
-/// Two decimals where they say something.
+/// Formats a value, with two decimals where they matter.
 fn number(value: f64) -> String {
     if value.abs() < 100.0 && value.fract() != 0.0 {
         format!("{value:.2}")

@@ -32,7 +32,7 @@ const SETTLE: Duration = Duration::from_secs(3);
 
 const MIB: f64 = 1_048_576.0;
 
-/// See the module.
+/// Runs this part of the benchmark.
 pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> Result<()> {
     tell("1,000,000 blobs for 10,000 inboxes, through Push Sessions")?;
     let place = Place::new(relay, folder)?;
@@ -40,7 +40,7 @@ pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> R
     let devices: Vec<_> = (0..INBOXES)
         .map(|_| NoiseSecret::generate(&mut OsRng))
         .collect();
-    // What the first pushes set up is there with none waiting, too.
+    // Warm up, so that one-time allocations aren't counted.
     let nobody = [NoiseSecret::generate(&mut OsRng).public()];
     Session::push(process.address()?)
         .await?

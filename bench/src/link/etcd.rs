@@ -1,7 +1,7 @@
-//! etcd, through its JSON door.
+//! etcd, through its JSON gateway.
 //!
-//! Set up: one member, as it comes: every put is written to its log and synced before it is
-//! answered. A mailbox is a prefix of keys; pruning deletes a range of them.
+//! One member with default settings, which syncs every put before answering. A mailbox is a key
+//! prefix, and pruning deletes a key range.
 
 use std::process::Command;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! One connection that asks and is answered.
+//! A minimal HTTP client connection.
 
 use anyhow::{Context as _, ensure};
 use bytes::Bytes;
@@ -18,7 +18,7 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Opens one to a port of this computer.
+    /// Connects to a local port.
     pub(super) async fn open(port: u16, token: Option<&str>) -> anyhow::Result<Self> {
         let stream = TcpStream::connect(("127.0.0.1", port)).await?;
         stream.set_nodelay(true)?;
@@ -31,7 +31,7 @@ impl Connection {
         })
     }
 
-    /// Asks, and returns the answer once it has begun.
+    /// Sends a request and returns the response once its headers have arrived.
     pub(super) async fn begin(
         &mut self,
         method: Method,
@@ -52,7 +52,7 @@ impl Connection {
         Ok(answer)
     }
 
-    /// Asks, and returns the whole answer.
+    /// Sends a request and returns the whole response.
     pub(super) async fn ask(
         &mut self,
         method: Method,

@@ -1,7 +1,7 @@
-//! The relay's web door as it is run, over plain HTTP.
+//! The relay program's web port, over plain HTTP.
 //!
-//! Set up: the program itself with its own defaults for durability; rates are raised, because
-//! one address here stands for many phones.
+//! Durability settings are the defaults. Rate limits are raised, because one address stands for
+//! many phones.
 
 use std::process::Command;
 use std::time::Duration;
@@ -23,7 +23,7 @@ use super::watching::{self, Watch};
 use super::{Target, Writer};
 use crate::queue::process::{self, Server, Start};
 
-/// What is raised, so that bounds meant for one phone don't end the load.
+/// Raised limits, so that those meant for one phone don't throttle the load.
 const RAISED: [(&str, &str); 8] = [
     ("WEB_REQUEST_RATE", "1000000"),
     ("WEB_REQUEST_BURST", "1000000"),

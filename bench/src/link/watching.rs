@@ -1,23 +1,23 @@
-//! How long it takes from a put to whoever watches.
+//! Latency from a put to a watcher.
 
 use std::time::{Duration, Instant};
 
 use super::Writer;
 
-/// Above the pace at which the relay gathers what it tells a watch: what is measured is how
-/// fast a single message gets through, not how a stream of them is thinned out.
+/// Longer than the interval in which the relay coalesces notifications, so that this measures the
+/// latency of a single message.
 const PAUSE: Duration = Duration::from_millis(150);
 
-/// Waits for the word that something was stored.
+/// Waits for notifications of stored messages.
 pub(super) trait Watch {
-    /// Returns once told, and only for what was stored since the last time.
+    /// Returns at the next notification of something stored since the last call.
     async fn told(&mut self) -> anyhow::Result<()>;
 
     /// Fetches what was stored under a number.
     async fn fetch(&mut self, number: u64) -> anyhow::Result<()>;
 }
 
-/// Puts, waits for the word and fetches, one after the other.
+/// Puts, waits for the notification and fetches, in sequence.
 pub(super) async fn follow(
     mut writer: impl Writer,
     mut watch: impl Watch,

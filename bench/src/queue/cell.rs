@@ -1,4 +1,4 @@
-//! One load on one queue: publishers and consumers run, and what they saw becomes numbers.
+//! Runs one load on one queue and summarises the result.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -13,10 +13,10 @@ use super::load::{Load, Pace};
 use super::peer::{Consumer, Mark, Peer, Publisher};
 use super::process::{Probe, Usage};
 
-/// What comes on top of a load's own time before it counts as stuck.
+/// Extra time after which a load counts as stuck.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// What one load on one queue gave.
+/// The result of one load on one queue.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Cell {
     pub(super) per_second: f64,
@@ -43,7 +43,7 @@ pub(super) struct Spread {
 struct Seen {
     confirms: Vec<Duration>,
     delivers: Vec<Duration>,
-    /// Messages that were done with before the end.
+    /// Messages completed before the end.
     done: u64,
 }
 
@@ -148,14 +148,14 @@ async fn consume<C: Consumer>(
         let now = Instant::now();
         for mark in marks.drain(..) {
             let route = routes.get(usize::try_from(mark.publisher)?);
-            // A publisher that is done with everything has gone.
+            // A publisher that has finished has dropped its receiver.
             let _ = route.context("a foreign message")?.send((mark.number, now));
         }
         consumer.acknowledge().await?;
     }
 }
 
-/// A message on its way.
+/// A message in flight.
 struct Slot {
     at: Instant,
     is_confirmed: bool,
@@ -208,7 +208,7 @@ async fn publish<P: Publisher>(
     }
 }
 
-/// The messages of one publisher that are on their way.
+/// One publisher's messages in flight.
 struct Flight {
     slots: VecDeque<Slot>,
     /// The number of the first slot.
@@ -260,7 +260,7 @@ impl Flight {
 
     fn deliver(&mut self, number: u64, now: Instant) -> anyhow::Result<()> {
         let Ok(slot) = self.slot(number) else {
-            // At least once is what all of them promise.
+            // All queues promise only at-least-once delivery.
             return Ok(());
         };
         if slot.is_delivered {

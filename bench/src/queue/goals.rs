@@ -1,8 +1,8 @@
-//! The goals of the relay's speed, each with what was measured in the same run.
+//! The relay's speed goals and their measured values.
 //!
-//! A ratio is taken within each round, where both sides saw the same minute of the machine,
-//! and the median of the rounds counts. Against the peers there are two of them, with and
-//! without a connected consumer, and the worse one counts.
+//! Ratios are taken within each round, where both sides ran under the same conditions, and the
+//! median over the rounds counts. Against a peer, the worse of the ratios with and without a
+//! consumer counts.
 
 use super::cell::Cell;
 use super::load::{Load, SIZES, size_name};
@@ -94,7 +94,7 @@ fn at(bytes: usize, in_flight: usize, is_online: bool) -> Load {
     }
 }
 
-/// The median over the rounds of how many times as fast one is as the other.
+/// The median over the rounds of the ratio of two rates.
 fn ratio(results: &Results, ours: (System, Load), theirs: (System, Load)) -> f64 {
     let cells = |key| results.cells.get(&key).into_iter().flatten();
     let ratios: Vec<f64> = cells(ours)
@@ -129,7 +129,7 @@ fn peer_goals(results: &Results) -> Vec<Goal> {
             let load = at(GOAL_BYTES, GOAL_DEPTH, is_online);
             ratio(results, (ours, load), (theirs, load))
         };
-        // `min` would prefer a number to nothing.
+        // `min` would hide a NaN.
         let (online, offline): (f64, f64) = (of(true), of(false));
         if offline < online { offline } else { online }
     };

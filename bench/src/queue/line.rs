@@ -1,4 +1,4 @@
-//! One connection of a client, plain or over TLS, with what is read and what is to be sent.
+//! A buffered client connection, plain or over TLS.
 
 use std::io;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::ClientConfig;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-/// Room that a read has at least: one large message.
+/// Minimum free space for a read: one large message.
 const READ_BYTES: usize = 65_536;
 
 /// A connection with its buffers.
@@ -48,7 +48,7 @@ impl Line {
         }
     }
 
-    /// Goes over to TLS, after whatever the protocol says in the clear before.
+    /// Upgrades to TLS after the protocol's plaintext preamble.
     pub(super) async fn secured(self, config: &Arc<ClientConfig>) -> io::Result<Self> {
         let Stream::Plain(stream) = self.stream else {
             return Err(io::Error::other("TLS within TLS"));
@@ -81,17 +81,17 @@ impl Line {
         Ok(())
     }
 
-    /// What has arrived and isn't taken yet.
+    /// The received bytes that aren't consumed yet.
     pub(super) fn arrived(&self) -> &[u8] {
         self.input.get(self.taken..).unwrap_or_default()
     }
 
-    /// Forgets the first bytes of what has arrived.
+    /// Consumes the first received bytes.
     pub(super) fn take(&mut self, bytes: usize) {
         self.taken = self.taken.saturating_add(bytes).min(self.input.len());
     }
 
-    /// Waits for more to arrive. May be dropped half way without losing anything.
+    /// Waits for more bytes. Cancel safe.
     pub(super) async fn fill(&mut self) -> io::Result<()> {
         if self.taken > 0 {
             self.input.drain(..self.taken);

@@ -39,9 +39,9 @@ impl Load {
 /// How long one load runs.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pace {
-    /// At the start, not counted.
+    /// Warm-up time, not measured.
     pub(super) warm: Duration,
-    /// What is counted.
+    /// Measured time.
     pub(super) run: Duration,
 }
 

@@ -1,8 +1,8 @@
-//! What has no network: our store alone, and what it is held against.
+//! The rows without a network: the relay's store alone, and its baselines.
 //!
-//! Each runs in a process of its own, which is this program again ([`worker`]), so that its
-//! CPU time, memory and syncs can be told from those of the clients. Its CPU time includes the
-//! producers', which do nothing but queue and wait.
+//! Each runs in a child process of this program ([`worker`]), so that its CPU time, memory and
+//! syncs are separate from the clients'. Its CPU time includes the producers, which only queue
+//! and wait.
 
 pub(super) mod store;
 pub(super) mod thread;

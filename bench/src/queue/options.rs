@@ -1,4 +1,4 @@
-//! The knobs of a run, out of the environment.
+//! The options of a run, read from the environment.
 
 use std::path::PathBuf;
 use std::time::Duration;

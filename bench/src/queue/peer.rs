@@ -1,4 +1,4 @@
-//! What speaks to a queue: the same few verbs for all of them.
+//! The client interface that all queues implement.
 
 pub(super) mod nats;
 pub(super) mod postgres;
@@ -26,7 +26,7 @@ pub(super) trait Peer {
     /// Makes the inbox that `number` names, which is never used again.
     fn make(&self, number: u64) -> impl Future<Output = anyhow::Result<()>>;
 
-    /// Takes it away with everything in it.
+    /// Deletes an inbox and its messages.
     fn clear(&self, number: u64) -> impl Future<Output = anyhow::Result<()>>;
 
     /// A publisher for it.
@@ -44,8 +44,8 @@ pub(super) trait Publisher: Send + 'static {
     /// Sends what is queued.
     fn flush(&mut self) -> impl Future<Output = anyhow::Result<()>> + Send;
 
-    /// Waits until at least one more message is durable, and adds to `into` the numbers, from
-    /// 0, of those that are. May be dropped half way without losing anything.
+    /// Waits until at least one more message is durable, and appends the zero-based numbers of
+    /// those that are to `into`. Cancel safe.
     fn confirmed(&mut self, into: &mut Vec<u64>)
     -> impl Future<Output = anyhow::Result<()>> + Send;
 }

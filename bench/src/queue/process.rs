@@ -18,9 +18,9 @@ const TICK: Duration = Duration::from_millis(10);
 /// The system calls that make data durable; one line of the trace is one of them.
 const SYNC_CALLS: &str =
     "trace=fsync,fdatasync,msync,sync_file_range,syncfs,sync,openat,io_uring_setup";
-/// Nothing takes this long to start unless it is broken.
+/// Startup timeout.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// After this a server that was asked to end is made to.
+/// How long a server may take to exit before it is killed.
 const GRACE: Duration = Duration::from_secs(5);
 
 /// A server that this process has started. Dropped, it ends with all its children.
@@ -56,7 +56,7 @@ pub(crate) struct Start<'a> {
 }
 
 impl Server {
-    /// Starts `command`, which ends with this process whatever happens to it.
+    /// Starts `command`, which is killed if this process dies.
     pub(crate) fn start(command: &Command, start: &Start<'_>) -> anyhow::Result<Self> {
         Self::start_with(command, start, Stdio::null(), None)
     }
@@ -129,7 +129,7 @@ impl Drop for Server {
         signal(&tree, Signal::TERM);
         let end = Instant::now() + GRACE;
         while Instant::now() < end && tree.iter().any(|pid| is_alive(*pid)) {
-            // Also takes the end of the child away, which would else count as alive.
+            // Also reaps the child, which would otherwise count as alive.
             let _ = self.child.try_wait();
             std::thread::sleep(Duration::from_millis(20));
         }
@@ -161,7 +161,7 @@ impl Probe {
 
     pub(crate) fn usage(&self) -> Usage {
         let tree = tree(self.pid);
-        // In this order, since the later ones take longer to tell.
+        // In this order, because the later readings take longer.
         Usage {
             cpu: tree.iter().copied().map(cpu).sum(),
             syncs: self.trace.as_deref().map_or(0, count_syncs),
@@ -238,8 +238,8 @@ fn tree(root: u32) -> Vec<u32> {
     found
 }
 
-/// Memory that is resident and not a mapping of a file or shared with other processes'
-/// counts: PostgreSQL's buffers would otherwise count once per process.
+/// Resident memory with shared pages counted once. Otherwise PostgreSQL's buffers would count
+/// once per process.
 fn resident(pid: u32) -> Option<u64> {
     let text = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).ok()?;
     let line = text.lines().find(|line| line.starts_with("Pss:"))?;
@@ -273,7 +273,7 @@ fn is_sync(line: &str) -> bool {
     .any(|call| line.contains(call))
 }
 
-/// A port of loopback that nobody listens on at this moment.
+/// A loopback port that is currently free.
 pub(crate) fn free_port() -> std::io::Result<u16> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
     Ok(listener.local_addr()?.port())

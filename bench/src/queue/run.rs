@@ -49,7 +49,7 @@ pub(super) struct Results {
 ///
 /// # Errors
 ///
-/// Tells what keeps it from measuring anything at all.
+/// Fails if nothing can be measured at all.
 pub fn run() -> anyhow::Result<()> {
     let runtime = tokio::runtime::Runtime::new()?;
     let mut arguments = std::env::args().skip(1);
@@ -202,7 +202,7 @@ fn plan(options: &Options) -> Vec<(System, Load)> {
     plan
 }
 
-/// Adds to F: what any durable write costs at this moment.
+/// Samples F, the current cost of a durable write.
 fn append(folder: &Path, times: &mut Vec<Duration>) -> std::io::Result<()> {
     let path = folder.join("append");
     let mut file = File::options().create(true).append(true).open(path)?;

@@ -89,7 +89,7 @@ fn row(system: System, cells: &[Cell], syncs: Option<f64>) -> Vec<String> {
     ]
 }
 
-/// Three digits that matter, or a dash for what wasn't measured.
+/// Three significant digits, or a dash for what wasn't measured.
 pub(super) fn number(value: f64) -> String {
     match value.abs() {
         _ if !value.is_finite() => "–".to_owned(),

@@ -1,14 +1,14 @@
-//! A client that costs little: text frames, masked with noughts, and answers that are searched
-//! and not parsed.
+//! A cheap WebSocket client: it masks text frames with zeros and searches responses instead of
+//! parsing them.
 
 use anyhow::ensure;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpStream;
 
-/// Bytes of a frame that one byte can tell, and that two can.
+/// Lengths below this fit in one byte; the value itself announces a two-byte length.
 const SHORT: usize = 126;
 
-/// The mark of a client's frame in its second byte.
+/// The mask bit in the second byte of a client's frame.
 const MASKED: u8 = 0x80;
 
 /// One connection.
@@ -65,13 +65,13 @@ impl Client {
                 self.frame.extend(length.to_be_bytes());
             }
         }
-        // A mask of noughts changes nothing.
+        // A mask of zeros changes nothing.
         self.frame.extend([0; 4]);
         self.frame.extend(text.as_bytes());
         Ok(self.stream.write_all(&self.frame).await?)
     }
 
-    /// Reads frames until one has this in it.
+    /// Reads frames until one contains the given text.
     pub(super) async fn hear(&mut self, part: &[u8]) -> anyhow::Result<()> {
         loop {
             let [_, length] = [self.stream.read_u8().await?, self.stream.read_u8().await?];
@@ -86,7 +86,7 @@ impl Client {
             if has(part) {
                 return Ok(());
             }
-            // What was refused never comes; without this one would wait for it for ever.
+            // After a refusal the expected frame never comes, so fail instead of hanging.
             ensure!(
                 !has(br#""type":"error""#),
                 "refused: {}",

@@ -1,4 +1,4 @@
-//! Our store alone, as the native door uses it.
+//! The relay's store alone, used as the Noise endpoints use it.
 
 use std::collections::VecDeque;
 use std::path::Path;

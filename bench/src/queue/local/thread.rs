@@ -13,11 +13,11 @@ use tokio::sync::oneshot;
 
 use super::super::peer::{Consumer, InOrder, Mark, Peer, Publisher};
 
-/// The most that the log writes at once, as our store does.
+/// The log's largest write, as in the relay's store.
 const BATCH_BYTES: usize = 16 * 1_024 * 1_024;
-/// The longest that the log waits for more after a group, as our store does.
+/// The log's longest wait for more writes after a group, as in the relay's store.
 const GATHER_MAX: Duration = Duration::from_micros(300);
-/// The silence after which it doesn't.
+/// The idle time after which the log stops waiting.
 const GATHER_GAP: Duration = Duration::from_micros(40);
 
 /// Something that makes bodies durable.
@@ -25,7 +25,7 @@ pub(in super::super) trait Writer: Send + 'static {
     /// Whether it gains by larger groups.
     const IS_GROUPED: bool;
 
-    /// Makes the first of `bodies` durable, and tells how many.
+    /// Makes a prefix of `bodies` durable and returns its length.
     fn write(&mut self, bodies: &[Job]) -> anyhow::Result<usize>;
 
     /// Drops what there is.
@@ -88,8 +88,8 @@ fn serve<W: Writer>(writer: &mut W, jobs: &mpsc::Receiver<Job>) -> anyhow::Resul
     Ok(())
 }
 
-/// Waits for those who were just answered and come again, or they would be split into two
-/// groups that take turns.
+/// Waits for the producers that were just answered to queue again. Otherwise they would split into
+/// two alternating groups.
 fn gather(jobs: &mpsc::Receiver<Job>, waiting: &mut Vec<Job>) {
     let end = Instant::now() + GATHER_MAX;
     while Instant::now() < end {
@@ -100,7 +100,7 @@ fn gather(jobs: &mpsc::Receiver<Job>, waiting: &mut Vec<Job>) {
     }
 }
 
-/// An append-only file, with one fdatasync for all that wait: the physical limit.
+/// An append-only file with one fdatasync per group: the baseline for the disk.
 pub(in super::super) struct Log {
     file: File,
     batch: Vec<u8>,
@@ -237,7 +237,7 @@ impl Publisher for Producer {
     }
 }
 
-/// The consumer of what delivers nothing.
+/// The consumer for baselines that deliver nothing.
 pub(in super::super) enum Nobody {}
 
 impl Consumer for Nobody {

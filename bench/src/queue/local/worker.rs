@@ -1,4 +1,4 @@
-//! A process for what has no network: it reads loads from its input and answers with numbers.
+//! The child process for rows without a network. It reads loads from stdin and prints results.
 
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
@@ -66,7 +66,7 @@ impl Worker {
         })
     }
 
-    /// Has it run a load.
+    /// Runs a load in the worker.
     pub(in super::super) fn measure(&mut self, load: Load, pace: Pace) -> anyhow::Result<Cell> {
         writeln!(
             self.input,
@@ -101,7 +101,7 @@ fn spread(p50: f64, p99: f64, worst: f64) -> Spread {
     Spread { p50, p99, worst }
 }
 
-/// Is a worker until its input ends.
+/// Runs as a worker until stdin closes.
 pub(in super::super) async fn work(
     mut arguments: impl Iterator<Item = String>,
 ) -> anyhow::Result<()> {

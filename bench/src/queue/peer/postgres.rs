@@ -28,7 +28,7 @@ use super::{Consumer, InOrder, Mark, Peer, Publisher};
 
 /// Connections that publish, at most.
 const PUBLISHERS_MAX: usize = 64;
-/// It takes no longer to get ready unless it is broken.
+/// Startup timeout.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Rows per read.
 const ROWS: usize = 256;
@@ -144,7 +144,7 @@ impl Postgres {
         Arc::clone(bells.entry(number).or_default())
     }
 
-    /// Forgets the bell of an inbox, and tells whether there is none left.
+    /// Drops an inbox's notifier and returns whether it was the last.
     fn is_last_bell(&self, number: u64) -> bool {
         let mut bells = self.bells.lock().unwrap_or_else(PoisonError::into_inner);
         bells.remove(&number);

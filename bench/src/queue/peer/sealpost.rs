@@ -1,9 +1,8 @@
-//! Our relay as it is run, over real Noise sessions.
+//! The relay program, over real Noise sessions.
 //!
-//! Set up: the program itself with its own defaults for durability; quotas, rates and the
-//! length of a push session are raised, because one sender here stands for hundreds. A
-//! publisher is a push session that is used again, or a connection and handshake per push. A
-//! consumer is the device's receive session, which acknowledges each blob.
+//! Durability settings are the defaults. Quotas, rates and the push session length are raised,
+//! because one sender stands for hundreds. A publisher either reuses a push session or connects
+//! and handshakes for each push. A consumer is a receive session that acknowledges each blob.
 
 use std::path::Path;
 use std::process::Command;
@@ -22,7 +21,7 @@ use super::{Consumer, InOrder, Mark, Peer, Publisher};
 /// The relay's own key: any will do.
 const RELAY_KEY: [u8; 32] = [0x42; 32];
 
-/// What is raised, so that bounds meant for people don't end the load.
+/// Raised limits, so that the defaults don't throttle the load.
 const RAISED: [(&str, &str); 8] = [
     ("PUSH_RATE", "1000000000"),
     ("PUSH_BURST", "1000000000"),
