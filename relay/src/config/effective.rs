@@ -262,10 +262,10 @@ mod tests {
         }
     }
 
-    /// The table of the operators' page: every key with its variable and its default.
+    /// The configuration page lists every key with its variable and its default.
     #[test]
     fn the_page_names_every_setting_and_its_default() {
-        let page = include_str!("../../../docs/operating.md");
+        let page = include_str!("../../../docs/relay/configuration.md");
         let mut file = BTreeMap::new();
         for row in page
             .lines()

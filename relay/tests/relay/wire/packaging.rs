@@ -17,10 +17,18 @@ fn packaged(name: &str) -> String {
     file(&format!("packaging/{name}"))
 }
 
-/// The commands of the operators' page and of the Containerfile's head, continued lines joined.
+/// The commands in `docs/relay` and in the Containerfile's header, with continued lines joined.
 fn written_commands() -> Vec<String> {
     let head = packaged("Containerfile").replace("\n#", "\n");
-    let text = (file("docs/operating.md") + &head).replace("\\\n", " ");
+    let pages = [
+        "install",
+        "reverse-proxy",
+        "configuration",
+        "monitoring",
+        "backup-and-upgrade",
+    ];
+    let pages = pages.map(|name| file(&format!("docs/relay/{name}.md")));
+    let text = (pages.concat() + &head).replace("\\\n", " ");
     text.lines().map(|line| line.trim().to_owned()).collect()
 }
 
@@ -315,10 +323,7 @@ fn the_steps_to_restore_a_store_restore_it() {
 /// Neither place lets the relay have another folder, so no step may name one.
 #[test]
 fn backing_up_and_restoring_keep_the_places_of_the_configuration() {
-    let page = file("docs/operating.md");
-    let (_, rest) = page.split_once("## Backup and restore").unwrap();
-    let (section, _) = rest.split_once("\n## ").unwrap();
-    assert!(!section.contains("--data-dir"));
+    assert!(!file("docs/relay/backup-and-upgrade.md").contains("--data-dir"));
     let backups: Vec<String> = written_commands()
         .into_iter()
         .filter(|line| line.contains("sealpost-relay backup "))
