@@ -21,6 +21,7 @@ mod membership_simulation;
 mod network_change;
 mod pairing;
 mod relay_program;
+mod reverse_proxy;
 mod simulation;
 mod soak;
 mod wormhole_simulation;

@@ -1,0 +1,195 @@
+//! The examples of `docs/relay/reverse-proxy.md`, run by the real nginx and Caddy.
+//!
+//! `scripts/setup` puts both programs into `.tools/bin`.
+
+use std::fs::File;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+
+use anyhow::{Context as _, Result, ensure};
+use sealpost_testkit::wait::TIMEOUT;
+use sealpost_tests::device_process::Device;
+use sealpost_tests::port::free_ports;
+use sealpost_tests::process::{OwnedProcess, wait_until};
+use sealpost_tests::program::workspace_folder;
+use sealpost_tests::relay_process::RelayProcess;
+use serde_json::Value;
+use tempfile::NamedTempFile;
+
+const PAGE: &str = include_str!("../../../docs/relay/reverse-proxy.md");
+
+/// Replaces the system's `nginx.conf`: one process that writes only to its own folder.
+const NGINX_MAIN: &str = "daemon off; master_process off; pid nginx.pid; events {}
+http {
+    access_log off;
+    client_body_temp_path temp; proxy_temp_path temp;
+    fastcgi_temp_path temp; scgi_temp_path temp; uwsgi_temp_path temp;
+    include site;
+}";
+
+/// Keeps Caddy on the loopback interface and out of the trust store. HTTP/3 is off because
+/// `free_ports` holds the UDP port.
+const CADDY_MAIN: &str = "{
+    admin off
+    auto_https off
+    ocsp_stapling off
+    skip_install_trust
+    default_bind 127.0.0.1
+    servers {
+        protocols h1 h2
+    }
+}
+import site";
+
+#[test]
+fn nginx_example_works() -> Result<()> {
+    let mut nginx = Command::new("nginx");
+    nginx.args(["-e", "stderr", "-p", ".", "-c", "main"]);
+    check_example("nginx", NGINX_MAIN, nginx)
+}
+
+#[test]
+fn caddy_example_works() -> Result<()> {
+    let mut caddy = Command::new("caddy");
+    caddy.args(["run", "--adapter", "caddyfile", "--config", "main"]);
+    check_example("caddyfile", CADDY_MAIN, caddy)
+}
+
+fn check_example(language: &str, main: &str, mut command: Command) -> Result<()> {
+    let ports = free_ports::<2>()?;
+    let mut relay = RelayProcess::stopped(&[("TRUESEAL_RELAY_WEB_FAILURE_PAUSE", "1h")])?;
+    std::fs::write(relay.folder().join("relay.toml"), example("toml", ports)?)?;
+    relay.resume()?;
+
+    let folder = tempfile::tempdir()?;
+    std::fs::write(folder.path().join("main"), main)?;
+    std::fs::write(folder.path().join("site"), example(language, ports)?)?;
+    command.current_dir(folder.path());
+    for variable in ["HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME"] {
+        command.env(variable, folder.path());
+    }
+    let mut proxy = OwnedProcess::start("the proxy (see scripts/setup)", &mut command)?;
+
+    let url = format!("https://127.0.0.1:{}", ports[0]);
+    let info = format!("{url}/v1/info");
+    wait_until("the proxy", || {
+        let is_up = status(&info, "127.0.0.1", &[]).is_ok_and(|code| code == 200);
+        (is_up || !proxy.is_running()).then_some(())
+    })?;
+    ensure!(proxy.is_running(), "the proxy exited");
+
+    assert_eq!(status(&format!("{url}/p"), "127.0.0.1", &[])?, 200);
+    // The relay recognises its own page by `Host` and `X-Forwarded-Proto`.
+    let origin = format!("Origin: {url}");
+    assert_eq!(status(&info, "127.0.0.1", &[&origin])?, 200);
+    let insecure_origin = origin.replace("https:", "http:");
+    assert_eq!(status(&info, "127.0.0.1", &[&insecure_origin])?, 403);
+
+    exchange_messages(&url)?;
+
+    // One client is blocked for its failed requests, whichever address it claims; others aren't.
+    let missing = format!("{url}/missing");
+    wait_until("the rate limit", || {
+        (status(&missing, "127.0.0.2", &[]).ok()? == 429).then_some(())
+    })?;
+    let forged = "X-Forwarded-For: 127.0.0.3";
+    assert_eq!(status(&info, "127.0.0.2", &[forged])?, 429);
+    assert_eq!(status(&info, "127.0.0.3", &[])?, 200);
+    Ok(())
+}
+
+/// Sends one text over a link and one through a wormhole, which needs a WebSocket.
+fn exchange_messages(url: &str) -> Result<()> {
+    let desk = Device::new("desk", "Desk")?;
+    let phone = Device::new("phone", "Phone")?;
+
+    let new = Cli::start(&desk, &["link", "new", "--relay", url, "--yes"])?;
+    let code = new.field("link_code", "url")?;
+    Cli::start(&phone, &["link", "join", &code, "--yes"])?.finish()?;
+    new.finish()?;
+    let long_text = "x".repeat(60_000);
+    Cli::start(&desk, &["link", "send", &long_text])?.finish()?;
+    let messages = Cli::start(&phone, &["link", "messages"])?;
+    assert_eq!(messages.field("link_message", "text")?, long_text);
+    messages.finish()?;
+
+    let send = Cli::start(&desk, &["wormhole", "send", "--relay", url, "hello"])?;
+    let code = send.field("wormhole_code", "code")?;
+    let receive = Cli::start(&phone, &["wormhole", "receive", "--relay", url, &code])?;
+    assert_eq!(receive.field("wormhole_text", "text")?, "hello");
+    receive.finish()?;
+    send.finish()
+}
+
+/// The page's code block in `language`, with the test's host, ports and certificate.
+fn example(language: &str, [proxy, relay]: [u16; 2]) -> Result<String> {
+    let block = PAGE
+        .split_once(&format!("```{language}\n"))
+        .and_then(|(_, rest)| rest.split_once("```"));
+    let (block, _) = block.with_context(|| format!("the page has no {language} block"))?;
+    let quoted = |name| format!("\"{}\"", certificate_file(name).display());
+    Ok(block
+        .replace("127.0.0.1:7703", &format!("127.0.0.1:{relay}"))
+        .replace("listen 443", &format!("listen 127.0.0.1:{proxy}"))
+        .replace("[::]:443", &format!("127.0.0.2:{proxy}"))
+        .replace("relay.example.org {", &format!("127.0.0.1:{proxy} {{"))
+        .replace("relay.example.org", "127.0.0.1")
+        .replace("/etc/ssl/relay/fullchain.pem", &quoted("cert.pem"))
+        .replace("/etc/ssl/relay/privkey.pem", &quoted("key.pem")))
+}
+
+fn certificate_file(name: &str) -> PathBuf {
+    let folder = workspace_folder().join("relay/tests/certificate");
+    folder.join(name)
+}
+
+/// The HTTP status of a GET request from the loopback address `source`.
+fn status(url: &str, source: &str, headers: &[&str]) -> Result<u16> {
+    let output = Command::new("curl")
+        .args(["--disable", "--silent", "--noproxy", "*"])
+        .args(["--output", "/dev/null", "--write-out", "%{http_code}"])
+        .args(["--max-time", &TIMEOUT.as_secs().to_string()])
+        .args(headers.iter().flat_map(|&header| ["--header", header]))
+        .args(["--interface", source, url, "--cacert"])
+        .arg(certificate_file("cert.pem"))
+        .output()?;
+    ensure!(output.status.success(), "curl failed: {}", output.status);
+    Ok(String::from_utf8(output.stdout)?.parse()?)
+}
+
+/// A `sealpost` command that trusts the test certificate.
+struct Cli {
+    process: OwnedProcess,
+    output: NamedTempFile,
+}
+
+impl Cli {
+    fn start(device: &Device, arguments: &[&str]) -> Result<Self> {
+        let output = NamedTempFile::new()?;
+        let mut command = device.command(arguments);
+        command
+            .env("SSL_CERT_FILE", certificate_file("cert.pem"))
+            .stdout(File::create(output.path())?)
+            .stderr(Stdio::inherit());
+        let process = OwnedProcess::start("sealpost", &mut command)?;
+        Ok(Self { process, output })
+    }
+
+    /// Waits for a JSON line of the type `kind` and returns its string field `name`.
+    fn field(&self, kind: &str, name: &str) -> Result<String> {
+        wait_until(kind, || {
+            let output = std::fs::read_to_string(self.output.path()).ok()?;
+            let object = output
+                .lines()
+                .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+                .find(|object| object["type"] == kind)?;
+            object[name].as_str().map(str::to_owned)
+        })
+    }
+
+    fn finish(mut self) -> Result<()> {
+        let status = self.process.wait(TIMEOUT)?;
+        ensure!(status.success(), "sealpost failed: {status}");
+        Ok(())
+    }
+}
