@@ -63,11 +63,15 @@ pub(crate) fn separate_words(name: &str, separator: char) -> String {
 
 /// Each field `name` becomes `$name` and, unless it is null, `$has_name`. A time becomes UTC, a
 /// truth `yes` or `no`, and a list its items in a row, with `$name_count`. An object in a list is
-/// rendered by the text `ID-name`.
+/// rendered by the text `ID-name`. A status or reason code also becomes `$name_words`.
 fn arguments(id: &str, fields: &Fields) -> FluentArgs<'static> {
     let mut arguments = FluentArgs::new();
     for (name, value) in fields.iter().filter(|(_, value)| !value.is_null()) {
         arguments.set(format!("has_{name}"), "yes");
+        if name == "status" || name.ends_with("reason") {
+            let words = separate_words(&show(id, name, value), ' ');
+            arguments.set(format!("{name}_words"), words);
+        }
         match value {
             Value::Number(number) if !is_time(name) => {
                 arguments.set(name.clone(), number.as_f64().unwrap_or_default())

@@ -37,7 +37,7 @@ message-count = { $messages ->
        *[other] { $messages } messages
     }
 reason-suffix = { $has_reason ->
-        [yes] , { $reason }
+        [yes] , { $reason_words }
        *[no] {""}
     }
 
@@ -96,14 +96,14 @@ report-daemon-running =
     .status = Holding the profile { $profile }. Its socket: { $socket }
 report-daemon-stopped =
     .status = The daemon stopped.
-report-group = { $number }  { $name }  { $status }  { devices }  { $unread } unread
+report-group = { $number }  { $name }  { group-standing }  { $unread } unread
 report-group-status =
     { $number }  { $name }  { group-standing }
     {"    "}Relay: { $has_relay_host ->
         [yes] { $relay_host }{" "}
        *[no] {""}
     }({ $relay }{ $has_relay_reason ->
-        [yes] , { $relay_reason }
+        [yes] , { $relay_reason_words }
        *[no] {""}
     })
     {"    "}{ $unread } unread, { $outbox_copies } copies wait for the relay, { $issues } delivery issues{ $holds_texts ->
@@ -262,7 +262,7 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $explained }{ $ha
        *[no] {""}
     }
 report-status =
-    .status = Status: { $status }{ reason-suffix }
+    .status = Status: { $status_words }{ reason-suffix }
 report-backup = The backup is written: { $groups ->
         [one] 1 group
        *[other] { $groups } groups

@@ -286,6 +286,11 @@ fn every_state_of_a_join_has_a_text_of_its_own_without_its_code() {
         "{texts:?}"
     );
     assert!(progress("queued", Some("refused".to_owned())).ends_with("relay, refused"));
+    let unresolved = progress("queued", Some("nameNotFound".to_owned()));
+    assert!(
+        unresolved.ends_with("relay, name not found"),
+        "{unresolved}"
+    );
 }
 
 #[test]
@@ -430,5 +435,18 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
         );
         assert!(text(&report).contains("\n    Relay: relay.example (answers)\n    0 unread"));
         assert_eq!(json!(report)["status"], code);
+
+        let listed = text(&Report::Group {
+            number: 1,
+            group: "000001".to_owned(),
+            name: "Home".to_owned(),
+            status,
+            members,
+            unread: 0,
+        });
+        assert!(listed.contains(words.trim_end()), "{listed}");
+        let reason = None;
+        let changed = text(&Report::Status { status, reason });
+        assert!(!changed[1..].contains(char::is_uppercase), "{changed}");
     }
 }
