@@ -16,6 +16,16 @@ use crate::view::{
     ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage, read_client_id,
 };
 
+/// The bytes that the id and the field headers add to a text of 16 KiB or more.
+const TEXT_OVERHEAD_BYTES: usize = 22;
+
+/// The size limit of a text in this group, in bytes of UTF-8.
+pub(super) fn max_text_bytes(engine: &Engine) -> usize {
+    engine
+        .max_payload_bytes()
+        .saturating_sub(TEXT_OVERHEAD_BYTES)
+}
+
 impl Groups {
     /// Queues a text to every other member, or keeps it as long as there was none.
     ///
@@ -36,7 +46,9 @@ impl Groups {
             .write_once(message)
             .await
             .map_err(|error| match error {
-                EngineError::PayloadTooLarge { .. } => Error::from(error).with_number("size", size),
+                EngineError::PayloadTooLarge { .. } => Error::from(error)
+                    .with_number("size", size)
+                    .with_number("max", max_text_bytes(&engine)),
                 _ => error.into(),
             })?;
         Ok(SentMessage { id: id.to_text() })

@@ -15,6 +15,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 
 use super::membership::known_members;
+use super::messages::max_text_bytes;
 use super::pairing::{DrawnCode, request_text};
 use super::{Group, GroupState, Groups, fingerprint};
 use crate::error::{Error, ErrorCode, connection_error};
@@ -242,7 +243,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
             .iter()
             .map(|member| member_view(member, false, group))
             .collect(),
-        max_body_bytes: u32::try_from(engine.max_payload_bytes()).unwrap_or(u32::MAX),
+        max_body_bytes: u32::try_from(max_text_bytes(engine)).unwrap_or(u32::MAX),
         unread: counted.unread,
         last_position: counted.last_position,
         read_position: counted.read_position,

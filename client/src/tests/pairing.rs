@@ -305,7 +305,13 @@ async fn what_can_not_be_sent_is_said_with_its_numbers() {
         error.args["size"],
         crate::error::ErrorArgument::Number(70_000)
     );
-    assert!(error.args.contains_key("max"));
+    let max = pair.laptop.controller.view().await.groups[0].max_body_bytes;
+    assert_eq!(
+        error.args["max"],
+        crate::error::ErrorArgument::Number(max.into())
+    );
+    assert!(send("x".repeat(max as usize)).await.is_ok());
+    assert!(send("x".repeat(max as usize + 1)).await.is_err());
     assert_eq!(
         pair.laptop.controller.view().await.groups[0]
             .connection
