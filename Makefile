@@ -76,7 +76,7 @@ bench-link: setup ## measure the mailboxes for phones beside etcd, and their pag
 	@target/release/bench-link
 	@SEALPOST_PROGRAMS=$(CURDIR)/target/release npm run --silent bench:phone
 
-bench-wormhole: setup ## measure the wormhole door beside the Python mailbox server; about three minutes
+bench-wormhole: setup ## measure the wormhole endpoint beside the Python mailbox server; about three minutes
 	@scripts/wormhole-peers
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bin sealpost-relay --bin bench-wormhole
 	@ulimit -n 16384 2>/dev/null || true; PATH="$(CURDIR)/target/wormhole-peers/python/bin:$$PATH" target/release/bench-wormhole

@@ -64,7 +64,7 @@ pub(crate) struct Global {
     /// Print one JSON object per line.
     #[arg(long, global = true)]
     pub(crate) json: bool,
-    /// What to log on the error output; what fails is told without it.
+    /// What to log on standard error; errors are reported at every level.
     #[arg(
         long,
         global = true,
@@ -108,8 +108,8 @@ pub(crate) enum Command {
     Forget(Confirmed),
     /// Print where this device stands in its groups, and how their relays answer.
     Status(InGroup),
-    /// Find out why nothing connects: test the way to a relay step by step, and name the likely
-    /// cause and what mends it.
+    /// Test the connection to a relay step by step, and report the likely cause of a failure and
+    /// how to fix it.
     Doctor(Doctor),
     /// Print what was not delivered as promised, or dismiss it.
     Issues(Issues),
@@ -285,7 +285,7 @@ pub(crate) struct Pair {
     /// Print a short code, too, that can be read out and typed on the other device.
     #[arg(long)]
     pub(crate) code: bool,
-    /// Web door at which the code is good; http://HOST:7703 of the group's relay when left out.
+    /// Web port that serves the code [default: http://HOST:7703 of the group's relay].
     #[arg(long, value_name = "URL", requires = "code")]
     pub(crate) web: Option<String>,
     /// How long the invitation is good for, at most 600 seconds.
@@ -305,7 +305,7 @@ pub(crate) struct Join {
     /// Address of the relay, where the code names none.
     #[arg(long, value_name = "ADDRESS", requires = "invitation")]
     pub(crate) relay: Option<String>,
-    /// Web door of the relay that a typed code is good at: a host, http://HOST:PORT or https://HOST;
+    /// Web port of the relay that serves a typed code: a host, http://HOST:PORT or https://HOST;
     /// left out, it is asked for, with the relays on this network to pick from.
     #[arg(
         long,

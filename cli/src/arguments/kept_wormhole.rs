@@ -26,7 +26,7 @@ pub(crate) enum KeepCommand {
 // Where the relay is, and how long the other side is waited for.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct KeepAt {
-    /// Web door of the relay that both sides use: http://HOST:PORT or https://HOST.
+    /// Web port of the relay that both sides use: http://HOST:PORT or https://HOST.
     #[arg(long, value_name = "URL", env = "SEALPOST_WEB_DOOR")]
     pub(crate) relay: String,
 }
@@ -91,7 +91,7 @@ pub(crate) struct KeepEnd {
 // Arguments of `wormhole keep move`.
 #[derive(Args, Debug)]
 pub(crate) struct KeepMove {
-    /// The new address of the web door of the same relay.
+    /// The new address of the web port of the same relay.
     pub(crate) relay: String,
     #[command(flatten)]
     pub(crate) on: OnWormhole,

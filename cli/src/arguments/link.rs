@@ -28,7 +28,7 @@ pub(crate) enum Link {
 // Arguments of `link new`.
 #[derive(Args, Debug)]
 pub(crate) struct LinkNew {
-    /// Web door of the relay as the other device reaches it: http://HOST:PORT or https://HOST.
+    /// Web port of the relay as the other device reaches it: http://HOST:PORT or https://HOST.
     #[arg(long, value_name = "URL")]
     pub(crate) relay: String,
     /// Take the six digits without comparing: for scripts.

@@ -37,7 +37,7 @@ pub(crate) struct WormholeReceive {
 // The server that both sides use.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct AtServer {
-    /// Web door of the relay that both sides use: a host, http://HOST:PORT or https://HOST.
+    /// Web port of the relay that both sides use: a host, http://HOST:PORT or https://HOST.
     #[arg(long, value_name = "URL", env = "SEALPOST_WEB_DOOR")]
     pub(crate) relay: String,
     /// Give up when nobody has come for so long: ten minutes, if nothing is said.
