@@ -2,7 +2,7 @@
 //!
 //! WebKitGTK shows an empty window with some drivers unless its DMA-BUF renderer is off: with
 //! NVIDIA's that is known beforehand, with others it shows when the window stays empty. Without
-//! a graphics card it imitates one, which costs seconds and memory (docs/performance.md).
+//! a graphics card it emulates one, which costs seconds at start and tens of MiB of memory.
 //!
 //! The variables have to be in the environment before the first GTK call, and a program may not
 //! change its own environment safely, so it starts itself anew with them. A value that the

@@ -7,6 +7,10 @@
 //! what else somebody changed in the entry stays, and one that is switched off stays off.
 //! Each profile has an entry of its own. What an entry is belongs to the system: a file for
 //! the desktop on Linux, a value of the registry on Windows, a launch agent on macOS.
+//!
+//! The `auto-launch` crate (0.6) is unsuitable. It doesn't quote or escape paths, and it ignores
+//! `XDG_CONFIG_HOME`. On Linux and macOS it reports an entry that the user disabled as enabled and
+//! overwrites their changes. On Windows it can't distinguish a removed entry from a disabled one.
 
 #[cfg(target_os = "linux")]
 mod desktop_entry;

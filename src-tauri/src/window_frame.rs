@@ -3,6 +3,10 @@
 //! Owns the rule that a window is always seen: what was stored is used only as far as it lies
 //! on a screen that is there now. The stored frame is a file of its own beside the profile's
 //! data, because the window opens before the profile does; it says nothing about anybody.
+//!
+//! `tauri-plugin-window-state` (2.5) is unsuitable. It can't read `window.json`, restores a
+//! position if just one corner is on a screen, and never limits the size. It also shows a hidden
+//! window by maximising it, and at exit overwrites the stored state with the hidden window's.
 
 use std::path::{Path, PathBuf};
 

@@ -30,6 +30,8 @@ impl Groups {
     }
 
     /// Stores a request to join, in place of one that waits for the same inviter.
+    ///
+    /// Two pending joins for one inviter would both ask to be admitted.
     pub(crate) async fn join(
         &self,
         relay: RelayAddress,

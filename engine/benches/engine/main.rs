@@ -3,6 +3,14 @@
 //! Everything is measured in one run on one disk, in rounds that take turns, because a shared
 //! machine is slow and fast by the minute: beside F, the median of one append of 300 bytes
 //! with fdatasync in the same turns, a time by itself means little.
+//!
+//! `ONLY=send make bench-engine` runs one part; the others are `catch-up` and `log`.
+//!
+//! - `send` times calls that are 5 ms apart.
+//! - `catch-up` runs from opening a group until 10,000 waiting messages are in its history.
+//!   Meanwhile a page of 50 messages, the unread count and the status are queried every 16 ms.
+//! - `log` records the largest WAL while another program tries to read the database, and over a
+//!   day on a stepped clock.
 
 #![expect(
     clippy::unwrap_used,

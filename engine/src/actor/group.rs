@@ -343,6 +343,8 @@ fn first_of(keys: &GroupKeys) -> Result<IdentityId, OpenError> {
 fn find_keys(home: &KeyHome, path: &Path) -> Result<GroupKeys, OpenError> {
     let exists = Store::exists(path)?;
     match home.load()? {
+        // Keys without a store are reused, not replaced: their store may only be unreachable for
+        // the moment, and would never open again.
         Some(keys) => Ok(keys),
         None if exists => Err(OpenError::KeysMissing),
         None => {

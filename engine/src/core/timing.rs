@@ -101,6 +101,8 @@ pub const FINDING_FAILED_MAX: usize = 256;
 
 /// How often in a row a relay with which a session is up has to keep silent before it is looked
 /// for elsewhere, and how far apart.
+///
+/// With a single probe, one refused connection would make a device leave a live relay.
 pub const FINDING_DOUBTS: u32 = 3;
 /// See [`FINDING_DOUBTS`].
 pub const FINDING_DOUBTS_APART_MS: u64 = 1_500;

@@ -5,6 +5,8 @@
 //! out. Both devices must have the same list: a word is never changed, moved or replaced.
 
 /// The words; each stands for eleven bits, its place in the list.
+///
+/// The list is Sealpost's own, because the usual one has a licence that the project doesn't allow.
 #[rustfmt::skip]
 pub(crate) static WORDS: [&str; 2_048] = [
     "abacus", "abbey", "about", "above", "absorb", "abundant", "acacia", "academy", "accent",

@@ -183,6 +183,8 @@ async fn watch(
     let mailboxes = endpoint.mailboxes().clone();
     let begun = match mailboxes.watch_as(&access, direction) {
         Ok(watch) => Ok(watch),
+        // Upgrade and then close: browsers hide the status of a refused upgrade, so a page couldn't
+        // tell a full relay from a dead one.
         Err(WatchRefusal::TooMany) => Err(Close::TooMuch),
         Err(WatchRefusal::Stopping) => Err(Close::Stopping),
         Err(WatchRefusal::Refused(refusal)) => return Err(refusal.into()),

@@ -16,6 +16,8 @@ use super::link::Problem;
 pub(super) const PATH: &str = "/p";
 
 /// The page may talk to this relay and to nobody else, and runs nothing but its own script.
+///
+/// Without `manifest-src`, browsers can't add the page to the home screen.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
      img-src 'self' data:; connect-src 'self'; manifest-src 'self'; base-uri 'none'; \
      form-action 'none'; frame-ancestors 'none'";

@@ -356,6 +356,7 @@ impl WebEndpoint {
     fn client_of(&self, headers: &HeaderMap, address: IpAddr) -> IpAddr {
         let last_of = |name: HeaderName| {
             let value = headers.get_all(name).into_iter().next_back()?;
+            // Only the last entry is the proxy's; the client can forge all earlier ones.
             let last = value.to_str().ok()?.rsplit(',').next()?;
             last.trim().parse().ok()
         };

@@ -69,6 +69,7 @@ impl AckCommand {
             return Ok(Some(retire));
         }
         match self {
+            // The upstream pull request ignores this case, and its clients must not fail here.
             Self::Delete => Ok(None),
             Self::MessageAck => Err("cannot ack your own messages".to_owned()),
         }

@@ -214,6 +214,8 @@ impl Connection {
                 self.opened = Some(opening.number);
                 self.unstored.clear();
                 let wants_opened = self.bound.as_ref().is_some_and(|bound| bound.wants_opened);
+                // Only on request: an unexpected `opened` fails upstream's tests and makes the
+                // Python client print a traceback.
                 let named = self.named.clone().filter(|_| wants_opened);
                 return Ok(named.map(|mailbox| Reply::Opened {
                     mailbox,

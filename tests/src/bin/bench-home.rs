@@ -5,6 +5,8 @@
 //! network that this program makes, so searching is on. Processor time is read off the kernel's
 //! own account of each thread, in nanoseconds. A missed goal is no failure, because machines
 //! differ.
+//!
+//! `SECONDS` sets the measured time (default 60). The web view's processes are not counted.
 
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};

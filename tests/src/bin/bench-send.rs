@@ -4,6 +4,10 @@
 //! variants take turns. A time runs from starting the process to its exit, which follows the
 //! relay's acknowledgement. Two copies of one program can differ by 5 %, so each variant runs
 //! from many copies.
+//!
+//! All programs are release builds with OpenSSL linked in, as in the packages, and keep their keys
+//! in a file. Without a holder, most of the time goes to starting the process, initialising
+//! OpenSSL, and opening and closing the database.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -48,6 +48,9 @@ pub const BLOCKED_MS: u64 = 15 * MINUTE_MS;
 pub const RECLAIM_MS: u64 = DAY_MS;
 
 /// How often a mailbox is claimed that the relay doesn't have and doesn't make.
+///
+/// Much shorter than [`RECLAIM_MS`], because the device that hosts the relay may create the mailbox
+/// again at any moment.
 pub const LOST_RECLAIM_MS: u64 = 15 * MINUTE_MS;
 
 /// From how far on a clock that is set changes how old what waits is taken to be. A week: of

@@ -121,6 +121,7 @@ impl Wormhole {
         }
         match self.turn_of(&message) {
             Turn::Past => self.owe(&message),
+            // Not acknowledged: the peer would take that to mean that the message was read.
             _ if !self.is_taking => self.has_passed_over = true,
             Turn::Now => {
                 self.row.heard_ms = Some(now_ms);
@@ -440,6 +441,9 @@ impl Wormhole {
     }
 
     /// What is before a place is lost.
+    ///
+    /// Only a server that has forgotten the mailbox leaves such a gap, and waiting for it would
+    /// stall a lasting wormhole for good.
     fn pass_gap(&mut self, (seqnum, phase): Place) {
         let next = self.row.done.map_or(0, |done| done.saturating_add(1));
         let count = match (seqnum, &self.row.expected, &phase) {

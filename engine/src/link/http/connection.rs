@@ -64,6 +64,8 @@ fn trust() -> Result<Arc<ClientConfig>, LinkFailure> {
     }
     let mut roots = RootCertStore::empty();
     // What can't be read of the system's own list is not trusted; the rest is.
+    // There is deliberately no option to skip verification: it would be set once and stay. A
+    // private authority goes into the system's store or `SSL_CERT_FILE`.
     let found = rustls_native_certs::load_native_certs();
     let (added, _) = roots.add_parsable_certificates(found.certs);
     tracing::debug!(added, "certificates that the system trusts");

@@ -282,6 +282,8 @@ fn decide(entry: &mut Entry, now_ms: u64) -> Decided {
     let unhandled = entry.has_unhandled();
     if let Some(machine) = &mut entry.code {
         decided.code = machine.wormhole.drain();
+        // Not before this side's proof was echoed: if the connection were lost earlier, the peer
+        // could never make its half of the lasting wormhole.
         if machine.wormhole.is_met() && entry.lasting.is_none() {
             entry.lasting = make(&machine.wormhole, &entry.of.own_name, now_ms);
             machine

@@ -195,6 +195,8 @@ impl Names {
             (_, None) => false,
             (Hosts::Listed(_), Some(host)) => is_listed(host),
             (Hosts::Own { .. }, Some(host)) => {
+                // An IP address can't be rebound, so the one that the request arrived at is enough.
+                // Unlike a list of interfaces, it stays right after a network change.
                 let is_local = |address: IpAddr| address.to_canonical() == local.to_canonical();
                 host.address().is_some_and(is_local) || host.host == "localhost" || is_listed(host)
             }

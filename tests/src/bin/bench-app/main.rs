@@ -1,11 +1,18 @@
-//! Measures the desktop app as a person has it: start, memory, idle work, a long history.
+//! Measures the desktop app: start time, memory, idle CPU and a long history.
 //!
-//! Runs the built app under a screen, a session bus, a keychain and a tray of its own. A
-//! second device inside this program writes `MESSAGES` texts to it, so the history is one
-//! that really arrived; the last of them through an engine of its own. The relay between the two is one without limits: with the usual one
-//! of 20 pushes per second to a recipient, 50,000 messages take 40 minutes, whatever the
-//! devices can do. The app's own relay is on all along. What is measured is printed beside its goal; a missed goal is no
-//! failure, because machines differ.
+//! The built app runs with its own display, session bus, keychain and tray, and with its embedded
+//! relay on. A second device in this program sends it `MESSAGES` texts, the last 2,000 through a
+//! real engine while keys are typed. The relay between them has no limits: at the default of 20
+//! pushes per second to a recipient, 50,000 messages would take 40 minutes.
+//! `MESSAGES=2000 SECONDS=30 make bench-app` is a short run.
+//!
+//! - A start lasts from launching the app and its driver until the group can be chosen. For a cold
+//!   start, the files of the app and the web view are first evicted from the page cache.
+//! - Memory is the RSS of the app's own process, and the PSS of all its processes.
+//! - Key latency lasts from the key event to the end of the frame that shows it.
+//! - CPU time in the tray is counted for `SECONDS`, starting 20 s after a hidden start.
+//!
+//! A missed goal is printed but is not a failure, because machines differ.
 
 mod guest;
 mod page;
