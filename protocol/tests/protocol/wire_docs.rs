@@ -1,8 +1,8 @@
-//! The pages in `docs/wire/` show the golden vectors and nothing else.
+//! Checks the pages in `docs/wire/` against the test vectors, and their index.
 //!
-//! A block fenced as `vector /place` holds the hex of the vector at that place, or its text,
-//! broken into lines with a remark after each hash sign and a space. It has to be the vector
-//! that the tests of this crate are held to, and every vector of bytes has to be shown.
+//! A block fenced as `vector /pointer` holds the hex or text of the vector at that JSON pointer.
+//! It may span lines, and `# ` starts a comment. Every block must equal its vector, and every
+//! vector must appear on some page.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 const VECTORS: &str = include_str!("../vectors/trueseal.json");
 
-/// Those of links, as a whole, are shown below `/link`.
+/// The link vectors, which the pages show under `/link`.
 const LINK_VECTORS: &str = include_str!("../vectors/paired-mailbox.json");
 
 fn vectors() -> Value {
@@ -20,6 +20,7 @@ fn vectors() -> Value {
     vectors
 }
 
+/// Each page's file name and text.
 fn pages() -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/wire");
     std::fs::read_dir(folder)
@@ -27,14 +28,14 @@ fn pages() -> Vec<(String, String)> {
         .map(|entry| entry.unwrap().path())
         .map(|path| {
             (
-                path.display().to_string(),
+                path.file_name().unwrap().to_string_lossy().into_owned(),
                 std::fs::read_to_string(path).unwrap(),
             )
         })
         .collect()
 }
 
-/// Each block's place and its text without remarks and white space.
+/// Each block's JSON pointer and its text without comments and white space.
 fn blocks(page: &str) -> Vec<(String, String)> {
     let mut blocks = Vec::new();
     let mut open = None;
@@ -51,7 +52,7 @@ fn blocks(page: &str) -> Vec<(String, String)> {
     blocks
 }
 
-/// The places of all vectors longer than a number or a name, the inputs apart.
+/// Collects the pointers of all strings of ten or more bytes, except the inputs.
 fn places(value: &Value, place: &str, found: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
@@ -73,7 +74,7 @@ fn the_pages_show_every_vector_as_it_is() {
     places(&vectors, "", &mut missing);
     missing.remove("/about");
     missing.remove("/link/note");
-    // What is one byte repeated is said in words.
+    // These are one repeated byte, which the page describes in prose.
     missing.remove("/link/rotation/secret_a");
     missing.remove("/link/rotation/secret_b");
     for (name, page) in pages() {
@@ -85,4 +86,14 @@ fn the_pages_show_every_vector_as_it_is() {
         }
     }
     assert_eq!(missing, BTreeSet::new(), "vectors that no page shows");
+}
+
+#[test]
+fn the_index_links_every_page() {
+    let pages = pages();
+    let (_, index) = pages.iter().find(|(name, _)| name == "README.md").unwrap();
+    for (name, _) in &pages {
+        let is_linked = name == "README.md" || index.contains(&format!("]({name})"));
+        assert!(is_linked, "docs/wire/README.md doesn't link to {name}");
+    }
 }
