@@ -65,6 +65,7 @@ mod field_reader;
 mod secret;
 #[cfg(test)]
 mod vectors;
+mod word_list;
 
 pub mod address;
 pub mod announcement;

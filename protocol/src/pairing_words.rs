@@ -4,7 +4,7 @@
 //! who has seen the token and substitutes their own keys. The derivation is deliberately slow,
 //! because such an attacker could otherwise try keys offline until the words match.
 
-pub(crate) mod list;
+mod list;
 
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use sha2::{Digest as _, Sha256};
