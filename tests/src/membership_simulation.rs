@@ -8,6 +8,16 @@
 //! One history is one scenario and one seed, and the same seed gives the same history. It
 //! stands here and not in the engine because it needs nothing that isn't public there. It
 //! never seals or opens an Envelope: manifests go round as values.
+//!
+//! Known failures, which `make sim-membership SEED=exact-5447` and so on replay:
+//!
+//! - `exact-5447`: a change builds on a manifest whose own parent hadn't arrived, and everybody
+//!   who had that parent is gone. A wiped device stays listed until it is removed again.
+//! - `s4-200868`: a member restates a removal without knowing of an admission that the first
+//!   remover confirmed, which voids it. Telling the two apart needs a new manifest field.
+//! - `exact-8000876`: a device between two partitions can't be reached by either.
+//! - `seeded-1883295726961176`, `seeded-1883295726961226`: a Sybil key that was named early gets
+//!   in. Neither was traced.
 
 mod account;
 mod device;

@@ -14,6 +14,10 @@
 //!
 //! Each device queries and closes at a different time within half a day. Otherwise two parts of a
 //! group that hold each other unconfirmed would remove each other at once, leaving nobody.
+//!
+//! Two alternatives fail in the simulation. Sparing a key whose manifests would remove this device
+//! leaves two partitions forked (`SEED=s4-20001549`). Closing a key on a new manifest that lists
+//! only it and the members gives it authority for long enough to remove somebody.
 
 use std::collections::BTreeSet;
 

@@ -247,6 +247,8 @@ impl<'a> Computation<'a> {
         members
     }
 
+    /// Only the anchor's issuer is checked. Checking all of the anchor's ancestors made honest
+    /// devices consider themselves void in the simulation.
     fn is_root_after_removal(&self, root: &SignedManifest) -> bool {
         let root_hash = root.hash();
         self.tombs.get(root.issuer()).is_some_and(|removals| {
