@@ -1,77 +1,137 @@
-//! What the documents point at exists.
+//! Checks the manual against the repository and the built programs.
+//!
+//! The relay's own tests compare its configuration keys and metrics with `docs/relay`.
 
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+mod commands;
+mod page;
+
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-/// The tests and files that `docs/validation.md` names, and the pages that documents link to.
-#[test]
-fn validation_names_only_tests_that_exist() {
-    let page = read("docs/validation.md");
-    let named: Vec<&str> = page
-        .split('`')
-        .skip(1)
-        .step_by(2)
-        .filter(|name| name.contains(".rs") || name.contains(".test.ts"))
-        .collect();
-    assert!(named.len() > 50, "only {} tests are named", named.len());
-    for name in named {
-        let (file, function) = name.split_once("::").unwrap_or((name, ""));
-        let source = read(file);
-        let is_there = match Path::new(file).extension() {
-            _ if function.is_empty() => true,
-            Some(end) if end == "rs" => source.contains(&format!("fn {function}(")),
-            _ => source.contains(&format!("(\"{function}\"")),
-        };
-        assert!(
-            is_there,
-            "docs/validation.md names {name}, which doesn't exist"
-        );
-    }
-}
+use regex::Regex;
+use sealpost_tests::program::workspace_folder;
+
+use self::page::Page;
+
+const MAX_PAGE_BYTES: usize = 30_000;
+/// For all pages outside `docs/wire` together.
+const MAX_MANUAL_BYTES: usize = 150_000;
 
 #[test]
-fn links_between_documents_lead_somewhere() {
-    let pages = [
-        "README.md",
-        "ARCHITECTURE.md",
-        "CONTRIBUTING.md",
-        "docs/operating.md",
-        "docs/membership.md",
-        "docs/threat-model.md",
-        "docs/validation.md",
-        "docs/delivery-issues.md",
-        "docs/decisions/README.md",
-        "docs/wire/README.md",
-    ];
-    let mut links = 0;
-    for page in pages {
-        let folder = Path::new(page).parent().unwrap();
-        for target in link_targets(&read(page)) {
-            links += 1;
-            let path = root().join(folder).join(&target);
-            assert!(
-                path.exists(),
-                "{page} links to {target}, which doesn't exist"
-            );
+fn links_and_their_anchors_resolve() {
+    let pages = Page::all();
+    let mut broken = Vec::new();
+    for page in &pages {
+        for (path, anchor) in page.local_links() {
+            let target = pages.iter().find(|other| other.path == path);
+            let has_anchor = |anchor| target.is_some_and(|page| page.anchors.contains(anchor));
+            if !path.exists() || !anchor.as_ref().is_none_or(has_anchor) {
+                broken.push(format!("{page} links to {} {anchor:?}", path.display()));
+            }
         }
     }
-    assert!(links > 10, "only {links} links were found");
+    assert_none(&broken);
 }
 
-/// Local targets of Markdown links, without their anchors.
-fn link_targets(page: &str) -> Vec<String> {
-    page.split("](")
-        .skip(1)
-        .filter_map(|rest| rest.split_once(')'))
-        .map(|(target, _)| target.split('#').next().unwrap_or_default().to_owned())
-        .filter(|target| !target.is_empty() && !target.contains("://"))
-        .collect()
+#[test]
+fn every_page_and_image_is_reachable_from_the_readme() {
+    let pages = Page::all();
+    let mut reached = HashSet::new();
+    let mut pending = vec![Page::read("README.md").path];
+    while let Some(path) = pending.pop() {
+        let page = pages.iter().find(|page| page.path == path);
+        if reached.insert(path) {
+            let links = page.into_iter().flat_map(Page::local_links);
+            pending.extend(links.map(|(path, _)| path));
+        }
+    }
+    let images = files(&root().join("docs"), "png");
+    let unreachable: Vec<String> = (pages.iter().map(|page| &page.path))
+        .chain(&images)
+        .filter(|path| !reached.contains(*path))
+        .map(|path| format!("no link leads to {}", path.display()))
+        .collect();
+    assert_none(&unreachable);
 }
 
-fn read(path: &str) -> String {
-    std::fs::read_to_string(root().join(path))
-        .unwrap_or_else(|error| panic!("{path} can't be read: {error}"))
+#[test]
+fn pages_stay_within_their_size_limits() {
+    let mut total = 0;
+    for page in Page::all() {
+        let size = page.text.len();
+        assert!(size <= MAX_PAGE_BYTES, "{page} has {size} bytes");
+        if !page.path.starts_with(root().join("docs/wire")) {
+            total += size;
+        }
+    }
+    assert!(total < MAX_MANUAL_BYTES, "the manual has {total} bytes");
+}
+
+#[test]
+fn tests_named_in_the_threat_model_exist() {
+    let sources: String = files(&root(), "rs").iter().map(read).collect();
+    let named = Page::read("docs/threat-model.md").code_in_column("test");
+    assert!(!named.is_empty(), "the page names no test");
+    let missing: Vec<String> = named
+        .into_iter()
+        .filter(|name| !sources.contains(&format!("fn {name}(")))
+        .collect();
+    assert_none(&missing);
+}
+
+/// Comments and pages may cite only what a reader of the repository can open.
+#[test]
+fn no_reference_leads_outside_the_repository() {
+    let numbered = r"(?i)\b(amendment|decision|specification,?( section)?|spec:?) [0-9]";
+    let numbered = Regex::new(numbered).unwrap();
+    let page_path = Regex::new(r"\bdocs/[a-z/-]+\.md").unwrap();
+    let mut dangling = Vec::new();
+    for path in [files(&root(), "rs"), files(&root(), "md")].concat() {
+        let text = read(&path);
+        // Keeps this search fast in an unoptimised build.
+        let prose = text
+            .lines()
+            .filter(|line| path.extension().is_some_and(|end| end == "md") || line.contains("//"));
+        for line in prose {
+            let is_missing = |found: regex::Match<'_>| !root().join(found.as_str()).exists();
+            if numbered.is_match(line) || page_path.find_iter(line).any(is_missing) {
+                dangling.push(format!("{}: {line}", path.display()));
+            }
+        }
+    }
+    assert_none(&dangling);
+}
+
+#[track_caller]
+fn assert_none(findings: &[String]) {
+    assert!(findings.is_empty(), "\n{}", findings.join("\n"));
+}
+
+/// The files with this extension below `folder`, without hidden folders and build output.
+fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for entry in std::fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        let name = path.file_name().unwrap().to_string_lossy();
+        if name.starts_with('.') || ["target", "node_modules", "dist", "gen"].contains(&&*name) {
+            continue;
+        }
+        if path.is_dir() {
+            found.extend(files(&path, extension));
+        } else if path.extension().is_some_and(|end| end == extension) {
+            found.push(path);
+        }
+    }
+    found
+}
+
+fn read(path: impl AsRef<Path>) -> String {
+    let path = path.as_ref();
+    std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
 fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+    workspace_folder().canonicalize().unwrap()
 }
