@@ -447,6 +447,6 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
         assert!(listed.contains(words.trim_end()), "{listed}");
         let reason = None;
         let changed = text(&Report::Status { status, reason });
-        assert!(!changed[1..].contains(char::is_uppercase), "{changed}");
+        assert_eq!(changed.rfind(char::is_uppercase), Some(0), "{changed}");
     }
 }
