@@ -21,6 +21,8 @@ export const LINK = "trueseal://38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a126002
 
 /** In a narrow window the list of groups stands behind a button, and that behind the way back. */
 export const reach = async (page: Page, control: Locator) => {
+  // A control that isn't rendered yet would look hidden, and going back would leave its page.
+  await control.waitFor({ state: "attached" });
   for (const way of ["show-groups", "back", "show-groups"]) {
     if (await control.isVisible()) break;
     if (await at(page, way).isVisible()) await at(page, way).click();
