@@ -1,6 +1,6 @@
 <!-- Asks for a passphrase, twice when it is a new one. Never keeps it. -->
 <script lang="ts">
-  import { tick } from "svelte";
+  import { onMount, tick } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import { strengthKeys, strengthOf } from "../passphrase";
   import { attempt } from "../state.svelte";
@@ -26,6 +26,9 @@
   let form: HTMLFormElement | undefined = $state();
   const differs = $derived(isNew && again !== "" && again !== typed);
   const isReady = $derived(typed !== "" && !busy && (!asksCurrent || current !== "") && (!isNew || again === typed));
+
+  // `autofocus` doesn't take the focus from a button, such as the one that revealed this form.
+  onMount(() => form?.querySelector("input")?.focus());
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();

@@ -37,7 +37,10 @@ async fn back_up(computer: &mut Computer) -> anyhow::Result<PathBuf> {
 async fn restore(computer: &mut Computer, path: &Path) -> anyhow::Result<()> {
     computer.click("choose-backup").await?;
     computer.choose_file(path)?;
-    computer.fill("passphrase", PASSPHRASE).await?;
+    computer
+        .until("shown('passphrase').includes(document.activeElement)")
+        .await?;
+    computer.type_text(PASSPHRASE).await?;
     computer.keys("Return").await?;
     computer.until_gone("restore-dialog").await
 }
