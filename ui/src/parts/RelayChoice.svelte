@@ -7,8 +7,10 @@
   interface Props {
     /** The typed address; null while this computer is chosen. */
     address: string | null;
+    /** Handles keys in the address field. */
+    onkeydown?: (event: KeyboardEvent) => void;
   }
-  let { address = $bindable() }: Props = $props();
+  let { address = $bindable(), onkeydown }: Props = $props();
 
   const name = $props.id();
   let typed = $state("");
@@ -34,7 +36,7 @@
     <label class="field">
       <span class="visually-hidden">{t("relay-address-label")}</span>
       <input class="input mono" bind:value={typed} oninput={() => (address = typed)} placeholder="trueseal://…" spellcheck="false"
-        autocomplete="off" data-testid="relay-address" />
+        autocomplete="off" {onkeydown} data-testid="relay-address" />
       <span class="hint">{t("relay-address-hint")}</span>
     </label>
     <NetworkRelays chosen={address} onchoose={choose} />

@@ -90,7 +90,7 @@
         <p class="hint">{t("way-start-about")}</p>
         <div class="stack">
           {#if !isFirst}<NameField bind:value={groupName} bind:field={nameField} label={t("group-name")} hint={t("group-name-new-hint")} isOptional onkeydown={startOnEnter} testid="new-group-name" />{/if}
-          <RelayChoice bind:address />
+          <RelayChoice bind:address onkeydown={startOnEnter} />
           {#if failure}<ErrorText error={failure} />{/if}
         </div>
         <button type="button" class="button primary" bind:this={starter} onclick={start} data-testid="start-group" disabled={!canStart}>

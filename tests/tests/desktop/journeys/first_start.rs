@@ -1,9 +1,22 @@
-//! From the first start to a phone and then a second computer, on a network of their own.
+//! From the first start to a group, a phone and a second computer.
 
 use sealpost_tests::local_network::LocalNetwork;
 use sealpost_tests::phone::Phone;
+use sealpost_tests::relay_process::RelayProcess;
 
 use super::computer::Computer;
+
+#[tokio::test]
+async fn enter_in_the_relay_address_starts_the_group() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let relay = RelayProcess::start()?;
+    let mut laptop = Computer::start().await?;
+    laptop.click("relay-elsewhere").await?;
+    laptop.fill("relay-address", &relay.address()?).await?;
+    laptop.keys("Return").await?;
+    laptop.see("add-device").await?;
+    laptop.finish().await
+}
 
 #[tokio::test]
 async fn phone_then_computer_take_three_clicks_each() -> anyhow::Result<()> {
