@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 pub(super) const LOOPBACK: &[&str] = &["--relay-host", "127.0.0.1"];
 
 /// Collects the page's errors, and defines `shown(what)`: the drawn elements with a test id, or
-/// with a selector if it starts with a bracket. While `aim` is set, a click that begins outside
-/// `shown(aim.what)` is recorded in `aim.missed` and kept from the page.
+/// with a selector if it starts with a bracket. While `aim` is set, a click that begins or ends
+/// outside `shown(aim.what)` is recorded in `aim.missed` and kept from the page.
 const INSTRUMENT: &str = r#"
     window.errors = [];
     const log = console.error;
@@ -35,7 +35,8 @@ const INSTRUMENT: &str = r#"
     window.isAtEnd = (list) => list.scrollHeight - list.scrollTop - list.clientHeight < 3;
     window.aim = null;
     for (const type of ["mousedown", "mouseup", "click"]) addEventListener(type, (event) => {
-        if (aim && type === "mousedown") aim.missed = !shown(aim.what).some((one) => one.contains(event.target));
+        if (aim && type === "mousedown") aim.pressed = shown(aim.what).find((one) => one.contains(event.target));
+        if (aim && type !== "click") aim.missed ||= !aim.pressed?.contains(event.target);
         if (aim?.missed) { event.preventDefault(); event.stopImmediatePropagation(); }
     }, true);
 "#;

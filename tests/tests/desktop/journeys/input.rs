@@ -33,8 +33,8 @@ const TWO_FRAMES: &str = "const done = arguments[0]; \
 pub(super) type Point = [u32; 2];
 
 impl Computer {
-    /// Clicks an element once. Content that arrives may move it between aiming and pressing, so a
-    /// press that lands beside it is discarded and aimed again.
+    /// Clicks an element once. Content that arrives may move it at any moment, so a click that
+    /// begins or ends beside it is discarded and aimed again.
     pub(super) async fn click(&mut self, what: &str) -> anyhow::Result<()> {
         self.clicks += 1;
         for _ in 0..CLICK_ATTEMPTS {
@@ -227,5 +227,12 @@ async fn click_reaches_a_moved_element_once_and_nothing_else() -> anyhow::Result
     laptop.click("moving").await?;
     assert_eq!(laptop.eval("shown('moving')[0].offsetTop").await?, 200);
     assert_eq!(laptop.eval("clicked").await?, json!(["moving"]));
+
+    // It moves between the press and the release.
+    let script = "const [button] = shown('moving'); button.onmousemove = null; \
+        button.onmousedown = () => { button.style.top = '400px'; };";
+    laptop.window.run(script, vec![]).await?;
+    laptop.click("moving").await?;
+    assert_eq!(laptop.eval("clicked").await?, json!(["moving", "moving"]));
     laptop.finish().await
 }
