@@ -133,9 +133,11 @@ impl<'a> Conversation<'a> {
         let mut deadline = Instant::now() + TIMEOUT;
         while !self.is_over() {
             self.listen_and_speak()?;
+            let kills_left = self.kills.len();
             self.kill_when_due()?;
             self.bring_relay_back()?;
-            if self.queued() < self.total() {
+            // Many kills can still be due after the last text was queued, and each takes time.
+            if self.queued() < self.total() || self.kills.len() < kills_left {
                 deadline = Instant::now() + TIMEOUT;
             } else if Instant::now() >= deadline {
                 bail!(
