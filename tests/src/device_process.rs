@@ -72,6 +72,12 @@ impl Device {
         program.clone_into(&mut self.program);
     }
 
+    /// Makes later commands trust the certificates in this file.
+    pub fn trust(&mut self, certificates: &Path) {
+        let file = certificates.display().to_string();
+        self.environment.push(("SSL_CERT_FILE".to_owned(), file));
+    }
+
     /// Runs the device's programs on a host of a network that the test made, where they look
     /// for relays as they do for people.
     pub fn move_to(&mut self, host: &str) {

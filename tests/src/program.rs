@@ -53,6 +53,16 @@ impl Program {
     }
 }
 
+/// The subcommands that a `--help` page lists, without `help`.
+pub fn listed_subcommands(help: &str) -> impl Iterator<Item = &str> {
+    let list = help.lines().skip_while(|line| *line != "Commands:").skip(1);
+    list.take_while(|line| !line.is_empty())
+        // A description that is wrapped continues with more indentation.
+        .filter(|line| !line.starts_with("   "))
+        .filter_map(|line| line.split_whitespace().next())
+        .filter(|name| *name != "help")
+}
+
 /// The top folder of the workspace.
 #[must_use]
 pub fn workspace_folder() -> &'static Path {

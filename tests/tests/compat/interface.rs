@@ -5,7 +5,7 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::process::{Command, Output};
 
-use sealpost_tests::program::Program;
+use sealpost_tests::program::{Program, listed_subcommands};
 
 use crate::version::Version::{self, New, Old};
 
@@ -31,12 +31,8 @@ pub(crate) fn commands(version: Version, program: Program) -> Vec<Subcommand> {
     let (mut found, mut pending) = (Vec::new(), vec![Vec::new()]);
     while let Some(path) = pending.pop() {
         let text = String::from_utf8(help(version, program, &path, None).stdout).unwrap();
-        let listed = text.lines().skip_while(|line| *line != "Commands:").skip(1);
-        for line in listed.take_while(|line| !line.is_empty()) {
-            let name = line.split_whitespace().next().unwrap();
-            if name != "help" && !line.starts_with("   ") {
-                pending.push([&path[..], &[name.to_owned()]].concat());
-            }
+        for name in listed_subcommands(&text) {
+            pending.push([&path[..], &[name.to_owned()]].concat());
         }
         let flags = listed_flags(&text);
         found.push(Subcommand { path, flags });

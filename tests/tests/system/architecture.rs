@@ -11,6 +11,8 @@ use std::process::Command;
 use sealpost_tests::program::workspace_folder;
 use serde_json::Value;
 
+use crate::source_files;
+
 /// A crate of the workspace, the crates of the workspace that it and its tests may use, and
 /// why no other.
 struct CrateRule {
@@ -442,26 +444,11 @@ fn files_below(place: &str, endings: &[&str]) -> Vec<PathBuf> {
     let path = workspace_folder().join(place);
     let file = path.with_extension("rs");
     let mut found: Vec<PathBuf> = file.is_file().then_some(file).into_iter().collect();
-    collect(&path, endings, &mut found);
+    if path.is_dir() {
+        found.extend(source_files::files(&path, endings));
+    }
     found.sort();
     found
-}
-
-fn collect(folder: &Path, endings: &[&str], found: &mut Vec<PathBuf>) {
-    let Ok(entries) = std::fs::read_dir(folder) else {
-        return;
-    };
-    for path in entries.flatten().map(|entry| entry.path()) {
-        let name = path.file_name().unwrap_or_default();
-        if path.is_dir() && name != "target" && name != "node_modules" && name != "dist" {
-            collect(&path, endings, found);
-        } else if path
-            .extension()
-            .is_some_and(|end| endings.iter().any(|ending| end == *ending))
-        {
-            found.push(path);
-        }
-    }
 }
 
 fn shown(file: &Path) -> String {

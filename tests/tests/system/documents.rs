@@ -14,6 +14,7 @@ use regex::Regex;
 use sealpost_tests::program::workspace_folder;
 
 use self::page::Page;
+use crate::source_files::files;
 
 const MAX_PAGE_BYTES: usize = 30_000;
 /// For all pages outside `docs/wire` together.
@@ -47,7 +48,7 @@ fn every_page_and_image_is_reachable_from_the_readme() {
             pending.extend(links.map(|(path, _)| path));
         }
     }
-    let images = files(&root().join("docs"), "png");
+    let images = files(&root().join("docs"), &["png"]);
     let unreachable: Vec<String> = (pages.iter().map(|page| &page.path))
         .chain(&images)
         .filter(|path| !reached.contains(*path))
@@ -71,7 +72,7 @@ fn pages_stay_within_their_size_limits() {
 
 #[test]
 fn tests_named_in_the_threat_model_exist() {
-    let sources: String = files(&root(), "rs").iter().map(read).collect();
+    let sources: String = files(&root(), &["rs"]).iter().map(read).collect();
     let named = Page::read("docs/threat-model.md").code_in_column("test");
     assert!(!named.is_empty(), "the page names no test");
     let missing: Vec<String> = named
@@ -88,7 +89,7 @@ fn no_reference_leads_outside_the_repository() {
     let numbered = Regex::new(numbered).unwrap();
     let page_path = Regex::new(r"\bdocs/[a-z/-]+\.md").unwrap();
     let mut dangling = Vec::new();
-    for path in [files(&root(), "rs"), files(&root(), "md")].concat() {
+    for path in files(&root(), &["rs", "md"]) {
         let text = read(&path);
         // Keeps this search fast in an unoptimised build.
         let prose = text
@@ -107,24 +108,6 @@ fn no_reference_leads_outside_the_repository() {
 #[track_caller]
 fn assert_none(findings: &[String]) {
     assert!(findings.is_empty(), "\n{}", findings.join("\n"));
-}
-
-/// The files with this extension below `folder`, without hidden folders and build output.
-fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        let name = path.file_name().unwrap().to_string_lossy();
-        if name.starts_with('.') || ["target", "node_modules", "dist", "gen"].contains(&&*name) {
-            continue;
-        }
-        if path.is_dir() {
-            found.extend(files(&path, extension));
-        } else if path.extension().is_some_and(|end| end == extension) {
-            found.push(path);
-        }
-    }
-    found
 }
 
 fn read(path: impl AsRef<Path>) -> String {

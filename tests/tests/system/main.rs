@@ -24,4 +24,5 @@ mod relay_program;
 mod reverse_proxy;
 mod simulation;
 mod soak;
+mod source_files;
 mod wormhole_simulation;

@@ -2,9 +2,8 @@
 //!
 //! `scripts/setup` puts both programs into `.tools/bin`.
 
-use std::fs::File;
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_testkit::wait::TIMEOUT;
@@ -13,8 +12,6 @@ use sealpost_tests::port::free_ports;
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::program::workspace_folder;
 use sealpost_tests::relay_process::RelayProcess;
-use serde_json::Value;
-use tempfile::NamedTempFile;
 
 const PAGE: &str = include_str!("../../../docs/relay/reverse-proxy.md");
 
@@ -100,25 +97,30 @@ fn check_example(language: &str, main: &str, mut command: Command) -> Result<()>
 
 /// Sends one text over a link and one through a wormhole, which needs a WebSocket.
 fn exchange_messages(url: &str) -> Result<()> {
-    let desk = Device::new("desk", "Desk")?;
-    let phone = Device::new("phone", "Phone")?;
+    let mut desk = Device::new("desk", "Desk")?;
+    let mut phone = Device::new("phone", "Phone")?;
+    desk.trust(&certificate_file("cert.pem"));
+    phone.trust(&certificate_file("cert.pem"));
 
-    let new = Cli::start(&desk, &["link", "new", "--relay", url, "--yes"])?;
-    let code = new.field("link_code", "url")?;
-    Cli::start(&phone, &["link", "join", &code, "--yes"])?.finish()?;
-    new.finish()?;
+    let mut new = desk.start(&["link", "new", "--relay", url, "--yes"])?;
+    let code = new.wait_for("link_code")?;
+    let code = code["url"].as_str().context("no URL")?;
+    phone.run_well(&["link", "join", code, "--yes"])?;
+    assert!(new.wait()?.success());
     let long_text = "x".repeat(60_000);
-    Cli::start(&desk, &["link", "send", &long_text])?.finish()?;
-    let messages = Cli::start(&phone, &["link", "messages"])?;
-    assert_eq!(messages.field("link_message", "text")?, long_text);
-    messages.finish()?;
+    desk.run_well(&["link", "send", &long_text])?;
+    let mut messages = phone.start(&["link", "messages"])?;
+    assert_eq!(messages.wait_for("link_message")?["text"], long_text);
+    assert!(messages.wait()?.success());
 
-    let send = Cli::start(&desk, &["wormhole", "send", "--relay", url, "hello"])?;
-    let code = send.field("wormhole_code", "code")?;
-    let receive = Cli::start(&phone, &["wormhole", "receive", "--relay", url, &code])?;
-    assert_eq!(receive.field("wormhole_text", "text")?, "hello");
-    receive.finish()?;
-    send.finish()
+    let mut send = desk.start(&["wormhole", "send", "--relay", url, "hello"])?;
+    let code = send.wait_for("wormhole_code")?;
+    let code = code["code"].as_str().context("no code")?;
+    let mut receive = phone.start(&["wormhole", "receive", "--relay", url, code])?;
+    assert_eq!(receive.wait_for("wormhole_text")?["text"], "hello");
+    assert!(receive.wait()?.success());
+    assert!(send.wait()?.success());
+    Ok(())
 }
 
 /// The page's code block in `language`, with the test's host, ports and certificate.
@@ -155,41 +157,4 @@ fn status(url: &str, source: &str, headers: &[&str]) -> Result<u16> {
         .output()?;
     ensure!(output.status.success(), "curl failed: {}", output.status);
     Ok(String::from_utf8(output.stdout)?.parse()?)
-}
-
-/// A `sealpost` command that trusts the test certificate.
-struct Cli {
-    process: OwnedProcess,
-    output: NamedTempFile,
-}
-
-impl Cli {
-    fn start(device: &Device, arguments: &[&str]) -> Result<Self> {
-        let output = NamedTempFile::new()?;
-        let mut command = device.command(arguments);
-        command
-            .env("SSL_CERT_FILE", certificate_file("cert.pem"))
-            .stdout(File::create(output.path())?)
-            .stderr(Stdio::inherit());
-        let process = OwnedProcess::start("sealpost", &mut command)?;
-        Ok(Self { process, output })
-    }
-
-    /// Waits for a JSON line of the type `kind` and returns its string field `name`.
-    fn field(&self, kind: &str, name: &str) -> Result<String> {
-        wait_until(kind, || {
-            let output = std::fs::read_to_string(self.output.path()).ok()?;
-            let object = output
-                .lines()
-                .filter_map(|line| serde_json::from_str::<Value>(line).ok())
-                .find(|object| object["type"] == kind)?;
-            object[name].as_str().map(str::to_owned)
-        })
-    }
-
-    fn finish(mut self) -> Result<()> {
-        let status = self.process.wait(TIMEOUT)?;
-        ensure!(status.success(), "sealpost failed: {status}");
-        Ok(())
-    }
 }

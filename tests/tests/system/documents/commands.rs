@@ -6,10 +6,11 @@ use std::process::{Command, Stdio};
 
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::process::OwnedProcess;
-use sealpost_tests::program::{Program, target_folder};
+use sealpost_tests::program::{Program, listed_subcommands, target_folder};
 
 use super::page::Page;
-use super::{assert_none, files, read, root};
+use super::{assert_none, read, root};
+use crate::source_files::files;
 
 #[test]
 fn every_client_command_and_exit_code_is_documented() {
@@ -29,7 +30,7 @@ fn every_client_command_and_exit_code_is_documented() {
 
 #[test]
 fn every_relay_command_is_documented() {
-    let pages = files(&root().join("docs/relay"), "md");
+    let pages = files(&root().join("docs/relay"), &["md"]);
     let text: String = pages.iter().map(read).collect();
     let mut missing = Help::of(Program::Relay, &[]).commands();
     assert!(missing.contains(&"check-config".to_owned()));
@@ -112,11 +113,7 @@ impl Help {
         let output = command.args(path).arg("--help").output().unwrap();
         assert!(output.status.success(), "{path:?}");
         let text = String::from_utf8(output.stdout).unwrap();
-        let (_, list) = text.split_once("\nCommands:\n").unwrap_or_default();
-        let subcommands = (list.lines().take_while(|line| !line.is_empty()))
-            // A description that is wrapped continues with more indentation.
-            .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
-            .filter(|name| !["", "help"].contains(name))
+        let subcommands = listed_subcommands(&text)
             .map(|name| {
                 let help = Self::of(program, &[path, &[name]].concat());
                 (name.to_owned(), help)

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
-use super::{files, read, root};
+use super::{read, root};
+use crate::source_files::files;
 
 #[derive(Default)]
 pub(super) struct Page {
@@ -22,7 +23,7 @@ pub(super) struct Page {
 
 impl Page {
     pub(super) fn all() -> Vec<Self> {
-        files(&root(), "md").iter().map(Self::read).collect()
+        files(&root(), &["md"]).iter().map(Self::read).collect()
     }
 
     pub(super) fn read(path: impl AsRef<Path>) -> Self {
