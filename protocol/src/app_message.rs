@@ -15,7 +15,7 @@
 //! | 7 | reaction | reserved |
 //! | 8 | version of the group name | in use, beside 3 |
 //! | 9 | via: the phone that it was written on | in use, beside 2 |
-//! | 10, 11 | [control messages](crate::control_message) | in use, beside an empty 3 |
+//! | 10 to 12 | [control messages](crate::control_message) | in use, beside an empty 3 |
 
 use core::fmt;
 
@@ -83,14 +83,14 @@ impl AppMessage {
     pub fn encode(&self) -> Vec<u8> {
         let mut wire = WireAppMessage {
             id: self.id.to_vec(),
-            via: self.via.as_ref().map_or("", DeviceName::as_str).to_owned(),
+            via: self.via.as_ref().map_or("", DeviceName::as_str).into(),
             ..WireAppMessage::default()
         };
         let mut unknown = None;
         match &self.kind {
-            AppMessageKind::Text(text) => wire.kind = Some(WireKind::Text(text.clone())),
+            AppMessageKind::Text(text) => wire.text = Some(text.clone()),
             AppMessageKind::GroupName { name, version } => {
-                wire.kind = Some(WireKind::GroupName(name.clone()));
+                wire.group_name = Some(name.as_bytes().to_vec());
                 wire.group_name_version = *version;
             }
             AppMessageKind::Unknown { number } => unknown = Some(*number),
@@ -117,17 +117,18 @@ impl AppMessage {
             .map_err(|_| AppMessageError::IdLength {
                 bytes: wire.id.len(),
             })?;
-        let kind = match wire.kind {
-            Some(WireKind::Text(text)) => AppMessageKind::Text(text),
-            Some(WireKind::GroupName(name)) => AppMessageKind::GroupName {
-                name,
+        // A text is never hidden or lost because of a field beside it.
+        let kind = match (wire.text, wire.group_name) {
+            (Some(text), _) => AppMessageKind::Text(text),
+            (None, Some(name)) => AppMessageKind::GroupName {
+                name: String::from_utf8(name).map_err(|_| AppMessageError::Protobuf)?,
                 version: wire.group_name_version,
             },
-            None => AppMessageKind::Unknown {
+            (None, None) => AppMessageKind::Unknown {
                 number: unknown_number(bytes),
             },
         };
-        let via = DeviceName::of_phone(&wire.via);
+        let via = DeviceName::of_phone(&String::from_utf8_lossy(&wire.via));
         Ok(Self { id, kind, via })
     }
 }
@@ -162,20 +163,14 @@ pub enum AppMessageError {
 struct WireAppMessage {
     #[prost(bytes = "vec", tag = "1")]
     id: Vec<u8>,
-    #[prost(oneof = "WireKind", tags = "2, 3")]
-    kind: Option<WireKind>,
+    #[prost(string, optional, tag = "2")]
+    text: Option<String>,
+    #[prost(bytes = "vec", optional, tag = "3")]
+    group_name: Option<Vec<u8>>,
     #[prost(uint64, tag = "8")]
     group_name_version: u64,
-    #[prost(string, tag = "9")]
-    via: String,
-}
-
-#[derive(Clone, PartialEq, prost::Oneof)]
-enum WireKind {
-    #[prost(string, tag = "2")]
-    Text(String),
-    #[prost(string, tag = "3")]
-    GroupName(String),
+    #[prost(bytes = "vec", tag = "9")]
+    via: Vec<u8>,
 }
 
 fn is_unknown(number: u32) -> bool {

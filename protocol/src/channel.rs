@@ -64,7 +64,7 @@ mod transport;
 pub use handshake::{
     ExpectPushHello, ExpectPushReply, ExpectReceiveFinish, ExpectReceiveHello, ExpectReceiveReply,
     HandshakeError, PUSH_HELLO_BYTES, PUSH_REPLY_BYTES, RECEIVE_FINISH_BYTES, RECEIVE_HELLO_BYTES,
-    RECEIVE_REPLY_BYTES, push_start, receive_start,
+    RECEIVE_REPLY_BYTES, push_start, push_start_with, receive_start, receive_start_with,
 };
 pub use record::{RecordBuffer, RecordError};
 pub use reply::{Reply, ReplyError};

@@ -9,9 +9,10 @@ use prost::Message as _;
 use rand_core::{CryptoRng, RngCore};
 use sha2::{Digest as _, Sha256};
 
+use crate::access::MemberToken;
 use crate::key::NoisePublic;
 use crate::label;
-use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, HASH_BYTES};
+use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, END_TO_END_VERSION, HASH_BYTES};
 use crate::name::DeviceName;
 use crate::token::PairingSecret;
 
@@ -23,6 +24,8 @@ pub enum ControlMessage {
     JoinRefusal(JoinRefusal),
     /// From a member to the other members.
     DeviceInfo(DeviceInfo),
+    /// From a member to each other member, at admission and whenever it changes.
+    Announcement(MemberAnnouncement),
 }
 
 impl ControlMessage {
@@ -38,7 +41,8 @@ impl ControlMessage {
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let wire = WireMessage::decode(bytes).ok()?;
-        if wire.id.len() != APP_MESSAGE_ID_BYTES || wire.group_name.as_deref() != Some("") {
+        let is_hidden = wire.text.is_none() && wire.group_name.as_deref() == Some("");
+        if wire.id.len() != APP_MESSAGE_ID_BYTES || !is_hidden {
             return None;
         }
         match wire.kind? {
@@ -52,11 +56,15 @@ impl ControlMessage {
                 let info = DeviceInfo::new(relay.map(NoisePublic::from_bytes), phones);
                 Some(Self::DeviceInfo(info))
             }
+            WireKind::Announcement(wire) => wire.decoded().map(Self::Announcement),
         }
     }
 
-    fn encode_with_id(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
+    /// Encodes the message as a `Sync` body with the given id.
+    #[must_use]
+    pub fn encode_with_id(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
         let kind = match self {
+            Self::Announcement(announcement) => WireKind::Announcement(announcement.into()),
             Self::JoinRefusal(refusal) => WireKind::JoinRefusal(WireJoinRefusal {
                 reason: refusal.reason.number(),
                 invitation: refusal.invitation.to_vec(),
@@ -75,6 +83,7 @@ impl ControlMessage {
         };
         let wire = WireMessage {
             id: id.to_vec(),
+            text: None,
             group_name: Some(String::new()),
             kind: Some(kind),
         };
@@ -176,13 +185,64 @@ impl DeviceInfo {
     }
 }
 
+/// What a member states about itself. The envelope's signature shows that it is the author's own
+/// statement, so it overrides what a manifest says about the author.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MemberAnnouncement {
+    /// What the member's program supports.
+    pub capabilities: Capabilities,
+    /// The key that envelopes for the member are sealed to.
+    pub noise: NoisePublic,
+    /// The member's name.
+    pub name: DeviceName,
+    /// A private relay's key and the group's token for it, if the member holds the access token.
+    pub member_token: Option<(NoisePublic, MemberToken)>,
+}
+
+impl MemberAnnouncement {
+    /// An announcement with the capabilities of this build and no token.
+    #[must_use]
+    pub const fn new(noise: NoisePublic, name: DeviceName) -> Self {
+        Self {
+            capabilities: Capabilities::HERE,
+            noise,
+            name,
+            member_token: None,
+        }
+    }
+}
+
+/// What a member's program supports. A member that has announced none runs release 0.1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Capabilities {
+    /// A set of bits, such as [`Self::DELIVERY_TOKENS`]. Unknown bits are ignored.
+    pub features: u64,
+    /// The highest End-to-End Version that it may send.
+    pub end_to_end_version: u32,
+}
+
+impl Capabilities {
+    /// The member reserves space in its inbox for each other member, and registers their keys.
+    pub const DELIVERY_TOKENS: u64 = 1;
+
+    /// The capabilities of this build.
+    pub const HERE: Self = Self {
+        features: Self::DELIVERY_TOKENS,
+        end_to_end_version: END_TO_END_VERSION as u32,
+    };
+}
+
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireMessage {
     #[prost(bytes = "vec", tag = "1")]
     id: Vec<u8>,
+    #[prost(bytes = "vec", optional, tag = "2")]
+    text: Option<Vec<u8>>,
     #[prost(string, optional, tag = "3")]
     group_name: Option<String>,
-    #[prost(oneof = "WireKind", tags = "10, 11")]
+    #[prost(oneof = "WireKind", tags = "10, 11, 12")]
     kind: Option<WireKind>,
 }
 
@@ -192,6 +252,58 @@ enum WireKind {
     JoinRefusal(WireJoinRefusal),
     #[prost(message, tag = "11")]
     DeviceInfo(WireDeviceInfo),
+    #[prost(message, tag = "12")]
+    Announcement(WireAnnouncement),
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireAnnouncement {
+    #[prost(uint64, tag = "1")]
+    features: u64,
+    #[prost(uint32, tag = "2")]
+    end_to_end_version: u32,
+    #[prost(bytes = "vec", tag = "3")]
+    noise: Vec<u8>,
+    #[prost(string, tag = "4")]
+    name: String,
+    #[prost(bytes = "vec", tag = "5")]
+    relay: Vec<u8>,
+    #[prost(bytes = "vec", tag = "6")]
+    member_token: Vec<u8>,
+}
+
+impl From<&MemberAnnouncement> for WireAnnouncement {
+    fn from(announcement: &MemberAnnouncement) -> Self {
+        let token = announcement.member_token.as_ref();
+        let token = token.map(|(relay, token)| (relay.as_bytes().into(), token.as_bytes().into()));
+        let (relay, member_token) = token.unwrap_or_default();
+        Self {
+            features: announcement.capabilities.features,
+            end_to_end_version: announcement.capabilities.end_to_end_version,
+            noise: announcement.noise.as_bytes().to_vec(),
+            name: announcement.name.as_str().to_owned(),
+            relay,
+            member_token,
+        }
+    }
+}
+
+impl WireAnnouncement {
+    /// Returns `None` without a usable key or a visible name.
+    fn decoded(self) -> Option<MemberAnnouncement> {
+        let noise = NoisePublic::from_bytes(self.noise.try_into().ok()?);
+        let relay = self.relay.try_into().ok().map(NoisePublic::from_bytes);
+        let token = self.member_token.try_into().ok();
+        Some(MemberAnnouncement {
+            capabilities: Capabilities {
+                features: self.features,
+                end_to_end_version: self.end_to_end_version,
+            },
+            noise: Some(noise).filter(|key| !key.is_low_order())?,
+            name: DeviceName::of_phone(&self.name)?,
+            member_token: relay.zip(token.map(MemberToken::from_bytes)),
+        })
+    }
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -272,6 +384,7 @@ mod tests {
         phones.resize(1_000, "Mo\u{202e}to".to_owned());
         let wire = WireMessage {
             id: vec![0; APP_MESSAGE_ID_BYTES],
+            text: None,
             group_name: Some(String::new()),
             kind: Some(WireKind::DeviceInfo(WireDeviceInfo {
                 hosted_relay: vec![1, 2, 3],

@@ -13,6 +13,7 @@ use thiserror::Error;
 use crate::field_reader::FieldReader;
 use crate::key::NoisePublic;
 use crate::limit::{FRAME_HEADER_BYTES, KEY_BYTES};
+use crate::version::Dialect;
 
 const PUSH: u8 = 0x01;
 const DELIVER: u8 = 0x02;
@@ -57,6 +58,12 @@ impl<'a> Frame<'a> {
     /// The frame as bytes, before encryption.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
+        self.encode_in(Dialect::Sealpost)
+    }
+
+    /// The frame as bytes, with the refusal codes of `dialect`.
+    #[must_use]
+    pub fn encode_in(&self, dialect: Dialect) -> Vec<u8> {
         match self {
             Self::Push {
                 recipient,
@@ -67,7 +74,7 @@ impl<'a> Frame<'a> {
             }
             Self::Heartbeat => encode(HEARTBEAT, &[], &[]),
             Self::Ack => encode(ACK, &[], &[]),
-            Self::Error(refusal) => encode(ERROR, &[refusal.code()], &[]),
+            Self::Error(refusal) => encode(ERROR, &[refusal.code_in(dialect)], &[]),
             Self::DeliverAck { blob_id } => encode(DELIVER_ACK, &blob_id.to_be_bytes(), &[]),
         }
     }
@@ -208,16 +215,16 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Reads the body of an Error frame. What can't be understood must not destroy anything,
-    /// so it counts as temporary.
+    /// Reads the body of an Error frame of either dialect. What can't be understood must not
+    /// destroy anything, so it counts as temporary.
     #[must_use]
     pub fn from_body(body: &[u8]) -> Self {
         match body {
             [0x01] => Self::TooLarge,
             [0x02] => Self::Malformed,
-            [0x11] => Self::InboxFull,
-            [0x12] => Self::RateLimited,
-            [0x13] => Self::Unavailable,
+            [0x11 | 0x81] => Self::InboxFull,
+            [0x12 | 0x82] => Self::RateLimited,
+            [0x13 | 0x83] => Self::Unavailable,
             _ => Self::InternalError,
         }
     }
@@ -226,6 +233,19 @@ impl Refusal {
     #[must_use]
     pub const fn code(self) -> u8 {
         self as u8
+    }
+
+    /// The byte on a connection of `dialect`. A TrueSeal client treats any code without bit 7 as
+    /// permanent, and deletes the message.
+    #[must_use]
+    pub const fn code_in(self, dialect: Dialect) -> u8 {
+        match (dialect, self) {
+            (Dialect::Sealpost, _) | (_, Self::TooLarge | Self::Malformed) => self.code(),
+            (Dialect::TrueSeal, Self::InboxFull) => 0x81,
+            (Dialect::TrueSeal, Self::RateLimited) => 0x82,
+            (Dialect::TrueSeal, Self::Unavailable) => 0x83,
+            (Dialect::TrueSeal, Self::InternalError) => 0x84,
+        }
     }
 
     /// Whether trying again is pointless.

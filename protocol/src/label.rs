@@ -33,6 +33,21 @@ pub const PAIRING_SALT: &[u8] = b"trueseal-sync pairing salt v1\0";
 /// In front of the pairing secret in the hash that names a refused invitation.
 pub const JOIN_REFUSAL: &[u8] = b"sealpost join refusal v1\0";
 
+/// In front of a token in the hash that a relay stores.
+pub const TOKEN_HASH: &[u8] = b"sealpost token hash v1\0";
+
+/// In front of what a member token is derived from.
+pub const MEMBER_TOKEN: &[u8] = b"sealpost member token v1\0";
+
+/// In front of the three keys that a delivery token is derived from.
+pub const DELIVERY_TOKEN: &[u8] = b"sealpost delivery token v1\0";
+
+/// In front of what the proof of an inbox key covers.
+pub const INBOX_PROOF: &[u8] = b"sealpost inbox proof v1\0";
+
+/// What the access token of an embedded relay's owner is derived from.
+pub const OWNER_TOKEN: &[u8] = b"sealpost owner token v1\0";
+
 /// In front of both members' keys in a compare code.
 pub const COMPARE_CODE: &[u8] = b"trueseal-sync compare code v1\0";
 
@@ -107,6 +122,11 @@ mod tests {
             PAIRING_WORDS,
             PAIRING_SALT,
             JOIN_REFUSAL,
+            TOKEN_HASH,
+            MEMBER_TOKEN,
+            DELIVERY_TOKEN,
+            INBOX_PROOF,
+            OWNER_TOKEN,
             COMPARE_CODE,
             MANIFEST_SIGNATURE,
             MANIFEST_HASH,

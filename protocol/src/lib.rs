@@ -67,12 +67,14 @@ mod secret;
 mod vectors;
 mod word_list;
 
+pub mod access;
 pub mod address;
 pub mod announcement;
 pub mod app_message;
 pub mod channel;
 pub mod control_message;
 pub mod envelope;
+pub mod extension;
 pub mod frame;
 pub mod interface;
 pub mod invitation;

@@ -61,6 +61,10 @@ pub const PARENTS_MAX: usize = 8;
 /// The most members of one group, the own device included.
 pub const GROUP_MEMBERS_MAX: usize = 32;
 
+/// The most keys or delivery tokens in one extension request. Concurrent admissions can take a
+/// group above [`GROUP_MEMBERS_MAX`] for a while.
+pub const EXTENSION_KEYS_MAX: usize = 2 * GROUP_MEMBERS_MAX;
+
 /// The longest device name, in bytes of UTF-8.
 pub const NAME_BYTES_MAX: usize = 64;
 

@@ -23,6 +23,85 @@ pub const UNSUPPORTED_BYTES_MAX: usize = 64;
 const MAGIC: [u8; 4] = *b"TSRL";
 const UNSUPPORTED_WORD: &str = "unsupported ";
 
+/// The byte with which a relay accepts a prefix that [is answered](Prefix::is_answered).
+pub const PREFIX_ACCEPTED: u8 = 0x01;
+
+/// A variant of the transport. It decides the prefix and four refusal codes, and nothing else.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Dialect {
+    /// The transport of Sealpost 0.1.
+    #[default]
+    Sealpost,
+    /// The transport that TrueSeal has published.
+    TrueSeal,
+}
+
+impl Dialect {
+    /// The dialect to try when this one is refused.
+    #[must_use]
+    pub const fn other(self) -> Self {
+        match self {
+            Self::Sealpost => Self::TrueSeal,
+            Self::TrueSeal => Self::Sealpost,
+        }
+    }
+}
+
+/// The first bytes of a connection. They select the kind of session and are its Noise prologue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Prefix {
+    /// A Push Session or a Receive Session, depending on the port.
+    Transport(Dialect),
+    /// An [extension session](crate::extension), on the push port.
+    Extension,
+}
+
+impl Prefix {
+    /// The prefix of Sealpost's own dialect: [`PREFIX`].
+    pub const SEALPOST: Self = Self::Transport(Dialect::Sealpost);
+
+    /// Every prefix. None is the beginning of another.
+    pub const ALL: [Self; 3] = [
+        Self::SEALPOST,
+        Self::Transport(Dialect::TrueSeal),
+        Self::Extension,
+    ];
+
+    /// The bytes on the wire.
+    #[must_use]
+    pub const fn bytes(self) -> &'static [u8] {
+        match self {
+            Self::Transport(Dialect::Sealpost) => &PREFIX,
+            Self::Transport(Dialect::TrueSeal) => b"TSP\x00\x01",
+            Self::Extension => b"SPX\x00\x01",
+        }
+    }
+
+    /// Whether the client waits for [`PREFIX_ACCEPTED`] before it starts the handshake.
+    #[must_use]
+    pub const fn is_answered(self) -> bool {
+        !matches!(self, Self::SEALPOST)
+    }
+
+    /// Finds which of `served` a connection starts with. Returns `None` if more bytes are needed.
+    ///
+    /// # Errors
+    ///
+    /// The answer to send, as soon as the bytes can't become one of `served`.
+    pub fn find(served: &[Self], bytes: &[u8]) -> Result<Option<Self>, Unsupported> {
+        let mut prefixes = served.iter().copied();
+        if let Some(prefix) = prefixes.clone().find(|one| bytes.starts_with(one.bytes())) {
+            Ok(Some(prefix))
+        } else if prefixes.any(|one| one.bytes().starts_with(bytes)) {
+            Ok(None)
+        } else {
+            Err(Unsupported::HERE)
+        }
+    }
+}
+
 /// Checks the first bytes that a device sent.
 ///
 /// # Errors

@@ -9,7 +9,7 @@ use super::noise::{self, PUSH_PATTERN, RECEIVE_PATTERN};
 use super::transport::Channel;
 use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{KEY_BYTES, NOISE_MESSAGE_BYTES_MAX};
-use crate::version::PREFIX;
+use crate::version::{PREFIX, Prefix};
 
 /// The first message of a Push Session.
 pub const PUSH_HELLO_BYTES: usize = 48;
@@ -71,18 +71,34 @@ pub fn push_start(
     relay: &NoisePublic,
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<(ExpectPushReply, Vec<u8>), HandshakeError> {
+    let (expect, hello) = push_start_with(Prefix::SEALPOST, relay, rng)?;
+    Ok((expect, [&PREFIX, hello.as_slice()].concat()))
+}
+
+/// Starts a Push Session or an extension session: the first message, to be written after
+/// `prefix`.
+///
+/// # Errors
+///
+/// The relay's key is unusable.
+pub fn push_start_with(
+    prefix: Prefix,
+    relay: &NoisePublic,
+    rng: &mut (impl RngCore + CryptoRng),
+) -> Result<(ExpectPushReply, Vec<u8>), HandshakeError> {
     check_key(relay)?;
-    let mut state = noise::builder(PUSH_PATTERN, rng)?
+    let mut state = noise::builder(PUSH_PATTERN, prefix, rng)?
         .remote_public_key(relay.as_bytes())?
         .build_initiator()?;
-    let mut bytes = PREFIX.to_vec();
+    let mut bytes = Vec::new();
     write(&mut state, &mut bytes)?;
-    Ok((ExpectPushReply { state }, bytes))
+    Ok((ExpectPushReply { state, prefix }, bytes))
 }
 
 /// A device in a Push Session, waiting for the relay's answer.
 pub struct ExpectPushReply {
     state: HandshakeState,
+    prefix: Prefix,
 }
 
 impl ExpectPushReply {
@@ -93,7 +109,7 @@ impl ExpectPushReply {
     /// The answer isn't that of the relay whose key was given.
     pub fn handle_reply(mut self, message: &[u8]) -> Result<Channel, HandshakeError> {
         read(&mut self.state, message, PUSH_REPLY_BYTES)?;
-        Channel::new(self.state)
+        Channel::new(self.state, self.prefix)
     }
 }
 
@@ -107,15 +123,31 @@ pub fn receive_start(
     relay: &NoisePublic,
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<(ExpectReceiveReply, Vec<u8>), HandshakeError> {
+    let (expect, hello) = receive_start_with(Prefix::SEALPOST, device, relay, rng)?;
+    Ok((expect, [&PREFIX, hello.as_slice()].concat()))
+}
+
+/// Starts a Receive Session: the first message, to be written after `prefix`.
+///
+/// # Errors
+///
+/// The relay's key is unusable.
+pub fn receive_start_with(
+    prefix: Prefix,
+    device: &NoiseSecret,
+    relay: &NoisePublic,
+    rng: &mut (impl RngCore + CryptoRng),
+) -> Result<(ExpectReceiveReply, Vec<u8>), HandshakeError> {
     check_key(relay)?;
-    let mut state = noise::builder(RECEIVE_PATTERN, rng)?
+    let mut state = noise::builder(RECEIVE_PATTERN, prefix, rng)?
         .local_private_key(device.as_bytes())?
         .build_initiator()?;
-    let mut bytes = PREFIX.to_vec();
+    let mut bytes = Vec::new();
     write(&mut state, &mut bytes)?;
     Ok((
         ExpectReceiveReply {
             state,
+            prefix,
             relay: *relay,
         },
         bytes,
@@ -125,6 +157,7 @@ pub fn receive_start(
 /// A device in a Receive Session, waiting for the relay's answer.
 pub struct ExpectReceiveReply {
     state: HandshakeState,
+    prefix: Prefix,
     relay: NoisePublic,
 }
 
@@ -142,13 +175,14 @@ impl ExpectReceiveReply {
         }
         let mut bytes = Vec::new();
         write(&mut self.state, &mut bytes)?;
-        Ok((Channel::new(self.state)?, bytes))
+        Ok((Channel::new(self.state, self.prefix)?, bytes))
     }
 }
 
 /// A relay in a Push Session, waiting for the first message.
 pub struct ExpectPushHello {
     state: HandshakeState,
+    prefix: Prefix,
 }
 
 impl ExpectPushHello {
@@ -161,10 +195,23 @@ impl ExpectPushHello {
         relay: &NoiseSecret,
         rng: &mut (impl RngCore + CryptoRng),
     ) -> Result<Self, HandshakeError> {
-        let state = noise::builder(PUSH_PATTERN, rng)?
+        Self::with_prefix(Prefix::SEALPOST, relay, rng)
+    }
+
+    /// Waits for a device that has sent `prefix`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::new`].
+    pub fn with_prefix(
+        prefix: Prefix,
+        relay: &NoiseSecret,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, HandshakeError> {
+        let state = noise::builder(PUSH_PATTERN, prefix, rng)?
             .local_private_key(relay.as_bytes())?
             .build_responder()?;
-        Ok(Self { state })
+        Ok(Self { state, prefix })
     }
 
     /// Answers the first message and finishes the handshake.
@@ -176,13 +223,14 @@ impl ExpectPushHello {
         read(&mut self.state, message, PUSH_HELLO_BYTES)?;
         let mut bytes = Vec::new();
         write(&mut self.state, &mut bytes)?;
-        Ok((Channel::new(self.state)?, bytes))
+        Ok((Channel::new(self.state, self.prefix)?, bytes))
     }
 }
 
 /// A relay in a Receive Session, waiting for the first message.
 pub struct ExpectReceiveHello {
     state: HandshakeState,
+    prefix: Prefix,
 }
 
 impl ExpectReceiveHello {
@@ -195,10 +243,23 @@ impl ExpectReceiveHello {
         relay: &NoiseSecret,
         rng: &mut (impl RngCore + CryptoRng),
     ) -> Result<Self, HandshakeError> {
-        let state = noise::builder(RECEIVE_PATTERN, rng)?
+        Self::with_prefix(Prefix::SEALPOST, relay, rng)
+    }
+
+    /// Waits for a device that has sent `prefix`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::new`].
+    pub fn with_prefix(
+        prefix: Prefix,
+        relay: &NoiseSecret,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, HandshakeError> {
+        let state = noise::builder(RECEIVE_PATTERN, prefix, rng)?
             .local_private_key(relay.as_bytes())?
             .build_responder()?;
-        Ok(Self { state })
+        Ok(Self { state, prefix })
     }
 
     /// Answers the first message.
@@ -213,13 +274,15 @@ impl ExpectReceiveHello {
         read(&mut self.state, message, RECEIVE_HELLO_BYTES)?;
         let mut bytes = Vec::new();
         write(&mut self.state, &mut bytes)?;
-        Ok((ExpectReceiveFinish { state: self.state }, bytes))
+        let Self { state, prefix } = self;
+        Ok((ExpectReceiveFinish { state, prefix }, bytes))
     }
 }
 
 /// A relay in a Receive Session, waiting to learn which device it is.
 pub struct ExpectReceiveFinish {
     state: HandshakeState,
+    prefix: Prefix,
 }
 
 impl ExpectReceiveFinish {
@@ -235,7 +298,7 @@ impl ExpectReceiveFinish {
         read(&mut self.state, message, RECEIVE_FINISH_BYTES)?;
         let device = remote_key(&self.state)?;
         check_key(&device)?;
-        Ok((Channel::new(self.state)?, device))
+        Ok((Channel::new(self.state, self.prefix)?, device))
     }
 }
 

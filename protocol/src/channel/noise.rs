@@ -24,7 +24,7 @@ use zeroize::Zeroizing;
 
 use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{KEY_BYTES, TAG_BYTES};
-use crate::version::PREFIX;
+use crate::version::Prefix;
 
 pub(super) const RECEIVE_PATTERN: &str = "Noise_XX_25519_ChaChaPoly_BLAKE2s";
 pub(super) const PUSH_PATTERN: &str = "Noise_NK_25519_ChaChaPoly_BLAKE2s";
@@ -32,12 +32,13 @@ pub(super) const PUSH_PATTERN: &str = "Noise_NK_25519_ChaChaPoly_BLAKE2s";
 /// A builder for one side of one handshake, with an ephemeral key from `rng`.
 pub(super) fn builder(
     pattern: &str,
+    prefix: Prefix,
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<snow::Builder<'static>, snow::Error> {
     let mut ephemeral = Zeroizing::new([0; KEY_BYTES]);
     rng.fill_bytes(ephemeral.as_mut_slice());
     let resolver = Resolver { ephemeral };
-    snow::Builder::with_resolver(pattern.parse()?, Box::new(resolver)).prologue(&PREFIX)
+    snow::Builder::with_resolver(pattern.parse()?, Box::new(resolver)).prologue(prefix.bytes())
 }
 
 struct Resolver {

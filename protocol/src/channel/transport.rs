@@ -8,23 +8,30 @@ use thiserror::Error;
 use super::handshake::{HandshakeError, length_prefix};
 use crate::frame::Frame;
 use crate::limit::{FRAME_BYTES_MAX, HASH_BYTES, NOISE_MESSAGE_BYTES_MAX, TAG_BYTES};
+use crate::version::{Dialect, Prefix};
 
 /// A finished handshake.
 pub struct Channel {
     transport: StatelessTransportState,
     handshake_hash: [u8; HASH_BYTES],
+    dialect: Dialect,
 }
 
 impl Channel {
-    pub(super) fn new(state: HandshakeState) -> Result<Self, HandshakeError> {
+    pub(super) fn new(state: HandshakeState, prefix: Prefix) -> Result<Self, HandshakeError> {
         let handshake_hash = state
             .get_handshake_hash()
             .try_into()
             .map_err(|_| HandshakeError::State)?;
         let transport = state.into_stateless_transport_mode()?;
+        let dialect = match prefix {
+            Prefix::Transport(dialect) => dialect,
+            Prefix::Extension => Dialect::Sealpost,
+        };
         Ok(Self {
             transport,
             handshake_hash,
+            dialect,
         })
     }
 
@@ -41,6 +48,7 @@ impl Channel {
         let sealer = Sealer {
             transport: Arc::clone(&transport),
             nonce: 0,
+            dialect: self.dialect,
         };
         (
             sealer,
@@ -52,10 +60,12 @@ impl Channel {
     }
 }
 
-/// Seals frames. What it gives is written in the order it was given.
+/// Seals frames, with the refusal codes of the connection's dialect. What it gives is written in
+/// the order it was given.
 pub struct Sealer {
     transport: Arc<StatelessTransportState>,
     nonce: u64,
+    dialect: Dialect,
 }
 
 impl Sealer {
@@ -81,7 +91,21 @@ impl Sealer {
         frame: &Frame<'_>,
         records: &mut Vec<u8>,
     ) -> Result<(), ChannelError> {
-        let frame = frame.encode();
+        self.seal_bytes_into(&frame.encode_in(self.dialect), records)
+    }
+
+    /// Seals one encoded message of an [extension session](crate::extension).
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::seal`].
+    pub fn seal_bytes(&mut self, message: &[u8]) -> Result<Vec<u8>, ChannelError> {
+        let mut record = Vec::new();
+        self.seal_bytes_into(message, &mut record)?;
+        Ok(record)
+    }
+
+    fn seal_bytes_into(&mut self, frame: &[u8], records: &mut Vec<u8>) -> Result<(), ChannelError> {
         if frame.len() > FRAME_BYTES_MAX {
             return Err(ChannelError::FrameTooLong { bytes: frame.len() });
         }
@@ -92,7 +116,7 @@ impl Sealer {
         records.extend_from_slice(&prefix);
         records.resize(length_end.saturating_add(message_bytes), 0);
         let message = records.get_mut(length_end..).unwrap_or_default();
-        let written = self.transport.write_message(self.nonce, &frame, message);
+        let written = self.transport.write_message(self.nonce, frame, message);
         if written.ok() != Some(message_bytes) {
             records.truncate(before);
             return Err(ChannelError::Exhausted);

@@ -13,7 +13,7 @@ pub enum Received {
     Current(SealedEnvelope),
     /// A newer version: it stays on the relay until this device is upgraded.
     Newer {
-        /// The version. It isn't authenticated.
+        /// The version, at most `u32::MAX`. It isn't authenticated.
         version: u32,
     },
     /// An older version: its sender has to be upgraded.
@@ -32,6 +32,7 @@ impl Received {
         let version = WireVersion::decode(bytes)
             .map_err(|_| EnvelopeError::Protobuf)?
             .version;
+        let version = u32::try_from(version).unwrap_or(u32::MAX);
         let current = u32::from(END_TO_END_VERSION);
         if version > current {
             return Ok(Self::Newer { version });
@@ -111,8 +112,9 @@ struct WireEnvelope {
 /// The one field that every version has in the same place.
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireVersion {
-    #[prost(uint32, tag = "7")]
-    version: u32,
+    /// Read in full: protobuf would cut a `uint32` down to its low bits.
+    #[prost(uint64, tag = "7")]
+    version: u64,
 }
 
 fn key(bytes: &[u8]) -> Result<NoisePublic, EnvelopeError> {

@@ -1,0 +1,86 @@
+use super::*;
+use crate::limit::EXTENSION_KEYS_MAX;
+
+fn key(byte: u8) -> NoisePublic {
+    NoisePublic::from_bytes([byte; 32])
+}
+
+fn add_keys(count: usize) -> Request {
+    Request::AddKeys {
+        token: MemberToken::from_bytes([1; 32]),
+        keys: vec![key(2); count],
+    }
+}
+
+#[test]
+fn every_request_round_trips() {
+    let token = AccessToken::from_bytes([1; 32]);
+    let hash = TokenHash::from_bytes([3; 32]);
+    let requests = [
+        Request::Info { token: None },
+        Request::Info {
+            token: Some(token.clone()),
+        },
+        Request::SetGroup {
+            token,
+            holder: key(2),
+            member_token: hash,
+            keys: vec![key(4), key(5)],
+        },
+        add_keys(EXTENSION_KEYS_MAX),
+        Request::SetDeliveryTokens {
+            inbox: key(2),
+            proof: InboxProof::from_bytes([6; 32]),
+            tokens: vec![hash],
+        },
+        Request::Push {
+            recipient: key(2),
+            envelope: b"env".to_vec(),
+            delivery_token: Some(DeliveryToken::from_bytes([7; 32])),
+            member_token: None,
+        },
+    ];
+    for request in requests {
+        assert_eq!(Request::decode(&request.encode()), Ok(request));
+    }
+}
+
+#[test]
+fn responses_have_the_documented_bytes() {
+    let info = RelayInfo {
+        features: 3,
+        envelope_bytes_max: 61_904,
+        is_private: true,
+        is_full: false,
+        full_inboxes: 2,
+    };
+    for (response, bytes) in [
+        (Response::Done, "0a00"),
+        (Response::Info(info), "120a080310d0e30318012802"),
+        (Response::Rejected(Rejection::NotRegistered), "1808"),
+    ] {
+        assert_eq!(hex::encode(response.encode()), bytes);
+        assert_eq!(Response::decode(&response.encode()), Some(response));
+    }
+}
+
+#[test]
+fn bad_requests_are_rejected_by_kind() {
+    let too_many = add_keys(EXTENSION_KEYS_MAX + 1).encode();
+    let short_token = [0x0a, 0x03, 0x0a, 0x01, 0xff];
+    for malformed in [&too_many[..], &short_token, &[0xff]] {
+        assert_eq!(Request::decode(malformed), Err(Rejection::Malformed));
+    }
+    for unknown in [&[][..], &[0x7a, 0x00]] {
+        assert_eq!(Request::decode(unknown), Err(Rejection::Unsupported));
+    }
+}
+
+#[test]
+fn unknown_response_is_never_success_or_permanent() {
+    assert_eq!(Response::decode(&[]), None);
+    assert_eq!(Response::decode(&[0x7a, 0x00]), None);
+    let unknown = Response::decode(&[0x18, 0x63]);
+    assert_eq!(unknown, Some(Response::Rejected(Rejection::Unavailable)));
+    assert!(!Rejection::Unsupported.refusal().is_permanent());
+}
