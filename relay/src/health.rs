@@ -141,15 +141,17 @@ mod tests {
     use super::*;
     use sealpost_protocol::key::NoiseSecret;
 
+    use crate::access::Access;
     use crate::clock::SystemClock;
+    use crate::config::Config;
     use crate::config::everywhere;
     use crate::endpoints::native::NativeEndpoint;
     use crate::in_process::Mailboxes;
     use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
     use crate::listener::{Port, listen, number_of};
-    use crate::store::{MemoryStore, StoreSettings, WriterPace};
+    use crate::store::{SqliteStore, StoreSettings, WriterPace};
 
-    fn start(limits: HealthLimits) -> u16 {
+    async fn start(limits: HealthLimits) -> (u16, tempfile::TempDir) {
         let settings = StoreSettings {
             limits: StoreLimits::default(),
             life_ms: 1_000,
@@ -157,17 +159,21 @@ mod tests {
         };
         let listener = listen(Port::Health, everywhere(0)).unwrap();
         let port = number_of(Port::Health, &listener).unwrap();
-        let store = Arc::new(MemoryStore::new(settings));
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("inbox.db");
+        let store = Arc::new(SqliteStore::open(&path, settings, false).unwrap());
         let mailboxes = Mailboxes::new(
-            Arc::<MemoryStore>::clone(&store),
+            Arc::<SqliteStore>::clone(&store),
             Arc::new(SystemClock),
             MailboxLimits::default(),
         );
+        let config = Config::default();
+        let access = Access::load(Arc::clone(&store), &config, None, Arc::new(SystemClock));
+        let access = Arc::new(access.await.unwrap());
         let store: Arc<dyn InboxStore> = store;
         let key = NoiseSecret::from_bytes([1; 32]);
-        let clock = Arc::new(SystemClock);
-        let endpoint =
-            NativeEndpoint::new(key, Arc::clone(&store), clock, SessionLimits::default());
+        let (inboxes, clock) = ((Arc::clone(&store), access), Arc::new(SystemClock));
+        let endpoint = NativeEndpoint::new(key, inboxes, clock, SessionLimits::default());
         let metrics = metrics::Source {
             endpoint,
             store: Arc::clone(&store),
@@ -185,7 +191,7 @@ mod tests {
         };
         let stop = std::future::pending();
         tokio::spawn(serve(listener, health, limits, stop));
-        port
+        (port, folder)
     }
 
     async fn connect(port: u16) -> TcpStream {
@@ -204,10 +210,11 @@ mod tests {
 
     #[tokio::test]
     async fn whoever_says_nothing_or_only_half_of_it_loses_the_place_in_time() {
-        let port = start(HealthLimits {
+        let (port, _folder) = start(HealthLimits {
             connections_max: 3,
             deadline: Duration::from_millis(50),
-        });
+        })
+        .await;
         let mut crowd = Vec::new();
         for said in [
             "",
@@ -235,10 +242,11 @@ mod tests {
 
     #[tokio::test]
     async fn connections_over_the_cap_wait_for_their_turn() {
-        let port = start(HealthLimits {
+        let (port, _folder) = start(HealthLimits {
             connections_max: 1,
             deadline: Duration::from_secs(3_600),
-        });
+        })
+        .await;
         let first = connect(port).await;
         let mut second = connect(port).await;
         let mut asking = Box::pin(ask(&mut second));

@@ -6,11 +6,13 @@
 //!
 //! Where to read on: `endpoints::native` for sessions, `endpoints::web` and `endpoints::link` for
 //! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `limits`
-//! for who may use how much.
+//! and `admission` for who may use how much.
 
 #[macro_use]
 mod redact;
 
+mod access;
+mod admission;
 mod announcer;
 mod clock;
 pub mod command_line;
@@ -33,6 +35,8 @@ pub mod terminal_code;
 pub mod text_file;
 pub mod wormhole;
 
+pub use access::AccessMode;
+pub use admission::{Admission, Submission};
 pub use announcer::{AnnounceError, reachable_addresses};
 pub use clock::{Clock, SystemClock};
 pub use config::{
@@ -50,6 +54,6 @@ pub use limits::{
     StoreLimits, WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
 };
 pub use listener::Port;
-pub use relay::{Numbers, Ports, Relay};
+pub use relay::{Numbers, Options, Ports, Relay};
 pub use start_error::StartError;
 pub use store::StoreOpenError;

@@ -14,6 +14,8 @@ use std::time::Duration;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit;
 
+use crate::store::InboxUsage;
+
 pub use rates::{Rate, Rates};
 pub(crate) use web::AddressKey;
 pub use web::{MailboxLimits, WebLimits};
@@ -40,6 +42,30 @@ pub(crate) fn charged_bytes(blobs: u64, bytes: u64) -> u64 {
         .saturating_mul(BLOB_OVERHEAD_BYTES)
         .saturating_add(bytes)
 }
+
+/// Whether `bytes` leave no room under `max` for a large envelope, or for a sixteenth of a small
+/// `max`.
+pub(crate) fn is_nearly(bytes: u64, max: u64) -> bool {
+    let largest = charged_bytes(1, limit::ENVELOPE_BYTES_MAX as u64);
+    bytes.saturating_add(largest.min(max / 16)) > max
+}
+
+/// The space that an inbox reserves for each delivery token, unless its own limit is lower.
+pub(crate) const SHARE_BYTES_MAX: u64 = 256 * 1_024;
+
+/// The fewest reserved shares that a relay has room for, however small its store is.
+pub(crate) const SHARES_MIN: u64 = 64;
+
+/// The most blobs and bytes in the inbox of a device that keeps up. Only its acknowledgements
+/// refill its push rate, so a flood never builds a longer backlog than this and one burst.
+pub(crate) const KEEPING_UP_BLOBS_MAX: u64 = 256;
+pub(crate) const KEEPING_UP_BYTES_MAX: u64 = 1_024 * 1_024;
+
+/// The bytes in the inbox of a key that is only a guest of a group.
+pub(crate) const GUEST_BYTES_MAX: u64 = 1_024 * 1_024;
+
+/// Receive Sessions of all unregistered keys on a private relay.
+pub(crate) const STRANGER_SESSIONS_MAX: usize = 32;
 
 /// Bounds of inboxes and of the whole store. Where they bound bytes, a blob counts as its
 /// Envelope and [`BLOB_OVERHEAD_BYTES`].
@@ -71,6 +97,11 @@ impl Default for StoreLimits {
 }
 
 impl StoreLimits {
+    pub(crate) fn is_inbox_full(&self, usage: InboxUsage) -> bool {
+        usage.blobs > 0
+            && (usage.blobs >= self.inbox_blobs_max || is_nearly(usage.bytes, self.inbox_bytes_max))
+    }
+
     /// How many inboxes there may be for one more to be filled.
     pub(crate) fn inboxes_max_for(&self, is_watched: bool) -> u64 {
         with_share(self.inboxes_max, is_watched)
@@ -181,6 +212,11 @@ impl PushRates {
     /// Takes one token of `recipient`; false if there is none.
     pub fn take(&mut self, recipient: NoisePublic, now_ms: u64) -> bool {
         self.0.take(recipient, now_ms)
+    }
+
+    /// Returns `count` tokens to `recipient`.
+    pub(crate) fn refill(&mut self, recipient: &NoisePublic, count: u64) {
+        self.0.refill(recipient, count);
     }
 
     /// Forgets every bucket that has filled up again.

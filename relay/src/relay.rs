@@ -16,6 +16,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use crate::access::{Access, AccessMode};
 use crate::announcer::{AnnounceError, Announcer};
 use crate::clock::Clock;
 use crate::config::{Config, WebConfig};
@@ -30,7 +31,7 @@ use crate::metrics::{Source, WebMetrics};
 use crate::mutex::lock;
 use crate::start_error::StartError;
 use crate::store::{
-    InboxStore, MailboxStore, SqliteStore, StoreOpenError, StoreSettings, WriterPace,
+    Capacity, InboxStore, MailboxStore, SqliteStore, StoreOpenError, StoreSettings, WriterPace,
 };
 
 /// A running relay. Dropping it ends it at once; [`Relay::stop`] ends it in order.
@@ -39,6 +40,7 @@ pub struct Relay {
     ports: Ports,
     drain: Duration,
     endpoint: Arc<NativeEndpoint>,
+    access: Arc<Access>,
     store: Arc<dyn InboxStore>,
     mailboxes: Mailboxes,
     wormholes: Wormholes,
@@ -52,6 +54,15 @@ pub struct Relay {
     /// Cancelled when the store writes no more.
     ended: CancellationToken,
     tasks: Vec<JoinHandle<()>>,
+}
+
+/// Settings beside [`Config`], which can't gain fields.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+#[non_exhaustive]
+pub struct Options {
+    /// Who may have an inbox. Without it, the [operator's](crate::store::Operator) choice in the
+    /// store applies, which is open at first.
+    pub access: Option<AccessMode>,
 }
 
 /// The ports a relay got.
@@ -120,13 +131,28 @@ impl Relay {
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
-        Self::open(config, key, clock)
+        Self::start_with(config, Options::default(), key, clock).await
+    }
+
+    /// Starts a relay with `options` and returns once it listens.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::start`].
+    pub async fn start_with(
+        config: Config,
+        options: Options,
+        key: NoiseSecret,
+        clock: Arc<dyn Clock>,
+    ) -> Result<Self, StartError> {
+        Self::open(config, options, key, clock)
             .await
             .inspect_err(|error| tracing::error!(%error, "relay not started"))
     }
 
     async fn open(
         config: Config,
+        options: Options,
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
@@ -135,19 +161,25 @@ impl Relay {
         let ports = listeners.ports()?;
         let public_key = key.public();
         let store = Arc::new(open_store(&config).await?);
+        let access = Access::load(
+            Arc::clone(&store),
+            &config,
+            options.access,
+            Arc::clone(&clock),
+        );
+        let access = Arc::new(access.await?);
         let (commits, ended) = (store.metrics(), store.ended());
         let mailbox_store: Arc<dyn MailboxStore> = Arc::<SqliteStore>::clone(&store);
         let mailboxes = Mailboxes::new(mailbox_store, Arc::clone(&clock), config.mailboxes);
         let wormholes = Wormholes::new(Arc::clone(&store), Arc::clone(&clock));
         let store: Arc<dyn InboxStore> = store;
         let web_metrics = Arc::<WebMetrics>::default();
-        let endpoint =
-            NativeEndpoint::new(key, Arc::clone(&store), Arc::clone(&clock), config.sessions);
+        let inboxes = (Arc::clone(&store), Arc::clone(&access));
+        let endpoint = NativeEndpoint::new(key, inboxes, Arc::clone(&clock), config.sessions);
         let stop = CancellationToken::new();
         let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
-        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &endpoint);
+        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &access);
         if let Some(listener) = listeners.health {
-            let stopped = stop.clone().cancelled_owned();
             let source = Source {
                 endpoint: Arc::clone(&endpoint),
                 store: Arc::clone(&store),
@@ -158,13 +190,7 @@ impl Relay {
                 store_path: config.store_path,
                 started_at_ms: clock.now_ms(),
             };
-            let health = Health {
-                store: Arc::clone(&store),
-                metrics: Arc::new(source),
-                dev_mode: config.dev_mode,
-            };
-            let serving = health::serve(listener, health, HealthLimits::default(), stopped);
-            tasks.push(tokio::spawn(serving));
+            tasks.push(serve_health(listener, source, config.dev_mode, &stop));
         }
 
         let endpoints = (mailboxes.clone(), wormholes.clone());
@@ -180,6 +206,7 @@ impl Relay {
             ports,
             drain: config.shutdown_drain,
             endpoint,
+            access,
             store,
             mailboxes,
             wormholes,
@@ -381,6 +408,17 @@ impl Relay {
         }
     }
 
+    /// Which of its limits are reached. Asks the file system.
+    pub fn capacity(&self) -> Capacity {
+        self.store.capacity()
+    }
+
+    /// Who may have an inbox.
+    pub async fn access(&self) -> AccessMode {
+        self.access.refresh().await;
+        self.access.mode()
+    }
+
     /// Resolves when this relay can store nothing any more, for a reason that isn't a full disk
     /// and doesn't pass. Whoever runs it should stop it then and start another.
     pub fn ended(&self) -> impl Future<Output = ()> + Send + 'static {
@@ -412,6 +450,7 @@ impl Relay {
             task.abort();
             let _ = task.await;
         }
+        self.access.save_seen().await;
         if let Err(error) = self.store.close().await {
             tracing::error!(%error, "the store has not closed in order");
         }
@@ -485,16 +524,42 @@ async fn open_store(config: &Config) -> Result<SqliteStore, StoreOpenError> {
     opening.await.unwrap_or(Err(StoreOpenError::Panicked))
 }
 
+fn serve_health(
+    listener: TcpListener,
+    source: Source,
+    dev_mode: bool,
+    stop: &CancellationToken,
+) -> JoinHandle<()> {
+    let health = Health {
+        store: Arc::clone(&source.store),
+        metrics: Arc::new(source),
+        dev_mode,
+    };
+    let stopped = stop.clone().cancelled_owned();
+    tokio::spawn(health::serve(
+        listener,
+        health,
+        HealthLimits::default(),
+        stopped,
+    ))
+}
+
 /// Starts what has to be done from time to time.
 fn spawn_upkeep(
     stop: &CancellationToken,
     (store, mailboxes, clock): (Arc<dyn InboxStore>, Mailboxes, Arc<dyn Clock>),
     reap_interval: Duration,
-    endpoint: &Arc<NativeEndpoint>,
+    access: &Arc<Access>,
 ) -> Vec<JoinHandle<()>> {
+    let (sweeping, saving) = (
+        sweep(Arc::clone(access), Arc::clone(&clock)),
+        Arc::clone(access),
+    );
+    let reaping = reap(store, mailboxes, Arc::clone(access), clock, reap_interval);
     vec![
-        spawn_until(stop, reap(store, mailboxes, clock, reap_interval)),
-        spawn_until(stop, sweep(Arc::clone(endpoint))),
+        spawn_until(stop, reaping),
+        spawn_until(stop, sweeping),
+        spawn_until(stop, async move { saving.keep_saving_seen().await }),
     ]
 }
 
@@ -512,6 +577,7 @@ fn spawn_until(
 async fn reap(
     store: Arc<dyn InboxStore>,
     mailboxes: Mailboxes,
+    access: Arc<Access>,
     clock: Arc<dyn Clock>,
     interval: Duration,
 ) {
@@ -520,14 +586,15 @@ async fn reap(
         while store.expire(clock.now_ms()) {
             tokio::time::sleep(REAP_PAUSE).await;
         }
+        access.expire().await;
         tokio::time::sleep(interval).await;
     }
 }
 
-async fn sweep(endpoint: Arc<NativeEndpoint>) {
+async fn sweep(access: Arc<Access>, clock: Arc<dyn Clock>) {
     loop {
         tokio::time::sleep(SWEEP_INTERVAL).await;
-        endpoint.sweep();
+        access.admission.sweep(clock.now_ms());
     }
 }
 

@@ -12,6 +12,7 @@
 //! - no more than ids and sizes of waiting blobs are in memory, plus a bounded number of
 //!   fresh Envelopes for devices that are connected.
 
+pub(crate) mod access_table;
 mod backup;
 #[cfg(test)]
 mod conformance;
@@ -28,6 +29,7 @@ mod mailbox_table;
 mod mailboxes;
 mod memory;
 mod migration;
+mod operator;
 mod reader;
 mod schema;
 mod sqlite;
@@ -49,14 +51,17 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 
+use crate::admission::ShareLease;
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
 
+pub use access_table::{AccessError, Quota, TokenUsage};
 pub use backup::{BackupError, BackupProgress, back_up};
-pub use inboxes::{InboxWatch, Sums};
+pub use inboxes::{Capacity, InboxUsage, InboxWatch, Sums};
 pub use mailboxes::{MailboxWatch, SharedMailboxes, WatchEnd, WatchFrame, WatchRefusal};
 pub use memory::MemoryStore;
+pub use operator::Operator;
 pub use schema::StoreOpenError;
 pub use sqlite::SqliteStore;
 pub use wormhole_table::WormholeSums;
@@ -100,6 +105,16 @@ pub trait InboxStore: Send + Sync + 'static {
 
     /// What is stored, in numbers. Takes no time, however much that is.
     fn sums(&self) -> Sums;
+
+    /// What one inbox holds. A store that doesn't know reports an empty one.
+    fn usage(&self, _device: NoisePublic) -> InboxUsage {
+        InboxUsage::default()
+    }
+
+    /// Which limits are reached. May ask the file system. A store that doesn't know reports none.
+    fn capacity(&self) -> Capacity {
+        Capacity::default()
+    }
 
     /// When the first of the inboxes' oldest blobs expires, in Unix milliseconds. Looks at
     /// every inbox.
@@ -344,18 +359,33 @@ impl PutTicket {
 /// not with whoever waits for the outcome: a session that doesn't read its answers keeps none,
 /// and one that has ended frees none before its Envelopes are gone.
 #[derive(Debug)]
-pub struct PutRoom(#[expect(dead_code, reason = "held, not used")] Option<OwnedSemaphorePermit>);
+pub struct PutRoom {
+    _memory: Option<OwnedSemaphorePermit>,
+    /// Space in a sender's reserved share. It replaces the quotas, and stays with the blob.
+    lease: Option<ShareLease>,
+}
 
 impl PutRoom {
     /// Room that nobody counts.
     pub fn uncounted() -> Self {
-        Self(None)
+        Self {
+            _memory: None,
+            lease: None,
+        }
+    }
+
+    pub(crate) fn with_lease(self, lease: ShareLease) -> Self {
+        let lease = Some(lease);
+        Self { lease, ..self }
     }
 }
 
 impl From<OwnedSemaphorePermit> for PutRoom {
     fn from(permit: OwnedSemaphorePermit) -> Self {
-        Self(Some(permit))
+        Self {
+            _memory: Some(permit),
+            lease: None,
+        }
     }
 }
 

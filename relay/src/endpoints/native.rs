@@ -1,4 +1,5 @@
-//! The native endpoint: Push Sessions and Receive Sessions over Noise (`docs/wire/sessions.md`).
+//! The native endpoint: Push Sessions, Receive Sessions and extension sessions over Noise
+//! (`docs/wire/sessions.md`).
 //!
 //! Owns: what all its sessions share, accepting connections, the caps on them, and stopping in
 //! order. Never does: decode an Envelope, or keep, log or compare a peer's address.
@@ -10,20 +11,22 @@
 //!   those that have ended included.
 
 mod ending;
+mod extension;
 mod greeting;
 mod push;
 mod receive;
 mod record_reader;
 mod session_count;
+mod slots;
 mod wire;
 
 use std::future::Future;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::key::NoiseSecret;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
@@ -31,11 +34,12 @@ use tokio_util::task::TaskTracker;
 
 use self::ending::Ending;
 use self::session_count::SessionCount;
+use self::slots::{Slot, Slots};
+use crate::access::Access;
 use crate::clock::Clock;
-use crate::limits::{PushRates, SessionLimits};
+use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::EndpointMetrics;
-use crate::mutex::lock;
 use crate::store::InboxStore;
 
 /// Bytes of all pushes that are queued for a commit. A session that would go over it waits before
@@ -51,9 +55,11 @@ pub(crate) struct NativeEndpoint {
     store: Arc<dyn InboxStore>,
     clock: Arc<dyn Clock>,
     limits: SessionLimits,
-    rates: Mutex<PushRates>,
+    access: Arc<Access>,
     push_room: Arc<Semaphore>,
     receive_sessions: SessionCount,
+    /// The Receive Sessions of unregistered keys on a private relay.
+    strangers: Arc<Slots>,
     metrics: EndpointMetrics,
     /// Only names connections in the log.
     connection_number: AtomicU64,
@@ -82,7 +88,7 @@ pub(crate) enum SessionKind {
 impl NativeEndpoint {
     pub(crate) fn new(
         key: NoiseSecret,
-        store: Arc<dyn InboxStore>,
+        (store, access): (Arc<dyn InboxStore>, Arc<Access>),
         clock: Arc<dyn Clock>,
         limits: SessionLimits,
     ) -> Arc<Self> {
@@ -92,9 +98,10 @@ impl NativeEndpoint {
             store,
             clock,
             limits,
-            rates: Mutex::new(PushRates::new(limits.push_rate)),
+            access,
             push_room: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
+            strangers: Slots::new(STRANGER_SESSIONS_MAX),
             metrics: EndpointMetrics::default(),
             connection_number: AtomicU64::new(0),
             stops: Stops {
@@ -130,10 +137,10 @@ impl NativeEndpoint {
         mut acceptor: Acceptor,
         sessions: &TaskTracker,
     ) {
-        let places = Arc::new(Semaphore::new(self.limits.connections_max));
+        let slots = Slots::new(self.limits.connections_max);
         loop {
             let stream = acceptor.accept().await;
-            let Ok(place) = Arc::clone(&places).try_acquire_owned() else {
+            let Some(slot) = slots.take() else {
                 // Over the cap: the connection is closed and nothing is said.
                 self.metrics.turn_away(kind);
                 continue;
@@ -141,10 +148,9 @@ impl NativeEndpoint {
             let endpoint = Arc::clone(self);
             sessions.spawn(async move {
                 let connection = Connection::enter(&endpoint, kind);
-                let ending = connection.run(&stream).await;
+                let ending = connection.run(&stream, &slot).await;
                 endpoint.metrics.close(kind, (&ending).into());
                 tracing::debug!(conn = connection.number, %ending, "connection closed");
-                drop(place);
             });
         }
     }
@@ -187,16 +193,6 @@ impl NativeEndpoint {
     pub(crate) fn receive_sessions(&self) -> u64 {
         self.receive_sessions.total()
     }
-
-    /// Forgets the rates of recipients that have been silent.
-    pub(crate) fn sweep(&self) {
-        let now_ms = self.clock.now_ms();
-        lock(&self.rates).sweep(now_ms);
-    }
-
-    fn take_push_token(&self, recipient: NoisePublic, now_ms: u64) -> bool {
-        lock(&self.rates).take(recipient, now_ms)
-    }
 }
 
 /// One connection, counted for as long as it lives.
@@ -220,18 +216,19 @@ impl<'a> Connection<'a> {
 
     /// Runs the session until it ends or the relay stops. Small writes are answers that
     /// somebody waits for, so they aren't held back.
-    async fn run(&self, stream: &TcpStream) -> Ending {
+    async fn run(&self, stream: &TcpStream, slot: &Slot) -> Ending {
         if stream.set_nodelay(true).is_err() {
             return Ending::Disconnected;
         }
         // Boxed one by one: in one future, a session that idles for days would take the room of
         // the larger one that lives for seconds.
         let session: Pin<Box<dyn Future<Output = Ending> + Send + '_>> = match self.kind {
-            SessionKind::Push => Box::pin(push::serve(self.endpoint, stream)),
-            SessionKind::Receive => Box::pin(receive::serve(self.endpoint, stream)),
+            SessionKind::Push => Box::pin(push::serve(self.endpoint, stream, slot)),
+            SessionKind::Receive => Box::pin(receive::serve(self.endpoint, stream, slot)),
         };
         tokio::select! {
             ending = session => ending,
+            () = slot.evicted() => Ending::Evicted,
             () = self.endpoint.stops.everything.cancelled() => Ending::Stopping,
         }
     }

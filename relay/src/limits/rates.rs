@@ -118,6 +118,14 @@ impl<Key: Ord> Rates<Key> {
         bucket.take(rate)
     }
 
+    /// Returns `count` tokens to `key`, up to its burst.
+    pub(crate) fn refill(&mut self, key: &Key, count: u64) {
+        if let Some(bucket) = self.buckets.get_mut(key) {
+            let inflow = count.saturating_mul(self.rate.token());
+            bucket.level = bucket.level.saturating_add(inflow).min(self.rate.ceiling());
+        }
+    }
+
     /// Whether there is a token of `key`, without taking it.
     pub fn has(&self, key: &Key, now_ms: u64) -> bool {
         self.buckets.get(key).is_none_or(|bucket| {

@@ -11,6 +11,7 @@ use crate::folder::folder_of;
 const SLACK_BYTES: u64 = 1_024 * 1_024;
 
 /// The minimum of free space on the store's disk.
+#[derive(Clone)]
 pub(super) struct DiskFloor {
     folder: PathBuf,
     free_bytes_min: u64,

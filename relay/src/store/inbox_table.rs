@@ -240,7 +240,7 @@ impl InboxTable {
     /// Takes over what a commit has made durable, then answers every put of the batch.
     pub(super) fn committed(
         &mut self,
-        batch: InboxBatch,
+        mut batch: InboxBatch,
         applied: Applied,
         shared: &SharedInboxes,
     ) {
@@ -252,13 +252,14 @@ impl InboxTable {
         }
         self.ids_reserved = applied.ids_reserved;
         let mut inboxes = shared.lock();
-        for (id, put) in (applied.first_id..).zip(&batch.puts) {
+        for (id, put) in (applied.first_id..).zip(&mut batch.puts) {
             let waiting = Waiting {
                 id,
                 bytes: put.bytes,
                 expires_at: put.expires_at,
             };
             inboxes.insert(put.recipient, waiting, &put.envelope);
+            inboxes.keep_lease(id, &mut put.answer.room);
         }
         drop(inboxes);
         for put in batch.puts {

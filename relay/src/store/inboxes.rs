@@ -16,8 +16,9 @@ use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
 use super::fresh::FreshBlobs;
-use super::{BlobId, PutRefusal, Seconds};
-use crate::limits::{StoreLimits, charged_bytes};
+use super::{BlobId, PutRefusal, PutRoom, Seconds};
+use crate::admission::ShareLease;
+use crate::limits::{StoreLimits, charged_bytes, is_nearly};
 use crate::mutex::lock;
 
 /// Blobs and bytes of one chunk of [`Inboxes::after`]. The bytes bound what a session holds
@@ -59,6 +60,26 @@ pub struct Sums {
     pub inboxes: u64,
 }
 
+/// What one inbox holds, puts in progress included.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+#[non_exhaustive]
+pub struct InboxUsage {
+    /// Blobs.
+    pub blobs: u64,
+    /// Their bytes as the quotas count them.
+    pub bytes: u64,
+}
+
+/// Which limits of a store are reached.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+#[non_exhaustive]
+pub struct Capacity {
+    /// Whether the limit on inboxes, on bytes or on free disk space is reached.
+    pub is_full: bool,
+    /// How many inboxes have reached their own limit.
+    pub full_inboxes: u64,
+}
+
 /// One device's queue.
 #[derive(Default)]
 struct Inbox {
@@ -77,6 +98,12 @@ struct Inbox {
 impl Inbox {
     fn blobs(&self) -> u64 {
         self.waiting.len() as u64
+    }
+
+    fn usage(&self) -> InboxUsage {
+        let blobs = self.blobs().saturating_add(self.reserved_blobs);
+        let bytes = charged_bytes(blobs, self.bytes.saturating_add(self.reserved_bytes));
+        InboxUsage { blobs, bytes }
     }
 
     fn is_filled(&self) -> bool {
@@ -130,6 +157,9 @@ pub(super) struct Inboxes {
     reserved_blobs: u64,
     reserved_bytes: u64,
     filled: u64,
+    full: u64,
+    /// By blob id, the reserved space that blobs occupy until they leave.
+    leases: BTreeMap<u64, ShareLease>,
     /// The bytes that link mailboxes count against the storage limit of the whole relay.
     mailbox_charge: u64,
     /// The same of wormhole mailboxes.
@@ -163,18 +193,16 @@ impl Inboxes {
     }
 
     fn has_room_for(&self, charge: u64) -> bool {
-        let blobs = self.blobs.saturating_add(self.reserved_blobs);
-        let bytes = self.bytes.saturating_add(self.reserved_bytes);
-        let charges = [self.endpoints_charge(), charge];
-        let total = charges
-            .into_iter()
-            .fold(charged_bytes(blobs, bytes), u64::saturating_add);
-        total <= self.limits.total_bytes_max
+        self.charged().saturating_add(charge) <= self.limits.total_bytes_max
     }
 
-    /// What the other endpoints' mailboxes hold.
-    fn endpoints_charge(&self) -> u64 {
-        self.mailbox_charge.saturating_add(self.wormhole_charge)
+    /// The bytes of all inboxes and of the other endpoints' mailboxes, as the quota counts them.
+    fn charged(&self) -> u64 {
+        let blobs = self.blobs.saturating_add(self.reserved_blobs);
+        let bytes = self.bytes.saturating_add(self.reserved_bytes);
+        [self.mailbox_charge, self.wormhole_charge]
+            .into_iter()
+            .fold(charged_bytes(blobs, bytes), u64::saturating_add)
     }
 
     /// What the mailboxes hold, after a commit or one that failed.
@@ -190,42 +218,51 @@ impl Inboxes {
     /// Reserves room for one blob. Whoever reserves must [`Self::insert`] or
     /// [`Self::release`].
     pub(super) fn reserve(&mut self, recipient: NoisePublic, bytes: u32) -> Result<(), PutRefusal> {
-        let bytes = u64::from(bytes);
+        let charge = charged_bytes(1, bytes.into());
         let inbox = self.inboxes.get(&recipient);
-        let with_this_one = |blobs: [u64; 2], others: [u64; 2]| {
-            let blobs = blobs.into_iter().fold(1, u64::saturating_add);
-            let bytes = others.into_iter().fold(bytes, u64::saturating_add);
-            (blobs, charged_bytes(blobs, bytes))
-        };
-        let (blobs, charged) = inbox.map_or_else(
-            || with_this_one([0; 2], [0; 2]),
-            |inbox| {
-                with_this_one(
-                    [inbox.blobs(), inbox.reserved_blobs],
-                    [inbox.bytes, inbox.reserved_bytes],
-                )
-            },
-        );
-        if blobs > self.limits.inbox_blobs_max || charged > self.limits.inbox_bytes_max {
+        let usage = inbox.map(Inbox::usage).unwrap_or_default();
+        if usage.blobs >= self.limits.inbox_blobs_max
+            || usage.bytes.saturating_add(charge) > self.limits.inbox_bytes_max
+        {
             return Err(PutRefusal::InboxFull);
         }
-        let (_, charged) = with_this_one(
-            [self.blobs, self.reserved_blobs],
-            [self.bytes, self.reserved_bytes],
-        );
         let is_new = !inbox.is_some_and(Inbox::is_filled);
         let is_watched = inbox.is_some_and(Inbox::is_watched);
-        let charged = charged.saturating_add(self.endpoints_charge());
-        if charged > self.limits.total_bytes_max_for(is_watched)
+        if self.charged().saturating_add(charge) > self.limits.total_bytes_max_for(is_watched)
             || (is_new && self.filled >= self.limits.inboxes_max_for(is_watched))
         {
             return Err(PutRefusal::Unavailable);
         }
+        self.reserve_unchecked(recipient, bytes);
+        Ok(())
+    }
+
+    /// As [`Self::reserve`], but a put that has a lease is exempt from the quotas.
+    pub(super) fn reserve_in(
+        &mut self,
+        room: &PutRoom,
+        recipient: NoisePublic,
+        bytes: u32,
+    ) -> Result<(), PutRefusal> {
+        if room.lease.is_none() {
+            return self.reserve(recipient, bytes);
+        }
+        self.reserve_unchecked(recipient, bytes);
+        Ok(())
+    }
+
+    fn reserve_unchecked(&mut self, recipient: NoisePublic, bytes: u32) {
         self.change(recipient, |inbox| {
             inbox.reserved_blobs = inbox.reserved_blobs.saturating_add(1);
-            inbox.reserved_bytes = inbox.reserved_bytes.saturating_add(bytes);
+            inbox.reserved_bytes = inbox.reserved_bytes.saturating_add(bytes.into());
         });
-        Ok(())
+    }
+
+    /// Takes over the lease of an inserted blob, if it has one.
+    pub(super) fn keep_lease(&mut self, id: u64, room: &mut PutRoom) {
+        if let Some(lease) = room.lease.take() {
+            self.leases.insert(id, lease);
+        }
     }
 
     /// Gives back the room of a put that failed.
@@ -272,7 +309,7 @@ impl Inboxes {
             inbox.shrink();
             Some(waiting)
         })?;
-        self.fresh.remove(id);
+        self.forget(id);
         Some(Removed {
             recipient,
             id,
@@ -323,9 +360,14 @@ impl Inboxes {
             inbox.shrink();
         });
         for gone in &removed {
-            self.fresh.remove(gone.id);
+            self.forget(gone.id);
         }
         removed
+    }
+
+    fn forget(&mut self, id: u64) {
+        self.fresh.remove(id);
+        self.leases.remove(&id);
     }
 
     pub(super) fn watch(&mut self, device: NoisePublic, notifier: Arc<Notify>) {
@@ -350,6 +392,7 @@ impl Inboxes {
             inbox.reserved_blobs,
             inbox.reserved_bytes,
         );
+        let was_full = self.limits.is_inbox_full(inbox.usage());
         let result = step(inbox);
         let adjust = |total: &mut u64, from: u64, to: u64| {
             *total = total.saturating_sub(from).saturating_add(to);
@@ -361,6 +404,8 @@ impl Inboxes {
             u64::from(before.2),
             u64::from(inbox.is_filled()),
         );
+        let is_full = self.limits.is_inbox_full(inbox.usage());
+        adjust(&mut self.full, was_full.into(), is_full.into());
         adjust(&mut self.reserved_blobs, before.3, inbox.reserved_blobs);
         adjust(&mut self.reserved_bytes, before.4, inbox.reserved_bytes);
         if inbox.is_idle() {
@@ -403,6 +448,19 @@ impl Inboxes {
             blobs: self.blobs,
             bytes: self.bytes,
             inboxes: self.filled,
+        }
+    }
+
+    pub(super) fn usage(&self, device: NoisePublic) -> InboxUsage {
+        let inbox = self.inboxes.get(&device);
+        inbox.map(Inbox::usage).unwrap_or_default()
+    }
+
+    pub(super) fn capacity(&self) -> Capacity {
+        Capacity {
+            is_full: self.filled >= self.limits.inboxes_max
+                || is_nearly(self.charged(), self.limits.total_bytes_max),
+            full_inboxes: self.full,
         }
     }
 
@@ -474,287 +532,4 @@ impl Drop for InboxWatch {
 }
 
 #[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-    use crate::limits::BLOB_OVERHEAD_BYTES;
-
-    fn key(byte: u8) -> NoisePublic {
-        NoisePublic::from_bytes([byte; 32])
-    }
-
-    fn waiting(id: u64, bytes: u32, expires_at: u32) -> Waiting {
-        Waiting {
-            id,
-            bytes,
-            expires_at: Seconds(expires_at),
-        }
-    }
-
-    fn ids(found: &[Found]) -> Vec<u64> {
-        found.iter().map(|found| found.id.as_u64()).collect()
-    }
-
-    #[test]
-    fn reservations_count_against_the_quota_and_come_back() {
-        let limits = StoreLimits {
-            inbox_blobs_max: 2,
-            ..StoreLimits::default()
-        };
-        let mut inboxes = Inboxes::new(limits);
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-        assert_eq!(inboxes.reserve(key(1), 1), Err(PutRefusal::InboxFull));
-        assert_eq!(inboxes.reserve(key(2), 1), Ok(()));
-        inboxes.release(key(1), 1);
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-    }
-
-    #[test]
-    fn inboxes_and_total_bytes_have_caps_of_their_own() {
-        let limits = StoreLimits {
-            inboxes_max: 1,
-            total_bytes_max: 10 + 2 * BLOB_OVERHEAD_BYTES,
-            ..StoreLimits::default()
-        };
-        let mut inboxes = Inboxes::new(limits);
-        assert_eq!(inboxes.reserve(key(1), 6), Ok(()));
-        assert_eq!(inboxes.reserve(key(2), 1), Err(PutRefusal::Unavailable));
-        assert_eq!(inboxes.reserve(key(1), 5), Err(PutRefusal::Unavailable));
-        assert_eq!(inboxes.reserve(key(1), 4), Ok(()));
-    }
-
-    #[test]
-    fn a_chunk_holds_at_least_one_blob_and_then_ends_at_its_bound() {
-        let mut inboxes = Inboxes::new(StoreLimits::default());
-        let blobs = [
-            waiting(1, 70_000, 100),
-            waiting(2, 40_000, 100),
-            waiting(3, 40_000, 100),
-        ];
-        inboxes.restore(key(1), blobs.into());
-        let now = Seconds(0);
-        assert_eq!(ids(&inboxes.after(key(1), BlobId::START, now)), [1]);
-        assert_eq!(ids(&inboxes.after(key(1), BlobId::from_u64(1), now)), [2]);
-        assert_eq!(ids(&inboxes.after(key(1), BlobId::from_u64(2), now)), [3]);
-        assert!(inboxes.after(key(1), BlobId::from_u64(3), now).is_empty());
-    }
-
-    #[test]
-    fn expired_blobs_are_neither_found_nor_counted() {
-        let mut inboxes = Inboxes::new(StoreLimits {
-            inbox_blobs_max: 2,
-            ..StoreLimits::default()
-        });
-        inboxes.restore(key(1), [waiting(1, 1, 10), waiting(2, 1, 20)].into());
-        assert_eq!(ids(&inboxes.after(key(1), BlobId::START, Seconds(10))), [2]);
-        assert_eq!(inboxes.reserve(key(1), 1), Err(PutRefusal::InboxFull));
-        let removed = inboxes.remove_expired_of(key(1), Seconds(10));
-        assert_eq!(
-            removed,
-            [Removed {
-                recipient: key(1),
-                id: 1,
-                bytes: 1
-            }]
-        );
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-    }
-
-    #[test]
-    fn empty_envelopes_cost_something_everywhere() {
-        let in_inbox = StoreLimits {
-            inbox_bytes_max: 3 * BLOB_OVERHEAD_BYTES,
-            ..StoreLimits::default()
-        };
-        let in_total = StoreLimits {
-            total_bytes_max: 3 * BLOB_OVERHEAD_BYTES,
-            ..StoreLimits::default()
-        };
-        for (limits, refusal) in [
-            (in_inbox, PutRefusal::InboxFull),
-            (in_total, PutRefusal::Unavailable),
-        ] {
-            let mut inboxes = Inboxes::new(limits);
-            for id in 1..=3 {
-                assert_eq!(inboxes.reserve(key(1), 0), Ok(()));
-                if id < 3 {
-                    inboxes.insert(key(1), waiting(id, 0, 100), &Bytes::new());
-                }
-            }
-            assert_eq!(inboxes.reserve(key(1), 0), Err(refusal));
-            inboxes.release(key(1), 0);
-            assert_eq!(inboxes.reserve(key(1), 0), Ok(()));
-        }
-    }
-
-    #[test]
-    fn strangers_who_fill_the_inboxes_do_not_cut_connected_devices_off() {
-        let mut inboxes = Inboxes::new(StoreLimits {
-            inboxes_max: 4,
-            ..StoreLimits::default()
-        });
-        let refused = Err(PutRefusal::Unavailable);
-        for byte in 10..14 {
-            assert_eq!(inboxes.reserve(key(byte), 1), Ok(()));
-        }
-        assert_eq!(inboxes.reserve(key(1), 1), refused);
-        for byte in 1..3 {
-            inboxes.watch(key(byte), Arc::new(Notify::new()));
-        }
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-        assert_eq!(inboxes.reserve(key(2), 1), refused, "their share ends too");
-        inboxes.release(key(1), 1);
-        assert_eq!(inboxes.reserve(key(2), 1), Ok(()));
-    }
-
-    #[test]
-    fn strangers_who_use_up_the_bytes_do_not_cut_connected_devices_off() {
-        let mut inboxes = Inboxes::new(StoreLimits {
-            total_bytes_max: 8 * BLOB_OVERHEAD_BYTES,
-            ..StoreLimits::default()
-        });
-        let refused = Err(PutRefusal::Unavailable);
-        for byte in 10..18 {
-            assert_eq!(inboxes.reserve(key(byte), 0), Ok(()));
-        }
-        assert_eq!(inboxes.reserve(key(1), 0), refused);
-        inboxes.watch(key(1), Arc::new(Notify::new()));
-        assert_eq!(inboxes.reserve(key(1), 0), Ok(()));
-        assert_eq!(inboxes.reserve(key(1), 0), Ok(()));
-        assert_eq!(inboxes.reserve(key(1), 0), refused, "their share ends too");
-        assert_eq!(inboxes.reserve(key(10), 0), refused);
-    }
-
-    #[test]
-    fn expired_blobs_behind_one_that_lives_longer_do_not_count() {
-        let mut inboxes = Inboxes::new(StoreLimits {
-            inbox_blobs_max: 2,
-            ..StoreLimits::default()
-        });
-        inboxes.restore(key(1), [waiting(1, 1, 1_000), waiting(2, 1, 10)].into());
-        assert_eq!(inboxes.remove_expired_of(key(1), Seconds(9)), []);
-        assert_eq!(inboxes.remove_expired_of(key(1), Seconds(10)).len(), 1);
-        assert_eq!(inboxes.reserve(key(1), 1), Ok(()));
-        inboxes.release(key(1), 1);
-        assert_eq!(inboxes.remove_expired_of(key(1), Seconds(999)), []);
-        assert_eq!(inboxes.remove_expired_of(key(1), Seconds(1_000)).len(), 1);
-    }
-
-    /// However the queue is drained, and however much of it stays.
-    #[test]
-    fn a_drained_inbox_keeps_memory_for_what_waits_and_not_for_what_waited() {
-        let mut inboxes = Inboxes::new(StoreLimits::default());
-        inboxes.restore(key(1), (1..=10_000).map(|id| waiting(id, 0, 100)).collect());
-        let capacity = |inboxes: &Inboxes| inboxes.inboxes[&key(1)].waiting.capacity();
-        for id in 1..10_000 {
-            inboxes.remove(key(1), id).unwrap();
-            let most = CHUNK_BLOBS_MAX.max(4 * (10_000 - id as usize));
-            assert!(capacity(&inboxes) <= most, "{id}");
-        }
-        let blobs = (1..=10_000).map(|id| waiting(id, 0, if id == 5_000 { 100 } else { 10 }));
-        inboxes.restore(key(2), blobs.collect());
-        inboxes.remove_expired_of(key(2), Seconds(10));
-        assert_eq!(inboxes.inboxes[&key(2)].waiting.len(), 1);
-        assert!(inboxes.inboxes[&key(2)].waiting.capacity() <= CHUNK_BLOBS_MAX);
-    }
-
-    #[test]
-    fn an_idle_inbox_leaves_no_entry() {
-        let shared = SharedInboxes::new(Inboxes::new(StoreLimits::default()));
-        let watch = shared.watch(key(1), Arc::new(Notify::new()));
-        assert_eq!(shared.lock().inboxes.len(), 1);
-        drop(watch);
-        assert_eq!(shared.lock().inboxes.len(), 0);
-    }
-
-    #[derive(Clone, Debug)]
-    enum Step {
-        Put { key: u8, bytes: u32, fails: bool },
-        Remove { key: u8, id: u64 },
-        Expire { now: u32 },
-    }
-
-    fn steps() -> impl Strategy<Value = Vec<Step>> {
-        let step = prop_oneof![
-            4 => (0_u8..4, 0_u32..50, any::<bool>())
-                .prop_map(|(key, bytes, fails)| Step::Put { key, bytes, fails }),
-            3 => (0_u8..4, 0_u64..60).prop_map(|(key, id)| Step::Remove { key, id }),
-            1 => (0_u32..80).prop_map(|now| Step::Expire { now }),
-        ];
-        prop::collection::vec(step, 0..120)
-    }
-
-    proptest! {
-        /// Totals, quotas and contents agree with a list of (recipient, id, bytes).
-        #[test]
-        fn totals_agree_with_a_plain_list(steps in steps()) {
-            let limits = StoreLimits {
-                inbox_blobs_max: 8, inbox_bytes_max: 1_700, total_bytes_max: 3_400, inboxes_max: 3,
-                ..StoreLimits::default()
-            };
-            let charge = |bytes: u32| bytes + BLOB_OVERHEAD_BYTES as u32;
-            let mut inboxes = Inboxes::new(limits);
-            let mut model: Vec<(u8, u64, u32, u32)> = Vec::new();
-            let mut next_id = 1;
-            for step in steps {
-                match step {
-                    Step::Put { key: byte, bytes, fails } => {
-                        let mine = model.iter().filter(|row| row.0 == byte);
-                        let (count, sum) =
-                            mine.fold((0, 0), |(count, sum), row| (count + 1, sum + charge(row.2)));
-                        let total: u32 = model.iter().map(|row| charge(row.2)).sum();
-                        let others = (0..4)
-                            .filter(|other| model.iter().any(|row| row.0 == *other))
-                            .count();
-                        let expected = if count >= 8 || sum + charge(bytes) > 1_700 {
-                            Err(PutRefusal::InboxFull)
-                        } else if total + charge(bytes) > 3_400 || (count == 0 && others >= 3) {
-                            Err(PutRefusal::Unavailable)
-                        } else {
-                            Ok(())
-                        };
-                        prop_assert_eq!(inboxes.reserve(key(byte), bytes), expected);
-                        if expected.is_ok() && fails {
-                            inboxes.release(key(byte), bytes);
-                        } else if expected.is_ok() {
-                            let expires = next_id as u32 % 70;
-                            let row = waiting(next_id, bytes, expires);
-                            inboxes.insert(key(byte), row, &Bytes::new());
-                            model.push((byte, next_id, bytes, expires));
-                            next_id += 1;
-                        }
-                    }
-                    Step::Remove { key: byte, id } => {
-                        let index = model.iter().position(|row| row.0 == byte && row.1 == id);
-                        let removed = inboxes.remove(key(byte), id);
-                        prop_assert_eq!(removed.is_some(), index.is_some());
-                        if let Some(index) = index {
-                            model.remove(index);
-                        }
-                    }
-                    Step::Expire { now } => {
-                        let removed = inboxes.remove_expired(Seconds(now), usize::MAX);
-                        let before = model.len();
-                        model.retain(|row| row.3 > now);
-                        prop_assert_eq!(removed.len(), before - model.len());
-                    }
-                }
-                let stats = inboxes.stats();
-                prop_assert_eq!(stats.blobs, model.len() as u64);
-                prop_assert_eq!(stats.bytes, model.iter().map(|row| u64::from(row.2)).sum::<u64>());
-                prop_assert_eq!((inboxes.reserved_blobs, inboxes.reserved_bytes), (0, 0));
-                for byte in 0..4 {
-                    let found = inboxes.after(key(byte), BlobId::START, Seconds(0));
-                    let expected: Vec<u64> = model
-                        .iter()
-                        .filter(|row| row.0 == byte && row.3 > 0)
-                        .map(|row| row.1)
-                        .collect();
-                    prop_assert_eq!(ids(&found), expected);
-                }
-            }
-        }
-    }
-}
+mod tests;

@@ -9,7 +9,9 @@ use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
-use super::inboxes::{InboxWatch, Inboxes, Removed, SharedInboxes, Sums, Waiting};
+use super::inboxes::{
+    Capacity, InboxUsage, InboxWatch, Inboxes, Removed, SharedInboxes, Sums, Waiting,
+};
 use super::mailboxes::SharedMailboxes;
 use super::{
     Blob, BlobId, Chunk, InboxStore, PutRefusal, PutRoom, PutTicket, Seconds, StoreFuture,
@@ -67,7 +69,7 @@ impl InboxStore for MemoryStore {
         room: PutRoom,
         now_ms: u64,
     ) -> Result<PutTicket, PutRefusal> {
-        let (answer, ticket) = PutTicket::new(room);
+        let (mut answer, ticket) = PutTicket::new(room);
         let mut envelopes = lock(&self.envelopes);
         if envelopes.is_closed {
             return Ok(ticket);
@@ -77,7 +79,7 @@ impl InboxStore for MemoryStore {
         for expired in inboxes.remove_expired_of(recipient, Seconds::at(now_ms)) {
             envelopes.stored.remove(&expired.id);
         }
-        inboxes.reserve(recipient, bytes)?;
+        inboxes.reserve_in(&answer.room, recipient, bytes)?;
         envelopes.next_id += 1;
         let id = envelopes.next_id;
         envelopes.stored.insert(id, envelope.clone());
@@ -91,6 +93,7 @@ impl InboxStore for MemoryStore {
             },
             &envelope,
         );
+        inboxes.keep_lease(id, &mut answer.room);
         answer.send(Ok(()));
         Ok(ticket)
     }
@@ -129,6 +132,14 @@ impl InboxStore for MemoryStore {
 
     fn sums(&self) -> Sums {
         self.shared.lock().stats()
+    }
+
+    fn usage(&self, device: NoisePublic) -> InboxUsage {
+        self.shared.lock().usage(device)
+    }
+
+    fn capacity(&self) -> Capacity {
+        self.shared.lock().capacity()
     }
 
     fn first_expiry_ms(&self) -> Option<u64> {

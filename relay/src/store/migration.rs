@@ -13,7 +13,7 @@ use super::schema::{STORE_VERSION, STORE_VERSION_MIN, StoreOpenError};
 
 /// The SQL that leads from one version to the next, the oldest first.
 const STEPS: [&str; (STORE_VERSION - STORE_VERSION_MIN) as usize] =
-    [MAILBOXES, WORMHOLES, WORMHOLE_CURRENT];
+    [MAILBOXES, WORMHOLES, WORMHOLE_CURRENT, ACCESS];
 
 /// To version 2: mailboxes of links.
 const MAILBOXES: &str = "
@@ -130,6 +130,43 @@ CREATE TABLE wormhole_usage_current (
     blur_ms INTEGER NOT NULL,
     openings INTEGER NOT NULL
 ) STRICT;
+";
+
+/// To version 5: access tokens, registered keys and delivery tokens.
+const ACCESS: &str = "
+CREATE TABLE access (
+    one INTEGER PRIMARY KEY CHECK (one = 1),
+    is_private INTEGER NOT NULL,
+    generation INTEGER NOT NULL
+) STRICT;
+INSERT INTO access VALUES (1, 0, 0);
+CREATE TABLE access_tokens (
+    id INTEGER PRIMARY KEY,
+    name TEXT NOT NULL UNIQUE,
+    hash BLOB NOT NULL UNIQUE,
+    devices_max INTEGER NOT NULL,
+    bytes_max INTEGER NOT NULL,
+    created_ms INTEGER NOT NULL
+) STRICT;
+CREATE TABLE access_groups (
+    token INTEGER NOT NULL,
+    holder BLOB NOT NULL,
+    member_hash BLOB NOT NULL UNIQUE,
+    PRIMARY KEY (token, holder)
+) STRICT, WITHOUT ROWID;
+CREATE TABLE registrations (
+    token INTEGER NOT NULL,
+    holder BLOB NOT NULL,
+    key BLOB NOT NULL,
+    is_guest INTEGER NOT NULL,
+    expires_day INTEGER,
+    PRIMARY KEY (token, holder, key)
+) STRICT, WITHOUT ROWID;
+CREATE TABLE devices (
+    key BLOB PRIMARY KEY,
+    seen_day INTEGER NOT NULL,
+    delivery_hashes BLOB NOT NULL DEFAULT x''
+) STRICT, WITHOUT ROWID;
 ";
 
 /// Brings the store of `transaction` from `found` to this release's version.

@@ -9,14 +9,16 @@
 //!   each direction and what is stored in it. The hash beside an Envelope spares reading all of
 //!   them at a start;
 //! - `wormhole_…` and `mailbox_message_acks`: nameplates and mailboxes of the wormhole endpoint,
-//!   and records of their use where an operator wants them.
+//!   and records of their use where an operator wants them;
+//! - `access…`, `registrations`, `devices`: see `access_table`.
 //!
 //! A later endpoint adds tables of its own here and a step to `migration`.
 //!
 //! Invariants:
 //! - a file of a newer version is left byte for byte as it is;
 //! - a damaged or foreign file is never deleted or changed;
-//! - one process has the store open, held by a lock of the operating system.
+//! - one relay has the store open, held by a lock of the operating system. Beside it, only an
+//!   `Operator` writes, and only to the access tables.
 
 use std::fs::{File, TryLockError};
 use std::io::{self, Read};
@@ -30,7 +32,7 @@ use super::migration;
 use crate::folder::{beside, create_private_folder, folder_of, private_file};
 
 /// The Relay Store Version that this release reads and writes.
-pub(super) const STORE_VERSION: u32 = 4;
+pub(super) const STORE_VERSION: u32 = 5;
 
 /// The oldest version that can be migrated. Below it, only a reset helps.
 pub(super) const STORE_VERSION_MIN: u32 = 1;
@@ -166,6 +168,25 @@ pub(super) fn check_version(found: u32) -> Result<(), StoreOpenError> {
     }
 }
 
+/// Opens the store for writing, whether its relay runs or not. Without one, it makes or migrates
+/// the store first.
+pub(super) fn open_shared(path: &Path) -> Result<Connection, StoreOpenError> {
+    let is_current = || -> rusqlite::Result<bool> {
+        let reader = open_reader(path)?;
+        let id: u32 = reader.query_row("PRAGMA application_id", [], |row| row.get(0))?;
+        Ok(id == APPLICATION_ID && recorded_version(&reader)? == Some(STORE_VERSION))
+    };
+    // Taking the lock without need could keep a relay from starting.
+    if is_current() != Ok(true) {
+        let (connection, _lock) = open(path, false)?;
+        enable_checkpoint_on_close(&connection)?;
+    }
+    let connection = connect(path)?;
+    make_durable(&connection)?;
+    enable_checkpoint_on_close(&connection)?;
+    Ok(connection)
+}
+
 /// Opens the store for reading beside the writer.
 pub(super) fn open_reader(path: &Path) -> rusqlite::Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
@@ -265,10 +286,7 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
     if mode != "wal" {
         return Err(StoreOpenError::NotWritable(io::ErrorKind::Unsupported));
     }
-    connection.pragma_update(None, "synchronous", "FULL")?;
-    // Where a sync doesn't reach the disk otherwise, which is on macOS.
-    connection.pragma_update(None, "fullfsync", true)?;
-    connection.pragma_update(None, "checkpoint_fullfsync", true)?;
+    make_durable(&connection)?;
     // `wal` does it, between two commits.
     connection.pragma_update(None, "wal_autocheckpoint", 0)?;
     connection.pragma_update(None, "journal_size_limit", WAL_BYTES_KEPT)?;
@@ -278,6 +296,13 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
     migrate(&transaction)?;
     transaction.commit()?;
     Ok(connection)
+}
+
+fn make_durable(connection: &Connection) -> rusqlite::Result<()> {
+    connection.pragma_update(None, "synchronous", "FULL")?;
+    // Where a sync doesn't reach the disk otherwise, which is on macOS.
+    connection.pragma_update(None, "fullfsync", true)?;
+    connection.pragma_update(None, "checkpoint_fullfsync", true)
 }
 
 /// Says that the store has turned out to be sound, and may be tidied when it is closed.

@@ -12,13 +12,15 @@ use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 
 use bytes::Bytes;
+use rusqlite::Connection;
 use sealpost_protocol::key::NoisePublic;
-use tokio::sync::Notify;
+use sealpost_protocol::limit::ENVELOPE_BYTES_MAX;
+use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use super::disk::DiskFloor;
 use super::inbox_table::{InboxTable, Put};
-use super::inboxes::{InboxWatch, Inboxes, Removed, SharedInboxes, Sums};
+use super::inboxes::{Capacity, InboxUsage, InboxWatch, Inboxes, Removed, SharedInboxes, Sums};
 use super::mailbox_table::MailboxTable;
 use super::mailboxes::SharedMailboxes;
 use super::reader::Readers;
@@ -47,6 +49,7 @@ pub struct SqliteStore {
     shared_wormholes: SharedWormholes,
     commands: Sender<Command>,
     readers: Readers,
+    disk: DiskFloor,
     metrics: Arc<StoreMetrics>,
     thread: Mutex<Option<JoinHandle<()>>>,
     ended: CancellationToken,
@@ -86,7 +89,7 @@ impl SqliteStore {
             shared: shared.clone(),
             shared_mailboxes: shared_mailboxes.clone(),
             shared_wormholes: shared_wormholes.clone(),
-            disk,
+            disk: disk.clone(),
             wal,
             metrics: Arc::clone(&metrics),
             commands: receiver,
@@ -112,6 +115,7 @@ impl SqliteStore {
             shared_wormholes,
             commands,
             readers,
+            disk,
             metrics,
             thread,
             ended,
@@ -126,6 +130,18 @@ impl SqliteStore {
     /// Is cancelled when the writer has ended, however that came.
     pub(crate) fn ended(&self) -> CancellationToken {
         self.ended.clone()
+    }
+
+    /// Runs `job` on the writing connection, between two commits.
+    pub(crate) async fn run<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&Connection) -> T + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let (reply, result) = oneshot::channel();
+        let job = Box::new(move |connection: &Connection| drop(reply.send(job(connection))));
+        // A job that is dropped closes its channel.
+        drop(self.commands.send(Command::Run(job)));
+        result.await.map_err(|_| StoreError::Closed)
     }
 
     /// A store whose thread has ended, however that came, reads and never writes again.
@@ -165,7 +181,7 @@ impl InboxStore for SqliteStore {
         let bytes = u32::try_from(envelope.len()).map_err(|_| PutRefusal::Unavailable)?;
         let mut inboxes = self.shared.lock();
         let expired = inboxes.remove_expired_of(recipient, Seconds::at(now_ms));
-        let reserved = inboxes.reserve(recipient, bytes);
+        let reserved = inboxes.reserve_in(&room, recipient, bytes);
         drop(inboxes);
         self.queue_expired(expired);
         reserved?;
@@ -231,6 +247,16 @@ impl InboxStore for SqliteStore {
         self.shared.lock().stats()
     }
 
+    fn usage(&self, device: NoisePublic) -> InboxUsage {
+        self.shared.lock().usage(device)
+    }
+
+    fn capacity(&self) -> Capacity {
+        let mut capacity = self.shared.lock().capacity();
+        capacity.is_full |= !self.disk.has_room_for(ENVELOPE_BYTES_MAX as u64, 0);
+        capacity
+    }
+
     fn first_expiry_ms(&self) -> Option<u64> {
         self.shared.lock().first_expiry_ms()
     }
@@ -267,7 +293,7 @@ fn reply_closed(command: Command) {
         }
         Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
         Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),
-        Command::Write(Write::Remove(_)) | Command::Close => {}
+        Command::Write(Write::Remove(_)) | Command::Run(_) | Command::Close => {}
     }
 }
 
@@ -338,7 +364,7 @@ mod tests {
 
     /// What the rows of `recipients` say: key, blobs, bytes.
     fn recipient_rows(path: &Path) -> Vec<([u8; 32], u64, u64)> {
-        let connection = rusqlite::Connection::open(path).unwrap();
+        let connection = Connection::open(path).unwrap();
         let mut statement = connection
             .prepare("SELECT key, blobs, bytes FROM recipients ORDER BY key")
             .unwrap();

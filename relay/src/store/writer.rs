@@ -80,8 +80,12 @@ pub(super) enum Write {
 /// What the writer is told.
 pub(super) enum Command {
     Write(Write),
+    /// Work that is rare enough to have a transaction of its own.
+    Run(Job),
     Close,
 }
+
+pub(super) type Job = Box<dyn FnOnce(&Connection) + Send>;
 
 /// Everything that goes into one transaction.
 #[derive(Default)]
@@ -241,7 +245,7 @@ impl Writer {
     }
 
     /// Waits for something to commit, then takes what else is queued.
-    fn collect(&self, mut batch: Batch, waited_last: usize, tidiness: Tidiness) -> Collected {
+    fn collect(&self, mut batch: Batch, waited_last: usize, mut tidiness: Tidiness) -> Collected {
         let mut linger_until = None;
         while !batch.is_urgent() {
             let command = match (batch.is_empty(), tidiness) {
@@ -264,6 +268,11 @@ impl Writer {
             };
             match command {
                 Ok(Command::Write(write)) => batch.add(write),
+                Ok(Command::Run(job)) => {
+                    if self.run_job(job) {
+                        tidiness = Tidiness::Dirty;
+                    }
+                }
                 Ok(Command::Close) | Err(RecvTimeoutError::Disconnected) => {
                     return Collected::Closed(batch);
                 }
@@ -291,10 +300,22 @@ impl Writer {
             };
             match command {
                 Command::Write(write) => batch.add(write),
+                Command::Run(job) => drop(self.run_job(job)),
                 Command::Close => return Collected::Closed(batch),
             }
         }
         Collected::Batch(batch)
+    }
+
+    /// Returns whether the job has written anything.
+    fn run_job(&self, job: Job) -> bool {
+        let before = self.connection.total_changes();
+        job(&self.connection);
+        let has_written = self.connection.total_changes() != before;
+        if has_written {
+            self.wal.keep_short(&self.connection);
+        }
+        has_written
     }
 
     /// Commits a batch and answers it. Returns the deletes that have to be tried again.

@@ -43,6 +43,9 @@ pub(super) enum Ending {
     /// The device has its share of sessions.
     #[error("too many sessions of one device")]
     TooManySessions,
+    /// A newer connection needed its slot.
+    #[error("too many connections")]
+    Evicted,
     /// The store doesn't answer.
     #[error("store failed: {0}")]
     Store(#[from] StoreError),
@@ -66,6 +69,7 @@ impl From<&Ending> for EndingKind {
             Ending::Idle => Self::Idle,
             Ending::Malformed => Self::Malformed,
             Ending::TooManySessions => Self::TooManySessions,
+            Ending::Evicted => Self::TooManyConnections,
             Ending::Store(_) => Self::Store,
             Ending::Stopping => Self::Stopping,
         }

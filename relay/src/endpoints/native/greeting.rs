@@ -1,41 +1,35 @@
-//! The version prefix that precedes every handshake (`docs/wire/transport.md`).
+//! The prefix that precedes every handshake (`docs/wire/transport.md`).
 //!
-//! Owns: reading it, and the answer to everything that isn't the version spoken here. Nothing
-//! after an unknown prefix is ever decoded.
+//! Owns: reading it, and the answer to it. Nothing after an unknown prefix is ever decoded.
 
-use sealpost_protocol::version::{PREFIX, PREFIX_BYTES, Unsupported, check_prefix};
+use sealpost_protocol::version::{PREFIX_ACCEPTED, Prefix, Unsupported};
 use tokio::net::TcpStream;
 
 use super::ending::Ending;
 use super::record_reader::RecordReader;
 use super::wire;
 
-/// Bytes of the prefix that are the same in every version.
-const MAGIC_BYTES: usize = 4;
-
-/// Reads the prefix; what arrived behind it is in the reader.
-pub(super) async fn greet(stream: &TcpStream) -> Result<RecordReader<'_>, Ending> {
+/// Reads one of the `served` prefixes; what arrived behind it is in the reader. Other bytes are
+/// refused as soon as they differ, so that their sender doesn't wait for the deadline.
+pub(super) async fn greet<'a>(
+    stream: &'a TcpStream,
+    served: &[Prefix],
+) -> Result<(Prefix, RecordReader<'a>), Ending> {
     let mut bytes = Vec::new();
-    while bytes.len() < PREFIX_BYTES {
+    let prefix = loop {
         let count = wire::read(stream, |arrived| bytes.extend_from_slice(arrived)).await?;
-        if count == 0 && bytes.is_empty() {
-            return Err(Ending::Closed);
+        match Prefix::find(served, &bytes) {
+            Ok(Some(prefix)) => break prefix,
+            Ok(None) if count > 0 => {}
+            Ok(None) if bytes.is_empty() => return Err(Ending::Closed),
+            Ok(None) | Err(_) => return refuse(stream).await,
         }
-        if count == 0 || !starts_like_a_prefix(&bytes) {
-            return refuse(stream).await;
-        }
+    };
+    if prefix.is_answered() {
+        wire::write(stream, &[PREFIX_ACCEPTED]).await?;
     }
-    match bytes.split_first_chunk::<PREFIX_BYTES>() {
-        Some((prefix, rest)) if check_prefix(prefix).is_ok() => Ok(RecordReader::new(stream, rest)),
-        _ => refuse(stream).await,
-    }
-}
-
-/// Whether the bytes so far may become a prefix. Those of an older client never do, and it
-/// mustn't wait for the deadline to learn that.
-fn starts_like_a_prefix(bytes: &[u8]) -> bool {
-    let seen = bytes.len().min(MAGIC_BYTES);
-    bytes.get(..seen) == PREFIX.get(..seen)
+    let rest = bytes.get(prefix.bytes().len()..).unwrap_or_default();
+    Ok((prefix, RecordReader::new(stream, rest)))
 }
 
 async fn refuse<T>(stream: &TcpStream) -> Result<T, Ending> {

@@ -7,28 +7,38 @@
 use bytes::Bytes;
 use rand_core::OsRng;
 use sealpost_protocol::channel::{Channel, ExpectPushHello, Opener, PUSH_HELLO_BYTES, Sealer};
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::frame::{Frame, Refusal};
-use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
+use sealpost_protocol::version::Prefix;
 use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 
 use super::ending::Ending;
 use super::greeting::greet;
 use super::record_reader::RecordReader;
-use super::{NativeEndpoint, SessionKind, before_deadline, wire};
+use super::slots::Slot;
+use super::{NativeEndpoint, SessionKind, before_deadline, extension, wire};
+use crate::admission::Submission;
 use crate::limits::charged_bytes;
 use crate::store::{PutRefusal, PutTicket, StoreError};
 
 /// Frames that are read before the first of them is answered. Devices keep 32 unanswered.
 const UNANSWERED_MAX: usize = 64;
 
-/// Serves one session from accept to close.
-pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Ending {
+/// Serves one connection to the push port from accept to close.
+pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream, slot: &Slot) -> Ending {
     let session = async {
-        match before_deadline(endpoint, shake_hands(endpoint, stream)).await {
-            Ok((channel, reader)) => exchange(endpoint, stream, channel, reader).await,
-            Err(ending) => ending,
+        let handshake = before_deadline(endpoint, shake_hands(endpoint, stream));
+        let (prefix, channel, reader) = match handshake.await {
+            Ok(done) => done,
+            Err(ending) => return ending,
+        };
+        slot.establish();
+        if prefix == Prefix::Extension {
+            Box::pin(extension::serve(endpoint, stream, channel, reader)).await
+        } else {
+            exchange(endpoint, stream, channel, reader).await
         }
     };
     let ending = tokio::time::timeout(endpoint.limits.push_session, session).await;
@@ -38,13 +48,14 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Endi
 async fn shake_hands<'a>(
     endpoint: &NativeEndpoint,
     stream: &'a TcpStream,
-) -> Result<(Channel, RecordReader<'a>), Ending> {
-    let mut reader = greet(stream).await?;
+) -> Result<(Prefix, Channel, RecordReader<'a>), Ending> {
+    let (prefix, mut reader) = greet(stream, &Prefix::ALL).await?;
     let hello = reader.next_of(PUSH_HELLO_BYTES).await?;
-    let (channel, reply) = ExpectPushHello::new(&endpoint.key, &mut OsRng)?.handle_hello(&hello)?;
+    let expect = ExpectPushHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
+    let (channel, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
     endpoint.metrics.begin_session(SessionKind::Push);
-    Ok((channel, reader))
+    Ok((prefix, channel, reader))
 }
 
 /// Reads and answers until the device closes, and answers what was read before.
@@ -105,8 +116,6 @@ async fn read_pushes(
     }
 }
 
-/// Checks in this order: size, form, rate, quota, store. Form comes before size only if the push is
-/// too malformed to have a size.
 async fn take_frame(endpoint: &NativeEndpoint, frame: Bytes) -> Answer {
     let Ok(Frame::Push {
         recipient,
@@ -115,35 +124,31 @@ async fn take_frame(endpoint: &NativeEndpoint, frame: Bytes) -> Answer {
     else {
         return Answer::Refused(Refusal::Malformed);
     };
-    if envelope.len() > endpoint.limits.envelope_bytes_max() {
-        return Answer::Refused(Refusal::TooLarge);
+    let push = Submission::new(recipient, frame.slice_ref(envelope), None);
+    match store(endpoint, push).await {
+        Ok(ticket) => Answer::Pending(ticket),
+        Err(rejection) => Answer::Refused(rejection.refusal()),
     }
-    let envelope = frame.slice_ref(envelope);
-    store(endpoint, recipient, envelope)
-        .await
-        .unwrap_or_else(Answer::Refused)
 }
 
-async fn store(
+/// Checks a push and queues it for the next commit.
+pub(super) async fn store(
     endpoint: &NativeEndpoint,
-    recipient: NoisePublic,
-    envelope: Bytes,
-) -> Result<Answer, Refusal> {
-    let now_ms = endpoint.clock.now_ms();
-    if !endpoint.take_push_token(recipient, now_ms) {
-        return Err(Refusal::RateLimited);
+    push: Submission,
+) -> Result<PutTicket, Rejection> {
+    if push.envelope.len() > endpoint.limits.envelope_bytes_max() {
+        return Err(Rejection::TooLarge);
     }
-    let bytes = charged_bytes(1, envelope.len() as u64);
-    let bytes = u32::try_from(bytes).map_err(|_| Refusal::TooLarge)?;
+    let bytes = charged_bytes(1, push.envelope.len() as u64);
+    let bytes = u32::try_from(bytes).map_err(|_| Rejection::TooLarge)?;
+    endpoint.access.refresh().await;
     let room = endpoint.push_room.clone().acquire_many_owned(bytes).await;
-    let room = room.map_err(|_| Refusal::Unavailable)?;
+    let room = room.map_err(|_| Rejection::Unavailable)?;
     if !endpoint.clock.is_set() {
-        return Err(Refusal::Unavailable);
+        return Err(Rejection::Unavailable);
     }
-    let ticket = endpoint
-        .store
-        .put(recipient, envelope, room.into(), now_ms)?;
-    Ok(Answer::Pending(ticket))
+    let admission = &endpoint.access.admission;
+    admission.put(push, room.into(), endpoint.clock.now_ms())
 }
 
 /// What a frame is answered with, in its turn.

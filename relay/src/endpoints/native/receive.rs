@@ -20,13 +20,16 @@ use sealpost_protocol::channel::{
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
+use sealpost_protocol::version::{Dialect, Prefix};
 use tokio::net::TcpStream;
 use tokio::sync::Notify;
 
 use super::ending::Ending;
 use super::greeting::greet;
 use super::record_reader::RecordReader;
+use super::slots::Slot;
 use super::{NativeEndpoint, SessionKind, before_deadline, wire};
+use crate::admission::Standing;
 use crate::store::BlobId;
 
 /// How long the last answers of a session that is closed for its malformed frames may take.
@@ -35,8 +38,10 @@ const LAST_WORDS: Duration = Duration::from_secs(1);
 /// Replies of one kind that are written at a time.
 const REPLIES_PER_ROUND: u32 = 1_024;
 
+const PREFIXES: [Prefix; 2] = [Prefix::SEALPOST, Prefix::Transport(Dialect::TrueSeal)];
+
 /// Serves one session from accept to close.
-pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Ending {
+pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream, slot: &Slot) -> Ending {
     // Boxed, so that the memory of the handshake is free again while the session idles.
     let handshake = Box::pin(before_deadline(endpoint, shake_hands(endpoint, stream)));
     let (channel, device, reader) = match handshake.await {
@@ -54,6 +59,7 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream) -> Endi
     let ending = tokio::select! {
         ending = read => ending,
         ending = write => ending,
+        () = hold_slot(endpoint, device, slot) => Ending::Evicted,
     };
     // What was written last should arrive, the blobs before one that can't be read too.
     if matches!(ending, Ending::Malformed | Ending::Store(_)) {
@@ -66,15 +72,35 @@ async fn shake_hands<'a>(
     endpoint: &NativeEndpoint,
     stream: &'a TcpStream,
 ) -> Result<(Channel, NoisePublic, RecordReader<'a>), Ending> {
-    let mut reader = greet(stream).await?;
+    let (prefix, mut reader) = greet(stream, &PREFIXES).await?;
     let hello = reader.next_of(RECEIVE_HELLO_BYTES).await?;
-    let (state, reply) =
-        ExpectReceiveHello::new(&endpoint.key, &mut OsRng)?.handle_hello(&hello)?;
+    let expect = ExpectReceiveHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
+    let (state, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
     let finish = reader.next_of(RECEIVE_FINISH_BYTES).await?;
     let (channel, device) = state.handle_finish(&finish)?;
     endpoint.metrics.begin_session(SessionKind::Receive);
+    endpoint.access.refresh().await;
+    endpoint.access.note_seen(device);
     Ok((channel, device, reader))
+}
+
+/// Gives the session the protection that its key has. Resolves if it loses its place among the
+/// strangers of a private relay, unless the key has been registered by then.
+async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) {
+    let standing = || endpoint.access.admission.standing(&device);
+    slot.establish();
+    if standing() == Standing::Stranger
+        && let Some(place) = endpoint.strangers.take()
+    {
+        place.evicted().await;
+    }
+    match standing() {
+        Standing::Stranger => return,
+        Standing::Known => slot.protect(),
+        Standing::Anonymous => {}
+    }
+    std::future::pending().await
 }
 
 /// Tells a device that it has its share of sessions.
@@ -183,7 +209,7 @@ fn delete_all(endpoint: &NativeEndpoint, device: NoisePublic, acknowledged: &mut
             .metrics
             .delivery_acks
             .add(acknowledged.len() as u64);
-        endpoint.store.delete_all(device, &acknowledged);
+        endpoint.access.admission.acknowledge(device, &acknowledged);
     }
 }
 

@@ -1,0 +1,237 @@
+//! Keeps [`Admission`] and the store's access tables in step.
+//!
+//! Devices change the tables through extension sessions, and the operator from another process.
+//! Nothing polls while the relay is idle: the generation is read again before a push or a session
+//! if the last reading is older than [`REFRESH_INTERVAL`].
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use rusqlite::Connection;
+use sealpost_protocol::access::TokenHash;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::NoisePublic;
+use tokio::sync::Notify;
+
+use crate::admission::Admission;
+use crate::clock::Clock;
+use crate::config::Config;
+use crate::mutex::lock;
+use crate::store::access_table::{self, Group};
+use crate::store::{AccessError, SqliteStore, StoreOpenError};
+
+/// How long a change by the operator can go unnoticed.
+pub(crate) const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
+
+/// How long keys that have connected are collected for one commit, and how many at most.
+const SEEN_DELAY: Duration = Duration::from_secs(1);
+const SEEN_AT_ONCE_MAX: usize = 4_096;
+
+/// Who may have an inbox on a relay.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[non_exhaustive]
+pub enum AccessMode {
+    /// Any key.
+    Open,
+    /// Only keys that are registered under an access token.
+    Private,
+}
+
+/// See the module.
+pub(crate) struct Access {
+    pub(crate) admission: Arc<Admission>,
+    store: Arc<SqliteStore>,
+    clock: Arc<dyn Clock>,
+    /// Overrides the stored mode.
+    is_private: Option<bool>,
+    refreshed_at: Mutex<Instant>,
+    /// Held during a request, so that pushes wait behind one of them at most.
+    turn: tokio::sync::Mutex<()>,
+    seen: Mutex<BTreeSet<NoisePublic>>,
+    has_seen: Notify,
+}
+
+impl Access {
+    /// Reads the tables. Without a `mode`, the one in the store applies.
+    pub(crate) async fn load(
+        store: Arc<SqliteStore>,
+        config: &Config,
+        mode: Option<AccessMode>,
+        clock: Arc<dyn Clock>,
+    ) -> Result<Self, StoreOpenError> {
+        let (inboxes, rate) = (Arc::<SqliteStore>::clone(&store), config.sessions.push_rate);
+        let access = Self {
+            admission: Arc::new(Admission::new(inboxes, config.store, rate)),
+            store,
+            clock,
+            is_private: mode.map(|mode| mode == AccessMode::Private),
+            refreshed_at: Mutex::new(Instant::now()),
+            turn: tokio::sync::Mutex::default(),
+            seen: Mutex::default(),
+            has_seen: Notify::new(),
+        };
+        let read = access.run(|connection| Ok(access_table::read_delivery_tokens(connection)?));
+        let inboxes = read.await.map_err(|error| match error {
+            AccessError::Store(error) => error,
+            _ => StoreOpenError::Damaged,
+        })?;
+        for (inbox, tokens) in inboxes {
+            // The mode or the limits may have changed. The device finds out when it connects.
+            let _ = access.admission.set_delivery_tokens(inbox, &tokens);
+        }
+        Ok(access)
+    }
+
+    pub(crate) fn mode(&self) -> AccessMode {
+        match self.admission.registry().is_private {
+            true => AccessMode::Private,
+            false => AccessMode::Open,
+        }
+    }
+
+    /// Notices what the operator has changed. If the store can't be read, the last state stays.
+    pub(crate) async fn refresh(&self) {
+        let is_due = {
+            let (mut refreshed_at, now) = (lock(&self.refreshed_at), Instant::now());
+            let is_due = now.duration_since(*refreshed_at) >= REFRESH_INTERVAL;
+            if is_due {
+                *refreshed_at = now;
+            }
+            is_due
+        };
+        if is_due {
+            // Boxed, because every push awaits this and few get here.
+            let _ = Box::pin(self.run(|_| Ok(()))).await;
+        }
+    }
+
+    pub(crate) async fn check_token(&self, token: TokenHash) -> Result<(), Rejection> {
+        let _turn = self.turn.lock().await;
+        let check = move |connection: &Connection| access_table::check_token(connection, token);
+        Ok(self.run(check).await?)
+    }
+
+    pub(crate) async fn set_group(
+        &self,
+        (token, member_token): (TokenHash, TokenHash),
+        holder: NoisePublic,
+        others: Vec<NoisePublic>,
+    ) -> Result<(), Rejection> {
+        let keys = [vec![holder], others].concat();
+        let all_fit = self.write(move |connection, now_ms| {
+            Group::of_holder(connection, token, holder)?.replace(member_token, &keys, now_ms)
+        });
+        all_fit.await?.then_some(()).ok_or(Rejection::DeviceQuota)
+    }
+
+    pub(crate) async fn add_keys(
+        &self,
+        token: TokenHash,
+        keys: Vec<NoisePublic>,
+    ) -> Result<(), Rejection> {
+        let all_fit = self.write(move |connection, now_ms| {
+            Group::of_member(connection, token)?.add(&keys, now_ms)
+        });
+        all_fit.await?.then_some(()).ok_or(Rejection::DeviceQuota)
+    }
+
+    pub(crate) async fn add_guest(
+        &self,
+        token: TokenHash,
+        key: NoisePublic,
+    ) -> Result<(), Rejection> {
+        let add = move |connection: &Connection, now_ms| {
+            Group::of_member(connection, token)?.add_guest(key, now_ms)
+        };
+        self.write(add).await
+    }
+
+    pub(crate) async fn set_delivery_tokens(
+        &self,
+        inbox: NoisePublic,
+        tokens: &[TokenHash],
+    ) -> Result<(), Rejection> {
+        let _turn = self.turn.lock().await;
+        let now_ms = self.now_ms()?;
+        let result = self.admission.set_delivery_tokens(inbox, tokens);
+        if result != Err(Rejection::NotRegistered) {
+            let tokens = self.admission.delivery_tokens(&inbox);
+            self.run(move |connection| {
+                Ok(access_table::save_delivery_tokens(
+                    connection, inbox, &tokens, now_ms,
+                )?)
+            })
+            .await?;
+        }
+        result
+    }
+
+    /// Notes that a key has connected to an open relay, so that its operator can keep it when
+    /// making the relay private.
+    pub(crate) fn note_seen(&self, device: NoisePublic) {
+        let mut seen = lock(&self.seen);
+        if self.mode() == AccessMode::Open && seen.len() < SEEN_AT_ONCE_MAX {
+            seen.insert(device);
+            self.has_seen.notify_one();
+        }
+    }
+
+    /// Saves the keys that have connected, for as long as the relay runs.
+    pub(crate) async fn keep_saving_seen(&self) {
+        loop {
+            self.has_seen.notified().await;
+            tokio::time::sleep(SEEN_DELAY).await;
+            self.save_seen().await;
+        }
+    }
+
+    /// A key that can't be saved is noted again at its next connection.
+    pub(crate) async fn save_seen(&self) {
+        let keys = std::mem::take(&mut *lock(&self.seen));
+        if let (false, Ok(now_ms)) = (keys.is_empty(), self.now_ms()) {
+            let save = move |to: &Connection| Ok(access_table::save_seen(to, &keys, now_ms)?);
+            let _ = self.run(save).await;
+        }
+    }
+
+    /// Deletes expired registrations and delivery tokens. A failure leaves them for the next time.
+    pub(crate) async fn expire(&self) {
+        if let Ok(gone) = self.write(access_table::expire).await {
+            self.admission.revoke_shares(|inbox| gone.contains(inbox));
+        }
+    }
+
+    fn now_ms(&self) -> Result<u64, Rejection> {
+        let now_ms = self.clock.is_set().then(|| self.clock.now_ms());
+        now_ms.ok_or(Rejection::Unavailable)
+    }
+
+    async fn write<T: Send + 'static>(
+        &self,
+        change: impl FnOnce(&Connection, u64) -> Result<T, AccessError> + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let _turn = self.turn.lock().await;
+        let now_ms = self.now_ms()?;
+        let write = move |to: &Connection| access_table::write(to, |to| change(to, now_ms));
+        Ok(self.run(write).await?)
+    }
+
+    /// Runs `job` on the store's thread, then brings the registry up to date there, so that
+    /// generations are applied in order.
+    async fn run<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&Connection) -> Result<T, AccessError> + Send + 'static,
+    ) -> Result<T, AccessError> {
+        let (admission, is_private) = (Arc::clone(&self.admission), self.is_private);
+        let result = self.store.run(move |connection| {
+            let result = job(connection);
+            let known = admission.registry().generation;
+            if let Some(registry) = access_table::read_registry(connection, known, is_private)? {
+                admission.set_registry(registry);
+            }
+            result
+        });
+        result.await.unwrap_or(Err(StoreOpenError::Panicked.into()))
+    }
+}

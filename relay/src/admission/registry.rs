@@ -1,0 +1,87 @@
+//! The registered keys in memory, as of one generation of the store's access tables.
+
+use std::collections::BTreeMap;
+
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::NoisePublic;
+
+use crate::limits::{GUEST_BYTES_MAX, charged_bytes};
+use crate::store::InboxStore;
+
+/// See the module. The default is that of an open relay, before the store is read.
+#[derive(Default)]
+pub(crate) struct Registry {
+    pub(crate) is_private: bool,
+    pub(crate) generation: Option<i64>,
+    /// The tokens that each key counts against. A key without any is a guest.
+    keys: BTreeMap<NoisePublic, Vec<i64>>,
+    tokens: BTreeMap<i64, Token>,
+}
+
+struct Token {
+    bytes_max: u64,
+    keys: Vec<NoisePublic>,
+}
+
+impl Registry {
+    pub(crate) fn new(is_private: bool, generation: i64) -> Self {
+        Self {
+            is_private,
+            generation: Some(generation),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn add_guest(&mut self, key: NoisePublic) {
+        self.keys.entry(key).or_default();
+    }
+
+    pub(crate) fn add_member(&mut self, key: NoisePublic, token: i64, bytes_max: u64) {
+        self.keys.entry(key).or_default().push(token);
+        let keys = Vec::new();
+        let token = self
+            .tokens
+            .entry(token)
+            .or_insert(Token { bytes_max, keys });
+        token.keys.push(key);
+    }
+
+    /// Whether the relay keeps no inbox for `key`.
+    pub(crate) fn excludes(&self, key: &NoisePublic) -> bool {
+        self.is_private && !self.keys.contains_key(key)
+    }
+
+    pub(super) fn is_member(&self, key: &NoisePublic) -> bool {
+        self.keys.get(key).is_some_and(|tokens| !tokens.is_empty())
+    }
+
+    /// Checks that one of the tokens of `key` has room for `charge` more bytes. An open relay
+    /// applies no token's quota.
+    pub(super) fn check_quota(
+        &self,
+        key: NoisePublic,
+        charge: u64,
+        store: &dyn InboxStore,
+    ) -> Result<(), Rejection> {
+        let Some(tokens) = self.keys.get(&key).filter(|_| self.is_private) else {
+            return Ok(());
+        };
+        let fits = |used: u64, max: u64| used.saturating_add(charge) <= max;
+        if tokens.is_empty() {
+            let has_room = fits(store.usage(key).bytes, GUEST_BYTES_MAX);
+            return has_room.then_some(()).ok_or(Rejection::InboxFull);
+        }
+        let sums = store.sums();
+        let has_room = |token: &Token| {
+            let used = || token.keys.iter().map(|key| store.usage(*key).bytes).sum();
+            // While the whole store is far below the quota, no inbox has to be looked at.
+            fits(charged_bytes(sums.blobs, sums.bytes), token.bytes_max / 2)
+                || fits(used(), token.bytes_max)
+        };
+        let mut tokens = tokens.iter().filter_map(|id| self.tokens.get(id));
+        tokens
+            .any(has_room)
+            .then_some(())
+            .ok_or(Rejection::ByteQuota)
+    }
+}

@@ -1,0 +1,109 @@
+//! The space that inboxes reserve for their senders, one share for each delivery token.
+//!
+//! A share is set aside when its token is registered, so nothing that happens later can take it
+//! away. It needs no rate limit: its space is freed only as fast as the recipient acknowledges.
+//!
+//! Invariant: all shares together hold at most a quarter of the store's byte limit, or
+//! [`SHARES_MIN`] shares. A revoked share counts until its last blob is gone. Which blobs are in
+//! a share isn't stored, so after a restart every share is empty.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use sealpost_protocol::access::TokenHash;
+use sealpost_protocol::key::NoisePublic;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::limits::{SHARE_BYTES_MAX, SHARES_MIN, StoreLimits};
+
+/// The shares of all inboxes.
+pub(super) struct Shares {
+    inboxes: BTreeMap<NoisePublic, Vec<(TokenHash, Arc<Share>)>>,
+    slots: Arc<Semaphore>,
+    bytes_each: u64,
+    /// What a blob costs at least, so that a share holds no more blobs than an inbox.
+    charge_min: u64,
+}
+
+#[derive(Debug)]
+struct Share {
+    bytes: Arc<Semaphore>,
+    _slot: OwnedSemaphorePermit,
+}
+
+/// The space of one blob in a share. Dropping it frees the space.
+#[derive(Debug)]
+pub(crate) struct ShareLease {
+    _bytes: OwnedSemaphorePermit,
+    _share: Arc<Share>,
+}
+
+impl Shares {
+    pub(super) fn new(limits: &StoreLimits) -> Self {
+        let bytes_each = limits.inbox_bytes_max.clamp(1, SHARE_BYTES_MAX);
+        let slots = (limits.total_bytes_max / 4 / SHARE_BYTES_MAX).max(SHARES_MIN);
+        Self {
+            inboxes: BTreeMap::new(),
+            slots: semaphore(slots),
+            bytes_each,
+            charge_min: bytes_each / limits.inbox_blobs_max.max(1),
+        }
+    }
+
+    /// Replaces the tokens of an inbox, and returns whether each has a share.
+    pub(super) fn replace(&mut self, inbox: NoisePublic, tokens: &[TokenHash]) -> bool {
+        let mut shares = self.inboxes.remove(&inbox).unwrap_or_default();
+        shares.retain(|(token, _)| tokens.contains(token));
+        let all_fit = tokens.iter().all(|token| {
+            let exists = shares.iter().any(|(known, _)| known == token);
+            exists
+                || self
+                    .allot()
+                    .map(|share| shares.push((*token, share)))
+                    .is_some()
+        });
+        if !shares.is_empty() {
+            self.inboxes.insert(inbox, shares);
+        }
+        all_fit
+    }
+
+    /// Takes space for one blob, if the inbox has this token and its share has room.
+    pub(super) fn lease(
+        &self,
+        inbox: NoisePublic,
+        token: TokenHash,
+        charge: u64,
+    ) -> Option<ShareLease> {
+        let shares = self.inboxes.get(&inbox)?;
+        let (_, share) = shares.iter().find(|(known, _)| *known == token)?;
+        let charge = u32::try_from(charge.max(self.charge_min)).ok()?;
+        Some(ShareLease {
+            _bytes: Arc::clone(&share.bytes)
+                .try_acquire_many_owned(charge)
+                .ok()?,
+            _share: Arc::clone(share),
+        })
+    }
+
+    pub(super) fn tokens(&self, inbox: &NoisePublic) -> Vec<TokenHash> {
+        let shares = self.inboxes.get(inbox).into_iter().flatten();
+        shares.map(|(token, _)| *token).collect()
+    }
+
+    pub(super) fn retain(&mut self, keep: impl Fn(&NoisePublic) -> bool) {
+        self.inboxes.retain(|inbox, _| keep(inbox));
+    }
+
+    fn allot(&self) -> Option<Arc<Share>> {
+        Some(Arc::new(Share {
+            _slot: Arc::clone(&self.slots).try_acquire_owned().ok()?,
+            bytes: semaphore(self.bytes_each),
+        }))
+    }
+}
+
+fn semaphore(permits: u64) -> Arc<Semaphore> {
+    let permits = usize::try_from(permits).unwrap_or(usize::MAX);
+    Arc::new(Semaphore::new(permits.min(Semaphore::MAX_PERMITS)))
+}
