@@ -171,6 +171,7 @@ impl Actor {
                 Input::Abandon => return Some(End { closed: None }),
                 Input::Close(closed) => {
                     self.commit(answers);
+                    self.sessions.finish_registering();
                     return Some(End {
                         closed: Some(closed),
                     });
@@ -318,6 +319,7 @@ impl Actor {
             }
             Input::Reconnect => {
                 self.sessions.hurry();
+                self.sessions.register();
                 device.handle_reconnect();
             }
             // Of a machine that is gone, or only meant to wake this one.
@@ -364,6 +366,7 @@ impl Actor {
             Report::Started(session) => {
                 device.handle_session_started(session);
                 device.handle_look_for_copy();
+                self.sessions.register();
             }
             Report::Ended(session, connection) => {
                 device.handle_session_ended(session, connection);
@@ -380,6 +383,14 @@ impl Actor {
             Report::BadFrame => device.handle_bad_frame(now_ms),
             Report::Pushed(push, outcome) => {
                 device.handle_push_outcome(push, outcome, now_ms, &mut OsRng);
+            }
+            Report::Rejected(push, rejection) => {
+                device.handle_push_rejection(push, rejection, now_ms, &mut OsRng);
+            }
+            Report::Registration(rejection) => device.handle_registration(rejection),
+            Report::TrueSealRelay(key) => {
+                // If this fails, the next run tries both dialects again.
+                let _ = self.group.store.set_trueseal_relay(key);
             }
         }
     }
@@ -478,6 +489,7 @@ impl Actor {
     fn show(&self) {
         let view = View::of(&self.group.device, self.relay.clone());
         self.shared.set_view(view);
+        self.shared.set_relay_state(self.group.device.relay_state());
     }
 
     /// Brings the goals of the sessions up to date with the machine.

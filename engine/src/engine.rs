@@ -36,7 +36,9 @@ use crate::subscription::Subscription;
 
 mod device_info;
 mod own_delivery;
+mod relay_access;
 mod relay_places;
+mod roster;
 mod search;
 mod text;
 

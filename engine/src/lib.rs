@@ -34,6 +34,7 @@ pub mod namespace;
 mod network_monitor;
 mod notices;
 pub mod profile;
+mod relay_info;
 mod relay_probe;
 pub mod relay_test;
 mod session;
@@ -43,6 +44,7 @@ pub mod utc;
 pub mod wormhole;
 
 pub use engine::{Engine, OpenError, OpenOptions, Versions, versions};
+pub use relay_info::{RelayInfoError, relay_info};
 pub use relay_probe::probe_relay;
 pub use relay_test::test_relay;
 pub use store::encrypted::settle_cipher;

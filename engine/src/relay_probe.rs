@@ -6,11 +6,13 @@
 //! Never decides what follows: an unreachable relay is no reason not to queue a request.
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::version::Dialect;
 use tokio::time::timeout;
 
 use crate::core::status::{ConnectFailure, Connection};
 use crate::session::SessionFault;
 use crate::session::dial::dial;
+use crate::session::dialect::in_either_dialect;
 use crate::session::handshake::{HandshakeFault, open_push, probe};
 use crate::session::timing::{PROBE_MAX, Timing};
 
@@ -42,18 +44,27 @@ async fn within(asking: impl Future<Output = Result<(), SessionFault>>) -> Conne
 }
 
 async fn ask_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
-    let timing = Timing::default();
-    let stream = dial(&timing, address.host(), address.receive_port()).await?;
-    let (reader, writer) = stream.into_split();
-    probe(&timing, address.public_key(), reader, writer).await
+    let ask = |peer| async move {
+        let timing = Timing::default();
+        let stream = dial(&timing, address.host(), address.receive_port()).await?;
+        let (reader, writer) = stream.into_split();
+        probe(&timing, peer, reader, writer).await
+    };
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+        .await
+        .map(drop)
 }
 
 async fn ask_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
-    let timing = Timing::default();
-    let stream = dial(&timing, address.host(), address.push_port()).await?;
-    let (reader, writer) = stream.into_split();
-    let opened = open_push(&timing, address.public_key(), reader, writer).await;
-    opened.map(drop)
+    let ask = |peer| async move {
+        let timing = Timing::default();
+        let stream = dial(&timing, address.host(), address.push_port()).await?;
+        let (reader, writer) = stream.into_split();
+        open_push(&timing, peer, reader, writer).await
+    };
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+        .await
+        .map(drop)
 }
 
 fn fault(fault: HandshakeFault) -> SessionFault {

@@ -30,9 +30,10 @@ use std::time::Duration;
 use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
-use sealpost_protocol::frame::Frame;
+use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::limit::WEB_PORT;
+use sealpost_protocol::version::Dialect;
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
@@ -50,9 +51,11 @@ use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_GREETING_MS, RELAY_TEST_STEP_MS};
 use crate::engine::Engine;
 use crate::link::RelayUrl;
+use crate::relay_info::relay_info;
 use crate::session::SessionFault;
 use crate::session::dial::reach;
-use crate::session::handshake::{Greeted, HandshakeFault, Open, greet, open_push};
+use crate::session::dialect::in_either_dialect;
+use crate::session::handshake::{Greeted, HandshakeFault, Open, Peer, greet, open_push};
 use crate::session::record::ReadFault;
 use crate::session::timing::Timing;
 
@@ -176,6 +179,8 @@ type Session = Open<OwnedReadHalf, OwnedWriteHalf>;
 struct RelayTest<'a, F> {
     exam: &'a RelayExam,
     device: DeviceSecrets,
+    /// The dialect in which the receive port answered.
+    dialect: Dialect,
     timing: Timing,
     step_max: Duration,
     on_report: F,
@@ -189,6 +194,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         Self {
             exam,
             device: DeviceSecrets::generate(&mut OsRng),
+            dialect: Dialect::Sealpost,
             timing: Timing::default(),
             step_max,
             on_report,
@@ -292,16 +298,25 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     async fn greet(
         &mut self,
         addresses: &[SocketAddr],
-        stream: Option<TcpStream>,
+        mut stream: Option<TcpStream>,
     ) -> Option<Greeted<OwnedReadHalf, OwnedWriteHalf>> {
         if !self.may_begin(RelayStep::Protocol) {
             return None;
         }
-        let (relay, device) = (&self.exam.relay, self.device.clone());
+        let (relay, device, timing) = (&self.exam.relay, &self.device.noise.clone(), self.timing);
         let begun = self.begin(RelayStep::Protocol);
+        let open = |peer| {
+            let connected = stream.take();
+            async move {
+                let (reader, writer) = match connected {
+                    Some(stream) => stream.into_split(),
+                    None => reach(&timing, addresses.to_vec()).await?.into_split(),
+                };
+                greet(device, peer, reader, writer).await
+            }
+        };
         let greeted = async {
-            let (reader, writer) = stream.ok_or(ConnectFailure::Lost)?.into_split();
-            let greeted = greet(&device.noise, relay.public_key(), reader, writer).await;
+            let greeted = in_either_dialect(*relay.public_key(), Dialect::Sealpost, open).await;
             // Nothing shows that it is a relay.
             greeted.map_err(|fault| explain(fault, ConnectFailure::SomethingElse))
         };
@@ -314,7 +329,9 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             }
             greeted => greeted,
         };
-        self.conclude(RelayStep::Protocol, took, greeted)
+        let (greeted, dialect) = self.conclude(RelayStep::Protocol, took, greeted)?;
+        self.dialect = dialect;
+        Some(greeted)
     }
 
     /// Finds out what it is that greets otherwise than the relay at one of its ports.
@@ -347,7 +364,20 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     ) {
         let envelope = self.envelope();
         if self.may_begin(RelayStep::Push) {
-            self.push(addresses, connection, &envelope).await;
+            let begun = self.begin(RelayStep::Push);
+            let pushed = self.push(addresses, connection, &envelope).await;
+            if pushed == Err(RelayStepFailure::Refused(Refusal::Unavailable))
+                && let Ok(Some(info)) = relay_info(&self.exam.relay, None).await
+                && info.is_private
+            {
+                // A private relay has no inbox for this key. The group's own device is next.
+                for step in [RelayStep::Push, RelayStep::Receive] {
+                    self.passed.insert(step);
+                    self.emit(step, RelayStepState::Skipped);
+                }
+                return;
+            }
+            self.end(RelayStep::Push, begun.elapsed(), pushed);
         }
         if self.may_begin(RelayStep::Receive) {
             let received =
@@ -362,22 +392,22 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         addresses: &[SocketAddr],
         connection: Option<(TcpStream, Instant)>,
         envelope: &[u8],
-    ) {
+    ) -> Result<(), RelayStepFailure> {
         let (timing, relay) = (self.timing, &self.exam.relay);
-        let begun = self.begin(RelayStep::Push);
+        let peer = Peer::new(*relay.public_key(), self.dialect);
         let opened = async {
             let stream = match connection {
                 Some((stream, at)) if at.elapsed() < CONNECTION_FRESH => stream,
                 _ => reach(&timing, at_port(addresses, relay.push_port())).await?,
             };
             let (reader, writer) = stream.into_split();
-            let opened = open_push(&timing, relay.public_key(), reader, writer).await;
+            let opened = open_push(&timing, peer, reader, writer).await;
             // The relay is there, as its receive port has shown, and nothing shows that it is
             // what has this port.
             opened.map_err(|fault| explain(fault, ConnectFailure::SomethingElse))
         };
         let opened = timeout(self.greeting_max(), opened).await;
-        let pushed = match opened.unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into())) {
+        match opened.unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into())) {
             Ok(open) => {
                 let pushed = timeout(self.step_max, push(open, &self.device, envelope)).await;
                 pushed.unwrap_or(Err(RelayStepFailure::NotDelivered))
@@ -386,8 +416,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                 failure @ (ConnectFailure::SomethingElse | ConnectFailure::NoAnswer),
             )) => Err(self.identify(Door::Push, addresses, failure).await),
             Err(failure) => Err(failure),
-        };
-        self.end(RelayStep::Push, begun.elapsed(), pushed);
+        }
     }
 
     /// The device of the group to itself, over its own sessions.

@@ -15,6 +15,7 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::core::finding::RelayPlaces;
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::Message;
+use crate::core::relay_access::RelayState;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
 use crate::mutex::lock;
@@ -22,6 +23,7 @@ use crate::network_monitor::Notice;
 use crate::notices::Notices;
 use crate::session::Report;
 use crate::session::backoff::Failures;
+use crate::session::dialect::DialectMemory;
 use crate::session::push::PushFailure;
 use crate::store::Store;
 use crate::subscription::Subscription;
@@ -95,10 +97,12 @@ pub(crate) struct Shared {
     view: Mutex<Arc<View>>,
     /// What of the view the search for the relay follows.
     route: watch::Sender<RelayRoute>,
+    relay_state: watch::Sender<RelayState>,
     handler: Mutex<Option<MessageHandler>>,
     is_closed: AtomicBool,
     pub(super) notices: Notices,
     pub(super) push_failure: PushFailure,
+    pub(super) dialect: DialectMemory,
     /// Of the Receive Session; a new machine goes on with them.
     pub(super) receive_failures: Failures,
 }
@@ -109,10 +113,12 @@ impl Shared {
             inputs,
             route: watch::channel(RelayRoute::of(&view)).0,
             view: Mutex::new(Arc::new(view)),
+            relay_state: watch::Sender::default(),
             handler: Mutex::new(None),
             is_closed: AtomicBool::new(false),
             notices,
             push_failure: PushFailure::default(),
+            dialect: DialectMemory::default(),
             receive_failures: Failures::default(),
         }
     }
@@ -134,6 +140,11 @@ impl Shared {
             is_other
         });
         *lock(&self.view) = Arc::new(view);
+    }
+
+    pub(super) fn set_relay_state(&self, state: RelayState) {
+        self.relay_state
+            .send_if_modified(|now| std::mem::replace(now, state) != *now);
     }
 
     /// No call is answered from now on, and what the handler holds is let go.
@@ -192,6 +203,10 @@ impl ActorHandle {
     /// Where the relay is and how it is reached, and what becomes of both.
     pub(crate) fn routes(&self) -> watch::Receiver<RelayRoute> {
         self.shared.route.subscribe()
+    }
+
+    pub(crate) fn relay_states(&self) -> watch::Receiver<RelayState> {
+        self.shared.relay_state.subscribe()
     }
 
     /// Events and their listeners.

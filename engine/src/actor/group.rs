@@ -416,5 +416,6 @@ fn build(
 ) -> Result<Device, StorageFault> {
     let name = DeviceName::clean(name, &secrets.keys().signing);
     let snapshot = store.snapshot(secrets, name)?;
-    Device::restore(snapshot, settings, now_ms).map_err(|_| StorageFault::Damaged)
+    Device::restore_with(snapshot, store.roster()?, settings, now_ms)
+        .map_err(|_| StorageFault::Damaged)
 }

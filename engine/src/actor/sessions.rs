@@ -1,7 +1,8 @@
-//! The actor's side of the two sessions.
+//! The actor's side of the sessions.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
+use std::sync::{Arc, mpsc};
+use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
 use tokio::runtime::Handle;
@@ -11,15 +12,21 @@ use tokio::task::AbortHandle;
 
 use super::call::{Input, Shared};
 use crate::core::device::Device;
+use crate::core::relay_access::AccessPlan;
 use crate::core::status::ConnectFailure;
 use crate::core::step::{Push, SessionId};
 use crate::session::dial::Dialler;
 use crate::session::push::Pusher;
 use crate::session::receive::{ReceiveCommand, Receiver};
+use crate::session::registrar::{Job, Registrar};
 use crate::session::timing::Timing;
 use crate::session::{QueuePlace, ReceiveGoal, Reporter, Route};
 
-/// Both sessions of one machine under one identity: another one gets sessions of its own, so
+/// How long closing waits for the relay to learn of a changed plan. Otherwise a command that
+/// removes a member would exit before it has revoked that member's tokens.
+const REGISTRATION_GRACE: Duration = Duration::from_secs(1);
+
+/// The sessions of one machine under one identity: another one gets sessions of its own, so
 /// that they never share a connection and nothing of one reaches the other.
 pub(super) struct Sessions {
     goals: watch::Sender<ReceiveGoal>,
@@ -29,6 +36,12 @@ pub(super) struct Sessions {
     hurry: Arc<Notify>,
     receiver: Option<AbortHandle>,
     pusher: AbortHandle,
+    jobs: UnboundedSender<Job>,
+    registrar: AbortHandle,
+    /// What the registrar was given last.
+    plan: Option<(RelayAddress, AccessPlan)>,
+    /// Disconnects once the registrar has tried to send the last change of the plan.
+    registering: Option<mpsc::Receiver<()>>,
     /// Places of the blobs that the machine hasn't decided, in the order of delivery.
     places: VecDeque<QueuePlace>,
     aim: Option<Aim>,
@@ -59,15 +72,20 @@ impl Sessions {
             failures: shared.receive_failures.clone(),
             report: Arc::clone(&report),
             dialler: Dialler::Network,
+            dialect: shared.dialect.clone(),
             timing: Timing::default(),
         };
+        let (jobs, jobs_of) = unbounded_channel();
+        let registrar = Registrar::new(Arc::clone(&report), Dialler::Network, Timing::default());
         let failure = shared.push_failure.clone();
         let pusher = Pusher {
             relays: relays_of,
             pushes: pushes_of,
             report,
             failure,
+            registrar: jobs.clone(),
             dialler: Dialler::Network,
+            dialect: shared.dialect.clone(),
             timing: Timing::default(),
         };
         let receiver = Some(runtime.spawn(receiver.run()).abort_handle());
@@ -81,6 +99,10 @@ impl Sessions {
             hurry,
             receiver,
             pusher,
+            jobs,
+            registrar: runtime.spawn(registrar.run(jobs_of)).abort_handle(),
+            plan: None,
+            registering: None,
             places,
             aim: None,
         }
@@ -88,6 +110,9 @@ impl Sessions {
 
     /// Sends both where the machine wants them. Nothing happens while that is the same.
     pub(super) fn aim(&mut self, relay: Option<&RelayAddress>, device: &Device) {
+        if let Some(relay) = relay {
+            self.follow_plan(relay, device);
+        }
         let aim = Aim {
             wants_receive: device.wants_receive_session(),
             relay: relay.cloned(),
@@ -110,6 +135,41 @@ impl Sessions {
             self.relays.send_replace(aim.relay.clone());
         }
         self.aim = Some(aim);
+    }
+
+    /// The first plan is most likely on the relay already, so it waits for a Receive Session or
+    /// a refused push. A change is sent at once.
+    fn follow_plan(&mut self, relay: &RelayAddress, device: &Device) {
+        let plan = device.access_plan(*relay.public_key());
+        if self
+            .plan
+            .as_ref()
+            .is_some_and(|last| (&last.0, &last.1) == (relay, &plan))
+        {
+            return;
+        }
+        let route = Route {
+            relay: relay.clone(),
+            device: device.secrets().noise.clone(),
+        };
+        drop(self.jobs.send(Job::Aim(Box::new((route, plan.clone())))));
+        if self.plan.replace((relay.clone(), plan)).is_some() {
+            let (waiter, registering) = mpsc::channel();
+            drop(self.jobs.send(Job::Register(Some(waiter))));
+            self.registering = Some(registering);
+        }
+    }
+
+    /// Sends the plan again, because the relay may have lost it or have been upgraded.
+    pub(super) fn register(&self) {
+        drop(self.jobs.send(Job::Register(None)));
+    }
+
+    /// Blocks for up to [`REGISTRATION_GRACE`] while a changed plan is being sent.
+    pub(super) fn finish_registering(&mut self) {
+        if let Some(registering) = self.registering.take() {
+            let _ = registering.recv_timeout(REGISTRATION_GRACE);
+        }
     }
 
     /// Starts both afresh, whatever they are doing: after a sleep of the computer nobody can
@@ -167,6 +227,7 @@ impl Sessions {
             receiver.abort();
         }
         self.pusher.abort();
+        self.registrar.abort();
     }
 }
 

@@ -64,6 +64,8 @@ impl Actor {
         }
         let view = View::of(&group.device, relay.clone());
         let shared = Arc::new(Shared::new(inputs, notices, view));
+        shared.dialect.set(group.store.trueseal_relay()?);
+        shared.set_relay_state(group.device.relay_state());
         let sessions = Sessions::start(&runtime, &shared, 0);
         let monitor = shared.monitor(&clock);
         Ok(Self {

@@ -20,6 +20,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
 use sealpost_protocol::limit::{BODY_BYTES_MAX, SEQUENCE_MAX};
 use sealpost_protocol::manifest::{self, ManifestHash};
@@ -39,6 +40,7 @@ use super::membership::{Cohesion, Membership};
 use super::message::Message;
 use super::outbox::Outbox;
 use super::pairing::Pairing;
+use super::roster::Roster;
 use super::run_marker::{OwnRuns, RunMarker};
 use super::status::{Connection, Phase, Status, StatusReason};
 use super::step::{
@@ -47,11 +49,13 @@ use super::step::{
 };
 use super::timing;
 
+mod announcing;
 mod ending;
 mod joining;
 mod membering;
 mod naming;
 mod receiving;
+mod relaying;
 mod sending;
 #[cfg(test)]
 mod tests;
@@ -81,6 +85,11 @@ pub struct Device {
     pairing: Pairing,
     buffered: Vec<BufferedManifest>,
     membership: Option<Membership>,
+    /// `None` if the shell stores no pins.
+    roster: Option<Roster>,
+    /// Whether some member may lack this device's announcement.
+    may_announce: bool,
+    registration_rejection: Option<Rejection>,
     /// What the merge timer was told last: a session up and no blob waiting.
     was_drained: bool,
     /// Whether the person wants to leave, which no known manifest could carry yet.
@@ -121,13 +130,37 @@ redacted_debug!(Device { phase });
 /// Input.
 impl Device {
     /// Builds the machine from what the store holds. The first drain finishes what a stop
-    /// interrupted.
+    /// interrupted. This machine neither announces itself nor pins other members; see
+    /// [`Device::restore_with`].
     ///
     /// # Errors
     ///
     /// If the rows contradict each other.
     pub fn restore(
         snapshot: Snapshot,
+        settings: Settings,
+        now_ms: u64,
+    ) -> Result<Self, RestoreError> {
+        Self::build(snapshot, None, settings, now_ms)
+    }
+
+    /// Like [`Device::restore`], for a shell that also stores the [`Roster`].
+    ///
+    /// # Errors
+    ///
+    /// If the rows contradict each other.
+    pub fn restore_with(
+        snapshot: Snapshot,
+        roster: Roster,
+        settings: Settings,
+        now_ms: u64,
+    ) -> Result<Self, RestoreError> {
+        Self::build(snapshot, Some(roster), settings, now_ms)
+    }
+
+    fn build(
+        snapshot: Snapshot,
+        roster: Option<Roster>,
         settings: Settings,
         now_ms: u64,
     ) -> Result<Self, RestoreError> {
@@ -173,6 +206,9 @@ impl Device {
             pairing: Pairing::restore(join),
             buffered: snapshot.buffered,
             membership,
+            roster,
+            may_announce: false,
+            registration_rejection: None,
             was_drained: false,
             wants_leave: snapshot.wants_leave,
             is_forgotten: false,
@@ -374,6 +410,7 @@ impl Device {
         self.note_presence(now_ms);
         self.decide_blobs(now_ms, lookup);
         self.fire_membership_timer(now_ms, rng);
+        self.announce(now_ms, rng);
         self.withdraw_some();
         self.finish_ending(rng);
         // Only now: an end that is over within the step is told as one change.
@@ -531,14 +568,17 @@ impl Device {
             .is_some_and(|listed| self.outbox.is_in_flight(message, &listed.keys.noise))
     }
 
+    /// The members, with their pinned keys and names.
     fn view(&self) -> impl Iterator<Item = &manifest::Member> {
         self.membership
             .iter()
             .flat_map(|membership| membership.view().values())
+            .map(|listed| self.pinned(listed))
     }
 
     fn member(&self, key: &SigningPublic) -> Option<Member> {
-        self.membership.as_ref()?.view().get(key).map(Member::of)
+        let listed = self.membership.as_ref()?.view().get(key)?;
+        Some(Member::of(self.pinned(listed)))
     }
 
     /// Whether Sync messages to a recipient wait: for the words, for this device to be listed

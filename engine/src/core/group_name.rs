@@ -26,7 +26,15 @@ impl GroupName {
     /// Reads a name that a member gave; `None` for one that everybody passes over.
     #[must_use]
     pub fn received(text: &str, version: u64) -> Option<Self> {
-        let is_in_bounds = text.len() <= GROUP_NAME_BYTES_MAX && version <= GROUP_NAME_VERSION_MAX;
+        Self::received_at(text, version, 0)
+    }
+
+    /// Like [`Self::received`], but the highest version grows by one each millisecond. With a
+    /// fixed limit, a member could take the last version and make renaming impossible.
+    #[must_use]
+    pub fn received_at(text: &str, version: u64, now_ms: u64) -> Option<Self> {
+        let version_max = GROUP_NAME_VERSION_MAX.saturating_add(now_ms);
+        let is_in_bounds = text.len() <= GROUP_NAME_BYTES_MAX && version <= version_max;
         let text = is_in_bounds.then(|| name::clean(text)).flatten()?;
         Some(Self { version, text })
     }
@@ -36,7 +44,7 @@ impl GroupName {
     #[must_use]
     pub fn given(text: &str, known: Option<&Self>) -> Option<Self> {
         let last = known.map_or(0, |known| known.version);
-        let version = last.saturating_add(1).min(GROUP_NAME_VERSION_MAX);
+        let version = last.saturating_add(1);
         let text = name::clean(text)?;
         Some(Self { version, text })
     }
@@ -96,9 +104,18 @@ mod tests {
         );
         assert_eq!(GroupName::received("n", GROUP_NAME_VERSION_MAX + 1), None);
         assert_eq!(GroupName::received("n", u64::MAX), None);
-        let last = name(GROUP_NAME_VERSION_MAX, "a");
-        let next = GroupName::given("b", Some(&last)).expect("a good name");
-        assert!(next > last, "as long as the text is greater");
+    }
+
+    #[test]
+    fn a_name_at_the_highest_version_can_be_replaced() {
+        for now_ms in [0, 1_790_812_800_000] {
+            let highest = GROUP_NAME_VERSION_MAX + now_ms;
+            assert_eq!(GroupName::received_at("z", highest + 1, now_ms), None);
+            let last = GroupName::received_at("z", highest, now_ms).unwrap();
+            let next = GroupName::given("a", Some(&last)).unwrap();
+            let received = GroupName::received_at(&next.text, next.version, now_ms + 1);
+            assert!(received > Some(last));
+        }
     }
 
     proptest! {

@@ -11,6 +11,8 @@
 //! | what comes in, one at a time | `inbox`, `held` |
 //! | windows, requests, joins | `pairing` |
 //! | who is a member | [`membership`] |
+//! | each member's pinned key and name | [`roster`] |
+//! | registration and delivery tokens | [`relay_access`] |
 //! | how long there was no relay | `absence` |
 //! | what the group is called | [`group_name`] |
 //! | what a phone is shown, and what it sends | [`phone_feed`] |
@@ -43,8 +45,10 @@ pub mod neighbourhood;
 mod outbox;
 mod pairing;
 pub mod phone_feed;
+pub mod relay_access;
 #[cfg(test)]
 pub(crate) mod rig;
+pub mod roster;
 pub mod rows;
 pub mod run_marker;
 #[cfg(test)]

@@ -21,6 +21,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
@@ -73,6 +74,8 @@ struct Lane {
     failures: u32,
     /// Whether the last failure was the connection's and not an answer of the relay.
     is_unanswered: bool,
+    /// Why the relay refused the last push, if it may accept it later.
+    rejection: Option<Rejection>,
     retry_at_ms: u64,
 }
 
@@ -239,6 +242,10 @@ impl Outbox {
         };
         if let Some(lane) = self.lanes.get_mut(&flight.recipient) {
             lane.pushing = None;
+            lane.rejection = match outcome {
+                PushOutcome::Refused(refusal) if !refusal.is_permanent() => Some(refusal.into()),
+                _ => None,
+            };
         }
         let (recipient, sequence) = (flight.recipient, flight.sequence);
         let is_waiting = self
@@ -477,6 +484,32 @@ impl Outbox {
             .is_some_and(|flight| flight.message == Some(*message))
     }
 
+    /// The recipient of a push in flight.
+    pub(super) fn recipient_of(&self, push: PushId) -> Option<NoisePublic> {
+        self.in_flight.get(&push).map(|flight| flight.recipient)
+    }
+
+    /// Replaces the reason for a temporary refusal with a more specific one.
+    pub(super) fn refine_rejection(&mut self, recipient: &NoisePublic, rejection: Rejection) {
+        if let Some(lane) = self.lanes.get_mut(recipient) {
+            lane.rejection = lane.rejection.map(|_| rejection);
+        }
+    }
+
+    /// The recipients with a waiting manifest or a refused copy: their keys, whether a manifest
+    /// waits, and the reason for the refusal.
+    pub(super) fn obstructed(&self) -> impl Iterator<Item = (DeviceKeys, bool, Option<Rejection>)> {
+        let is_manifest = |sequence: &u64| {
+            let queued = self.messages.get(sequence);
+            queued.is_some_and(|queued| queued.kind == OutboxKind::GroupManifest)
+        };
+        self.lanes.values().filter_map(move |lane| {
+            let has_manifest = lane.control.iter().any(is_manifest);
+            let is_obstructed = has_manifest || lane.rejection.is_some();
+            is_obstructed.then_some((lane.recipient, has_manifest, lane.rejection))
+        })
+    }
+
     /// When something becomes due without another input.
     pub(super) fn next_wakeup(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
         if self.in_flight.len() >= timing::PUSHES_IN_FLIGHT_MAX {
@@ -636,6 +669,7 @@ impl Lane {
             pushing: None,
             failures: 0,
             is_unanswered: false,
+            rejection: None,
             retry_at_ms: 0,
         }
     }

@@ -17,6 +17,7 @@ use super::group_name::GroupName;
 use super::issue::DeliveryIssue;
 use super::membership::MembershipSnapshot;
 use super::message::{AppMessageId, DeliveryState, NewMessage};
+use super::roster::{MemberChange, Roster};
 use super::status::Phase;
 use super::step::{
     BufferedManifest, Change, HeldBlob, JoinRecord, Lookup, LookupError, OutboxEntry,
@@ -70,6 +71,10 @@ pub struct Rows {
     pub held: BTreeMap<[u8; 32], HeldBlob>,
     /// What is known of the members.
     pub membership: Option<MembershipSnapshot>,
+    /// The pins and the access token.
+    pub roster: Roster,
+    /// The history of pins, oldest first.
+    pub member_changes: Vec<MemberChange>,
 }
 
 impl Rows {
@@ -99,6 +104,11 @@ impl Rows {
             issues: Vec::new(),
             held: BTreeMap::new(),
             membership: None,
+            roster: Roster {
+                pins: BTreeMap::new(),
+                access: None,
+            },
+            member_changes: Vec::new(),
         }
     }
 
@@ -235,6 +245,14 @@ impl Rows {
             Change::MembershipNoted(_) => {}
             Change::GroupWiped => self.wipe(),
             Change::IdentityReplaced(secrets) => self.secrets = secrets,
+            Change::PinSaved(pin) => {
+                self.roster.pins.insert(pin.member.keys.signing, *pin);
+            }
+            Change::PinRemoved(member) => {
+                self.roster.pins.remove(&member);
+            }
+            Change::MemberChangeNoted(change) => self.member_changes.push(change),
+            Change::AccessTokenSaved(access) => self.roster.access = Some(access),
         }
     }
 
@@ -289,6 +307,7 @@ impl Rows {
         self.deleted.clear();
         self.held.clear();
         self.membership = None;
+        self.roster.pins.clear();
         for state in self.deliveries.values_mut() {
             if *state == DeliveryState::Waiting {
                 *state = DeliveryState::Withdrawn;

@@ -13,6 +13,7 @@
 //!   Only a run of the handler may start ahead of it ([`super::device::Device::run_ahead`]).
 //! - A change that names an unknown row (already removed) does nothing.
 
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
@@ -25,6 +26,7 @@ use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::membership::{Attribution, MembershipChange, MembershipSnapshot};
 use super::message::{AppMessageId, DeliveryState, Message, NewMessage};
+use super::roster::{MemberChange, Pin};
 use super::status::Phase;
 
 /// Everything that one drain of the machine asks for.
@@ -203,7 +205,7 @@ pub enum Change {
     Membership(MembershipChange),
     /// A line of the membership history, which nothing rests on.
     MembershipNoted(MembershipNote),
-    /// The group has ended: outbox, join, membership, dedup rows, held blobs and sequence are
+    /// The group has ended: outbox, join, membership, pins, dedup rows, held blobs and sequence are
     /// deleted. Message history, membership history, delivery issues and the group's name are kept,
     /// the name as [`GroupName::left_over`]. Pending deliveries become
     /// [`DeliveryState::Withdrawn`].
@@ -212,6 +214,14 @@ pub enum Change {
     /// wipe. The shell adds the new secrets to the key store before the commit and removes the old
     /// ones after it.
     IdentityReplaced(DeviceSecrets),
+    /// A member's pin; replaces an earlier one.
+    PinSaved(Box<Pin>),
+    /// A former member's pin is deleted.
+    PinRemoved(SigningPublic),
+    /// A line of the history of pins, which nothing depends on.
+    MemberChangeNoted(MemberChange),
+    /// A private relay's key and the access token for it; replaces an earlier one.
+    AccessTokenSaved((NoisePublic, AccessToken)),
 }
 
 redacted_debug!(
@@ -219,7 +229,8 @@ redacted_debug!(
     BufferedManifestsRemoved, OutboxMessageAdded, OutboxEntryAdded, OutboxEntryRemoved,
     OutboxMessageRemoved, OutboxFailureReported, MessageHandled, HandledPurged, MessageStored,
     MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
-    HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced
+    HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
+    PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved
 );
 
 /// What to do once the changes are durable.

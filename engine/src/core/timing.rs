@@ -79,7 +79,8 @@ pub const LEAVING_WARNING_MS: u64 = 10 * 60 * 1_000;
 /// The longest name of a group that is taken from another member, in bytes.
 pub const GROUP_NAME_BYTES_MAX: usize = 256;
 
-/// The greatest version of a group's name. Above it nobody takes one.
+/// The greatest version of a group's name that release 0.1 accepts. Later releases add the Unix
+/// time in ms to it.
 pub const GROUP_NAME_VERSION_MAX: u64 = (1 << 53) - 1;
 
 /// How long a relay is silent before it is looked for elsewhere.

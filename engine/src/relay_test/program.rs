@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::version::Dialect;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -18,7 +19,7 @@ use super::{Door, Program, at_port};
 use crate::core::status::ConnectFailure;
 use crate::core::timing::RELAY_TEST_PROGRAM_MS;
 use crate::session::dial::reach;
-use crate::session::handshake::{HandshakeFault, open_push, probe};
+use crate::session::handshake::{HandshakeFault, Peer, open_push, probe};
 use crate::session::timing::Timing;
 
 /// A greeting of TLS 1.2 with one cipher suite and without a name: whoever speaks TLS answers
@@ -98,7 +99,7 @@ async fn other_endpoint(
             return is_push_port.then_some(Program::OtherDoor);
         }
         let (reader, writer) = stream.into_split();
-        match probe(timing, relay, reader, writer).await {
+        match probe(timing, Peer::new(*relay, Dialect::Sealpost), reader, writer).await {
             Ok(()) => Some(Program::OtherDoor),
             Err(fault) if fault == HandshakeFault::from(ConnectFailure::WrongKey) => {
                 Some(Program::OtherRelay)
@@ -112,7 +113,8 @@ async fn other_endpoint(
 /// Whether it is the push port of the relay with this key.
 pub(super) async fn is_push_port(timing: &Timing, stream: TcpStream, relay: &NoisePublic) -> bool {
     let (reader, writer) = stream.into_split();
-    let opened = timeout(probe_timeout(), open_push(timing, relay, reader, writer)).await;
+    let peer = Peer::new(*relay, Dialect::Sealpost);
+    let opened = timeout(probe_timeout(), open_push(timing, peer, reader, writer)).await;
     opened.is_ok_and(|opened| opened.is_ok())
 }
 

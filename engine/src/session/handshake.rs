@@ -7,6 +7,8 @@ use sealpost_protocol::channel::{
     RECEIVE_REPLY_BYTES, RecordBuffer, Reply, ReplyError, Sealer, reply,
 };
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::limit::HASH_BYTES;
+use sealpost_protocol::version::{Dialect, PREFIX_ACCEPTED, Prefix};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
@@ -21,6 +23,26 @@ pub(crate) struct Open<R, W> {
     pub(crate) writer: W,
     pub(crate) sealer: Sealer,
     pub(crate) opener: Opener,
+    pub(crate) handshake_hash: [u8; HASH_BYTES],
+}
+
+/// The relay that a handshake is meant for, and the prefix that starts it.
+#[derive(Clone, Copy)]
+pub(crate) struct Peer {
+    key: NoisePublic,
+    prefix: Prefix,
+}
+
+impl Peer {
+    pub(crate) const fn new(key: NoisePublic, dialect: Dialect) -> Self {
+        let prefix = Prefix::Transport(dialect);
+        Self { key, prefix }
+    }
+
+    pub(crate) const fn extension(key: NoisePublic) -> Self {
+        let prefix = Prefix::Extension;
+        Self { key, prefix }
+    }
 }
 
 /// Why a handshake failed.
@@ -58,10 +80,10 @@ impl HandshakeFault {
     }
 }
 
-/// Opens a Push Session.
+/// Opens a Push Session or an extension session.
 pub(crate) async fn open_push<R, W>(
     timing: &Timing,
-    relay: &NoisePublic,
+    relay: Peer,
     reader: R,
     writer: W,
 ) -> Result<Open<R, W>, HandshakeFault>
@@ -70,9 +92,11 @@ where
     W: AsyncWrite + Unpin,
 {
     within(timing, async {
-        let (expect, hello) = channel::push_start(relay, &mut OsRng)?;
+        let (expect, hello) = channel::push_start_with(relay.prefix, &relay.key, &mut OsRng)?;
         let mut exchange = Exchange { reader, writer };
-        let (message, rest) = exchange.round_trip(&hello, PUSH_REPLY_BYTES).await?;
+        let (message, rest) = exchange
+            .round_trip(relay.prefix, &hello, PUSH_REPLY_BYTES)
+            .await?;
         let channel = expect.handle_reply(&message).map_err(|error| match error {
             // A relay with another key can't make an answer that opens.
             HandshakeError::Decryption => ConnectFailure::WrongKey.into(),
@@ -87,7 +111,7 @@ where
 pub(crate) async fn open_receive<R, W>(
     timing: &Timing,
     device: &NoiseSecret,
-    relay: &NoisePublic,
+    relay: Peer,
     reader: R,
     writer: W,
 ) -> Result<Open<R, W>, HandshakeFault>
@@ -106,7 +130,7 @@ where
 /// deadline of its own.
 pub(crate) async fn greet<R, W>(
     device: &NoiseSecret,
-    relay: &NoisePublic,
+    relay: Peer,
     reader: R,
     writer: W,
 ) -> Result<Greeted<R, W>, HandshakeFault>
@@ -114,9 +138,12 @@ where
     R: AsyncRead + Unpin,
     W: AsyncWrite + Unpin,
 {
-    let (expect, hello) = channel::receive_start(device, relay, &mut OsRng)?;
+    let (expect, hello) =
+        channel::receive_start_with(relay.prefix, device, &relay.key, &mut OsRng)?;
     let mut exchange = Exchange { reader, writer };
-    let (message, rest) = exchange.round_trip(&hello, RECEIVE_REPLY_BYTES).await?;
+    let (message, rest) = exchange
+        .round_trip(relay.prefix, &hello, RECEIVE_REPLY_BYTES)
+        .await?;
     Ok(Greeted {
         exchange,
         expect,
@@ -146,7 +173,7 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
 /// handshake under a key that is thrown away.
 pub(crate) async fn probe(
     timing: &Timing,
-    relay: &NoisePublic,
+    relay: Peer,
     reader: impl AsyncRead + Unpin,
     writer: impl AsyncWrite + Unpin,
 ) -> Result<(), HandshakeFault> {
@@ -175,15 +202,23 @@ struct Exchange<R, W> {
 }
 
 impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
-    /// Sends a message and reads the answer of `expected` bytes, and what came after it.
+    /// Sends the prefix and the first message. Returns the answer of `expected` bytes, and what
+    /// came after it.
     async fn round_trip(
         &mut self,
+        prefix: Prefix,
         hello: &[u8],
         expected: usize,
     ) -> Result<(Vec<u8>, RecordBuffer), HandshakeFault> {
-        self.write(hello).await?;
+        if prefix.is_answered() {
+            self.write(prefix.bytes()).await?;
+            self.read_acceptance().await?;
+            self.write(hello).await?;
+        } else {
+            self.write(&[prefix.bytes(), hello].concat()).await?;
+        }
         let mut records = RecordBuffer::new();
-        let first = self.read_reply().await?;
+        let first = self.read_reply(Vec::new()).await?;
         records.push(&first);
         loop {
             let record = records.next_record_of(expected);
@@ -199,9 +234,19 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
         }
     }
 
-    /// Reads until it is clear that this is a handshake, and returns what was read.
-    async fn read_reply(&mut self) -> Result<Vec<u8>, HandshakeFault> {
-        let mut bytes = Vec::new();
+    async fn read_acceptance(&mut self) -> Result<(), HandshakeFault> {
+        match self.read(&mut [0]).await? {
+            Some([PREFIX_ACCEPTED]) => Ok(()),
+            Some(first) => {
+                self.read_reply(first.to_vec()).await?;
+                Err(ConnectFailure::SomethingElse.into())
+            }
+            None => Err(HandshakeFault::Silent),
+        }
+    }
+
+    /// Reads on from `bytes` until it is clear that this is a handshake, and returns all of them.
+    async fn read_reply(&mut self, mut bytes: Vec<u8>) -> Result<Vec<u8>, HandshakeFault> {
         let mut ended = false;
         loop {
             match reply::parse(&bytes, ended) {
@@ -240,6 +285,7 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
     }
 
     fn finish(self, channel: Channel, rest: RecordBuffer) -> Open<R, W> {
+        let handshake_hash = *channel.handshake_hash();
         let (sealer, opener) = channel.split();
         let records = RecordReader::new(self.reader, rest);
         Open {
@@ -247,6 +293,7 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
             writer: self.writer,
             sealer,
             opener,
+            handshake_hash,
         }
     }
 }

@@ -1,10 +1,12 @@
-//! The two connections of a group to its relay (`docs/wire/sessions.md`).
+//! The connections of a group to its relay (`docs/wire/sessions.md`).
 //!
 //! Owns sockets, deadlines, heartbeats and reconnecting. Decides nothing about messages:
 //! what arrives is reported to the actor, what is to be pushed comes from it.
 //!
 //! - [`receive`]: one long Receive Session while the group wants one;
 //! - [`push`]: short Push Sessions while there is something to push;
+//! - [`registrar`]: short [`extension`] sessions, to register keys and repeat refused pushes;
+//! - [`dialect`]: which of the two transport dialects the relay speaks;
 //! - [`dial`]: the one way to a socket, and the telling apart of its failures;
 //! - [`handshake`] and [`record`]: from a socket to frames.
 //!
@@ -16,10 +18,13 @@
 
 pub(crate) mod backoff;
 pub(crate) mod dial;
+pub(crate) mod dialect;
+pub(crate) mod extension;
 pub(crate) mod handshake;
 pub(crate) mod push;
 pub(crate) mod receive;
 pub(crate) mod record;
+pub(crate) mod registrar;
 pub(crate) mod timing;
 
 #[cfg(test)]
@@ -28,7 +33,8 @@ pub(crate) mod tests;
 use std::sync::Arc;
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::sync::OwnedSemaphorePermit;
 
 use crate::core::status::{ConnectFailure, Connection};
@@ -57,6 +63,12 @@ pub(crate) enum Report {
     BadFrame,
     /// What came of a push.
     Pushed(PushId, PushOutcome),
+    /// A push was repeated in an extension session, and rejected again.
+    Rejected(PushId, Rejection),
+    /// Why a private relay doesn't serve the group, if it doesn't.
+    Registration(Option<Rejection>),
+    /// The key of the relay that answers in TrueSeal's dialect has changed.
+    TrueSealRelay(Option<NoisePublic>),
 }
 
 /// Where reports go.

@@ -9,16 +9,18 @@ use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::frame::Frame;
 use tokio::io::AsyncWriteExt;
-use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::dial::{Dialler, IpRoute, RawConnection, Reader, Writer, moved};
+use super::dial::{Dialler, IpRoute, Reader, Writer, moved};
+use super::dialect::DialectMemory;
 use super::handshake::{HandshakeFault, Open, open_push, probe};
+use super::registrar::Job;
 use super::timing::Timing;
 use super::{Report, Reporter, SessionFault};
 use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, PushId, PushOutcome};
+use crate::core::step::{Push, PushOutcome};
 use crate::core::timing::PUSHES_IN_FLIGHT_MAX;
 use crate::mutex::lock;
 use sealpost_protocol::address::RelayAddress;
@@ -46,7 +48,10 @@ pub(crate) struct Pusher {
     pub(crate) pushes: UnboundedReceiver<Push>,
     pub(crate) report: Reporter,
     pub(crate) failure: PushFailure,
+    /// Repeats the pushes that are refused with a temporary code.
+    pub(crate) registrar: UnboundedSender<Job>,
     pub(crate) dialler: Dialler,
+    pub(crate) dialect: DialectMemory,
     pub(crate) timing: Timing,
 }
 
@@ -75,11 +80,12 @@ impl Pusher {
                 }
             }
             let relay = self.relays.borrow_and_update().clone();
+            let mut relays = self.relays.clone();
             let open = match relay {
                 None => Err(ConnectFailure::NoRelay.into()),
                 Some(relay) => tokio::select! {
-                    open = connect(&self.dialler, &self.timing, &relay) => open,
-                    changed = self.relays.changed() => match changed {
+                    open = self.connect(&relay) => open,
+                    changed = relays.changed() => match changed {
                         // Another route is to be tried now.
                         Ok(()) => continue,
                         Err(_) => return,
@@ -135,7 +141,7 @@ impl Pusher {
             () = moved(ip_route) => Stop::Moved,
         };
         for push in unanswered {
-            (self.report)(Report::Pushed(push, PushOutcome::Unanswered));
+            (self.report)(Report::Pushed(push.id, PushOutcome::Unanswered));
         }
         stop
     }
@@ -144,7 +150,7 @@ impl Pusher {
         &mut self,
         mut open: Open<Reader, Writer>,
         queue: &mut VecDeque<Push>,
-        unanswered: &mut VecDeque<PushId>,
+        unanswered: &mut VecDeque<Push>,
     ) -> Stop {
         let begun = Instant::now();
         let (start_until, end) = (
@@ -176,9 +182,7 @@ impl Pusher {
                     Ok(record) => {
                         let answer = answer(&mut open, &record);
                         match (answer, unanswered.pop_front()) {
-                            (Some(outcome), Some(push)) => {
-                                (self.report)(Report::Pushed(push, outcome));
-                            }
+                            (Some(outcome), Some(push)) => self.finish(push, outcome),
                             (_, push) => {
                                 unanswered.extend(push);
                                 (self.report)(Report::BadFrame);
@@ -202,7 +206,7 @@ impl Pusher {
         &self,
         open: &mut Open<Reader, Writer>,
         push: Push,
-        unanswered: &mut VecDeque<PushId>,
+        unanswered: &mut VecDeque<Push>,
         end: Instant,
     ) -> Result<(), Stop> {
         let frame = Frame::Push {
@@ -217,11 +221,65 @@ impl Pusher {
             ));
             return Ok(());
         };
-        unanswered.push_back(push.id);
+        unanswered.push_back(push);
         match timeout_at(end, open.writer.write_all(&record)).await {
             Ok(Ok(())) => Ok(()),
             _ => Err(Stop::Broken(ConnectFailure::Lost)),
         }
+    }
+
+    fn finish(&self, push: Push, outcome: PushOutcome) {
+        let id = push.id;
+        if let PushOutcome::Refused(refusal) = outcome
+            && !refusal.is_permanent()
+            && self.registrar.send(Job::Repeat(push, refusal)).is_ok()
+        {
+            return;
+        }
+        (self.report)(Report::Pushed(id, outcome));
+    }
+
+    async fn connect(
+        &self,
+        relay: &RelayAddress,
+    ) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
+        let (dialler, timing) = (&self.dialler, &self.timing);
+        let open = |peer| async move {
+            let raw = dialler
+                .dial(timing, relay.host(), relay.push_port())
+                .await?;
+            Ok((
+                open_push(timing, peer, raw.reader, raw.writer).await?,
+                raw.ip_route,
+            ))
+        };
+        match self
+            .dialect
+            .open(*relay.public_key(), &self.report, open)
+            .await
+        {
+            Ok(opened) => Ok(opened),
+            Err(HandshakeFault::Silent) => Err(self.explain_silence(relay).await),
+            Err(HandshakeFault::Known(fault)) => Err(fault),
+        }
+    }
+
+    /// A relay with another key can't answer the first message of a Push Session at all. Its
+    /// receive port can, and so tells a wrong key from a relay that takes nobody at the moment.
+    async fn explain_silence(&self, relay: &RelayAddress) -> SessionFault {
+        let (dialler, timing) = (&self.dialler, &self.timing);
+        let open = |peer| async move {
+            let raw = dialler
+                .dial(timing, relay.host(), relay.receive_port())
+                .await;
+            let raw = raw.map_err(|_| ConnectFailure::Unavailable)?;
+            probe(timing, peer, raw.reader, raw.writer).await
+        };
+        let probed = self
+            .dialect
+            .open(*relay.public_key(), &self.report, open)
+            .await;
+        probed.err().unwrap_or(HandshakeFault::Silent).fault()
     }
 }
 
@@ -232,33 +290,5 @@ fn answer(open: &mut Open<Reader, Writer>, record: &[u8]) -> Option<PushOutcome>
         Ok(Frame::Ack) => Some(PushOutcome::Stored),
         Ok(Frame::Error(refusal)) => Some(PushOutcome::Refused(refusal)),
         _ => None,
-    }
-}
-
-async fn connect(
-    dialler: &Dialler,
-    timing: &Timing,
-    relay: &RelayAddress,
-) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
-    let raw = dialler
-        .dial(timing, relay.host(), relay.push_port())
-        .await?;
-    match open_push(timing, relay.public_key(), raw.reader, raw.writer).await {
-        Ok(open) => Ok((open, raw.ip_route)),
-        Err(HandshakeFault::Silent) => Err(explain_silence(dialler, timing, relay).await),
-        Err(HandshakeFault::Known(fault)) => Err(fault),
-    }
-}
-
-/// A relay with another key can't answer the first message of a Push Session at all. Its
-/// receive port can, and so tells a wrong key from a relay that takes nobody at the moment.
-async fn explain_silence(dialler: &Dialler, timing: &Timing, relay: &RelayAddress) -> SessionFault {
-    let (host, port) = (relay.host(), relay.receive_port());
-    let Ok(RawConnection { reader, writer, .. }) = dialler.dial(timing, host, port).await else {
-        return ConnectFailure::Unavailable.into();
-    };
-    match probe(timing, relay.public_key(), reader, writer).await {
-        Err(HandshakeFault::Known(fault)) => fault,
-        Ok(()) | Err(HandshakeFault::Silent) => ConnectFailure::Unavailable.into(),
     }
 }

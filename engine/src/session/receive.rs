@@ -13,7 +13,8 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
 
 use super::backoff::{Backoff, Failures};
 use super::dial::{Dialler, IpRoute, Reader, Writer, moved};
-use super::handshake::{Open, open_receive};
+use super::dialect::DialectMemory;
+use super::handshake::{HandshakeFault, Open, open_receive};
 use super::record::RecordReader;
 use super::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing};
 use super::{QueuePlace, ReceiveGoal, Report, Reporter, Route, SessionFault};
@@ -41,6 +42,7 @@ pub(crate) struct Receiver {
     pub(crate) failures: Failures,
     pub(crate) report: Reporter,
     pub(crate) dialler: Dialler,
+    pub(crate) dialect: DialectMemory,
     pub(crate) timing: Timing,
 }
 
@@ -100,7 +102,7 @@ impl Receiver {
     async fn keep(&mut self, route: &Route, session: SessionId) -> Option<End> {
         let (mut goals, timing) = (self.goals.clone(), self.timing);
         let opened = tokio::select! {
-            opened = connect(&self.dialler, &timing, route) => opened,
+            opened = self.connect(route) => opened,
             _ = goals.changed() => return None,
         };
         let (open, ip_route) = match opened {
@@ -133,6 +135,22 @@ impl Receiver {
             fault,
             lived: began.elapsed(),
         })
+    }
+
+    async fn connect(
+        &self,
+        route: &Route,
+    ) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
+        let (dialler, timing, relay) = (&self.dialler, &self.timing, &route.relay);
+        let open = |peer| async move {
+            let raw = dialler
+                .dial(timing, relay.host(), relay.receive_port())
+                .await?;
+            let open = open_receive(timing, &route.device, peer, raw.reader, raw.writer).await?;
+            Ok((open, raw.ip_route))
+        };
+        let opened = self.dialect.open(*relay.public_key(), &self.report, open);
+        opened.await.map_err(HandshakeFault::fault)
     }
 
     /// Waits for the next goal, and drops commands for sessions that are gone.
@@ -168,19 +186,6 @@ struct End {
 /// The actor is gone.
 struct Gone;
 
-async fn connect(
-    dialler: &Dialler,
-    timing: &Timing,
-    route: &Route,
-) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
-    let (host, port) = (route.relay.host(), route.relay.receive_port());
-    let raw = dialler.dial(timing, host, port).await?;
-    let relay = route.relay.public_key();
-    let opened = open_receive(timing, &route.device, relay, raw.reader, raw.writer).await;
-    let open = opened.map_err(super::handshake::HandshakeFault::fault)?;
-    Ok((open, raw.ip_route))
-}
-
 /// Reads and writes, neither waiting for the other, until one of them can't go on.
 pub(crate) async fn converse<R, W>(
     timing: &Timing,
@@ -198,6 +203,7 @@ where
         writer,
         sealer,
         opener,
+        ..
     } = open;
     let failure = tokio::select! {
         failure = read_frames(timing, records, opener, session, report) => failure,

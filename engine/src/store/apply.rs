@@ -6,7 +6,7 @@ use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
-use super::{Queries, Store, begin, integer, issues, membership, wipe};
+use super::{Queries, Store, begin, integer, issues, membership, roster, wipe};
 use crate::core::error::StorageFault;
 use crate::core::message::{DeliveryState, NewMessage};
 use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
@@ -161,6 +161,15 @@ fn write(
         }
         Change::Membership(change) => membership::write(transaction, change),
         Change::MembershipNoted(note) => membership::note(transaction, note),
+        Change::PinSaved(pin) => roster::save_pin(transaction, pin),
+        Change::PinRemoved(member) => {
+            run("DELETE FROM pin WHERE member = ?1", &[member.as_bytes()])
+        }
+        Change::MemberChangeNoted(change) => roster::note(transaction, change),
+        Change::AccessTokenSaved((relay, token)) => run(
+            "UPDATE device SET access_relay = ?1, access_token = ?2",
+            &[relay.as_bytes(), token.as_bytes()],
+        ),
         Change::GroupWiped => wipe::wipe(transaction),
         Change::IdentityReplaced(_) => match identity {
             Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),

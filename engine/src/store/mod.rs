@@ -23,6 +23,7 @@ mod membership;
 mod query;
 mod reset;
 mod restore;
+mod roster;
 mod runs;
 pub(crate) mod salvage;
 mod schema;
@@ -38,7 +39,7 @@ use std::path::{Path, PathBuf};
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 pub(crate) use self::apply::Applied;
@@ -128,6 +129,20 @@ impl Store {
         let text: Option<String> = self.connection.value(sql, [])?;
         // One that can't be read is found again, if need be.
         Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
+    }
+
+    /// The key of the relay that last answered in TrueSeal's dialect.
+    pub(crate) fn trueseal_relay(&self) -> Result<Option<NoisePublic>, StorageFault> {
+        let key: Option<_> = self
+            .connection
+            .value("SELECT trueseal_relay FROM device", [])?;
+        Ok(key.map(NoisePublic::from_bytes))
+    }
+
+    pub(crate) fn set_trueseal_relay(&self, key: Option<NoisePublic>) -> Result<(), StorageFault> {
+        let sql = "UPDATE device SET trueseal_relay = ?1";
+        self.connection
+            .write(sql, [key.as_ref().map(NoisePublic::as_bytes)])
     }
 
     /// Keeps the relay of the group, and where it was found.

@@ -26,6 +26,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     transaction.execute_batch(
         "DELETE FROM draft;
          DELETE FROM device_info;
+         DELETE FROM pin;
          DELETE FROM sent;
          DELETE FROM deleted;
          DELETE FROM pending_join;

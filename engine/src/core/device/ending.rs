@@ -95,6 +95,10 @@ impl Device {
         self.inbox.end_any_session();
         self.held = HeldBlobs::default();
         self.membership = None;
+        if let Some(roster) = &mut self.roster {
+            roster.pins.clear();
+        }
+        self.registration_rejection = None;
         self.buffered.clear();
         self.bodies.clear();
         self.last_sequence = 0;

@@ -89,10 +89,10 @@ impl Device {
     pub fn handle_words(&mut self, target: WordsTarget, words: [String; 4]) {
         match target {
             WordsTarget::Request(id) => {
-                let membership = self.membership.as_ref();
+                let members: Vec<manifest::Member> = self.view().cloned().collect();
                 let own = (&self.keys, &self.name);
                 let shown = self.pairing.set_request_words(id, words, |keys, name| {
-                    look_alike(membership, own, keys, name)
+                    look_alike(&members, own, keys, name)
                 });
                 if let Some(request) = shown {
                     self.emit(Event::JoinRequested(request));
@@ -383,15 +383,12 @@ impl Device {
 
 /// The member, perhaps this device itself, whose name looks like that of a device that asks.
 fn look_alike(
-    membership: Option<&Membership>,
+    members: &[manifest::Member],
     (own_keys, own_name): (&DeviceKeys, &DeviceName),
     keys: &DeviceKeys,
     name: &DeviceName,
 ) -> Option<DeviceName> {
-    let members = membership.into_iter().flat_map(|membership| {
-        let view = membership.view().values();
-        view.map(|member| (&member.keys, &member.name))
-    });
+    let members = members.iter().map(|member| (&member.keys, &member.name));
     std::iter::once((own_keys, own_name))
         .chain(members)
         .find(|(of, called)| *of != keys && called.looks_like(name))

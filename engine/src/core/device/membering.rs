@@ -136,6 +136,10 @@ impl Device {
         self.step
             .changes
             .extend(changes.into_iter().map(Change::Membership));
+        let is_view_changed = |effect: &_| matches!(effect, MembershipEffect::ViewChanged);
+        if self.follow_manifests(now_ms) && !effects.iter().any(is_view_changed) {
+            self.emit(Event::MembersChanged(self.members()));
+        }
         let mut letters = Vec::new();
         let mut unnamed = Vec::new();
         let mut is_removed = false;
@@ -151,13 +155,13 @@ impl Device {
                     if self.must_send_name(&member, by.as_ref()) {
                         unnamed.push(member.keys);
                     }
-                    self.note(true, member, by, seen_ms);
+                    self.note(true, &member, by, seen_ms);
                 }
                 MembershipEffect::MemberRemoved {
                     member,
                     by,
                     seen_ms,
-                } => self.note(false, member, by, seen_ms),
+                } => self.note(false, &member, by, seen_ms),
                 MembershipEffect::Removed => is_removed = true,
                 MembershipEffect::AdmissionDropped { name, reason } => {
                     let reason = match reason {
@@ -185,8 +189,13 @@ impl Device {
         }
     }
 
-    fn note(&mut self, is_added: bool, member: Member, by: Option<Attribution>, seen_ms: u64) {
-        let me = self.keys.signing;
+    fn note(&mut self, is_added: bool, member: &Member, mut by: Option<Attribution>, seen_ms: u64) {
+        let (me, member) = (self.keys.signing, self.pinned(member).clone());
+        if let Some(by) = &mut by
+            && let Some(pin) = self.pin(&by.issuer)
+        {
+            by.name = Some(pin.member.name.clone());
+        }
         let note = MembershipNote {
             is_added,
             is_me: member.keys.signing == me,

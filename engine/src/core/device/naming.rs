@@ -39,8 +39,8 @@ impl Device {
     }
 
     /// Takes the name that a member gives the group, if it goes before the one here.
-    pub(super) fn take_group_name(&mut self, text: &str, version: u64) {
-        let received = GroupName::received(text, version);
+    pub(super) fn take_group_name(&mut self, text: &str, version: u64, now_ms: u64) {
+        let received = GroupName::received_at(text, version, now_ms);
         if let Some(name) = received.filter(|name| Some(name) > self.group_name.as_ref()) {
             self.set_group_name(name, false);
         }

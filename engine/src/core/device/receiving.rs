@@ -117,7 +117,7 @@ impl Device {
             self.receive_own(at, &opened, now_ms);
             return;
         }
-        if self.receive_refusal(&opened) {
+        if self.receive_refusal(&opened) || self.receive_announcement(&opened, now_ms) {
             acknowledge(at, &mut self.step);
             return;
         }

@@ -163,7 +163,7 @@ impl Device {
             }) => {
                 // No row: what the group is called is no part of the conversation.
                 if !row.own {
-                    self.take_group_name(&name, version);
+                    self.take_group_name(&name, version, row.stored_at_ms);
                 }
                 return;
             }
@@ -209,9 +209,11 @@ impl Device {
             first,
             reported: Vec::new(),
         };
+        let pinned = |to: &DeviceKeys| self.pin(&to.signing).map_or(*to, |pin| pin.member.keys);
+        let recipients: Vec<DeviceKeys> = recipients.iter().map(pinned).collect();
         self.bodies.insert(sequence, body.clone());
         self.outbox
-            .add(message, id, body, recipients, &mut self.step);
+            .add(message, id, body, &recipients, &mut self.step);
     }
 
     /// Seals every copy that may go out now. Of those that turn out to be too old only as many

@@ -96,6 +96,7 @@ impl Rig {
         let (commands, orders_of) = unbounded_channel();
         let (report, reports) = reports();
         let receiver = Receiver {
+            dialect: dialect::DialectMemory::default(),
             goals: goals_of,
             commands: orders_of,
             hurry: Arc::new(Notify::new()),

@@ -51,6 +51,8 @@ impl Played {
             pushes: pushes_of,
             report,
             failure: PushFailure::default(),
+            registrar: unbounded_channel().0,
+            dialect: dialect::DialectMemory::default(),
             dialler: Dialler::Played(Arc::new(play)),
             timing: Timing::default(),
         };

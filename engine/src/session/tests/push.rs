@@ -28,6 +28,8 @@ impl Rig {
             pushes: pushes_of,
             report,
             failure: told,
+            registrar: unbounded_channel().0,
+            dialect: dialect::DialectMemory::default(),
             dialler: Dialler::Network,
             timing,
         };

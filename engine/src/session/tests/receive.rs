@@ -33,6 +33,7 @@ impl Rig {
             hurry,
             failures: Failures::default(),
             report,
+            dialect: dialect::DialectMemory::default(),
             dialler,
             timing,
         };

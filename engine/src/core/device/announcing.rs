@@ -1,0 +1,108 @@
+//! Announcements and pins as the device acts on them. The rules are in [`crate::core::roster`].
+
+use std::collections::BTreeMap;
+
+use rand_core::CryptoRngCore;
+use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
+use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
+use sealpost_protocol::manifest::Member;
+use sha2::{Digest as _, Sha256};
+
+use super::Device;
+use crate::core::event::Event;
+use crate::core::roster::{Pin, Update};
+use crate::core::status::Phase;
+use crate::core::step::{Change, OutboxKind};
+
+impl Device {
+    /// What the other members have announced. A member that is missing runs release 0.1, or its
+    /// announcement hasn't arrived yet.
+    #[must_use]
+    pub fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
+        let announced = |member: &Member| {
+            let (_, stated) = self.pin(&member.keys.signing)?.announcement.as_ref()?;
+            Some((member.keys.signing.member_id(), stated.capabilities))
+        };
+        self.view().filter_map(announced).collect()
+    }
+
+    pub(super) fn pin(&self, member: &SigningPublic) -> Option<&Pin> {
+        self.roster.as_ref()?.pins.get(member)
+    }
+
+    /// A manifest's entry with the pinned key and name.
+    pub(super) fn pinned<'a>(&'a self, listed: &'a Member) -> &'a Member {
+        self.pin(&listed.keys.signing)
+            .map_or(listed, |pin| &pin.member)
+    }
+
+    /// Brings the pins up to date with the manifests. Returns whether the history got a line.
+    pub(super) fn follow_manifests(&mut self, now_ms: u64) -> bool {
+        let me = self.keys;
+        self.update_pins(now_ms, |update| update.follow_manifests(me))
+    }
+
+    /// Handles a `Sync` if it is an announcement, and returns whether it was one. One from a
+    /// device that isn't a member is dropped without an issue, because no message is lost.
+    pub(super) fn receive_announcement(&mut self, opened: &OpenedEnvelope, now_ms: u64) -> bool {
+        let decoded = self
+            .roster
+            .as_ref()
+            .map(|_| ControlMessage::decode(&opened.body));
+        let Some(Some(ControlMessage::Announcement(stated))) = decoded else {
+            return false;
+        };
+        let (from, sequence) = (opened.author, opened.sequence);
+        if self.phase == Phase::Member
+            && self.member(&from).is_some()
+            && self.update_pins(now_ms, |update| update.receive(from, sequence, stated))
+        {
+            self.emit(Event::MembersChanged(self.members()));
+        }
+        true
+    }
+
+    /// Queues this device's announcement for the members that don't have it.
+    pub(super) fn announce(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+        if self.phase != Phase::Member || !std::mem::take(&mut self.may_announce) {
+            return;
+        }
+        let mut stated = MemberAnnouncement::new(self.keys.noise, self.me().name);
+        stated.member_token = self.own_member_token();
+        let message = ControlMessage::Announcement(stated);
+        let digest = Some(Sha256::digest(message.encode_with_id([0; _])).into());
+        let members = self.members().into_iter().map(|member| member.keys);
+        let lacks_it =
+            |to: &DeviceKeys| self.pin(&to.signing).is_some_and(|pin| pin.sent != digest);
+        let recipients: Vec<DeviceKeys> = members.filter(lacks_it).collect();
+        let (false, Ok(sequence)) = (recipients.is_empty(), self.next_sequence(now_ms)) else {
+            return;
+        };
+        self.take_sequence(sequence);
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        self.queue(sequence, kind, None, message.encode(rng), &recipients);
+        for to in recipients {
+            if let Some(pin) = self
+                .roster
+                .as_mut()
+                .and_then(|of| of.pins.get_mut(&to.signing))
+            {
+                pin.sent = digest;
+                self.step
+                    .changes
+                    .push(Change::PinSaved(Box::new(pin.clone())));
+            }
+        }
+    }
+
+    fn update_pins(&mut self, now_ms: u64, change: impl FnOnce(&mut Update<'_>)) -> bool {
+        let (Some(roster), Some(membership)) = (&mut self.roster, &self.membership) else {
+            return false;
+        };
+        self.may_announce = true;
+        let mut update = Update::new(roster, membership.view());
+        change(&mut update);
+        update.finish(now_ms, &mut self.step)
+    }
+}

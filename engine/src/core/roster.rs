@@ -1,0 +1,277 @@
+//! The encryption key, name and capabilities of each member, pinned against manifests.
+//!
+//! Any member can issue a manifest that gives another member a new key or name. So the first entry
+//! seen for a member is pinned, and only that member's own announcement changes it. Pins decide
+//! sealing and display, never whether a manifest is valid, so devices with and without them agree
+//! on who is a member. The rules are in `docs/wire/extensions.md`.
+
+use std::collections::BTreeMap;
+
+use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::control_message::MemberAnnouncement;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::manifest::Member;
+use sealpost_protocol::name::DeviceName;
+use sha2::{Digest as _, Sha256};
+
+use super::step::{Change, Step};
+
+/// Above this many pins, those of former members are deleted.
+const PINS_MAX: usize = 256;
+
+/// The members according to the manifests.
+pub(super) type Listed = BTreeMap<SigningPublic, Member>;
+
+/// The stored rows of a group's pins, and its access token.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Roster {
+    /// One pin for each present or recent member, including this device.
+    pub pins: BTreeMap<SigningPublic, Pin>,
+    /// A private relay's key and the token for it. It outlives the group.
+    pub access: Option<(NoisePublic, AccessToken)>,
+}
+
+/// What this device holds to be true of one member.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Pin {
+    /// The key and name in use.
+    pub member: Member,
+    /// The last entry seen in the manifests, so that each conflict is recorded once.
+    pub listed: Member,
+    /// The member's latest announcement, with its sequence number.
+    pub announcement: Option<(u64, MemberAnnouncement)>,
+    /// SHA-256 of the last announcement that was queued for the member.
+    pub sent: Option<[u8; 32]>,
+}
+
+impl Pin {
+    fn wanted_noise(&self) -> NoisePublic {
+        let announced = self.announcement.as_ref();
+        announced.map_or(self.member.keys.noise, |(_, stated)| stated.noise)
+    }
+
+    fn wanted_name(&self) -> &DeviceName {
+        let announced = self.announcement.as_ref();
+        announced.map_or(&self.member.name, |(_, stated)| &stated.name)
+    }
+}
+
+/// A line of the history: a member's key or name changed, or somebody tried to change it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MemberChange {
+    /// When this device saw it, in Unix ms.
+    pub seen_ms: u64,
+    /// The member, which may be this device.
+    pub member: SigningPublic,
+    /// The member's name afterwards.
+    pub name: DeviceName,
+    /// What happened.
+    pub kind: MemberChangeKind,
+}
+
+/// What a [`MemberChange`] says.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MemberChangeKind {
+    /// The member announced a name other than this one, which was in use before.
+    Renamed(DeviceName),
+    /// The member announced a key other than the one in use. Earlier messages may not have
+    /// reached it.
+    KeyChanged,
+    /// This name is not used: a manifest gave it, or it looks like another member's.
+    NameIgnored(DeviceName),
+    /// A key is not used: a manifest gave it, or it belongs to another member.
+    KeyIgnored,
+}
+
+impl MemberChangeKind {
+    /// The stable name of the kind, for the store, JSON and the message catalogue.
+    #[must_use]
+    pub const fn code(&self) -> &'static str {
+        match self {
+            Self::Renamed(_) => "renamed",
+            Self::KeyChanged => "keyChanged",
+            Self::NameIgnored(_) => "nameIgnored",
+            Self::KeyIgnored => "keyIgnored",
+        }
+    }
+
+    /// The earlier or ignored name.
+    #[must_use]
+    pub const fn other_name(&self) -> Option<&DeviceName> {
+        match self {
+            Self::Renamed(name) | Self::NameIgnored(name) => Some(name),
+            Self::KeyChanged | Self::KeyIgnored => None,
+        }
+    }
+
+    pub(crate) fn from_columns(code: &str, other_name: Option<DeviceName>) -> Option<Self> {
+        match code {
+            "renamed" => other_name.map(Self::Renamed),
+            "keyChanged" => Some(Self::KeyChanged),
+            "nameIgnored" => other_name.map(Self::NameIgnored),
+            "keyIgnored" => Some(Self::KeyIgnored),
+            _ => None,
+        }
+    }
+}
+
+/// One update of the pins of the `listed` members.
+pub(super) struct Update<'a> {
+    roster: &'a mut Roster,
+    listed: &'a Listed,
+    before: BTreeMap<SigningPublic, Pin>,
+    noted: Vec<(SigningPublic, MemberChangeKind)>,
+}
+
+impl<'a> Update<'a> {
+    pub(super) fn new(roster: &'a mut Roster, listed: &'a Listed) -> Self {
+        Self {
+            before: roster.pins.clone(),
+            roster,
+            listed,
+            noted: Vec::new(),
+        }
+    }
+
+    /// Pins new members, and notes each new entry that contradicts a pin.
+    pub(super) fn follow_manifests(&mut self, me: DeviceKeys) {
+        let listed = self.listed;
+        // This device comes first, so that no other member is pinned to its key.
+        for entry in listed.get(&me.signing).into_iter().chain(listed.values()) {
+            let key = entry.keys.signing;
+            let Some(pin) = self.roster.pins.get_mut(&key) else {
+                self.pin_first_seen(entry, me);
+                continue;
+            };
+            let last = std::mem::replace(&mut pin.listed, entry.clone());
+            if entry.name != last.name && entry.name != pin.member.name {
+                let kind = MemberChangeKind::NameIgnored(entry.name.clone());
+                self.noted.push((key, kind));
+            }
+            if entry.keys != last.keys && entry.keys != pin.member.keys {
+                self.noted.push((key, MemberChangeKind::KeyIgnored));
+            }
+        }
+        if self.roster.pins.len() > PINS_MAX {
+            self.roster.pins.retain(|key, _| listed.contains_key(key));
+        }
+        self.apply_announcements();
+    }
+
+    /// Takes a member's announcement, unless a later one has arrived already.
+    pub(super) fn receive(
+        &mut self,
+        from: SigningPublic,
+        sequence: u64,
+        stated: MemberAnnouncement,
+    ) {
+        let is_newer = |pin: &&mut Pin| {
+            let last = pin.announcement.as_ref();
+            last.is_none_or(|(last, _)| *last < sequence)
+        };
+        let Some(pin) = self.roster.pins.get_mut(&from).filter(is_newer) else {
+            return;
+        };
+        let name = Some(stated.name.clone()).filter(|name| name != pin.wanted_name());
+        let noise = Some(stated.noise).filter(|noise| *noise != pin.wanted_noise());
+        if pin.announcement.replace((sequence, stated)).is_none() {
+            // It may have run a release that ignored this device's announcement.
+            pin.sent = None;
+        }
+        self.apply_announcements();
+        let Some(Pin { member, .. }) = self.roster.pins.get(&from) else {
+            return;
+        };
+        if let Some(name) = name.filter(|name| *name != member.name) {
+            self.noted.push((from, MemberChangeKind::NameIgnored(name)));
+        }
+        if noise.is_some_and(|noise| noise != member.keys.noise) {
+            self.noted.push((from, MemberChangeKind::KeyIgnored));
+        }
+    }
+
+    /// Adds the writes to `step`, and returns whether the history got a line.
+    pub(super) fn finish(self, now_ms: u64, step: &mut Step) -> bool {
+        let (before, pins) = (&self.before, &self.roster.pins);
+        let removed = before.keys().filter(|key| !pins.contains_key(key));
+        step.changes
+            .extend(removed.copied().map(Change::PinRemoved));
+        for (key, pin) in pins {
+            if before.get(key) != Some(pin) {
+                step.changes.push(Change::PinSaved(Box::new(pin.clone())));
+            }
+        }
+        let has_noted = !self.noted.is_empty();
+        for (member, kind) in self.noted {
+            step.changes.extend(pins.get(&member).map(|pin| {
+                Change::MemberChangeNoted(MemberChange {
+                    seen_ms: now_ms,
+                    member,
+                    name: pin.member.name.clone(),
+                    kind,
+                })
+            }));
+        }
+        has_noted
+    }
+
+    fn pin_first_seen(&mut self, entry: &Member, me: DeviceKeys) {
+        let (key, mut member) = (entry.keys.signing, entry.clone());
+        let is_taken = |other: &Pin| other.member.keys.noise == entry.keys.noise;
+        if key == me.signing {
+            member.keys = me;
+        } else if self.others(&key).any(is_taken) {
+            // The outbox has one queue per key, so sharing it would let one member's removal
+            // withdraw the other's copies. Nobody holds the secret of this stand-in.
+            member.keys.noise = NoisePublic::from_bytes(Sha256::digest(key.as_bytes()).into());
+        }
+        if member != *entry {
+            self.noted.push((key, MemberChangeKind::KeyIgnored));
+        }
+        let pin = Pin {
+            member,
+            listed: entry.clone(),
+            announcement: None,
+            sent: None,
+        };
+        self.roster.pins.insert(key, pin);
+    }
+
+    /// Moves each pin to what its member announced, unless another member claims the same.
+    /// Comparing claims rather than pins lets two members undo a swap.
+    fn apply_announcements(&mut self) {
+        for key in self.listed.keys() {
+            let Some(pin) = self.roster.pins.get(key) else {
+                continue;
+            };
+            let (noise, name) = (pin.wanted_noise(), pin.wanted_name().clone());
+            let takes_noise = noise != pin.member.keys.noise
+                && self.others(key).all(|other| other.wanted_noise() != noise);
+            let takes_name = name != pin.member.name
+                && !self
+                    .others(key)
+                    .any(|other| other.wanted_name().looks_like(&name));
+            let Some(pin) = self.roster.pins.get_mut(key) else {
+                continue;
+            };
+            if takes_noise {
+                pin.member.keys.noise = noise;
+                pin.sent = None;
+                self.noted.push((*key, MemberChangeKind::KeyChanged));
+            }
+            if takes_name {
+                let earlier = std::mem::replace(&mut pin.member.name, name);
+                self.noted.push((*key, MemberChangeKind::Renamed(earlier)));
+            }
+        }
+    }
+
+    fn others(&self, member: &SigningPublic) -> impl Iterator<Item = &Pin> {
+        let others = self.listed.keys().filter(move |key| *key != member);
+        others.filter_map(|key| self.roster.pins.get(key))
+    }
+}
