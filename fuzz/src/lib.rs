@@ -7,7 +7,10 @@
 //!
 //! Invariant: a target does the same for the same bytes, whenever and wherever it runs.
 
+mod access_token;
 mod announcement;
+mod control_message;
+mod extension;
 mod frame;
 mod handshake;
 mod link;
@@ -30,7 +33,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 10] = [
+pub const TARGETS: [Target; 13] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -50,6 +53,21 @@ pub const TARGETS: [Target; 10] = [
         name: "frame",
         run: frame::run,
         seeds: frame::seeds,
+    },
+    Target {
+        name: "extension",
+        run: extension::run,
+        seeds: extension::seeds,
+    },
+    Target {
+        name: "access_token",
+        run: access_token::run,
+        seeds: access_token::seeds,
+    },
+    Target {
+        name: "control_message",
+        run: control_message::run,
+        seeds: control_message::seeds,
     },
     Target {
         name: "record",

@@ -48,6 +48,21 @@ fn frames_are_replayed() {
 }
 
 #[test]
+fn extension_messages_are_replayed() {
+    replay("extension");
+}
+
+#[test]
+fn access_tokens_are_replayed() {
+    replay("access_token");
+}
+
+#[test]
+fn control_messages_are_replayed() {
+    replay("control_message");
+}
+
+#[test]
 fn records_are_replayed() {
     replay("record");
 }
