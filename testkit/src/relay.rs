@@ -7,8 +7,10 @@ use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
 use sealpost_engine::link::RelayUrl;
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_relay::store::{Operator, Quota};
 use sealpost_relay::{
     Clock, Config, Numbers, Ports, Relay, StartError, StoreOpenError, SystemClock, WebConfig,
 };
@@ -244,6 +246,22 @@ impl TestRelay {
     /// Returns the path of the database file.
     pub fn store_path(&self) -> PathBuf {
         self.setup.config.store_path.clone()
+    }
+
+    /// Opens the access tables, as the relay's `token` commands do.
+    #[track_caller]
+    pub fn operator(&self) -> Operator {
+        Operator::open(&self.store_path()).expect("the store opens")
+    }
+
+    /// Makes the relay private, and returns a new token called `name` with the default quota.
+    #[track_caller]
+    pub fn make_private(&self, name: &str) -> AccessToken {
+        let (operator, token) = (self.operator(), AccessToken::generate(&mut OsRng));
+        let added = operator.add_token(name, &token, Quota::default(), self.setup.clock.now_ms());
+        added.expect("the token's name is free");
+        operator.set_private(true).expect("the store is writable");
+        token
     }
 
     /// Deletes the database of the stopped relay, including its WAL.

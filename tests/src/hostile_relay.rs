@@ -16,7 +16,7 @@ use sealpost_protocol::channel::{
 };
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
-use sealpost_protocol::version::PREFIX;
+use sealpost_protocol::version::{PREFIX, Unsupported};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::tcp::OwnedReadHalf;
 use tokio::net::{TcpListener, TcpStream};
@@ -219,8 +219,12 @@ async fn message(stream: &mut (impl tokio::io::AsyncRead + Unpin)) -> anyhow::Re
 }
 
 async fn hello(stream: &mut TcpStream, bytes: usize) -> anyhow::Result<Vec<u8>> {
-    let mut prefix = [0; PREFIX.len()];
-    stream.read_exact(&mut prefix).await?;
+    for expected in PREFIX {
+        if stream.read_u8().await? != expected {
+            stream.write_all(&Unsupported::HERE.encode()).await?;
+            anyhow::bail!("another dialect, or an extension session");
+        }
+    }
     let hello = message(stream).await?;
     anyhow::ensure!(hello.len() == bytes, "another handshake");
     Ok(hello)

@@ -11,6 +11,8 @@
 //! | [`process`] | a running process that ends with its value |
 //! | [`relay_process`] | the stand-alone relay |
 //! | [`device_process`] | a device: one profile of the command-line client |
+//! | [`engine_device`] | a device whose engine runs in this process |
+//! | [`flood`] | strangers and members who push as fast as they can |
 //! | [`desktop`] | a screen, a session bus and a Secret Service of their own |
 //! | [`session_bus`] | a tray and notifications, as a desktop has them |
 //! | [`page`] | what a driver shows of a page |
@@ -38,6 +40,8 @@ pub mod delivery_account;
 pub mod desktop;
 pub mod device_process;
 pub mod driver;
+pub mod engine_device;
+pub mod flood;
 pub mod home_faults;
 pub mod home_network;
 pub mod home_traffic;

@@ -7,6 +7,7 @@ use rand_core::OsRng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::version::{PREFIX_ACCEPTED, Prefix};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -33,10 +34,24 @@ impl RelaySession {
     ///
     /// When nobody answers, or not in the right way.
     pub async fn push(port: u16, relay: NoisePublic) -> io::Result<Self> {
+        Self::push_with(Prefix::SEALPOST, port, relay).await
+    }
+
+    /// Opens the session that `prefix` selects on the push port.
+    ///
+    /// # Errors
+    ///
+    /// When nobody answers, or not in the right way.
+    pub async fn push_with(prefix: Prefix, port: u16, relay: NoisePublic) -> io::Result<Self> {
         in_time(async {
             let mut stream = TcpStream::connect(("127.0.0.1", port)).await?;
+            stream.set_nodelay(true)?;
             let (state, hello) =
-                channel::push_start(&relay, &mut OsRng).map_err(io::Error::other)?;
+                channel::push_start_with(prefix, &relay, &mut OsRng).map_err(io::Error::other)?;
+            stream.write_all(prefix.bytes()).await?;
+            if prefix.is_answered() && stream.read_u8().await? != PREFIX_ACCEPTED {
+                return Err(io::ErrorKind::Unsupported.into());
+            }
             stream.write_all(&hello).await?;
             let mut buffer = RecordBuffer::new();
             let mut bytes = vec![0; READ_BYTES];
@@ -90,7 +105,16 @@ impl RelaySession {
     ///
     /// When the connection is gone.
     pub async fn say(&mut self, frame: &Frame<'_>) -> io::Result<()> {
-        let record = self.sealer.seal(frame).map_err(io::Error::other)?;
+        self.send_bytes(&frame.encode()).await
+    }
+
+    /// Sends one encoded frame or request.
+    ///
+    /// # Errors
+    ///
+    /// When the connection is gone.
+    pub async fn send_bytes(&mut self, message: &[u8]) -> io::Result<()> {
+        let record = self.sealer.seal_bytes(message).map_err(io::Error::other)?;
         self.stream.write_all(&record).await
     }
 

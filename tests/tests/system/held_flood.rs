@@ -2,22 +2,12 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
-use std::sync::Arc;
-
-use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
-use sealpost_engine::core::issue::HandlerError;
-use sealpost_engine::core::status::Status;
-use sealpost_engine::keys::MemoryStore;
-use sealpost_engine::namespace::Namespace;
-use sealpost_engine::profile::ProfileId;
-use sealpost_engine::{BoxFuture, Engine, OpenOptions};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
 use sealpost_testkit::{TestClock, TestRelay, wait};
+use sealpost_tests::engine_device::EngineDevice;
 use sealpost_tests::relay_session::RelaySession;
-use tempfile::TempDir;
 
 const START_MS: u64 = 1_790_812_800_000;
 const INBOX_BLOBS_MAX: u64 = 300;
@@ -29,52 +19,10 @@ const NEWER_ENVELOPE: &[u8] = &[0x38, 2];
 /// Each of the three devices keeps its run marker on the relay while its clock is frozen.
 const RUN_MARKERS: u64 = 3;
 
-struct Device {
-    engine: Engine,
-    _directory: TempDir,
-}
-
-impl Device {
-    async fn start(name: &str, relay: &TestRelay) -> Self {
-        let directory = tempfile::tempdir().unwrap();
-        let options = OpenOptions {
-            directory: directory.path().to_owned(),
-            namespace: Namespace::parse("group").unwrap(),
-            profile_id: ProfileId::generate(&mut ChaCha8Rng::seed_from_u64(1)),
-            relay: Some(relay.address()),
-            device_name: name.to_owned(),
-            key_store: Arc::new(MemoryStore::new()),
-            clock: TestClock::frozen_at(START_MS),
-            max_payload_bytes: None,
-        };
-        let engine = Engine::open(options).await.unwrap();
-        let accept = |_| -> BoxFuture<Result<(), HandlerError>> { Box::pin(async { Ok(()) }) };
-        engine.on_message(accept).unwrap();
-        Self {
-            engine,
-            _directory: directory,
-        }
-    }
-
-    async fn admit(&self, joiner: &Self) {
-        let token = self.engine.start_pairing().await.unwrap();
-        joiner.engine.join(token).await.unwrap();
-        let request = wait::until_some("the join request arrives", async || {
-            Some(self.engine.pairing().window?.requests.first()?.id)
-        });
-        self.engine.accept(request.await).await.unwrap();
-        wait::until("the joiner is a member and has its words", || {
-            let join = joiner.engine.pairing().join;
-            joiner.engine.status() == Status::Member && join.is_none_or(|join| join.words.is_some())
-        })
-        .await;
-        joiner.engine.confirm_words().await.unwrap();
-    }
-
-    async fn has_text(&self, text: &str) -> bool {
-        let rows = self.engine.messages_after(0, 100).await.unwrap();
-        rows.iter().any(|row| row.content.text() == Some(text))
-    }
+async fn start(name: &str, relay: &TestRelay) -> EngineDevice {
+    let clock = TestClock::frozen_at(START_MS);
+    let device = EngineDevice::start_with_clock(name, relay.address(), clock);
+    device.await.unwrap()
 }
 
 /// Pushes until the relay has stored [`FLOOD_BLOBS`] copies, which is more than the inbox takes.
@@ -107,17 +55,14 @@ async fn a_removal_reaches_a_device_flooded_with_identical_newer_blobs() {
         config.sessions.push_session = 10 * wait::TIMEOUT;
     })
     .await;
-    let alice = Device::start("Alice", &relay).await;
-    let bob = Device::start("Bob", &relay).await;
-    let mallory = Device::start("Mallory", &relay).await;
-    alice.admit(&bob).await;
-    alice.admit(&mallory).await;
+    let alice = start("Alice", &relay).await;
+    let bob = start("Bob", &relay).await;
+    let mallory = start("Mallory", &relay).await;
+    alice.admit(&bob).await.unwrap();
+    alice.admit(&mallory).await.unwrap();
     wait::until("Bob knows Mallory", || bob.engine.members().len() == 2).await;
     bob.engine.send_text("before").await.unwrap();
-    wait::until_async("Mallory reads Bob", async || {
-        mallory.has_text("before").await
-    })
-    .await;
+    mallory.until_received("before").await;
 
     flood(&relay, bob.engine.me().keys.noise).await;
     wait::until("Bob holds no more than the cap", || {
@@ -131,9 +76,9 @@ async fn a_removal_reaches_a_device_flooded_with_identical_newer_blobs() {
     })
     .await;
     let id = bob.engine.send_text("after").await.unwrap();
-    wait::until_async("Alice reads Bob", async || alice.has_text("after").await).await;
+    alice.until_received("after").await;
     let sent = bob.engine.message(id).await.unwrap().unwrap();
     let recipients: Vec<_> = sent.deliveries.into_iter().map(|to| to.member).collect();
     assert_eq!(recipients, [alice.engine.me().id]);
-    assert!(!mallory.has_text("after").await);
+    assert_eq!(mallory.received(), ["before"]);
 }

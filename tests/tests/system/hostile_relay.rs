@@ -22,6 +22,8 @@ const LOOKS_PER_RECONNECT: u32 = 200;
 const START_MS: u64 = 1_790_812_800_000;
 const HOUR_MS: u64 = 60 * 60 * 1_000;
 const DAY_MS: u64 = 24 * HOUR_MS;
+/// Each device keeps its run marker on the relay while its clock is frozen.
+const RUN_MARKERS: usize = 2;
 /// Where an Envelope's version stands.
 const VERSION_AT: usize = 35;
 
@@ -144,7 +146,29 @@ impl Scene {
         let scene = Self { relay, a, b };
         scene.a.engine.send_text("first").await.unwrap();
         scene.b.until_shown(&["first"]).await;
+        scene.until_announced().await;
         scene
+    }
+
+    /// Waits until the announcements have passed, so that the next push is the test's.
+    async fn until_announced(&self) {
+        for device in [&self.a, &self.b] {
+            until_async("an announcement arrives", async || {
+                !device.engine.capabilities().await.unwrap().is_empty()
+            })
+            .await;
+        }
+        for device in [&self.a, &self.b] {
+            until_async("the outbox is empty", async || {
+                device.engine.outbox_copies().await.unwrap() == 0
+            })
+            .await;
+        }
+        until_async(
+            "every push but the run markers is acknowledged",
+            async || self.relay.acknowledged().len() + RUN_MARKERS >= self.relay.pushed().len(),
+        )
+        .await;
     }
 
     /// What a text is sealed to, kept back by the relay.

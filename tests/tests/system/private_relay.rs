@@ -1,0 +1,90 @@
+//! Real engines on a private relay.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::extension::Rejection;
+use sealpost_testkit::{TestRelay, wait};
+use sealpost_tests::engine_device::EngineDevice;
+
+const TOKEN_NAME: &str = "Family";
+
+/// A private relay and a group of two, of which only the first device has an access token.
+async fn private_group() -> (TestRelay, EngineDevice, EngineDevice) {
+    let relay = TestRelay::start().await;
+    let token = relay.make_private(TOKEN_NAME);
+    let (holder, member) = (device("Alice", &relay).await, device("Bob", &relay).await);
+    let key = *relay.address().public_key();
+    holder.engine.set_access_token(key, token).await.unwrap();
+    holder.admit(&member).await.unwrap();
+    (relay, holder, member)
+}
+
+async fn device(name: &str, relay: &TestRelay) -> EngineDevice {
+    EngineDevice::start(name, relay.address()).await.unwrap()
+}
+
+async fn exchange(first: &EngineDevice, second: &EngineDevice, text: &str) {
+    for (from, to) in [(first, second), (second, first)] {
+        from.engine.send_text(text).await.unwrap();
+        to.until_received(text).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_revoked_token_stops_at_once_and_a_new_one_releases_what_waited() {
+    let (relay, alice, bob) = private_group().await;
+    exchange(&alice, &bob, "before").await;
+
+    relay.operator().revoke(TOKEN_NAME).unwrap();
+    for device in [&alice, &bob] {
+        device.engine.send_text("after").await.unwrap();
+    }
+    for device in [&alice, &bob] {
+        wait::until("the device knows why its text waits", || {
+            let state = device.engine.relay_state();
+            let is_rejected = state.waiting.iter().any(|to| to.rejection.is_some());
+            is_rejected && state.rejection == Some(Rejection::TokenUnknown)
+        })
+        .await;
+    }
+    for device in [&alice, &bob] {
+        assert_eq!(device.received(), ["before"]);
+        assert_eq!(device.engine.outbox_copies().await.unwrap(), 1);
+    }
+
+    let (key, token) = (*relay.address().public_key(), relay.make_private("Again"));
+    alice.engine.set_access_token(key, token).await.unwrap();
+    for device in [&alice, &bob] {
+        device.until_received("after").await;
+        assert_eq!(device.received(), ["before", "after"]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_admits_a_device_while_the_holder_of_the_token_is_away() {
+    let (relay, mut alice, bob) = private_group().await;
+    alice.engine.close().await;
+    let cleo = device("Cleo", &relay).await;
+    bob.admit(&cleo).await.unwrap();
+    exchange(&bob, &cleo, "without Alice").await;
+
+    alice.reopen().await.unwrap();
+    EngineDevice::until_acquainted(&[&alice, &bob, &cleo]).await;
+    exchange(&alice, &cleo, "with Alice").await;
+    assert_eq!(relay.operator().tokens().unwrap()[0].keys.len(), 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_declined_joiner_learns_of_it_and_is_not_registered() {
+    let (relay, alice, bob) = private_group().await;
+    for inviter in [&alice, &bob] {
+        let joiner = device("Cleo", &relay).await;
+        let request = inviter.invite(&joiner).await.unwrap();
+        inviter.engine.dismiss(request).await.unwrap();
+        let refusal =
+            wait::until_some("the refusal arrives", async || joiner.engine.join_refusal());
+        assert_eq!(refusal.await, RefusalReason::Declined);
+    }
+    assert_eq!(relay.operator().tokens().unwrap()[0].keys.len(), 2);
+}
