@@ -317,9 +317,10 @@ impl Actor {
             Input::Session { generation, report } if generation == self.generation => {
                 self.feed_report(report, now_ms);
             }
+            Input::Register(waiter) => self.sessions.register(Some(Box::new(waiter))),
             Input::Reconnect => {
                 self.sessions.hurry();
-                self.sessions.register();
+                self.sessions.register(None);
                 device.handle_reconnect();
             }
             // Of a machine that is gone, or only meant to wake this one.
@@ -366,7 +367,7 @@ impl Actor {
             Report::Started(session) => {
                 device.handle_session_started(session);
                 device.handle_look_for_copy();
-                self.sessions.register();
+                self.sessions.register(None);
             }
             Report::Ended(session, connection) => {
                 device.handle_session_ended(session, connection);

@@ -79,6 +79,8 @@ pub(super) enum Input {
     },
     /// A session has something to say.
     Session { generation: u64, report: Report },
+    /// Register with the relay again. The sender is dropped after the attempt.
+    Register(oneshot::Sender<()>),
     /// Connect now.
     Reconnect,
     /// Look at the clock.
@@ -342,6 +344,13 @@ impl ActorHandle {
         let subscription = self.shared.notices.listen_to_issues(listener);
         self.shared.input(Input::IssueListener);
         subscription
+    }
+
+    /// Registers with the relay again, and returns after the attempt.
+    pub(crate) async fn register(&self) {
+        let (waiter, attempted) = oneshot::channel();
+        self.shared.input(Input::Register(waiter));
+        drop(attempted.await);
     }
 
     /// Connects now.

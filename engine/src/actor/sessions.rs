@@ -18,7 +18,7 @@ use crate::core::step::{Push, SessionId};
 use crate::session::dial::Dialler;
 use crate::session::push::Pusher;
 use crate::session::receive::{ReceiveCommand, Receiver};
-use crate::session::registrar::{Job, Registrar};
+use crate::session::registrar::{Job, Registrar, Waiter};
 use crate::session::timing::Timing;
 use crate::session::{QueuePlace, ReceiveGoal, Reporter, Route};
 
@@ -154,15 +154,15 @@ impl Sessions {
         };
         drop(self.jobs.send(Job::Aim(Box::new((route, plan.clone())))));
         if self.plan.replace((relay.clone(), plan)).is_some() {
-            let (waiter, registering) = mpsc::channel();
-            drop(self.jobs.send(Job::Register(Some(waiter))));
+            let (waiter, registering) = mpsc::channel::<()>();
+            self.register(Some(Box::new(waiter)));
             self.registering = Some(registering);
         }
     }
 
     /// Sends the plan again, because the relay may have lost it or have been upgraded.
-    pub(super) fn register(&self) {
-        drop(self.jobs.send(Job::Register(None)));
+    pub(super) fn register(&self, waiter: Option<Waiter>) {
+        drop(self.jobs.send(Job::Register(waiter)));
     }
 
     /// Blocks for up to [`REGISTRATION_GRACE`] while a changed plan is being sent.

@@ -90,6 +90,8 @@ pub struct Device {
     /// Whether some member may lack this device's announcement.
     may_announce: bool,
     registration_rejection: Option<Rejection>,
+    /// The author of each `Sync` of this session that waits on the relay for the admission.
+    deferred: Vec<SigningPublic>,
     /// What the merge timer was told last: a session up and no blob waiting.
     was_drained: bool,
     /// Whether the person wants to leave, which no known manifest could carry yet.
@@ -209,6 +211,7 @@ impl Device {
             roster,
             may_announce: false,
             registration_rejection: None,
+            deferred: Vec::new(),
             was_drained: false,
             wants_leave: snapshot.wants_leave,
             is_forgotten: false,
@@ -283,6 +286,7 @@ impl Device {
     /// A Receive Session is up: every push may be tried at once.
     pub fn handle_session_started(&mut self, session: SessionId) {
         self.inbox.start_session(session);
+        self.deferred.clear();
         self.held.end_session();
         self.outbox.clear_backoff();
         self.absence.begin();

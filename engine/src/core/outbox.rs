@@ -18,6 +18,8 @@
 //!
 //! The sending rules are in `docs/wire/delivery.md`.
 
+mod recipients;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::CryptoRngCore;
@@ -482,32 +484,6 @@ impl Outbox {
             .get(recipient)
             .and_then(|lane| self.in_flight.get(&lane.pushing?))
             .is_some_and(|flight| flight.message == Some(*message))
-    }
-
-    /// The recipient of a push in flight.
-    pub(super) fn recipient_of(&self, push: PushId) -> Option<NoisePublic> {
-        self.in_flight.get(&push).map(|flight| flight.recipient)
-    }
-
-    /// Replaces the reason for a temporary refusal with a more specific one.
-    pub(super) fn refine_rejection(&mut self, recipient: &NoisePublic, rejection: Rejection) {
-        if let Some(lane) = self.lanes.get_mut(recipient) {
-            lane.rejection = lane.rejection.map(|_| rejection);
-        }
-    }
-
-    /// The recipients with a waiting manifest or a refused copy: their keys, whether a manifest
-    /// waits, and the reason for the refusal.
-    pub(super) fn obstructed(&self) -> impl Iterator<Item = (DeviceKeys, bool, Option<Rejection>)> {
-        let is_manifest = |sequence: &u64| {
-            let queued = self.messages.get(sequence);
-            queued.is_some_and(|queued| queued.kind == OutboxKind::GroupManifest)
-        };
-        self.lanes.values().filter_map(move |lane| {
-            let has_manifest = lane.control.iter().any(is_manifest);
-            let is_obstructed = has_manifest || lane.rejection.is_some();
-            is_obstructed.then_some((lane.recipient, has_manifest, lane.rejection))
-        })
     }
 
     /// When something becomes due without another input.

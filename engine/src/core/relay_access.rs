@@ -15,6 +15,8 @@ pub struct AccessPlan {
     pub(super) me: NoisePublic,
     /// The other members or, during a join, the admitter.
     pub(super) peers: Vec<NoisePublic>,
+    /// The other keys to register.
+    pub(super) members: Vec<NoisePublic>,
     /// This device's access token for the relay, and the member token derived from it.
     pub(super) own: Option<(AccessToken, MemberToken)>,
     /// The member tokens that other members announced for the relay.
@@ -38,10 +40,9 @@ impl AccessPlan {
     }
 
     /// The requests that would register the group, each with the member token that is valid once
-    /// it succeeds. They are tried in order until the relay knows a token.
+    /// it succeeds. They are tried in order until one does.
     pub fn registrations(&self) -> impl Iterator<Item = (Request, &MemberToken)> {
-        let peers = self.peers.iter().filter(|_| !self.is_joining);
-        let peers = peers.copied().take(EXTENSION_KEYS_MAX - 1);
+        let peers = self.members.iter().copied().take(EXTENSION_KEYS_MAX - 1);
         let own = self.own.as_ref().map(|(token, member_token)| {
             let request = Request::SetGroup {
                 token: token.clone(),

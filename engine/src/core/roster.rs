@@ -47,6 +47,15 @@ pub struct Pin {
 }
 
 impl Pin {
+    const fn new(member: Member, listed: Member) -> Self {
+        Self {
+            member,
+            listed,
+            announcement: None,
+            sent: None,
+        }
+    }
+
     fn wanted_noise(&self) -> NoisePublic {
         let announced = self.announcement.as_ref();
         announced.map_or(self.member.keys.noise, |(_, stated)| stated.noise)
@@ -137,6 +146,12 @@ impl<'a> Update<'a> {
         }
     }
 
+    /// Pins this device to the name under which it asked to join, whatever its admitter wrote.
+    pub(super) fn pin_joiner(&mut self, me: Member) {
+        let pin = Pin::new(me.clone(), me);
+        self.roster.pins.insert(pin.member.keys.signing, pin);
+    }
+
     /// Pins new members, and notes each new entry that contradicts a pin.
     pub(super) fn follow_manifests(&mut self, me: DeviceKeys) {
         let listed = self.listed;
@@ -167,7 +182,7 @@ impl<'a> Update<'a> {
         &mut self,
         from: SigningPublic,
         sequence: u64,
-        stated: MemberAnnouncement,
+        mut stated: MemberAnnouncement,
     ) {
         let is_newer = |pin: &&mut Pin| {
             let last = pin.announcement.as_ref();
@@ -178,10 +193,13 @@ impl<'a> Update<'a> {
         };
         let name = Some(stated.name.clone()).filter(|name| name != pin.wanted_name());
         let noise = Some(stated.noise).filter(|noise| *noise != pin.wanted_noise());
-        if pin.announcement.replace((sequence, stated)).is_none() {
+        match &pin.announcement {
+            // A device never changes its key, and each new one would cost the group quota.
+            Some((_, first)) => stated.noise = first.noise,
             // It may have run a release that ignored this device's announcement.
-            pin.sent = None;
+            None => pin.sent = None,
         }
+        pin.announcement = Some((sequence, stated));
         self.apply_announcements();
         let Some(Pin { member, .. }) = self.roster.pins.get(&from) else {
             return;
@@ -232,13 +250,9 @@ impl<'a> Update<'a> {
         if member != *entry {
             self.noted.push((key, MemberChangeKind::KeyIgnored));
         }
-        let pin = Pin {
-            member,
-            listed: entry.clone(),
-            announcement: None,
-            sent: None,
-        };
-        self.roster.pins.insert(key, pin);
+        self.roster
+            .pins
+            .insert(key, Pin::new(member, entry.clone()));
     }
 
     /// Moves each pin to what its member announced, unless another member claims the same.

@@ -3,10 +3,12 @@
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::watch;
+use tokio::time::timeout;
 
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::relay_access::RelayState;
+use crate::session::timing::PROBE_MAX;
 
 impl Engine {
     /// Keeps an access token for the relay with the key `relay`, in place of an earlier token.
@@ -30,6 +32,14 @@ impl Engine {
     #[must_use]
     pub fn relay_state(&self) -> RelayState {
         self.actor.relay_states().borrow().clone()
+    }
+
+    /// Like [`Self::relay_state`], after asking the relay again. Takes a few seconds at most.
+    pub async fn refresh_relay_state(&self) -> RelayState {
+        let _ = timeout(PROBE_MAX, self.actor.register()).await;
+        // A query follows the commit of the relay's answer.
+        let _ = self.actor.query(|_, _| Ok(())).await;
+        self.relay_state()
     }
 
     /// Follows [`Self::relay_state`]. The receiver doesn't keep the group open.

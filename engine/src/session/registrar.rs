@@ -1,11 +1,11 @@
 //! Keeps the relay up to date with the group's [`AccessPlan`], and repeats refused pushes with a
 //! delivery token.
 //!
-//! One task does both, registration first, so a newcomer's key is registered before its admission
-//! is pushed again. Every repeated push gets exactly one outcome.
+//! One task does both, so a newcomer's key is registered before its admission is pushed again.
+//! Every repeated push gets exactly one outcome.
 
 use std::collections::VecDeque;
-use std::sync::mpsc;
+use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_protocol::access::{DeliveryToken, InboxProof, MemberToken};
@@ -23,12 +23,18 @@ use crate::core::relay_access::AccessPlan;
 use crate::core::status::ConnectFailure;
 use crate::core::step::{Push, PushOutcome};
 
+/// How often a registration is renewed, so that it doesn't expire under a long Receive Session.
+const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
+
+/// The sending end of a channel. Dropping it wakes whoever waits for a registration.
+pub(crate) type Waiter = Box<dyn Send + Sync>;
+
 /// What the [`Registrar`] is given.
 pub(crate) enum Job {
     /// The relay or the plan has changed.
     Aim(Box<(Route, AccessPlan)>),
-    /// Send the plan. The sender, if any, is dropped after the first attempt.
-    Register(Option<mpsc::Sender<()>>),
+    /// Send the plan. The waiter, if any, is dropped after the first attempt.
+    Register(Option<Waiter>),
     /// Repeat a push that was refused with a temporary code.
     Repeat(Push, Refusal),
 }
@@ -49,7 +55,7 @@ pub(crate) struct Registrar {
     /// The member token that the relay accepted.
     member_token: Option<MemberToken>,
     repeats: VecDeque<(Push, Refusal)>,
-    waiters: Vec<mpsc::Sender<()>>,
+    waiters: Vec<Waiter>,
 }
 
 impl Registrar {
@@ -88,7 +94,12 @@ impl Registrar {
             while let Ok(job) = jobs.try_recv() {
                 self.accept(job);
             }
-            if self.register_at.is_some_and(|at| at <= Instant::now()) || !self.repeats.is_empty() {
+            let is_due = self
+                .register_at
+                .take_if(|at| *at <= Instant::now())
+                .is_some();
+            self.is_registered &= !is_due;
+            if is_due || !self.repeats.is_empty() {
                 self.attempt().await;
             }
         }
@@ -110,7 +121,7 @@ impl Registrar {
                 self.is_registered = false;
             }
             Job::Register(waiter) => {
-                (self.is_unsupported, self.is_registered) = (false, false);
+                self.is_unsupported = false;
                 self.register_at = Some(Instant::now());
                 self.waiters.extend(waiter);
             }
@@ -119,16 +130,10 @@ impl Registrar {
     }
 
     async fn attempt(&mut self) {
-        self.register_at = None;
         if let Some(target) = self.target.take() {
             if let Err(fault) = self.converse(&target.0, &target.1).await {
                 tracing::debug!(?fault, "the extension session failed");
-                // The next Receive Session asks for a new attempt.
-                self.is_registered = false;
-                let is_transient = [ConnectFailure::Lost, ConnectFailure::Unavailable];
-                if is_transient.map(SessionFault::from).contains(&fault) {
-                    self.retry_later();
-                }
+                self.retry_later();
             }
             self.target = Some(target);
         }
@@ -139,6 +144,7 @@ impl Registrar {
     }
 
     fn retry_later(&mut self) {
+        self.is_registered = false;
         let delay = self
             .backoff
             .delay(ConnectFailure::SomethingElse.into(), &mut OsRng);
@@ -163,10 +169,24 @@ impl Registrar {
             (self.report)(Report::Registration(None));
             return Ok(());
         };
+        // Only this refusal can mean an unregistered key. Other pushes shouldn't wait.
+        let is_unavailable = |(_, refusal): &(Push, Refusal)| *refusal == Refusal::Unavailable;
+        if !self.repeats.iter().any(is_unavailable) {
+            self.repeat(&mut session, route).await?;
+        }
         if !self.is_registered {
             self.register(&mut session, route, plan).await?;
-            self.waiters.clear();
         }
+        self.repeat(&mut session, route).await?;
+        self.session = Some(session);
+        Ok(())
+    }
+
+    async fn repeat(
+        &mut self,
+        session: &mut ExtensionSession,
+        route: &Route,
+    ) -> Result<(), SessionFault> {
         while let Some((push, _)) = self.repeats.front() {
             let relay = route.relay.public_key();
             let request = Request::Push {
@@ -189,7 +209,6 @@ impl Registrar {
             }
             self.repeats.pop_front();
         }
-        self.session = Some(session);
         Ok(())
     }
 
@@ -199,15 +218,7 @@ impl Registrar {
         route: &Route,
         plan: &AccessPlan,
     ) -> Result<(), SessionFault> {
-        let mut group = None;
-        self.member_token = None;
-        for (request, member_token) in plan.registrations() {
-            group = session.command(&request).await?;
-            if group != Some(Rejection::TokenUnknown) {
-                self.member_token = Some(member_token.clone());
-                break;
-            }
-        }
+        let group = self.register_group(session, plan).await?;
         let (device, relay) = (&route.device, route.relay.public_key());
         let proof = InboxProof::new(device, relay, session.handshake_hash());
         let request = Request::SetDeliveryTokens {
@@ -225,17 +236,37 @@ impl Registrar {
             _ => None,
         };
         (self.report)(Report::Registration(rejection));
-        self.is_registered = true;
-        // A joiner's admission changes the plan, so it needs no timer.
-        if rejection.is_some()
-            || (inbox.is_some() && !plan.is_joining())
-            || group == Some(Rejection::Unavailable)
-        {
-            self.is_registered = false;
+        // A joiner's admission changes the plan, so it needs no retry.
+        let is_inbox_rejected = inbox.is_some() && !plan.is_joining();
+        if rejection.is_some() || is_inbox_rejected || group == Some(Rejection::Unavailable) {
             self.retry_later();
         } else {
+            self.is_registered = true;
             self.backoff.reset();
+            self.register_at = Some(Instant::now() + RENEWAL_INTERVAL);
         }
         Ok(())
+    }
+
+    /// Tries each token. If none succeeds, returns the rejection of the first that the relay knows.
+    async fn register_group(
+        &mut self,
+        session: &mut ExtensionSession,
+        plan: &AccessPlan,
+    ) -> Result<Option<Rejection>, SessionFault> {
+        let mut outcome = None;
+        self.member_token = None;
+        for (request, member_token) in plan.registrations() {
+            let rejection = session.command(&request).await?;
+            if rejection.is_none() || self.member_token.is_none() {
+                let is_known = rejection != Some(Rejection::TokenUnknown);
+                self.member_token = is_known.then(|| member_token.clone());
+                outcome = rejection;
+            }
+            if rejection.is_none() {
+                break;
+            }
+        }
+        Ok(outcome)
     }
 }

@@ -14,6 +14,9 @@ use crate::core::error::StorageFault;
 use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
 use crate::history::PAGE_ROWS_MAX;
 
+/// How many lines of history one member has, so that its renames can't push out those of others.
+const CHANGES_PER_MEMBER_MAX: i64 = 100;
+
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
     let announced = pin.announcement.clone().map(|(sequence, stated)| {
         let body = ControlMessage::Announcement(stated).encode_with_id([0; _]);
@@ -53,7 +56,11 @@ pub(super) fn note(
         ],
     )?;
     let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
-    transaction.write("DELETE FROM member_change WHERE id <= ?1", [oldest])
+    transaction.write(
+        "DELETE FROM member_change WHERE id <= ?1 OR id IN
+             (SELECT id FROM member_change WHERE member = ?2 ORDER BY id DESC LIMIT -1 OFFSET ?3)",
+        params![oldest, change.member.as_bytes(), CHANGES_PER_MEMBER_MAX],
+    )
 }
 
 impl Store {
@@ -120,3 +127,6 @@ fn read_pin(row: &Row<'_>) -> rusqlite::Result<Pin> {
         sent: row.get(7)?,
     })
 }
+
+#[cfg(test)]
+mod tests;

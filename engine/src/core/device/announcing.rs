@@ -6,6 +6,7 @@ use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
+use sealpost_protocol::limit::HELD_BLOBS_MAX;
 use sealpost_protocol::manifest::Member;
 use sha2::{Digest as _, Sha256};
 
@@ -43,14 +44,29 @@ impl Device {
         self.update_pins(now_ms, |update| update.follow_manifests(me))
     }
 
+    /// Pins this device when it has been admitted.
+    pub(super) fn pin_joiner(&mut self, now_ms: u64) {
+        let (keys, name) = (self.keys, self.name.clone());
+        self.update_pins(now_ms, |update| update.pin_joiner(Member { keys, name }));
+    }
+
+    /// Whether a `Sync` is to stay on the relay until this device is admitted.
+    ///
+    /// On a private relay, members can write to a newcomer while an admitter that couldn't
+    /// register it still waits to retry. Their first message is an announcement.
+    pub(super) fn defers_sync(&mut self, opened: &OpenedEnvelope) -> bool {
+        let is_deferred = self.phase == Phase::PendingJoin
+            && self.roster.is_some()
+            && self.deferred.len() < HELD_BLOBS_MAX
+            && (self.deferred.contains(&opened.author) || announcement(opened).is_some());
+        self.deferred.extend(is_deferred.then_some(opened.author));
+        is_deferred
+    }
+
     /// Handles a `Sync` if it is an announcement, and returns whether it was one. One from a
     /// device that isn't a member is dropped without an issue, because no message is lost.
     pub(super) fn receive_announcement(&mut self, opened: &OpenedEnvelope, now_ms: u64) -> bool {
-        let decoded = self
-            .roster
-            .as_ref()
-            .map(|_| ControlMessage::decode(&opened.body));
-        let Some(Some(ControlMessage::Announcement(stated))) = decoded else {
+        let Some(stated) = self.roster.as_ref().and_then(|_| announcement(opened)) else {
             return false;
         };
         let (from, sequence) = (opened.author, opened.sequence);
@@ -103,6 +119,16 @@ impl Device {
         self.may_announce = true;
         let mut update = Update::new(roster, membership.view());
         change(&mut update);
-        update.finish(now_ms, &mut self.step)
+        let has_noted = update.finish(now_ms, &mut self.step);
+        let pinned = |member: &_| Some(roster.pins.get(member)?.member.keys);
+        self.outbox.redirect(pinned, &mut self.step);
+        has_noted
+    }
+}
+
+fn announcement(opened: &OpenedEnvelope) -> Option<MemberAnnouncement> {
+    match ControlMessage::decode(&opened.body)? {
+        ControlMessage::Announcement(stated) => Some(stated),
+        _ => None,
     }
 }

@@ -349,6 +349,10 @@ impl Device {
         let buffered = self.take_buffered();
         let membership = Membership::anchored(self.keys, anchor, buffered, now_ms);
         self.membership = Some(membership);
+        self.pin_joiner(now_ms);
+        if !std::mem::take(&mut self.deferred).is_empty() {
+            self.inbox.restart_session(&mut self.step);
+        }
         self.give_way_with_group_name();
         self.outbox.withdraw_pair(&mut self.step);
         if self.pairing.join_record().is_none_or(|join| join.confirmed) {

@@ -117,6 +117,9 @@ impl Device {
             self.receive_own(at, &opened, now_ms);
             return;
         }
+        if self.defers_sync(&opened) {
+            return;
+        }
         if self.receive_refusal(&opened) || self.receive_announcement(&opened, now_ms) {
             acknowledge(at, &mut self.step);
             return;

@@ -7,8 +7,7 @@ use sealpost_protocol::key::NoisePublic;
 
 use super::Device;
 use crate::core::relay_access::{AccessPlan, RelayState, WaitingCopies};
-use crate::core::roster::Pin;
-use crate::core::status::Phase;
+use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, PushId, PushOutcome};
 
 impl Device {
@@ -58,25 +57,24 @@ impl Device {
         let admitter = join.filter(|_| self.phase == Phase::PendingJoin);
         let admitter = admitter.map(|join| join.admitter.noise);
         let members = self.members().into_iter().map(|member| member.keys.noise);
+        let peers: Vec<NoisePublic> = members.chain(admitter).collect();
+        let (members, announced) = match self.phase {
+            Phase::Member => (peers.clone(), self.announced_tokens(relay)),
+            _ => (Vec::new(), Vec::new()),
+        };
         let access = self
             .roster
             .as_ref()
             .and_then(|roster| roster.access.as_ref());
-        let token = access
-            .filter(|(of, _)| *of == relay)
-            .map(|(_, token)| token.clone());
-        let announced = |pin: &Pin| {
-            let (of, token) = pin.announcement.as_ref()?.1.member_token.as_ref()?;
-            (*of == relay).then(|| token.clone())
-        };
-        // Former members count too: a group goes on after the holder of its token has left.
-        let pins = self.roster.iter().flat_map(|roster| roster.pins.values());
+        let access = access.filter(|(of, _)| *of == relay && self.uses_access_token());
+        let own = access.zip(self.own_member_token());
         AccessPlan {
             relay,
             me: self.keys.noise,
-            peers: members.chain(admitter).collect(),
-            own: token.zip(self.own_member_token().map(|(_, token)| token)),
-            announced: pins.filter_map(announced).collect(),
+            peers,
+            members,
+            own: own.map(|((_, token), (_, member_token))| (token.clone(), member_token)),
+            announced,
             is_joining: admitter.is_some(),
         }
     }
@@ -97,6 +95,30 @@ impl Device {
             rejection: self.registration_rejection,
             waiting: waiting.collect(),
         }
+    }
+
+    fn uses_access_token(&self) -> bool {
+        match self.phase {
+            // A destroyed group registers no members, which frees their quota.
+            Phase::Member | Phase::PendingJoin | Phase::Ending(Ending::Destroyed) => true,
+            // Its own removal would replace the member token, and nobody would get the new one.
+            Phase::Ending(_) => false,
+            // The key that follows a group takes up quota only when it is put to use.
+            Phase::NotJoined => !self.was_member || self.pairing().window.is_some(),
+        }
+    }
+
+    /// The member tokens for `relay`. Those of former members come last, but they count: a group
+    /// goes on after the holder of its access token has left.
+    fn announced_tokens(&self, relay: NoisePublic) -> Vec<MemberToken> {
+        let pins = self.roster.iter().flat_map(|roster| &roster.pins);
+        let announced = pins.filter_map(|(member, pin)| {
+            let (of, token) = pin.announcement.as_ref()?.1.member_token.as_ref()?;
+            (*of == relay).then(|| (self.member(member).is_none(), token.clone()))
+        });
+        let mut announced: Vec<(bool, MemberToken)> = announced.collect();
+        announced.sort_by_key(|(is_former, _)| *is_former);
+        announced.into_iter().map(|(_, token)| token).collect()
     }
 
     /// The relay's key and the token for the other members, if this device has an access token.

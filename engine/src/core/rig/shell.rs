@@ -23,6 +23,8 @@ pub(crate) struct Rig {
     pub(crate) rng: ChaCha8Rng,
     pub(crate) session: SessionId,
     last_blob: u64,
+    /// Whether the device announces itself and pins the others.
+    is_upgraded: bool,
 }
 
 impl Rig {
@@ -44,6 +46,7 @@ impl Rig {
             rng: ChaCha8Rng::seed_from_u64(seed),
             session: SessionId(0),
             last_blob: 0,
+            is_upgraded: false,
         };
         rig.advance(0);
         rig
@@ -67,9 +70,26 @@ impl Rig {
 
     /// Drops the machine and builds it from the store.
     pub(crate) fn restart(&mut self) -> Vec<Effect> {
-        self.device = Device::restore(self.store.snapshot(), Settings::default(), self.now_ms)
-            .expect("the store is consistent after every commit");
+        self.rebuild();
         self.drain()
+    }
+
+    /// Restarts the device with a roster, and leaves its first step to be drained.
+    pub(crate) fn upgrade(&mut self) {
+        self.is_upgraded = true;
+        self.rebuild();
+        self.device.handle_handler_set(true);
+        self.device.handle_session_started(self.session);
+    }
+
+    fn rebuild(&mut self) {
+        let (snapshot, settings) = (self.store.snapshot(), Settings::default());
+        let device = if self.is_upgraded {
+            Device::restore_with(snapshot, self.store.roster.clone(), settings, self.now_ms)
+        } else {
+            Device::restore(snapshot, settings, self.now_ms)
+        };
+        self.device = device.expect("the store is consistent after every commit");
     }
 
     /// Sets a handler and starts a Receive Session.

@@ -24,21 +24,21 @@ fn sealed(body: &[u8], author: &DeviceSecrets, to: &mut Rig) -> Vec<u8> {
 }
 
 /// Lets a device receive a body as a manifest; returns the issues it raised.
-fn receive(rig: &mut Rig, author: &DeviceSecrets, body: &[u8]) -> Vec<DeliveryIssue> {
+pub(super) fn receive(rig: &mut Rig, author: &DeviceSecrets, body: &[u8]) -> Vec<DeliveryIssue> {
     let envelope = sealed(body, author, rig);
     let effects = rig.deliver(&envelope);
     assert_eq!(acknowledged(&effects).len(), 1, "whatever it is");
     issues(&effects)
 }
 
-fn current(rig: &Rig) -> SignedManifest {
+pub(super) fn current(rig: &Rig) -> SignedManifest {
     let rows = rig.store.membership.as_ref().expect("a member");
     let manifests = rows.manifests.values().map(|known| &known.manifest);
     let current = manifests.max_by_key(|manifest| manifest.version());
     current.expect("a root").clone()
 }
 
-fn next(
+pub(super) fn next(
     after: &SignedManifest,
     group: GroupId,
     version: u64,

@@ -1,0 +1,127 @@
+//! What a device plans to tell its relay, and what it reports about rejected copies.
+
+use sealpost_protocol::access::{AccessToken, DeliveryToken, MemberToken};
+use sealpost_protocol::extension::{Rejection, Request};
+use sealpost_protocol::key::NoisePublic;
+
+use super::pins::group;
+use crate::core::relay_access::RelayState;
+use crate::core::rig::{Post, Rig, SECOND_MS, pushes};
+use crate::core::step::PushOutcome;
+
+const RELAY: NoisePublic = NoisePublic::from_bytes([9; 32]);
+
+fn member_tokens(rig: &Rig, relay: NoisePublic) -> Vec<MemberToken> {
+    let plan = rig.device.access_plan(relay);
+    plan.registrations()
+        .map(|(_, token)| token.clone())
+        .collect()
+}
+
+fn remove_last(post: &mut Post, by: usize) {
+    let member = post.rigs.last().unwrap().device.me().id;
+    let rig = &mut post.rigs[by];
+    rig.device.handle_remove(&member, rig.now_ms).unwrap();
+}
+
+#[test]
+fn members_get_a_token_that_adds_keys_and_a_removal_replaces_it() {
+    let mut post = group(3, &[0, 1, 2]);
+    post.rigs[0]
+        .device
+        .handle_access_token(RELAY, AccessToken::from_bytes([1; 32]));
+    post.settle(0);
+    post.rigs[1].upgrade();
+    let first = member_tokens(&post.rigs[0], RELAY);
+    assert_eq!(first.len(), 1);
+    let plan = post.rigs[1].device.access_plan(RELAY);
+    let (request, token) = plan.registrations().next().unwrap();
+    assert!(matches!(request, Request::AddKeys { keys, .. } if keys.len() == 3));
+    assert_eq!(*token, first[0]);
+
+    remove_last(&mut post, 1);
+    post.settle(1);
+    let second = member_tokens(&post.rigs[0], RELAY);
+    assert_ne!(second, first);
+    assert_eq!(member_tokens(&post.rigs[1], RELAY), second);
+    for rig in &post.rigs {
+        assert_eq!(member_tokens(rig, NoisePublic::from_bytes([8; 32])), []);
+    }
+}
+
+#[test]
+fn a_removal_revokes_only_that_members_delivery_token() {
+    let mut post = group(3, &[0]);
+    let inbox = post.rigs[0].store.secrets.noise.clone();
+    let [staying, removed] = [1, 2].map(|sender| {
+        let sender = &post.rigs[sender].store.secrets.noise;
+        DeliveryToken::to_recipient(sender, &inbox.public(), &RELAY)
+            .unwrap()
+            .hash()
+    });
+    let tokens = |post: &Post| {
+        post.rigs[0]
+            .device
+            .access_plan(RELAY)
+            .delivery_tokens(&inbox)
+    };
+    assert!(tokens(&post).contains(&staying) && tokens(&post).contains(&removed));
+    remove_last(&mut post, 1);
+    post.settle(1);
+    assert_eq!(tokens(&post), [staying]);
+}
+
+#[test]
+fn a_rejected_removal_is_reported_until_the_relay_takes_it() {
+    let mut post = group(3, &[0]);
+    let full = post.rigs[1].noise();
+    remove_last(&mut post, 0);
+    let rig = &mut post.rigs[0];
+    let effects = rig.drain();
+    assert_eq!(rig.device.relay_state().waiting.len(), 2);
+    for push in pushes(&effects) {
+        let (now_ms, rng) = (rig.now_ms, &mut rig.rng);
+        if push.recipient == full {
+            rig.device
+                .handle_push_rejection(push.id, Rejection::ByteQuota, now_ms, rng);
+        } else {
+            rig.device
+                .handle_push_outcome(push.id, PushOutcome::Stored, now_ms, rng);
+        }
+    }
+    let [waiting] = &rig.device.relay_state().waiting[..] else {
+        panic!("one recipient");
+    };
+    assert_eq!(waiting.name.as_ref().unwrap().as_str(), "device 1");
+    assert_eq!(
+        (waiting.has_manifest, waiting.rejection),
+        (true, Some(Rejection::ByteQuota))
+    );
+    rig.now_ms += 2 * SECOND_MS;
+    post.settle(0);
+    assert_eq!(post.rigs[0].device.relay_state(), RelayState::default());
+}
+
+#[test]
+fn a_holder_that_leaves_keeps_the_member_token_valid() {
+    let mut post = group(2, &[0, 1]);
+    post.rigs[0]
+        .device
+        .handle_access_token(RELAY, AccessToken::from_bytes([1; 32]));
+    post.settle(0);
+    let token = member_tokens(&post.rigs[0], RELAY);
+    let rig = &mut post.rigs[0];
+    rig.device.handle_leave(rig.now_ms).unwrap();
+    assert_eq!(member_tokens(rig, RELAY), []);
+    post.settle(0);
+    assert_eq!(member_tokens(&post.rigs[1], RELAY), token);
+    let rig = &mut post.rigs[0];
+    assert!(
+        rig.device.access_plan(RELAY).is_empty(),
+        "the new key uses no quota"
+    );
+    rig.device
+        .handle_start_pairing(rig.now_ms, &mut rig.rng)
+        .unwrap();
+    assert_eq!(member_tokens(rig, RELAY).len(), 1);
+}
