@@ -7,8 +7,9 @@
 //! met to the millisecond, clocks are wrong by days and are set, handlers fail, hang, send and
 //! run ahead of a shared commit, programs are upgraded before others, stores are restored from
 //! backups, devices are copied, and they stop before a commit, after it and between two
-//! effects. Inboxes are flooded with distinct and with identical blobs. Then the faults end,
-//! and the [`model`] says what must have come of it.
+//! effects. Inboxes are flooded with distinct and with identical blobs, and with junk from
+//! strangers and a removed member. Some devices run release 0.1, which has no delivery tokens.
+//! Then the faults end, and the [`model`] says what must have come of it.
 //!
 //! It stands here and not in the engine because it needs nothing that isn't public there.
 //! How groups form and lose members under the same faults is simulated beside the machines,
@@ -18,6 +19,7 @@ mod disk;
 mod events;
 mod group;
 mod judging;
+mod junk_flood;
 mod model;
 mod mutation;
 mod node;
@@ -28,6 +30,7 @@ mod rewriting;
 #[cfg(test)]
 mod scripted;
 mod scripts;
+mod tokens;
 mod world;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

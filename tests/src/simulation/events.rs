@@ -2,13 +2,14 @@
 
 use sealpost_engine::core::issue::HandlerError;
 use sealpost_engine::core::step::PushOutcome;
+use sealpost_protocol::access::DeliveryToken;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 use sha2::{Digest as _, Sha256};
 
-use super::model::Verdict;
+use super::model::{Sent, Verdict};
 use super::mutation::Mutation;
 use super::plan::Kind;
 use super::world::{HOUR_MS, VERSION_AT, World};
@@ -22,6 +23,10 @@ impl World {
         match self.plan.kind {
             Kind::Flood => self.flood()?,
             Kind::Duplicates => self.flood_with_duplicates()?,
+            Kind::JunkFlood => {
+                let flood = self.draw_flood();
+                self.flood_with_junk(flood)?;
+            }
             Kind::Aged => self.age()?,
             Kind::Edge => self.live_to_the_edge()?,
             _ => {}
@@ -62,6 +67,7 @@ impl World {
                 self.wait(hours * HOUR_MS)
             }
             37 if self.plan.kind == Kind::Upgrade => self.upgrade(index),
+            37..=39 if self.plan.kind == Kind::JunkFlood => self.push_some_junk(),
             38 if self.plan.kind == Kind::Rewound => self.back_up_or_rewind(index),
             38 | 39 if self.plan.kind == Kind::Copied => self.copy(index),
             _ => self.write_promised(),
@@ -69,7 +75,15 @@ impl World {
     }
 
     pub(super) fn send(&mut self, index: usize) -> Verdict {
-        let mut sent = self.compose(index);
+        let sent = self.compose(index);
+        self.send_composed(index, sent).map(|_| ())
+    }
+
+    pub(super) fn send_composed(
+        &mut self,
+        index: usize,
+        mut sent: Sent,
+    ) -> Result<MessageId, String> {
         let node = &mut self.nodes[index];
         if let Some(reused_ms) = node.reused_ms.pop_front() {
             sent.sent_at_ms = reused_ms;
@@ -81,7 +95,7 @@ impl World {
             .map_err(|error| format!("send fails: {error}"))?;
         self.note(|| format!("{index} sends {}", name(&id)));
         self.sending.push((id, sent));
-        self.step(index).map(|_| ())
+        self.step(index).map(|_| id)
     }
 
     /// The relay answers one push, or doesn't.
@@ -91,7 +105,9 @@ impl World {
         }
         let which = self.below(self.nodes[index].in_flight.len());
         let push = self.nodes[index].in_flight.remove(which);
-        let outcome = self.outcome(index, push.recipient, &push.envelope)?;
+        let first = self.outcome(index, push.recipient, &push.envelope, None)?;
+        let repeated = self.repeat(index, &push, first)?;
+        let outcome = repeated.unwrap_or(first);
         let place = self
             .known(&push.envelope)
             .and_then(|known| Some((self.model.sent.get(&known.id?)?.place, known.recipient)));
@@ -115,16 +131,22 @@ impl World {
         };
         let clock_ms = self.clock(index);
         let node = &mut self.nodes[index];
-        node.device
-            .handle_push_outcome(push.id, outcome, clock_ms, &mut node.rng);
+        let (device, rng) = (&mut node.device, &mut node.rng);
+        match (repeated, outcome) {
+            (Some(_), PushOutcome::Refused(refusal)) => {
+                device.handle_push_rejection(push.id, refusal.into(), clock_ms, rng);
+            }
+            _ => device.handle_push_outcome(push.id, outcome, clock_ms, rng),
+        }
         self.step(index).map(|_| ())
     }
 
-    fn outcome(
+    pub(super) fn outcome(
         &mut self,
         index: usize,
         recipient: NoisePublic,
         envelope: &[u8],
+        token: Option<&DeliveryToken>,
     ) -> Result<PushOutcome, String> {
         if self.nodes[index].is_cut {
             return Ok(PushOutcome::Unanswered);
@@ -159,9 +181,14 @@ impl World {
         }
         let copies = 1 + usize::from(self.hits(self.faults.repeat));
         for copy in 0..copies {
-            match self.relay.push(recipient, envelope, self.now_ms) {
+            match self
+                .relay
+                .push_with(recipient, envelope, token, self.now_ms)
+            {
                 Ok(()) => self.note_stored(envelope)?,
-                Err(refusal) if copy == 0 => return Ok(PushOutcome::Refused(refusal)),
+                Err(rejection) if copy == 0 => {
+                    return Ok(PushOutcome::Refused(rejection.refusal()));
+                }
                 Err(_) => {}
             }
         }
@@ -190,7 +217,7 @@ impl World {
     }
 
     /// Hands a device the next blob. Whether there was one.
-    fn deliver_one(&mut self, index: usize) -> Result<bool, String> {
+    pub(super) fn deliver_one(&mut self, index: usize) -> Result<bool, String> {
         let node = &self.nodes[index];
         if !node.is_up || node.is_cut {
             return Ok(false);
@@ -204,6 +231,10 @@ impl World {
             return Ok(false);
         };
         self.judge_delivered(&envelope)?;
+        // That mutation stands for a device that reorders, which the model has to notice.
+        if !self.is(Mutation::OrderByTimestamp) {
+            self.judge_arrival_order(index, &envelope)?;
+        }
         let known = self.known(&envelope);
         let device = self.nodes[index].device_of;
         let node = &mut self.nodes[index];

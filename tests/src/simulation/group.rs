@@ -5,12 +5,13 @@ use std::sync::OnceLock;
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
-use sealpost_engine::core::device::{Device, Settings};
+use sealpost_engine::core::device::Device;
 use sealpost_engine::core::step::{Effect, PushOutcome, SessionId};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
 use super::disk::Disk;
+use super::node::restore;
 
 /// When histories begin: late enough that nothing is before 1970 two months earlier.
 pub(super) const START_MS: u64 = 1_790_812_800_000;
@@ -48,9 +49,7 @@ impl Pairing {
             let secrets = DeviceSecrets::generate(&mut rng);
             let name = DeviceName::clean(&format!("device {number}"), &secrets.keys().signing);
             let disk = Disk::new(secrets, name);
-            let mut device = Device::restore(disk.snapshot(), Settings::default(), START_MS)
-                .expect("a fresh store");
-            device.handle_handler_set(true);
+            let mut device = restore(&disk, false, START_MS);
             device.handle_session_started(SESSION);
             disks.push(disk);
             devices.push(device);

@@ -140,6 +140,15 @@ impl World {
         Ok(())
     }
 
+    /// A session delivers blobs in the order in which the relay accepted them.
+    pub(super) fn judge_arrival_order(&mut self, index: usize, envelope: &[u8]) -> Verdict {
+        let node = &mut self.nodes[index];
+        let mut later = self.relay.arrivals[node.arrivals_passed..].iter();
+        let skipped = later.position(|(to, arrived)| *to == node.noise && arrived == envelope);
+        node.arrivals_passed += 1 + skipped.ok_or("a blob overtook one that arrived earlier")?;
+        Ok(())
+    }
+
     pub(super) fn note_outlived(&mut self, envelope: &[u8]) -> Verdict {
         let first = self
             .stored_at_ms

@@ -93,6 +93,8 @@ pub(super) struct Model {
     next_place: usize,
     /// The device that exists twice.
     copied: Option<usize>,
+    /// The device that is sent junk.
+    pub(super) flooded: Option<usize>,
     /// Devices whose stores went back: they don't know all their runs any more.
     rewound: BTreeSet<usize>,
     /// The ids under which a message was sent once more.
@@ -275,23 +277,7 @@ impl Model {
                 }
             }
             DeliveryIssue::SendFailed { message, failure } => {
-                // A copy that was on its way when the sender gave up may still arrive.
-                for ((id, _), fate) in &mut self.fates {
-                    fate.may_be_late |= id == message;
-                }
-                let sent = self.sent.get(message).ok_or("nobody sent it")?;
-                let is_right = match failure {
-                    SendFailure::TooLarge => sent.is_large,
-                    SendFailure::Malformed => !sent.malformed_at.is_empty(),
-                    SendFailure::Expired => {
-                        clock_ms >= sent.sent_at_ms.saturating_add(OUTBOX_LIFE_MS)
-                    }
-                };
-                if is_right || !sent.others.is_empty() {
-                    Ok(())
-                } else {
-                    Err(format!("an issue without its cause: {failure:?}"))
-                }
+                self.judge_failure(message, *failure, clock_ms)
             }
             DeliveryIssue::IdReused { message }
                 if self
@@ -311,6 +297,11 @@ impl Model {
             {
                 Ok(())
             }
+            DeliveryIssue::Unauthorized | DeliveryIssue::Unreadable(Unreadable::Malformed)
+                if self.flooded == Some(device) =>
+            {
+                Ok(())
+            }
             // The keys' own marker is the shell's, and a store in memory has no pages to damage.
             DeliveryIssue::IdReused { .. }
             | DeliveryIssue::DeviceCopied
@@ -327,6 +318,29 @@ impl Model {
             DeliveryIssue::Unauthorized | DeliveryIssue::Unreadable(_) => {
                 Err(format!("an issue without a cause: {}", issue.code()))
             }
+        }
+    }
+
+    fn judge_failure(
+        &mut self,
+        message: &MessageId,
+        failure: SendFailure,
+        clock_ms: u64,
+    ) -> Verdict {
+        // A copy that was on its way when the sender gave up may still arrive.
+        for ((id, _), fate) in &mut self.fates {
+            fate.may_be_late |= id == message;
+        }
+        let sent = self.sent.get(message).ok_or("nobody sent it")?;
+        let is_right = match failure {
+            SendFailure::TooLarge => sent.is_large,
+            SendFailure::Malformed => !sent.malformed_at.is_empty(),
+            SendFailure::Expired => clock_ms >= sent.sent_at_ms.saturating_add(OUTBOX_LIFE_MS),
+        };
+        if is_right || !sent.others.is_empty() {
+            Ok(())
+        } else {
+            Err(format!("an issue without its cause: {failure:?}"))
         }
     }
 

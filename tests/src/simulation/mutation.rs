@@ -78,11 +78,15 @@ pub enum Mutation {
     NoLookForCopies,
     /// A run isn't noted in the store.
     RunNotNoted,
+    /// A refused push isn't repeated with its delivery token.
+    NoDeliveryTokens,
+    /// A removed member's delivery token stays valid.
+    DeliveryTokenNotRevoked,
 }
 
 impl Mutation {
     /// Every mutation.
-    pub const ALL: [Self; 36] = [
+    pub const ALL: [Self; 38] = [
         Self::RelayAcksBeforeCommit,
         Self::RelayLifeTooShort,
         Self::SendReturnsBeforeCommit,
@@ -119,5 +123,7 @@ impl Mutation {
         Self::NewerAcknowledged,
         Self::NoLookForCopies,
         Self::RunNotNoted,
+        Self::NoDeliveryTokens,
+        Self::DeliveryTokenNotRevoked,
     ];
 }

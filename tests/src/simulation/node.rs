@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use rand_chacha::ChaCha8Rng;
 use sealpost_engine::core::device::{Device, Settings};
 use sealpost_engine::core::message::Message;
+use sealpost_engine::core::relay_access::AccessPlan;
 use sealpost_engine::core::run_marker::RunMarker;
 use sealpost_engine::core::step::{Change, HandlerRun, Push, SessionId};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
@@ -47,11 +48,17 @@ pub(super) struct Node {
     pub(super) skew_ms: i64,
     /// The End-to-End Version that it speaks.
     pub(super) version: u8,
+    /// Whether it runs release 0.1, without pins and delivery tokens.
+    pub(super) is_legacy: bool,
+    /// What the relay was told in the current session.
+    pub(super) registered: Option<AccessPlan>,
     pub(super) session: SessionId,
     pub(super) is_up: bool,
     /// Whether the network lets it reach the relay.
     pub(super) is_cut: bool,
     pub(super) cursor: BlobId,
+    /// How many of the relay's arrivals the deliveries of this session have passed.
+    pub(super) arrivals_passed: usize,
     /// Blobs that were delivered in this run.
     pub(super) taken: BTreeMap<(SessionId, u64), Known>,
     /// Blobs delivered in the current session that the device hasn't acknowledged.
@@ -76,12 +83,12 @@ pub(super) struct Node {
 impl Node {
     pub(super) fn new(
         device_of: usize,
-        disk: Disk,
+        (disk, is_legacy): (Disk, bool),
         rng: ChaCha8Rng,
         skew_ms: i64,
         now_ms: u64,
     ) -> Self {
-        let device = restore(&disk, now_ms.saturating_add_signed(skew_ms));
+        let device = restore(&disk, is_legacy, now_ms.saturating_add_signed(skew_ms));
         let mut node = Self {
             device_of,
             noise: device.keys().noise,
@@ -93,10 +100,13 @@ impl Node {
             rng,
             skew_ms,
             version: 1,
+            is_legacy,
+            registered: None,
             session: SessionId(0),
             is_up: false,
             is_cut: false,
             cursor: BlobId::START,
+            arrivals_passed: 0,
             taken: BTreeMap::new(),
             unacknowledged: BTreeSet::new(),
             begun: BTreeMap::new(),
@@ -157,16 +167,22 @@ impl Node {
         self.begun.clear();
         self.unrecorded.clear();
         self.is_ahead = false;
-        self.device = restore(&self.disk, now_ms.saturating_add_signed(self.skew_ms));
+        let clock_ms = now_ms.saturating_add_signed(self.skew_ms);
+        self.device = restore(&self.disk, self.is_legacy, clock_ms);
         if let Some(late) = late {
             self.disk.finish_late(late);
         }
     }
 }
 
-fn restore(disk: &Disk, now_ms: u64) -> Device {
-    let mut device = Device::restore(disk.snapshot(), Settings::default(), now_ms)
-        .expect("a disk is consistent after every commit");
+pub(super) fn restore(disk: &Disk, is_legacy: bool, now_ms: u64) -> Device {
+    let (snapshot, settings) = (disk.snapshot(), Settings::default());
+    let device = if is_legacy {
+        Device::restore(snapshot, settings, now_ms)
+    } else {
+        Device::restore_with(snapshot, disk.roster.clone(), settings, now_ms)
+    };
+    let mut device = device.expect("a disk is consistent after every commit");
     device.handle_handler_set(true);
     device
 }

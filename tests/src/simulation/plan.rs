@@ -5,6 +5,9 @@ use rand_core::RngCore;
 
 use super::relay::RelayPlan;
 
+/// A store that strangers fill with a few hundred large pushes.
+pub(super) const SMALL_STORE_BYTES: u64 = 4 << 20;
+
 /// The kinds of history; each brings something to bear that the others seldom reach.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -18,6 +21,8 @@ pub(super) enum Kind {
     Flood,
     /// Hundreds of byte-identical copies of a few blobs, across sessions and restarts.
     Duplicates,
+    /// Strangers and a member that is being removed push junk as fast as the relay takes it.
+    JunkFlood,
     /// Messages about as old as the Replay Window.
     Aged,
     /// Lives in the outbox and on the relay, and the Replay Window, to the millisecond.
@@ -56,6 +61,8 @@ impl Faults {
 pub(super) struct Plan {
     pub(super) kind: Kind,
     pub(super) devices: usize,
+    /// One bit for each device that runs release 0.1.
+    pub(super) legacy: u32,
     pub(super) events: usize,
     pub(super) faults: Faults,
     pub(super) relay: RelayPlan,
@@ -65,7 +72,8 @@ impl Plan {
     pub(super) fn draw(rng: &mut ChaCha8Rng) -> Self {
         let mut below = |count: u32| rng.next_u32() % count;
         let kind = match below(40) {
-            0..=6 => Kind::Busy,
+            0..=5 => Kind::Busy,
+            6 => Kind::JunkFlood,
             7 => Kind::Duplicates,
             8..=16 => Kind::Days,
             17..=21 => Kind::Upgrade,
@@ -79,7 +87,7 @@ impl Plan {
         let devices = match (kind, below(10)) {
             (Kind::Flood | Kind::Duplicates | Kind::Aged | Kind::Edge, _) | (_, 0..=5) => 2,
             (_, 6 | 7) => 3,
-            (_, 8) => 4,
+            (Kind::JunkFlood, _) | (_, 8) => 4,
             _ => 5,
         };
         let has_crashes = below(4) > 0;
@@ -95,7 +103,7 @@ impl Plan {
         // A flood fills an inbox by itself, and a marker must find room to be met.
         let has_room = matches!(
             kind,
-            Kind::Flood | Kind::Duplicates | Kind::Copied | Kind::Edge
+            Kind::Flood | Kind::Duplicates | Kind::JunkFlood | Kind::Copied | Kind::Edge
         );
         if !has_room && below(3) == 0 {
             relay.inbox_blobs_max = 3 + u64::from(below(8));
@@ -103,9 +111,22 @@ impl Plan {
         if !has_room && below(3) == 0 {
             relay.push_burst = 2 + below(6);
         }
+        let mut legacy = if below(3) == 0 {
+            below(1 << devices)
+        } else {
+            0
+        };
+        if kind == Kind::JunkFlood {
+            // Only up-to-date devices resist a flood, so its sender and its victim are.
+            legacy &= !0b11;
+            relay.inbox_blobs_max = [100, 300, 10_000][below(3) as usize];
+            relay.push_burst = [50, 500][below(2) as usize];
+            relay.total_bytes_max = SMALL_STORE_BYTES;
+        }
         Self {
             kind,
             devices,
+            legacy,
             events: 90 + 30 * devices,
             faults,
             relay,

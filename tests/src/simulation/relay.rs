@@ -1,26 +1,30 @@
-//! The relay of the simulation: the real inboxes and push rates on a clock that is given.
+//! The relay of the simulation: the real admission and inboxes on a clock that is given.
 //!
-//! Owns the order of the checks of the native door (size, rate, quota) and what a crash
-//! leaves. Quotas, arrival order and lifetimes are those of `sealpost-relay`.
+//! Owns the size check and what a crash leaves. Rates, quotas, reserved shares, arrival order and
+//! lifetimes are those of `sealpost-relay`.
 
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::pin::pin;
+use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
 use bytes::Bytes;
-use sealpost_protocol::frame::Refusal;
+use sealpost_protocol::access::{DeliveryToken, TokenHash};
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
-use sealpost_relay::store::{
-    BlobId, InboxStore, MemoryStore, PutRefusal, PutRoom, StoreSettings, WriterPace,
-};
-use sealpost_relay::{PushRate, PushRates, SessionLimits, StoreLimits};
+use sealpost_relay::store::{BlobId, InboxStore, MemoryStore, PutRoom, StoreSettings, WriterPace};
+use sealpost_relay::{Admission, PushRate, SessionLimits, StoreLimits, Submission};
+
+/// The relay's key, which only enters the derivation of tokens.
+pub(super) const RELAY_KEY: NoisePublic = NoisePublic::from_bytes([9; 32]);
 
 /// Bounds small enough to be met in a short history.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RelayPlan {
     pub(super) inbox_blobs_max: u64,
+    pub(super) total_bytes_max: u64,
     pub(super) push_burst: u32,
     pub(super) body_bytes_max: usize,
     pub(super) life_ms: u64,
@@ -28,9 +32,11 @@ pub(super) struct RelayPlan {
 
 /// What the relay holds, and what is still on its way to it.
 pub(super) struct Relay {
-    store: MemoryStore,
-    rates: PushRates,
+    store: Arc<MemoryStore>,
+    admission: Admission,
     envelope_bytes_max: usize,
+    /// Every push that was accepted, in that order.
+    pub(super) arrivals: Vec<(NoisePublic, Bytes)>,
     /// Pushes whose sender stopped waiting, but which may still arrive.
     pub(super) late: Vec<(NoisePublic, Vec<u8>)>,
     /// Answered and not written: there is something here only under a mutation.
@@ -41,22 +47,26 @@ impl Relay {
     pub(super) fn new(plan: RelayPlan) -> Self {
         let limits = StoreLimits {
             inbox_blobs_max: plan.inbox_blobs_max,
+            total_bytes_max: plan.total_bytes_max,
             ..StoreLimits::default()
         };
         let session = SessionLimits {
             body_bytes_max: plan.body_bytes_max,
             ..SessionLimits::default()
         };
+        let store = Arc::new(MemoryStore::new(StoreSettings {
+            limits,
+            life_ms: plan.life_ms,
+            pace: WriterPace::default(),
+        }));
+        let rate = PushRate {
+            burst: plan.push_burst,
+            ..session.push_rate
+        };
         Self {
-            store: MemoryStore::new(StoreSettings {
-                limits,
-                life_ms: plan.life_ms,
-                pace: WriterPace::default(),
-            }),
-            rates: PushRates::new(PushRate {
-                burst: plan.push_burst,
-                ..session.push_rate
-            }),
+            admission: Admission::new(Arc::<MemoryStore>::clone(&store), limits, rate),
+            store,
+            arrivals: Vec::new(),
             envelope_bytes_max: session.envelope_bytes_max(),
             late: Vec::new(),
             unwritten: Vec::new(),
@@ -69,22 +79,35 @@ impl Relay {
         recipient: NoisePublic,
         envelope: &[u8],
         now_ms: u64,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Rejection> {
+        self.push_with(recipient, envelope, None, now_ms)
+    }
+
+    /// Takes a push of an extension session.
+    pub(super) fn push_with(
+        &mut self,
+        recipient: NoisePublic,
+        envelope: &[u8],
+        token: Option<&DeliveryToken>,
+        now_ms: u64,
+    ) -> Result<(), Rejection> {
         if envelope.len() > self.envelope_bytes_max {
-            return Err(Refusal::TooLarge);
-        }
-        if !self.rates.take(recipient, now_ms) {
-            return Err(Refusal::RateLimited);
+            return Err(Rejection::TooLarge);
         }
         let envelope = Bytes::copy_from_slice(envelope);
-        let put = self
-            .store
-            .put(recipient, envelope, PutRoom::uncounted(), now_ms);
-        match put {
-            Ok(_) => Ok(()),
-            Err(PutRefusal::InboxFull) => Err(Refusal::InboxFull),
-            Err(PutRefusal::Unavailable) => Err(Refusal::Unavailable),
-        }
+        let push = Submission::new(recipient, envelope.clone(), token.cloned());
+        self.admission.put(push, PutRoom::uncounted(), now_ms)?;
+        self.arrivals.push((recipient, envelope));
+        Ok(())
+    }
+
+    /// Replaces the delivery tokens of an inbox.
+    pub(super) fn set_delivery_tokens(
+        &self,
+        inbox: NoisePublic,
+        tokens: &[TokenHash],
+    ) -> Result<(), Rejection> {
+        self.admission.set_delivery_tokens(inbox, tokens)
     }
 
     /// Takes a push without writing it.
@@ -138,7 +161,8 @@ impl Relay {
 
     /// Takes an acknowledgement.
     pub(super) fn delete(&self, device: NoisePublic, blob: u64) {
-        self.store.delete(device, BlobId::from_u64(blob));
+        self.admission
+            .acknowledge(device, &[BlobId::from_u64(blob)]);
     }
 
     /// When the first blob may expire.
@@ -156,6 +180,7 @@ impl Default for RelayPlan {
     fn default() -> Self {
         Self {
             inbox_blobs_max: 10_000,
+            total_bytes_max: StoreLimits::default().total_bytes_max,
             push_burst: 500,
             body_bytes_max: 8_192,
             life_ms: RELAY_LIFE_MS_MAX,

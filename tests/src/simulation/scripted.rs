@@ -6,7 +6,10 @@ use rand_core::SeedableRng as _;
 use sealpost_engine::core::issue::DeliveryIssue;
 use sealpost_engine::core::status::Status;
 
-use super::plan::{Faults, Kind, Plan};
+use super::junk_flood::JunkFlood;
+use super::model::Verdict;
+use super::mutation::Mutation;
+use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
 use super::relay::RelayPlan;
 use super::world::{DAY_MS, World};
 
@@ -14,6 +17,7 @@ fn world(kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World 
     let plan = Plan {
         kind,
         devices,
+        legacy: 0,
         events: 0,
         faults,
         relay,
@@ -70,6 +74,10 @@ fn the_end_of_a_group_outlasts_a_full_inbox_that_nobody_reads() {
     };
     let mut world = world(Kind::Destroyed, 3, Faults::NONE, relay);
     world.is_ending = true;
+    // Without delivery tokens, as in release 0.1: a reserved share would take the Revoke.
+    for node in &mut world.nodes {
+        node.is_legacy = true;
+    }
     world.nodes[1].is_cut = true;
     world.cut(1).expect("it is away");
     let clock_ms = world.clock(0);
@@ -145,5 +153,57 @@ fn a_copy_notices_the_original_whose_clock_is_behind() {
     for index in [0, 2] {
         let issues = &world.nodes[index].disk.issues;
         assert_eq!(issues, &[DeliveryIssue::DeviceCopied], "{index}");
+    }
+}
+
+/// Runs one flood of junk, and then the checks of every history.
+fn junk_flood(flood: JunkFlood, relay: RelayPlan, mutation: Option<Mutation>) -> Verdict {
+    let mut world = world(Kind::JunkFlood, 2, Faults::NONE, relay);
+    world.mutation = mutation;
+    world.flood_with_junk(flood)?;
+    world.settle()?;
+    world.judge_end()
+}
+
+/// Floods that end at the rate limit, at a full inbox and at a full store.
+fn junk_floods() -> impl Iterator<Item = (JunkFlood, RelayPlan)> {
+    let defaults = RelayPlan::default();
+    let small_inbox = RelayPlan {
+        inbox_blobs_max: 50,
+        ..defaults
+    };
+    let small_store = RelayPlan {
+        total_bytes_max: SMALL_STORE_BYTES,
+        ..defaults
+    };
+    let limits = [(defaults, false), (small_inbox, false), (small_store, true)];
+    limits.into_iter().flat_map(|(relay, fills_store)| {
+        [true, false].map(|is_connected| {
+            let flood = JunkFlood {
+                is_connected,
+                fills_store,
+                junk_bytes: 100,
+            };
+            (flood, relay)
+        })
+    })
+}
+
+#[test]
+fn a_text_and_a_removal_pass_a_flood_of_junk_in_time() {
+    for (flood, relay) in junk_floods() {
+        assert_eq!(
+            junk_flood(flood, relay, None),
+            Ok(()),
+            "{flood:?}, {relay:?}"
+        );
+    }
+}
+
+#[test]
+fn without_delivery_tokens_a_flood_of_junk_holds_them_up() {
+    for (flood, relay) in junk_floods() {
+        let violation = junk_flood(flood, relay, Some(Mutation::NoDeliveryTokens)).unwrap_err();
+        assert!(violation.contains("takes longer"), "{flood:?}: {violation}");
     }
 }

@@ -229,7 +229,7 @@ impl World {
         let original = &self.nodes[index];
         let (disk, skew_ms) = (original.disk.clone(), original.skew_ms);
         let (markers, version) = (original.markers.clone(), original.version);
-        let mut copy = Node::new(index, disk, own, skew_ms, self.now_ms);
+        let mut copy = Node::new(index, (disk, original.is_legacy), own, skew_ms, self.now_ms);
         copy.version = version;
         copy.markers.extend(markers);
         copy.begin_run(true);

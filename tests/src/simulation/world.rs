@@ -17,6 +17,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 
 use super::group::{START_MS, disks};
+use super::junk_flood::Flooder;
 use super::model::{Known, Model, Sent, Verdict};
 use super::mutation::Mutation;
 use super::node::{Node, Run};
@@ -33,6 +34,8 @@ pub(super) const EPHEMERAL_AT: std::ops::Range<usize> = 38..70;
 
 pub(super) struct World {
     pub(super) nodes: Vec<Node>,
+    /// A member beyond `nodes`, in a history with a flood of junk.
+    pub(super) flooder: Option<Flooder>,
     pub(super) relay: Relay,
     pub(super) model: Model,
     pub(super) rng: ChaCha8Rng,
@@ -46,7 +49,7 @@ pub(super) struct World {
     pub(super) sending: Vec<(MessageId, Sent)>,
     /// Whether the group ends: from here on only its end is judged.
     pub(super) is_ending: bool,
-    known: BTreeMap<Vec<u8>, Known>,
+    pub(super) known: BTreeMap<Vec<u8>, Known>,
     pub(super) stored_at_ms: BTreeMap<Vec<u8>, Vec<u64>>,
     log: Option<Vec<String>>,
 }
@@ -70,7 +73,9 @@ impl World {
             Some(Mutation::RelayLifeTooLong) => plan.relay.life_ms += DAY_MS,
             _ => {}
         }
-        let nodes = disks(plan.devices)
+        let mut disks = disks(plan.devices + usize::from(plan.kind == Kind::JunkFlood));
+        let flooder = disks.split_off(plan.devices).first().map(Flooder::new);
+        let nodes = disks
             .into_iter()
             .enumerate()
             .map(|(device, mut disk)| {
@@ -80,11 +85,13 @@ impl World {
                 let skew_days = i64::from(rng.next_u32() % 11) + least;
                 let skew_ms = skew_days * DAY_MS.cast_signed();
                 let own = ChaCha8Rng::seed_from_u64(rng.next_u64());
-                Node::new(device, disk, own, skew_ms, START_MS)
+                let is_legacy = plan.legacy & (1 << device) != 0;
+                Node::new(device, (disk, is_legacy), own, skew_ms, START_MS)
             })
             .collect();
         Self {
             nodes,
+            flooder,
             relay: Relay::new(plan.relay),
             model: Model::default(),
             rng,
@@ -193,6 +200,7 @@ impl World {
             self.judge(index, &step)?;
         }
         self.commit(index, step.changes);
+        self.register(index)?;
         let mut drops_held = false;
         for effect in step.effects {
             if self.hits(self.faults.crash / 2) {
@@ -603,6 +611,8 @@ impl World {
         let node = &mut self.nodes[index];
         node.is_up = true;
         node.cursor = BlobId::START;
+        node.arrivals_passed = 0;
+        node.registered = None;
         node.overtaken.clear();
         node.unacknowledged.clear();
         node.session.0 += 1;

@@ -1,0 +1,51 @@
+//! What the engine's registrar does around the machine: it registers delivery tokens, and repeats
+//! a refused push with one.
+
+use sealpost_engine::core::step::{Push, PushOutcome};
+use sealpost_protocol::access::DeliveryToken;
+
+use super::model::Verdict;
+use super::mutation::Mutation;
+use super::relay::RELAY_KEY;
+use super::world::World;
+
+impl World {
+    /// Sends a connected device's plan to the relay, once per session and whenever it changes.
+    pub(super) fn register(&mut self, index: usize) -> Verdict {
+        let ignores_changes = self.is(Mutation::DeliveryTokenNotRevoked);
+        let node = &mut self.nodes[index];
+        if node.is_legacy || !node.is_up || node.is_cut {
+            return Ok(());
+        }
+        let plan = node.device.access_plan(RELAY_KEY);
+        let last = node.registered.as_ref();
+        if plan.is_empty() || last.is_some_and(|last| *last == plan || ignores_changes) {
+            return Ok(());
+        }
+        let tokens = plan.delivery_tokens(&node.device.secrets().noise);
+        let registered = self.relay.set_delivery_tokens(node.noise, &tokens);
+        registered.map_err(|rejection| format!("delivery tokens are rejected: {rejection}"))?;
+        node.device.handle_registration(None);
+        node.registered = Some(plan);
+        Ok(())
+    }
+
+    /// Repeats a push whose `first` outcome was a temporary refusal. Returns the relay's second
+    /// answer, if there is one.
+    pub(super) fn repeat(
+        &mut self,
+        index: usize,
+        push: &Push,
+        first: PushOutcome,
+    ) -> Result<Option<PushOutcome>, String> {
+        let node = &self.nodes[index];
+        let is_temporary = matches!(first, PushOutcome::Refused(why) if !why.is_permanent());
+        if !is_temporary || node.is_legacy || self.is(Mutation::NoDeliveryTokens) {
+            return Ok(None);
+        }
+        let sender = &node.device.secrets().noise;
+        let token = DeliveryToken::to_recipient(sender, &push.recipient, &RELAY_KEY);
+        let second = self.outcome(index, push.recipient, &push.envelope, token.as_ref())?;
+        Ok(Some(second).filter(|outcome| *outcome != PushOutcome::Unanswered))
+    }
+}
