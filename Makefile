@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-relay bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-flood bench-relay bench-regression bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -61,10 +61,27 @@ bench: setup ## measure the relay against this disk
 bench-engine: setup ## measure what a device promises: catch-up, send, outbox, log; about two minutes
 	@cargo bench --package sealpost-engine --bench engine
 
-bench-relay: setup ## measure the relay beside NATS, Redis, PostgreSQL and RabbitMQ; see docs/performance.md
+bench-flood: setup ## 2,000 texts, and texts and a removal under floods; fails on a missed goal; ONLY=texts,strangers,removal
+	@cargo build --quiet --release --package sealpost-tests --features sealpost-tests/tools --bin bench-flood
+	@mkdir -p target/tmp && TMPDIR=$(CURDIR)/target/tmp SEALPOST_DISCOVERY=off target/release/bench-flood
+
+# Both relays are built with the same packages, so that their dependencies get the same features.
+RELAY_BUILD = cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bin sealpost-relay
+
+target/release/sealpost-relay-0.1: | setup
+	@scripts/compat build
+	@cd target/compat/0.1.0/source && $(RELAY_BUILD) --locked --target-dir $(CURDIR)/target
+	@cp target/release/sealpost-relay $@
+
+bench-relay: setup target/release/sealpost-relay-0.1 ## measure the relay beside release 0.1, NATS, Redis, PostgreSQL and RabbitMQ; see docs/performance.md
 	@scripts/bench-peers
-	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bins
-	@cargo run --quiet --release --package sealpost-bench --bin bench-relay
+	@$(RELAY_BUILD) --bin bench-relay
+	@target/release/bench-relay
+
+bench-regression: setup target/release/sealpost-relay-0.1 ## the part of bench-relay that compares the relay with release 0.1; about three minutes
+	@scripts/bench-peers --no-servers
+	@$(RELAY_BUILD) --bin bench-relay
+	@ONLY="Sealpost relay" target/release/bench-relay
 
 bench-idle: setup ## 10,000 idle devices and 1,000,000 waiting blobs; about three minutes
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bins

@@ -78,6 +78,7 @@ impl Goal {
 /// All goals, as a table.
 pub(super) fn render(results: &Results) -> String {
     let mut goals = store_goals(results);
+    goals.extend(release_goals(results));
     goals.extend(peer_goals(results));
     goals.extend(sync_goals(results));
     goals.extend(latency_goals(results));
@@ -96,12 +97,42 @@ fn at(bytes: usize, in_flight: usize, is_online: bool) -> Load {
 
 /// The median over the rounds of the ratio of two rates.
 fn ratio(results: &Results, ours: (System, Load), theirs: (System, Load)) -> f64 {
+    median(&ratios(results, ours, theirs))
+}
+
+/// The ratio of two rates in each round.
+fn ratios(results: &Results, ours: (System, Load), theirs: (System, Load)) -> Vec<f64> {
     let cells = |key| results.cells.get(&key).into_iter().flatten();
-    let ratios: Vec<f64> = cells(ours)
+    cells(ours)
         .zip(cells(theirs))
         .filter_map(|(ours, theirs)| Some(ours.as_ref()?.per_second / theirs.as_ref()?.per_second))
-        .collect();
-    median(&ratios)
+        .collect()
+}
+
+/// The relay may be 5 % slower than release 0.1. One load varies by more than that, so each goal
+/// is the median over all rounds and depths of one size.
+fn release_goals(results: &Results) -> Vec<Goal> {
+    let rows = [
+        (System::Relay, System::OldRelay, "reused sessions"),
+        (
+            System::RelayFresh,
+            System::OldRelayFresh,
+            "connection per push",
+        ),
+    ];
+    let mut goals = Vec::new();
+    for (ours, theirs, name) in rows {
+        for bytes in SIZES {
+            let keys = results.cells.keys();
+            let ratios: Vec<f64> = keys
+                .filter(|(system, load)| *system == ours && load.bytes == bytes)
+                .flat_map(|(_, load)| ratios(results, (ours, *load), (theirs, *load)))
+                .collect();
+            let text = format!("relay / release 0.1, {name}, {}", size_name(bytes));
+            goals.push(Goal::at_least(text, 0.95, 1.0, median(&ratios)));
+        }
+    }
+    goals
 }
 
 fn store_goals(results: &Results) -> Vec<Goal> {

@@ -24,7 +24,9 @@ pub(super) enum System {
     OneByOne,
     Store,
     Relay,
+    OldRelay,
     RelayFresh,
+    OldRelayFresh,
     Nats,
     NatsTls,
     NatsShared,
@@ -43,6 +45,7 @@ pub(super) enum Family {
     OneByOne,
     Store,
     Relay,
+    OldRelay,
     Nats,
     Redis,
     Postgres,
@@ -50,12 +53,14 @@ pub(super) enum Family {
 }
 
 impl System {
-    pub(super) const ALL: [Self; 14] = [
+    pub(super) const ALL: [Self; 16] = [
         Self::Log,
         Self::OneByOne,
         Self::Store,
         Self::Relay,
+        Self::OldRelay,
         Self::RelayFresh,
+        Self::OldRelayFresh,
         Self::Nats,
         Self::NatsTls,
         Self::NatsShared,
@@ -74,6 +79,8 @@ impl System {
             Self::Store => "Sealpost store alone",
             Self::Relay => "Sealpost relay, reused sessions",
             Self::RelayFresh => "Sealpost relay, connection per push",
+            Self::OldRelay => "Sealpost relay 0.1, reused sessions",
+            Self::OldRelayFresh => "Sealpost relay 0.1, connection per push",
             Self::Nats => "NATS JetStream",
             Self::NatsTls => "NATS JetStream, TLS",
             Self::NatsShared => "NATS JetStream, one stream",
@@ -92,6 +99,7 @@ impl System {
             Self::OneByOne => Family::OneByOne,
             Self::Store => Family::Store,
             Self::Relay | Self::RelayFresh => Family::Relay,
+            Self::OldRelay | Self::OldRelayFresh => Family::OldRelay,
             Self::Nats | Self::NatsTls | Self::NatsShared => Family::Nats,
             Self::Redis | Self::RedisTls => Family::Redis,
             Self::Postgres | Self::PostgresTls => Family::Postgres,
@@ -142,15 +150,17 @@ impl Running {
             is_traced: place.is_traced,
         };
         let worker = |name, kind| Worker::start(&start(name), kind).map(Self::Worker);
+        let relay = |name, program| {
+            let program = std::env::current_exe()?.with_file_name(program);
+            let (server, relay) = Sealpost::start(&start(name), &program)?;
+            anyhow::Ok(Self::Relay(server, relay))
+        };
         Ok(match family {
             Family::Log => worker("log", Kind::Log)?,
             Family::OneByOne => worker("one-by-one", Kind::OneByOne)?,
             Family::Store => worker("store", Kind::Store)?,
-            Family::Relay => {
-                let program = std::env::current_exe()?.with_file_name("sealpost-relay");
-                let (server, relay) = Sealpost::start(&start("relay"), &program)?;
-                Self::Relay(server, relay)
-            }
+            Family::Relay => relay("relay", "sealpost-relay")?,
+            Family::OldRelay => relay("relay-0.1", "sealpost-relay-0.1")?,
             Family::Nats => {
                 let program = place.tools.join("nats-server");
                 let (server, nats) = Nats::start(&start("nats"), place.certificate, &program)?;
@@ -186,10 +196,10 @@ impl Running {
             (Self::Worker(worker), System::Log | System::OneByOne | System::Store) => {
                 worker.measure(load, pace)
             }
-            (Self::Relay(_, relay), System::Relay) => {
+            (Self::Relay(_, relay), System::Relay | System::OldRelay) => {
                 cell::measure(relay, load, pace, &probe).await
             }
-            (Self::Relay(_, relay), System::RelayFresh) => {
+            (Self::Relay(_, relay), System::RelayFresh | System::OldRelayFresh) => {
                 cell::measure(&relay.fresh(), load, pace, &probe).await
             }
             (Self::Nats(_, nats), System::Nats) => cell::measure(nats, load, pace, &probe).await,

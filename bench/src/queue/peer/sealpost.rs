@@ -58,7 +58,9 @@ impl Sealpost {
         command
             .arg("--listen-push")
             .arg(format!("127.0.0.1:{push}"));
-        command.arg("--data-dir").arg(start.folder.join("sealpost"));
+        command
+            .arg("--data-dir")
+            .arg(start.folder.join(format!("sealpost-{}", start.name)));
         for (name, value) in RAISED {
             command.env(format!("TRUESEAL_RELAY_{name}"), value);
         }
