@@ -1,8 +1,9 @@
 //! Keeps [`Admission`] and the store's access tables in step.
 //!
 //! Devices change the tables through extension sessions, and the operator from another process.
-//! Nothing polls while the relay is idle: the generation is read again before a push or a session
-//! if the last reading is older than [`REFRESH_INTERVAL`].
+//! Nothing polls while the relay is idle: a push or a session waits for the generation to be read
+//! again if the last reading is older than [`REFRESH_INTERVAL`]. A busy relay reads it ahead of
+//! that in the background, so that its pushes don't wait.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -38,6 +39,22 @@ pub enum AccessMode {
     Private,
 }
 
+impl AccessMode {
+    /// The name of the mode in the configuration and in `/healthz`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Private => "private",
+        }
+    }
+}
+
+/// When the generation was last read, and whether a background reading is under way.
+struct Freshness {
+    read_at: Instant,
+    is_reading: bool,
+}
+
 /// See the module.
 pub(crate) struct Access {
     pub(crate) admission: Arc<Admission>,
@@ -45,7 +62,7 @@ pub(crate) struct Access {
     clock: Arc<dyn Clock>,
     /// Overrides the stored mode.
     is_private: Option<bool>,
-    refreshed_at: Mutex<Instant>,
+    freshness: Arc<Mutex<Freshness>>,
     /// Held during a request, so that pushes wait behind one of them at most.
     turn: tokio::sync::Mutex<()>,
     seen: Mutex<BTreeSet<NoisePublic>>,
@@ -66,7 +83,10 @@ impl Access {
             store,
             clock,
             is_private: mode.map(|mode| mode == AccessMode::Private),
-            refreshed_at: Mutex::new(Instant::now()),
+            freshness: Arc::new(Mutex::new(Freshness {
+                read_at: Instant::now(),
+                is_reading: false,
+            })),
             turn: tokio::sync::Mutex::default(),
             seen: Mutex::default(),
             has_seen: Notify::new(),
@@ -91,16 +111,18 @@ impl Access {
     }
 
     /// Notices what the operator has changed. If the store can't be read, the last state stays.
-    pub(crate) async fn refresh(&self) {
-        let is_due = {
-            let (mut refreshed_at, now) = (lock(&self.refreshed_at), Instant::now());
-            let is_due = now.duration_since(*refreshed_at) >= REFRESH_INTERVAL;
-            if is_due {
-                *refreshed_at = now;
+    pub(crate) async fn refresh(self: &Arc<Self>) {
+        let is_stale = {
+            let mut freshness = lock(&self.freshness);
+            let age = freshness.read_at.elapsed();
+            if (REFRESH_INTERVAL / 2..REFRESH_INTERVAL).contains(&age) && !freshness.is_reading {
+                freshness.is_reading = true;
+                let access = Arc::clone(self);
+                tokio::spawn(async move { access.run(|_| Ok(())).await });
             }
-            is_due
+            age >= REFRESH_INTERVAL
         };
-        if is_due {
+        if is_stale {
             // Boxed, because every push awaits this and few get here.
             let _ = Box::pin(self.run(|_| Ok(()))).await;
         }
@@ -224,12 +246,17 @@ impl Access {
         job: impl FnOnce(&Connection) -> Result<T, AccessError> + Send + 'static,
     ) -> Result<T, AccessError> {
         let (admission, is_private) = (Arc::clone(&self.admission), self.is_private);
+        let freshness = Arc::clone(&self.freshness);
         let result = self.store.run(move |connection| {
             let result = job(connection);
-            let known = admission.registry().generation;
-            if let Some(registry) = access_table::read_registry(connection, known, is_private)? {
-                admission.set_registry(registry);
-            }
+            let (read_at, known) = (Instant::now(), admission.registry().generation);
+            let read = access_table::read_registry(connection, known, is_private);
+            let read = read.map(|changed| changed.map(|new| admission.set_registry(new)));
+            *lock(&freshness) = Freshness {
+                read_at,
+                is_reading: false,
+            };
+            read?;
             result
         });
         result.await.unwrap_or(Err(StoreOpenError::Panicked.into()))

@@ -23,7 +23,7 @@ use sealpost_protocol::limit;
 use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 
 pub use duration::{DurationError, parse_duration};
-pub use effective::effective_toml;
+pub use effective::{effective_toml, effective_toml_with};
 pub use settings::{Settings, SuppliedKey};
 pub use web::{Claims, Hosts, TlsFiles, WebConfig};
 pub use wormhole::WormholeConfig;
@@ -234,7 +234,7 @@ pub enum ConfigError {
         name: &'static str,
     },
     /// A value that can't be used.
-    #[error("{place} sets {setting}: {reason}")]
+    #[error("{place} sets {setting}: {}", expectation(.setting, *.reason))]
     Invalid {
         /// Where it stands.
         place: Place,
@@ -243,6 +243,14 @@ pub enum ConfigError {
         /// What is wrong with it.
         reason: Reason,
     },
+}
+
+/// The text of a reason. [`Reason`] can't grow, so a newer setting reuses the nearest variant.
+fn expectation(setting: &str, reason: Reason) -> String {
+    match (setting, reason) {
+        ("relay.access", Reason::NotSwitch) => "open or private is expected".to_owned(),
+        _ => reason.to_string(),
+    }
 }
 
 /// What to write instead of a name of earlier releases.

@@ -44,6 +44,24 @@ pub(crate) fn private_file_new(path: &Path) -> io::Result<File> {
     private(options.write(true).create_new(true)).open(path)
 }
 
+/// Creates `path`, unless it exists, with the owner of `model`, so that a file that root makes
+/// doesn't lock the relay's user out.
+#[cfg(unix)]
+pub(crate) fn create_with_owner_of(path: &Path, model: &Path) -> io::Result<()> {
+    use std::os::unix::fs::{MetadataExt as _, fchown};
+    let model = model.metadata()?;
+    fchown(
+        private_file_new(path)?,
+        Some(model.uid()),
+        Some(model.gid()),
+    )
+}
+
+#[cfg(not(unix))]
+pub(crate) fn create_with_owner_of(_path: &Path, _model: &Path) -> io::Result<()> {
+    Ok(())
+}
+
 fn private(options: &mut OpenOptions) -> &mut OpenOptions {
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);

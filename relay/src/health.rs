@@ -12,6 +12,7 @@ use std::future::Future;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -24,11 +25,16 @@ use serde::Serialize;
 use tokio::net::TcpListener;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use crate::access::AccessMode;
+use crate::capacity_log::capacity_of;
 use crate::endpoints::web::{Deadline, TimedStream, WebStream};
 use crate::limits::HealthLimits;
 use crate::listener::Acceptor;
 use crate::metrics;
 use crate::store::InboxStore;
+
+/// How long an answer waits for the access mode. The writer reads it, and may be stuck on the disk.
+const REFRESH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What the endpoint answers from.
 #[derive(Clone)]
@@ -38,10 +44,22 @@ pub(crate) struct Health {
     pub(crate) dev_mode: bool,
 }
 
+impl Health {
+    async fn refresh_access(&self) -> AccessMode {
+        let access = self.metrics.endpoint.access();
+        let _ = tokio::time::timeout(REFRESH_TIMEOUT, access.refresh()).await;
+        access.mode()
+    }
+}
+
 #[derive(Serialize)]
 struct Report {
     status: &'static str,
     transport_version: Versions,
+    access: &'static str,
+    /// Doesn't change the status: a full relay still delivers, and only that makes room.
+    full: bool,
+    full_inboxes: u64,
     dev_mode: bool,
 }
 
@@ -79,6 +97,7 @@ async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
         Ok(()) => (StatusCode::OK, "ok"),
         Err(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
     };
+    let capacity = capacity_of(&health.store).await.unwrap_or_default();
     let Unsupported { min, max } = Unsupported::HERE;
     let transport_version = Versions { min, max };
     (
@@ -86,12 +105,16 @@ async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
         Json(Report {
             status,
             transport_version,
+            access: health.refresh_access().await.as_str(),
+            full: capacity.is_full,
+            full_inboxes: capacity.full_inboxes,
             dev_mode: health.dev_mode,
         }),
     )
 }
 
 async fn metrics_page(State(health): State<Health>) -> Response {
+    health.refresh_access().await;
     // It asks the file system, which may keep it waiting.
     let page = tokio::task::spawn_blocking(move || health.metrics.page()).await;
     match page {
@@ -131,8 +154,6 @@ const NO_ADDRESS: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::UN
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpStream;
 

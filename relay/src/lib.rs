@@ -14,6 +14,7 @@ mod redact;
 mod access;
 mod admission;
 mod announcer;
+mod capacity_log;
 mod clock;
 pub mod command_line;
 mod config;
@@ -41,7 +42,8 @@ pub use announcer::{AnnounceError, reachable_addresses};
 pub use clock::{Clock, SystemClock};
 pub use config::{
     Claims, Config, ConfigError, DurationError, Hosts, Place, Reason, Settings, SuppliedKey,
-    TlsFiles, WebConfig, WormholeConfig, effective_toml, everywhere, parse_duration,
+    TlsFiles, WebConfig, WormholeConfig, effective_toml, effective_toml_with, everywhere,
+    parse_duration,
 };
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,

@@ -9,7 +9,9 @@ use sealpost_relay::command_line::print_usage;
 use sealpost_relay::process::exit;
 
 use crate::program::arguments::{self, Command};
-use crate::program::{address, backup, check_config, health, manual, report, run};
+use crate::program::{
+    access, address, backup, check_config, device, health, manual, report, run, token,
+};
 
 fn main() -> ! {
     let arguments = arguments::parse().unwrap_or_else(|error| exit(print_usage(&error)));
@@ -20,6 +22,10 @@ fn main() -> ! {
         Command::CheckConfig(options) => check_config::check(&options),
         Command::Health(options) => health::check(&options),
         Command::Backup(options) => backup::back_up_store(&options),
+        Command::MakePrivate(options) => access::make_private(&options),
+        Command::MakeOpen(options) => access::make_open(&options),
+        Command::Token(command) => token::run(&command),
+        Command::Device(command) => device::run(&command),
         Command::Completions { shell } => manual::print_completions(shell),
         Command::Man { directory } => manual::write_pages(&directory),
     };

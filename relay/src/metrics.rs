@@ -110,6 +110,10 @@ pub(crate) struct EndpointMetrics {
     push_port: PortMetrics,
     receive_port: PortMetrics,
     pushes: [Counter; PushResult::WORDS.len()],
+    /// Pushes that a private relay refused because their recipient isn't registered.
+    pub(crate) unregistered: Counter,
+    /// Pushes that it refused because their recipient's token has used up its bytes.
+    pub(crate) over_quota: Counter,
     /// Blobs that were written to a device.
     pub(crate) deliveries: Counter,
     /// Acknowledgements that devices sent for them.

@@ -1,15 +1,19 @@
 //! The subcommands.
 
+pub(crate) mod access;
 pub(crate) mod address;
 pub(crate) mod arguments;
 pub(crate) mod backup;
 pub(crate) mod check_config;
+pub(crate) mod device;
 pub(crate) mod explanation;
 pub(crate) mod health;
 mod key;
 pub(crate) mod manual;
 pub(crate) mod run;
 mod setup;
+mod size;
+pub(crate) mod token;
 
 use std::fmt::Display;
 use std::io::{self, Write};
@@ -45,6 +49,11 @@ fn escape(text: &str) -> String {
         }
     }
     escaped
+}
+
+/// A number with its noun, such as "1 device".
+fn count(number: u64, singular: &str, plural: &str) -> String {
+    format!("{number} {}", if number == 1 { singular } else { plural })
 }
 
 /// A path, escaped for a terminal.

@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::access::{Access, AccessMode};
 use crate::announcer::{AnnounceError, Announcer};
+use crate::capacity_log;
 use crate::clock::Clock;
 use crate::config::{Config, WebConfig};
 use crate::endpoints::native::{NativeEndpoint, SessionKind};
@@ -179,6 +180,7 @@ impl Relay {
         let stop = CancellationToken::new();
         let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
         let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &access);
+        tasks.push(spawn_until(&stop, log_capacity(&store, &endpoint)));
         if let Some(listener) = listeners.health {
             let source = Source {
                 endpoint: Arc::clone(&endpoint),
@@ -589,6 +591,14 @@ async fn reap(
         access.expire().await;
         tokio::time::sleep(interval).await;
     }
+}
+
+fn log_capacity(
+    store: &Arc<dyn InboxStore>,
+    endpoint: &Arc<NativeEndpoint>,
+) -> impl Future<Output = ()> + use<> {
+    let (store, endpoint) = (Arc::clone(store), Arc::clone(endpoint));
+    async move { capacity_log::run(store, endpoint.no_room()).await }
 }
 
 async fn sweep(access: Arc<Access>, clock: Arc<dyn Clock>) {

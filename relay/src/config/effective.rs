@@ -7,9 +7,19 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::{Config, Hosts, TlsFiles, WebConfig, WormholeConfig};
+use crate::access::AccessMode;
+use crate::relay::Options;
 
 /// Every setting of the file and its value, as TOML.
 pub fn effective_toml(config: &Config, key_path: &Path) -> String {
+    effective_toml_with(config, &Options::default(), key_path)
+}
+
+/// As [`effective_toml`], for a relay that is started with `options`.
+pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) -> String {
+    let mut relay_values = relay_values(config, key_path);
+    let access = options.access.map_or("", AccessMode::as_str);
+    relay_values.push(("access", text_of(access)));
     let (store, path) = (&config.store, text_of(&config.store_path.to_string_lossy()));
     let store_values = vec![
         ("type", text_of("sqlite")),
@@ -18,7 +28,7 @@ pub fn effective_toml(config: &Config, key_path: &Path) -> String {
         ("min_free_bytes", store.disk_free_bytes_min.to_string()),
     ];
     let sections = [
-        section("relay", &relay_values(config, key_path)),
+        section("relay", &relay_values),
         section("web", &web_values(config)),
         section("wormhole", &wormhole_values(config)),
         section("store", &store_values),
@@ -229,6 +239,8 @@ mod tests {
             ..Config::default()
         };
         assert_eq!(settings.config, expected);
+        // An upgrade replaces an unmodified file, which must not close a relay that is in use.
+        assert_eq!(settings.options, Options::default());
     }
 
     #[test]

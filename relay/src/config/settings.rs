@@ -16,8 +16,8 @@ use sealpost_protocol::key::NoiseSecret;
 use toml::de::{DeTable, DeValue};
 
 use self::value::{
-    BYTES_MAX, COUNT, QUOTA_BYTES, address, body_bytes, checked, deadline, duration, milliseconds,
-    number, path, switch, unless, words,
+    BYTES_MAX, COUNT, QUOTA_BYTES, access, address, body_bytes, checked, deadline, duration,
+    milliseconds, number, path, switch, unless, words,
 };
 use self::web::WebDraft;
 use super::{
@@ -25,6 +25,7 @@ use super::{
     check_life,
 };
 use crate::key_file;
+use crate::relay::Options;
 use crate::text_file::trim;
 
 /// A configuration together with where the key comes from.
@@ -32,6 +33,8 @@ use crate::text_file::trim;
 pub struct Settings {
     /// What the relay itself needs.
     pub config: Config,
+    /// The settings that [`Config`] has no field for.
+    pub options: Options,
     /// Whether the store's path was set and isn't the default.
     pub store_path_is_set: bool,
     /// The file that holds the relay's key.
@@ -176,6 +179,8 @@ const SETTINGS: &[Setting] = settings! { |to, text|
         to.config.listen_push = address(text)?;
     "relay.listen_health", "TRUESEAL_RELAY_LISTEN_HEALTH" =>
         to.config.listen_health = unless(text, "off", address)?;
+    "relay.access", "TRUESEAL_RELAY_ACCESS" =>
+        to.options.access = unless(text, "", access)?;
     "relay.announce", "TRUESEAL_RELAY_ANNOUNCE" =>
         to.config.announce = switch(text)?;
     "relay.announce_name", "TRUESEAL_RELAY_ANNOUNCE_NAME" =>

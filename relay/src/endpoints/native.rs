@@ -28,7 +28,7 @@ use std::time::Duration;
 
 use sealpost_protocol::key::NoiseSecret;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Semaphore;
+use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -61,6 +61,7 @@ pub(crate) struct NativeEndpoint {
     /// The Receive Sessions of unregistered keys on a private relay.
     strangers: Arc<Slots>,
     metrics: EndpointMetrics,
+    no_room: Notify,
     /// Only names connections in the log.
     connection_number: AtomicU64,
     stops: Stops,
@@ -103,6 +104,7 @@ impl NativeEndpoint {
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
             strangers: Slots::new(STRANGER_SESSIONS_MAX),
             metrics: EndpointMetrics::default(),
+            no_room: Notify::new(),
             connection_number: AtomicU64::new(0),
             stops: Stops {
                 accepting: stop(),
@@ -187,6 +189,16 @@ impl NativeEndpoint {
     /// What was counted so far.
     pub(crate) fn metrics(&self) -> &EndpointMetrics {
         &self.metrics
+    }
+
+    /// Is notified when a push is refused because its inbox or the relay is full.
+    pub(crate) fn no_room(&self) -> &Notify {
+        &self.no_room
+    }
+
+    /// Who may have an inbox.
+    pub(crate) fn access(&self) -> &Arc<Access> {
+        &self.access
     }
 
     /// Receive Sessions past their handshake.

@@ -11,10 +11,11 @@ use super::{
     Counter, EndingKind, EndpointMetrics, Histogram, PortMetrics, PushResult, StoreMetrics,
     WebMetrics,
 };
+use crate::access::AccessMode;
 use crate::endpoints::native::NativeEndpoint;
 use crate::folder::beside;
 use crate::in_process::Mailboxes;
-use crate::store::{InboxStore, WormholeSums};
+use crate::store::{Capacity, InboxStore, WormholeSums};
 
 /// What the format is called in HTTP.
 pub(crate) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -33,7 +34,7 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// The page of this moment. Asks the file system for two sizes, so it isn't for a thread
+    /// The page of this moment. Asks the file system for sizes, so it isn't for a thread
     /// that mustn't wait.
     pub(crate) fn page(&self) -> String {
         let mut page = Page::default();
@@ -41,6 +42,8 @@ impl Source {
         page.endpoint(self.endpoint.metrics());
         page.sessions_open(self.endpoint.receive_sessions());
         page.waiting(self.store.as_ref());
+        page.capacity(self.store.capacity());
+        page.access(self.endpoint.access().mode(), self.endpoint.metrics());
         page.web(&self.web);
         page.mailboxes(&self.mailboxes);
         page.wormholes((self.wormholes)());
@@ -151,6 +154,37 @@ impl Page {
             "stored_inboxes",
             "Inboxes in which something waits.",
             stats.inboxes,
+        );
+    }
+
+    fn capacity(&mut self, capacity: Capacity) {
+        self.gauge(
+            "full",
+            "1 if the store or its disk has reached a limit, else 0.",
+            capacity.is_full.into(),
+        );
+        self.gauge(
+            "full_inboxes",
+            "Inboxes that have reached their limit.",
+            capacity.full_inboxes,
+        );
+    }
+
+    fn access(&mut self, mode: AccessMode, endpoint: &EndpointMetrics) {
+        self.gauge(
+            "private",
+            "1 if only registered devices have an inbox, else 0.",
+            (mode == AccessMode::Private).into(),
+        );
+        self.counter(
+            "pushes_unregistered_total",
+            "Pushes refused because the recipient is not registered.",
+            &endpoint.unregistered,
+        );
+        self.counter(
+            "pushes_over_quota_total",
+            "Pushes refused because a token's storage quota is used up.",
+            &endpoint.over_quota,
         );
     }
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 use sealpost_relay::command_line::{self, Shell};
 
-use super::escape;
+use super::{escape, size};
 
 /// Parses the arguments of this process.
 pub(crate) fn parse() -> Result<Arguments, clap::Error> {
@@ -46,6 +46,16 @@ pub(crate) enum Command {
     Health(Place),
     /// Copy the waiting messages to a new file, while the relay runs or not
     Backup(BackupOptions),
+    /// Close the relay: store messages only for registered devices
+    MakePrivate(MakePrivateOptions),
+    /// Let anyone use the relay again
+    MakeOpen(Place),
+    /// Create, list and revoke the access tokens of a private relay
+    #[command(subcommand)]
+    Token(TokenCommand),
+    /// Register devices that can't use a token, such as those of release 0.1
+    #[command(subcommand)]
+    Device(DeviceCommand),
     /// Print the completion script for a shell
     Completions {
         /// The shell that will load the script
@@ -57,6 +67,72 @@ pub(crate) enum Command {
         #[arg(value_name = "DIR")]
         directory: PathBuf,
     },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum TokenCommand {
+    /// Create a token and print it, once
+    New(NewTokenOptions),
+    /// List the tokens, with the devices and storage that each uses of its quota
+    List(Place),
+    /// Delete a token and unregister its devices
+    Revoke {
+        #[command(flatten)]
+        place: Place,
+        /// The token's name
+        name: String,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum DeviceCommand {
+    /// Register devices under a token
+    Add {
+        #[command(flatten)]
+        place: Place,
+        /// The name of the token whose quota they use
+        #[arg(value_name = "TOKEN_NAME")]
+        token: String,
+        /// An invitation made by the device (`sealpost pair`), or its X25519 key as 64 hex digits
+        #[arg(value_name = "KEY", required = true)]
+        keys: Vec<String>,
+    },
+    /// Unregister devices
+    Remove {
+        #[command(flatten)]
+        place: Place,
+        /// A key from `device list`, or an invitation made by the device
+        #[arg(value_name = "KEY", required = true)]
+        keys: Vec<String>,
+    },
+    /// List the registered keys, each with the name of its token
+    List(Place),
+}
+
+#[derive(Args, Clone, Debug)]
+pub(crate) struct NewTokenOptions {
+    #[command(flatten)]
+    pub(crate) place: Place,
+    /// A name for your own records, such as the group's
+    pub(crate) name: String,
+    /// How many devices it may register [default: 100]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    pub(crate) devices: Option<u32>,
+    /// How much may wait for its devices in total, such as 500MiB or 2GB [default: 1GiB]
+    #[arg(long, value_name = "SIZE", value_parser = size::parse_quota)]
+    pub(crate) bytes: Option<u64>,
+}
+
+#[derive(Args, Clone, Debug)]
+pub(crate) struct MakePrivateOptions {
+    #[command(flatten)]
+    pub(crate) place: Place,
+    /// Register the devices that have connected in the last 30 days
+    #[arg(long)]
+    pub(crate) keep_devices: bool,
+    /// Cut those devices off until their groups have a token
+    #[arg(long, conflicts_with = "keep_devices")]
+    pub(crate) drop_devices: bool,
 }
 
 /// Where configuration, key and data are.

@@ -1,6 +1,6 @@
 //! `check-config`: whether `run` would accept the configuration.
 
-use sealpost_relay::{check_certificate, effective_toml};
+use sealpost_relay::{check_certificate, effective_toml_with};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -24,9 +24,14 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
         None => "No configuration file; the environment and the defaults can be used.".to_owned(),
     };
     print(source)?;
-    let settings = effective_toml(&setup.config, &setup.key_path);
+    let settings = effective_toml_with(&setup.config, &setup.options, &setup.key_path);
     let lines: Vec<String> = settings.trim_end().lines().map(escape).collect();
     print(format!("It comes to:\n\n{}", lines.join("\n")))?;
+    if setup.options.access.is_none() {
+        print(
+            "\n# access is empty, so the relay is open until `sealpost-relay make-private` is run.",
+        )?;
+    }
     if setup.config.dev_mode {
         print("\nDevelopment mode is on.")?;
     }

@@ -92,6 +92,15 @@ impl Explanation {
         )
     }
 
+    pub(crate) fn full() -> Self {
+        Self::new(
+            "The relay is full: it still delivers, but refuses new messages.",
+            "it has reached store.max_bytes or relay.max_inboxes, or its disk is nearly full.",
+            "free disk space or raise the limit. If strangers fill it, also run \
+             `sealpost-relay make-private`. A restart alone doesn't help.",
+        )
+    }
+
     pub(crate) fn no_data_folder() -> Self {
         Self::new(
             "The relay does not know where to keep its key and its data.",

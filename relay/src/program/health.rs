@@ -4,10 +4,12 @@ use std::io::{self, Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream};
 use std::time::Duration;
 
+use serde::Deserialize;
+
 use super::arguments::Place;
 use super::explanation::Explanation;
-use super::print;
 use super::setup::Setup;
+use super::{count, print};
 
 /// The longest wait for each step of an answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -26,9 +28,33 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
     let answer = ask(reachable(address)).map_err(|error| Explanation::no_health_answer(&error))?;
     let is_relay = answer.contains(r#"{"status":"#);
     match answer.split(' ').nth(1) {
-        Some("200") if is_relay => print("The relay is well."),
+        Some("200") if is_relay => print_capacity(&answer),
         Some("503") if is_relay => Err(Explanation::unwell()),
         _ => Err(Explanation::not_a_relay()),
+    }
+}
+
+/// The fields of `/healthz` about limits. A relay of release 0.1 sends neither.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Capacity {
+    full: bool,
+    full_inboxes: u64,
+}
+
+/// A full inbox is not a failure: any absent device can have one, and a restart doesn't help.
+fn print_capacity(answer: &str) -> Result<(), Explanation> {
+    let (_, body) = answer.split_once("\r\n\r\n").unwrap_or_default();
+    let capacity: Capacity = serde_json::from_str(body).map_err(|_| Explanation::not_a_relay())?;
+    match capacity {
+        Capacity { full: true, .. } => Err(Explanation::full()),
+        Capacity {
+            full_inboxes: 0, ..
+        } => print("The relay is well."),
+        Capacity { full_inboxes, .. } => print(format!(
+            "The relay is running, but {} full. An inbox empties when its device connects.",
+            count(full_inboxes, "inbox is", "inboxes are")
+        )),
     }
 }
 

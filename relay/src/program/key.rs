@@ -70,14 +70,22 @@ pub(super) fn for_query(
         }
         return load(setup);
     }
-    let objection = other_relay
-        .map(|cause| (cause, RELAY_ADVICE))
-        .or_else(|| Some((foreign_owner(&setup.key_path)?, OWNER_ADVICE)));
-    match (objection, &setup.supplied_key) {
+    match (objection(other_relay, &setup.key_path), &setup.supplied_key) {
         (None, _) => create(setup),
         (Some(_), Some(SuppliedKey(key))) => Ok(NoiseSecret::from_bytes(*key.as_bytes())),
         (Some((cause, advice)), None) => Err(not_created(setup, cause, advice)),
     }
+}
+
+/// The cause and the advice, if the store should not be created by a command other than `run`.
+pub(super) fn objection_to_new_store(setup: &Setup) -> Option<(String, &'static str)> {
+    objection(other_relay(setup, None), &setup.config.store_path)
+}
+
+fn objection(other_relay: Option<String>, path: &Path) -> Option<(String, &'static str)> {
+    other_relay
+        .map(|cause| (cause, RELAY_ADVICE))
+        .or_else(|| Some((foreign_owner(path)?, OWNER_ADVICE)))
 }
 
 /// Checks the key for `check-config`, without writing anything.
@@ -141,12 +149,16 @@ fn create(setup: &Setup) -> Result<NoiseSecret, Explanation> {
     Ok(key)
 }
 
+/// The evidence, if any, that root means the service and has left out its `--config`.
+pub(super) fn service_elsewhere(setup: &Setup) -> Option<String> {
+    (setup.key_path_is_default && is_root() && Path::new(SERVICE_CONFIG).exists())
+        .then(|| format!("the relay service is configured in {SERVICE_CONFIG}."))
+}
+
 /// The evidence, if any, that the operator means a relay that keeps its key elsewhere.
 fn other_relay(setup: &Setup, receive_port: Option<u16>) -> Option<String> {
-    if setup.key_path_is_default && is_root() && Path::new(SERVICE_CONFIG).exists() {
-        return Some(format!(
-            "the relay service is configured in {SERVICE_CONFIG}."
-        ));
+    if let Some(cause) = service_elsewhere(setup) {
+        return Some(cause);
     }
     let is_empty = |folder: &Path| {
         folder
@@ -188,7 +200,7 @@ fn foreign_owner(path: &Path) -> Option<String> {
     let is_public = metadata.mode() & 0o002 != 0;
     (owner != user && owner != 0 && !is_public).then(|| {
         let folder = folder.display();
-        format!("{folder} belongs to user {owner}, who couldn't read a key of user {user}.")
+        format!("{folder} belongs to user {owner}, who couldn't read a file of user {user}.")
     })
 }
 

@@ -3,11 +3,13 @@
 use std::io::IsTerminal as _;
 use std::sync::Arc;
 
-use sealpost_relay::{Config, Relay, SystemClock, reachable_addresses};
+use sealpost_relay::store::Operator;
+use sealpost_relay::{AccessMode, Config, Relay, SystemClock, reachable_addresses};
 use tokio::runtime::Runtime;
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::EnvFilter;
 
+use super::access::NEW_TOKEN;
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
@@ -59,14 +61,15 @@ fn finish<T>(runtime: Runtime, work: impl Future<Output = T>) -> T {
 async fn serve(setup: &Setup) -> Result<(), Explanation> {
     let mut stop = Box::pin(stop_signal().map_err(|error| Explanation::runtime(&error))?);
     let key = key::for_run(setup)?;
-    let starting = Relay::start(setup.config.clone(), key, Arc::new(SystemClock));
+    let (config, options) = (setup.config.clone(), setup.options.clone());
+    let starting = Relay::start_with(config, options, key, Arc::new(SystemClock));
     let relay = tokio::select! {
         started = starting => {
             started.map_err(|error| Explanation::start(&setup.config.store_path, &error))?
         }
         () = &mut stop => return Ok(()),
     };
-    if let Err(error) = print_start(setup, &relay) {
+    if let Err(error) = print_start(setup, &relay, relay.access().await) {
         relay.stop().await;
         return Err(error);
     }
@@ -98,7 +101,7 @@ async fn run_until(
     Ok(())
 }
 
-fn print_start(setup: &Setup, relay: &Relay) -> Result<(), Explanation> {
+fn print_start(setup: &Setup, relay: &Relay, access: AccessMode) -> Result<(), Explanation> {
     let ports = relay.ports();
     print("The relay is running.")?;
     print(format!("  Receive port: {}", ports.receive))?;
@@ -123,7 +126,28 @@ fn print_start(setup: &Setup, relay: &Relay) -> Result<(), Explanation> {
         print("                (put the name or IP address of this machine in place of HOST)")?;
     }
     print_network(relay)?;
+    print_access(setup, access)?;
     print("Stop it with Ctrl+C.")
+}
+
+fn print_access(setup: &Setup, access: AccessMode) -> Result<(), Explanation> {
+    let advice = if access == AccessMode::Open {
+        print("  Access:       open; anyone who can reach this relay can use it, and fill it")?;
+        match setup.options.access {
+            Some(_) => "remove relay.access, then close it with `sealpost-relay make-private`",
+            None => "close it with `sealpost-relay make-private`",
+        }
+        .to_owned()
+    } else {
+        print("  Access:       private")?;
+        let tokens = Operator::open(&setup.config.store_path).and_then(|store| store.tokens());
+        if !tokens.is_ok_and(|tokens| tokens.is_empty()) {
+            return Ok(());
+        }
+        format!("nobody can use it yet; create a token with `{NEW_TOKEN}`")
+    };
+    print(format!("                ({advice},"))?;
+    print("                with the same --config or --data-dir)")
 }
 
 /// The addresses that work on this network, as long as this machine has them: for the person

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use directories::ProjectDirs;
-use sealpost_relay::{Config, Settings, SuppliedKey, text_file};
+use sealpost_relay::{Config, Options, Settings, SuppliedKey, text_file};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -16,6 +16,7 @@ const CONFIG_FILE: &str = "relay.toml";
 #[derive(Debug)]
 pub(super) struct Setup {
     pub(super) config: Config,
+    pub(super) options: Options,
     pub(super) config_path: Option<PathBuf>,
     pub(super) key_path: PathBuf,
     /// Whether neither `--data-dir` nor the configuration says where the key is.
@@ -71,6 +72,7 @@ impl Setup {
     ) -> Result<Self, Explanation> {
         let Settings {
             mut config,
+            options,
             store_path_is_set,
             key_path,
             supplied_key,
@@ -83,6 +85,7 @@ impl Setup {
             }
             return Ok(Self {
                 config,
+                options,
                 config_path,
                 key_path,
                 key_path_is_default: false,
@@ -97,6 +100,7 @@ impl Setup {
         let key_path = key_path.unwrap_or_else(|| folder.join("keypair.hex"));
         Ok(Self {
             config,
+            options,
             config_path,
             key_path,
             key_path_is_default,

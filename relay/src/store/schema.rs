@@ -29,7 +29,7 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use super::migration;
-use crate::folder::{beside, create_private_folder, folder_of, private_file};
+use crate::folder::{beside, create_private_folder, create_with_owner_of, folder_of, private_file};
 
 /// The Relay Store Version that this release reads and writes.
 pub(super) const STORE_VERSION: u32 = 5;
@@ -178,6 +178,8 @@ pub(super) fn open_shared(path: &Path) -> Result<Connection, StoreOpenError> {
     };
     // Taking the lock without need could keep a relay from starting.
     if is_current() != Ok(true) {
+        // A restored store has no lock file. SQLite does the same for its own side files.
+        let _ = create_with_owner_of(&beside(path, ".lock"), path);
         let (connection, _lock) = open(path, false)?;
         enable_checkpoint_on_close(&connection)?;
     }

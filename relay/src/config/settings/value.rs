@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::access::AccessMode;
 use crate::config::{Reason, check_body, check_deadline, check_range, everywhere, parse_duration};
 
 pub(super) const COUNT: RangeInclusive<u64> = 1..=1_000_000_000;
@@ -62,6 +63,12 @@ pub(super) fn switch(text: &str) -> Result<bool, Reason> {
         "0" | "false" | "" => Ok(false),
         _ => Err(Reason::NotSwitch),
     }
+}
+
+pub(super) fn access(text: &str) -> Result<AccessMode, Reason> {
+    let mut modes = [AccessMode::Open, AccessMode::Private].into_iter();
+    let mode = modes.find(|mode| mode.as_str() == text);
+    mode.ok_or(Reason::NotSwitch)
 }
 
 /// `None` if the text is `none`, otherwise the parsed value.

@@ -125,7 +125,9 @@ impl Peer {
     fn hear(&mut self, message: Option<Result<Message, axum::Error>>) -> Result<(), Option<Close>> {
         self.messages = self.messages.saturating_add(1);
         match message {
-            None | Some(Ok(Message::Close(_))) => Err(None),
+            // The next read sends the reply to a Close, and then ends the stream.
+            Some(Ok(Message::Close(_))) => Ok(()),
+            None => Err(None),
             Some(Err(error)) if is_too_large(&error) => Err(Some(Close::TooLarge)),
             Some(Err(_)) => Err(None),
             _ if self.messages > MESSAGES_PER_BEAT_MAX => Err(Some(Close::TooMuch)),

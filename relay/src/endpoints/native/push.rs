@@ -148,7 +148,13 @@ pub(super) async fn store(
         return Err(Rejection::Unavailable);
     }
     let admission = &endpoint.access.admission;
-    admission.put(push, room.into(), endpoint.clock.now_ms())
+    let queued = admission.put(push, room.into(), endpoint.clock.now_ms());
+    queued.inspect_err(|rejection| match rejection {
+        Rejection::NotRegistered => endpoint.metrics.unregistered.add(1),
+        Rejection::ByteQuota => endpoint.metrics.over_quota.add(1),
+        Rejection::InboxFull | Rejection::RelayFull => endpoint.no_room.notify_one(),
+        _ => {}
+    })
 }
 
 /// What a frame is answered with, in its turn.

@@ -325,7 +325,9 @@ async fn read_all(mut stream: SplitStream<WebSocket>, incoming: &Incoming) {
                 incoming.hear();
                 continue;
             }
-            Some(Ok(Message::Close(_))) | None => break,
+            // The next read sends the reply to a Close, and then ends the stream.
+            Some(Ok(Message::Close(_))) => continue,
+            None => break,
             Some(Err(error)) if is_too_large(&error) => {
                 incoming.push(Arrived::TooLarge).await;
                 break;

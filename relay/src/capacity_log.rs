@@ -1,0 +1,57 @@
+//! Logs when the relay or an inbox fills up, and when it has room again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+
+use crate::store::{Capacity, InboxStore};
+
+/// The shortest time between two reports, and the longest between two checks.
+const REPORT_INTERVAL: Duration = Duration::from_secs(60);
+
+/// The shortest time between two checks, however many pushes are refused.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Runs until it is dropped. `refused` is notified when a push finds no room.
+pub(crate) async fn run(store: Arc<dyn InboxStore>, refused: &Notify) {
+    let mut reported = Capacity::default();
+    loop {
+        let now = capacity_of(&store).await.unwrap_or(reported);
+        if report(reported, now) {
+            reported = now;
+            sleep(REPORT_INTERVAL).await;
+        } else {
+            sleep(CHECK_INTERVAL).await;
+            let _ = timeout(REPORT_INTERVAL - CHECK_INTERVAL, refused.notified()).await;
+        }
+    }
+}
+
+/// Asks on a blocking thread, because the file system may be slow. `None` if that thread fails.
+pub(crate) async fn capacity_of(store: &Arc<dyn InboxStore>) -> Option<Capacity> {
+    let store = Arc::clone(store);
+    let asking = tokio::task::spawn_blocking(move || store.capacity());
+    asking.await.ok()
+}
+
+/// Logs the transitions between two states, and returns whether there was one.
+fn report(before: Capacity, now: Capacity) -> bool {
+    let relay_changed = before.is_full != now.is_full;
+    match (relay_changed, now.is_full) {
+        (true, true) => tracing::warn!(
+            "the relay is full and refuses new messages; check store.max_bytes, \
+             relay.max_inboxes and the free disk space"
+        ),
+        (true, false) => tracing::info!("the relay has room again"),
+        (false, _) => {}
+    }
+    let inboxes_changed = (before.full_inboxes > 0) != (now.full_inboxes > 0);
+    match (inboxes_changed, now.full_inboxes) {
+        (true, 0) => tracing::info!("no inbox is full any more"),
+        (true, count) => tracing::warn!(count, "inboxes are full until their devices connect"),
+        (false, _) => {}
+    }
+    relay_changed || inboxes_changed
+}
