@@ -451,6 +451,15 @@ fn unique() -> u64 {
 /// When any step fails, or the two sides show different words.
 pub fn pair(host: &Device, guest: &Device, name: &str, relay: &str) -> anyhow::Result<String> {
     host.run_well(&["group", "new", name, "--relay", relay])?;
+    admit(host, guest)
+}
+
+/// Adds `guest` to the only group of `host`, and returns the invitation.
+///
+/// # Errors
+///
+/// When any step fails, or the two sides show different words.
+pub fn admit(host: &Device, guest: &Device) -> anyhow::Result<String> {
     let mut inviting = host.start(&["pair"])?;
     let invitation = inviting.wait_for("invitation")?;
     let link = invitation["link"]

@@ -1,6 +1,6 @@
 //! Old and new devices together, on an old and on a new relay.
 
-use sealpost_tests::device_process::{Device, pair};
+use sealpost_tests::device_process::{Device, admit, pair};
 use sealpost_tests::kept_data::{keep_wormhole, link};
 use serde_json::Value;
 
@@ -36,6 +36,65 @@ fn links_and_wormholes_connect_both_versions_on_new_relay() {
     links_and_wormholes(New);
 }
 
+/// The old devices know nothing of tokens. The new founder registers their keys, the third
+/// device's when it hears of the admission.
+#[test]
+fn old_devices_join_and_admit_on_a_private_relay() {
+    let relay = New.relay();
+    let operate = |arguments: &[&str]| {
+        let output = relay.process.command(arguments).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    operate(&["make-private"]);
+    let (anna, ben, cleo) = (New.device("Anna"), Old.device("Ben"), Old.device("Cleo"));
+    let token = anna.folder().join("token");
+    std::fs::write(&token, operate(&["token", "new", "Family"])).unwrap();
+    let new_group = ["group", "new", "Home", "--relay", &relay.address];
+    let token_file = ["--token-file", token.to_str().unwrap()];
+    anna.run_well(&[&new_group[..], &token_file].concat())
+        .unwrap();
+    admit(&anna, &ben).unwrap();
+    exchange(&[&anna, &ben], "two members");
+    assert_only_texts(&ben, 2);
+
+    let mut registering = anna.start(&["tail"]).unwrap();
+    admit_and_stay_online(&ben, &cleo);
+    registering.terminate().unwrap();
+    let all = [&anna, &ben, &cleo];
+    for device in all {
+        wait_for_members(device, 3);
+    }
+    exchange(&all, "three members");
+    assert_only_texts(&ben, 5);
+    // Anna's hidden messages can overtake Ben's delayed admission, and release 0.1 reports that.
+    let issues = cleo.run_well(&["issues"]).unwrap();
+    let is_unauthorized = |issue: &Value| issue["issue"] == "unauthorized";
+    assert!(issues.iter().all(is_unauthorized), "{issues:#?}");
+    assert_eq!(cleo.run_well(&["messages"]).unwrap().len(), 3);
+}
+
+/// An old `pair` exits while the relay still refuses the admission, so `tail` has to retry it.
+fn admit_and_stay_online(host: &Device, guest: &Device) {
+    let mut inviting = host.start(&["pair", "--accept"]).unwrap();
+    let invitation = inviting.wait_for("invitation").unwrap();
+    let link = invitation["link"].as_str().unwrap();
+    let mut joining = guest.start(&["join", link, "--yes"]).unwrap();
+    assert!(inviting.wait().unwrap().success());
+    let mut retrying = host.start(&["tail"]).unwrap();
+    joining.wait_for("joined").unwrap();
+    assert!(joining.wait().unwrap().success());
+    retrying.terminate().unwrap();
+}
+
+/// A new device's announcement arrives before its first text, and must leave no trace.
+fn assert_only_texts(device: &Device, count: usize) {
+    let rows = device.run_well(&["messages"]).unwrap();
+    assert_eq!(rows.len(), count, "{rows:#?}");
+    assert!(rows.iter().all(|row| row["text"].is_string()), "{rows:#?}");
+    assert_eq!(device.run_well(&["issues"]).unwrap(), [] as [Value; 0]);
+}
+
 /// The founder admits a device of the other version, which admits one of the founder's version.
 fn mixed_group(founder: Version, relay: Version) {
     let relay = relay.relay();
@@ -57,7 +116,7 @@ fn mixed_group(founder: Version, relay: Version) {
     for device in all {
         let groups = device.run_well(&["group", "list"]).unwrap();
         assert_eq!(groups[0]["name"], "Family");
-        assert_eq!(device.run_well(&["issues"]).unwrap(), [] as [Value; 0]);
+        assert_only_texts(device, 3);
     }
 
     ben.run_well(&["remove", "Cleo", "--yes"]).unwrap();

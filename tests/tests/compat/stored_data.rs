@@ -29,6 +29,14 @@ const LISTINGS: [&[&str]; 8] = [
     &["wormhole", "keep", "list"],
 ];
 
+/// The current formats. Before raising one, keep a fixture of the last release that wrote it.
+const VERSIONS: [&str; 4] = [
+    "group 1: version 9",
+    "relay store: version 5",
+    "links.db: version 2",
+    "wormholes.db: version 1",
+];
+
 /// Two devices with a group, a link and a wormhole, each with a text under way, and their relay.
 struct Installation {
     relay: Relay,
@@ -84,6 +92,9 @@ impl Installation {
     fn schemas(&mut self) -> BTreeSet<String> {
         self.listings();
         self.relay.process.resume().unwrap();
+        // The ports are bound before the store is opened, but only answered after that.
+        let health = self.relay.process.command(&["health"]).output().unwrap();
+        assert!(health.status.success(), "{health:?}");
         self.relay.process.stop().unwrap();
         let relay_store = self.relay.process.folder().join("inbox.db");
         let mut lines = schema("relay store", &relay_store, None);
@@ -144,6 +155,9 @@ fn upgraded_stores_have_the_schema_of_new_ones() {
     upgraded.upgrade();
     let upgraded = upgraded.schemas();
     let fresh = Installation::written_by(New).schemas();
+    for version in VERSIONS {
+        assert!(fresh.contains(version), "expected {version}");
+    }
     assert!(
         upgraded == fresh,
         "a migration is missing or was skipped\nonly in new stores: {:#?}\nonly in upgraded stores: {:#?}",
