@@ -19,6 +19,7 @@ use sealpost_protocol::manifest::ManifestHash;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::token::PairingToken;
 
+pub use self::junk::{IssueSummary, RepeatedIssue};
 pub use crate::BoxFuture;
 pub use crate::actor::open::{OpenError, OpenOptions};
 use crate::actor::{self, ActorHandle, with_sending};
@@ -35,6 +36,7 @@ use crate::store::Store;
 use crate::subscription::Subscription;
 
 mod device_info;
+mod junk;
 mod own_delivery;
 mod relay_access;
 mod relay_places;
