@@ -125,7 +125,7 @@ pub(crate) enum Command {
     /// Hand a text over by a code, to or from any magic-wormhole client.
     #[command(subcommand)]
     Wormhole(WormholeCommand),
-    /// Run a relay in this process, or test one.
+    /// Run a relay in this process, choose who may use it, or test one.
     // Otherwise its man pages would have the names of those of the program `sealpost-relay`.
     #[command(subcommand, display_name = "sealpost-cli-relay")]
     Relay(Relay),
@@ -195,6 +195,8 @@ pub(crate) enum Group {
     Rename(GroupRename),
     /// Let this device reach the group's relay at another address, or move to another relay.
     Relay(GroupRelay),
+    /// Give a group the access token for its private relay. One member does that for all.
+    Token(GroupToken),
     /// End a group for everybody, or go on with ending it.
     Destroy(Confirmed),
 }
@@ -216,6 +218,26 @@ pub(crate) struct GroupRelay {
     pub(crate) address: String,
     #[command(flatten)]
     pub(crate) group: InGroup,
+    #[command(flatten)]
+    pub(crate) token: TokenSource,
+}
+
+// Arguments of `group token`.
+#[derive(Args, Debug)]
+pub(crate) struct GroupToken {
+    #[command(flatten)]
+    pub(crate) group: InGroup,
+    #[command(flatten)]
+    pub(crate) token: TokenSource,
+}
+
+// Where the access token for a private relay comes from.
+#[derive(Args, Debug)]
+pub(crate) struct TokenSource {
+    /// File with the access token for a private relay, `-` for the input; from
+    /// SEALPOST_ACCESS_TOKEN, or asked for, when left out.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) token_file: Option<PathBuf>,
 }
 
 // Arguments of `group new`.
@@ -226,6 +248,8 @@ pub(crate) struct GroupNew {
     /// Address of the relay, as `sealpost-relay address` prints it.
     #[arg(long, value_name = "ADDRESS")]
     pub(crate) relay: String,
+    #[command(flatten)]
+    pub(crate) token: TokenSource,
 }
 
 // The group that a command is about.
@@ -244,6 +268,9 @@ pub(crate) struct Members {
     /// Print who came and went, newest first; it stays when the group has ended.
     #[arg(long)]
     pub(crate) history: bool,
+    /// Print each device's relay key, which the operator of a private relay can register.
+    #[arg(long, conflicts_with = "history")]
+    pub(crate) keys: bool,
     /// Start before the line at this position; with the newest when left out.
     #[arg(long, value_name = "POSITION", requires = "history")]
     pub(crate) before: Option<u64>,
@@ -424,6 +451,33 @@ pub(crate) enum Relay {
     Run(RelayRun),
     /// Test a relay step by step; the same as `doctor`.
     Test(Doctor),
+    #[command(flatten)]
+    Access(RelayAccess),
+}
+
+// Who may use the relay of this profile.
+#[derive(Debug, Subcommand)]
+pub(crate) enum RelayAccess {
+    /// Print whether this profile's relay is private, and who uses it.
+    Users,
+    /// Serve only this profile's groups and those that were allowed.
+    MakePrivate {
+        /// Keep serving the other devices that connected in the last 30 days.
+        #[arg(long)]
+        keep_devices: bool,
+    },
+    /// Serve everybody who can reach the relay.
+    MakeOpen,
+    /// Allow another group: print an access token for it, once.
+    Allow {
+        /// Name under which `relay users` lists it.
+        name: String,
+    },
+    /// Revoke an access token; its devices are no longer served.
+    Revoke {
+        /// Its name in `relay users`.
+        name: String,
+    },
 }
 
 // Arguments of `doctor` and of `relay test`.

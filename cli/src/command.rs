@@ -15,6 +15,7 @@ mod messages;
 mod pair;
 mod profile;
 mod relay;
+mod relay_access;
 mod relays;
 mod send;
 mod status;
@@ -59,6 +60,7 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Link(link) => link::run(cli, link).await,
         Command::Wormhole(wormhole) => wormhole::run(cli, wormhole).await,
         Command::Relay(Relay::Run(run)) => relay::run(cli, run).await,
+        Command::Relay(Relay::Access(access)) => relay_access::run(cli, access).await,
         Command::Relays(relays) => relays::run(relays, cli.output).await,
         Command::Completions { shell } => {
             write_out(&command_line::completions(Arguments::command(), *shell))
@@ -80,7 +82,7 @@ impl Command {
             | Self::Restore(_)
             | Self::Export(_)
             | Self::Doctor(_)
-            | Self::Relay(_) => Mode::Interactive,
+            | Self::Relay(Relay::Run(_) | Relay::Test(_)) => Mode::Interactive,
             _ => Mode::Command,
         }
     }

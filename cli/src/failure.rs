@@ -5,6 +5,7 @@ pub(crate) mod codes;
 use std::{fmt, io};
 
 use sealpost_client::Error;
+use sealpost_client::view::Obstacle;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -118,6 +119,12 @@ impl Failure {
         format!("{what} {why}")
     }
 
+    /// What to do about it.
+    pub(crate) fn action(&self) -> String {
+        let [.., action] = self.sentences();
+        action
+    }
+
     /// One line of JSON.
     pub(crate) fn to_json(&self) -> String {
         let [what, why, action] = &self.sentences();
@@ -144,6 +151,14 @@ impl From<Error> for Failure {
                 .map(|(name, value)| (name, json!(value))),
         );
         failure.with("reason", error.reason).with("source", source)
+    }
+}
+
+impl From<Obstacle> for Failure {
+    fn from(obstacle: Obstacle) -> Self {
+        Self::new("relay-rejects", Exit::Relay)
+            .with("rejection", json!(obstacle.rejection))
+            .with("name", obstacle.name)
     }
 }
 

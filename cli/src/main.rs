@@ -3,6 +3,7 @@
 //! Owns the arguments, the prompts, the output and the exit codes. Everything else is the client
 //! crate's, reached through a connection to whoever holds the profile.
 
+mod access_token;
 mod arguments;
 mod command;
 mod failure;

@@ -103,7 +103,8 @@ impl Output {
 
     /// Prints a failure that doesn't end the command, inside the text `note-<id>`.
     pub(crate) fn warn(self, failure: &Failure, id: &str) {
-        self.note(&failure.code, id, &json!({ "cause": failure.cause() }));
+        let fields = json!({ "cause": failure.cause(), "action": failure.action() });
+        self.note(&failure.code, id, &fields);
     }
 
     /// Shows how many messages are done. Returns whether a line is left open on the terminal.

@@ -6,10 +6,11 @@
 use sealpost_client::ErrorArgument;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    CohesionView, ConnectReason, DeliveryState, DroppedReason, FailureReason, GroupStatus,
-    HistoryEntry, IssueView, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView,
-    RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName, SpentCode, StatusReason,
-    WormholeMessage, WormholeSummary,
+    AllowedGroup, CohesionView, ConnectReason, DeliveryState, DroppedReason, FailureReason,
+    GroupStatus, HistoryEntry, IssueView, JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary,
+    MessageView, OwnGroups, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState,
+    RelayTestStep, RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage,
+    WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -65,6 +66,8 @@ pub(crate) enum Report {
         id: String,
         name: String,
         told: bool,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        waiting: Vec<WaitingView>,
     },
     Forgotten {
         group: String,
@@ -73,6 +76,11 @@ pub(crate) enum Report {
         id: String,
         name: String,
         is_me: bool,
+        relay_key: String,
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        manifest_waiting: bool,
+        #[serde(skip)]
+        shows_key: bool,
     },
     /// The member list as a whole. On devices that agree, all but `cohesion` is the same.
     Membership {
@@ -82,6 +90,16 @@ pub(crate) enum Report {
         cohesion: CohesionView,
     },
     MembershipNote(NoteReport),
+    /// A member's key or name changed, or an attempt to change it was ignored.
+    MemberChange {
+        seen_at_ms: u64,
+        what: String,
+        member: String,
+        name: String,
+        is_me: bool,
+        other_name: Option<String>,
+        warning: bool,
+    },
     CompareCode {
         id: String,
         name: String,
@@ -163,6 +181,8 @@ pub(crate) enum Report {
     Issue {
         issue: String,
         message_id: Option<String>,
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        junk: bool,
     },
     /// A delivery issue that wasn't dismissed.
     DeliveryIssue(IssueReport),
@@ -204,6 +224,22 @@ pub(crate) enum Report {
         web_url: Option<String>,
     },
     RelayStopped,
+    RelayUsers {
+        private: bool,
+        own: OwnGroups,
+        allowed: Vec<AllowedGroup>,
+        unknown_devices: usize,
+    },
+    AccessToken {
+        name: String,
+        access_token: String,
+    },
+    TokenRevoked {
+        name: String,
+    },
+    TokenSaved {
+        group: String,
+    },
     FoundRelay {
         name: String,
         address: String,
@@ -351,6 +387,13 @@ pub(crate) struct StatusReport {
     pub(crate) relay: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) relay_reason: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) relay_private: bool,
+    /// What the relay rejects of this device, or that it is full.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) rejection: Option<RelayRejection>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) waiting: Vec<WaitingView>,
 }
 
 #[derive(Clone, PartialEq, Serialize)]
@@ -377,6 +420,8 @@ struct DeliveryReport {
     state: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<FailureReason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rejection: Option<RelayRejection>,
 }
 
 #[derive(Clone, PartialEq, Serialize)]
@@ -405,6 +450,12 @@ pub(crate) struct IssueReport {
     /// The span from which messages may be missing.
     #[serde(skip_serializing_if = "Option::is_none")]
     missing_ms: Option<(u64, u64)>,
+    /// Whether it stands for all junk; `issue` is then the code of the newest.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    junk: bool,
+    /// How many blobs it stands for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    count: Option<u64>,
 }
 
 /// The first step of a relay test that failed, and its likely cause.
@@ -425,6 +476,14 @@ pub(crate) struct DiagnosisReport {
     #[serde(skip_serializing_if = "Option::is_none")]
     mended_at: Option<&'static str>,
     commands: Vec<RelayTestCommand>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    relay_private: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    full_inboxes: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rejection: Option<RelayRejection>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    recipient: Option<String>,
 }
 
 impl Report {
@@ -433,6 +492,7 @@ impl Report {
         matches!(
             self,
             Self::Invitation { .. }
+                | Self::AccessToken { .. }
                 | Self::LinkCode { .. }
                 | Self::WormholeCode { .. }
                 | Self::WormholeText { .. }
@@ -477,6 +537,13 @@ impl Report {
             }
             Self::Membership { hash, .. } => json!({ "hash": hash.get(..16) }),
             Self::Invitation { seconds, .. } => json!({ "in_minutes": seconds.is_multiple_of(60) }),
+            Self::Member { shows_key, .. } => json!({ "shows_key": shows_key }),
+            Self::Issue { junk: true, .. } => {
+                json!({ "explained": texts::text("junk", &Value::Null) })
+            }
+            Self::DeliveryIssue(IssueReport {
+                junk: true, count, ..
+            }) => json!({ "explained": texts::text("junk", &json!({ "count": count })) }),
             Self::Issue { issue, .. } => json!({ "explained": issue_text(issue) }),
             Self::DeliveryIssue(report) => {
                 let (from, until) = report.missing_ms.unzip();
@@ -501,6 +568,7 @@ impl From<MessageView> for Report {
             name: copy.name,
             state: state_name(copy.state),
             reason: copy.reason,
+            rejection: copy.rejection,
         });
         let withdrawn = message.withdrawn.into_iter();
         let withdrawn = withdrawn.map(|copy| DeliveryReport {
@@ -508,6 +576,7 @@ impl From<MessageView> for Report {
             name: copy.name,
             state: "withdrawn",
             reason: None,
+            rejection: None,
         });
         Self::Message(MessageReport {
             position: message.position,
@@ -529,6 +598,17 @@ impl From<MessageView> for Report {
 
 impl From<HistoryEntry> for Report {
     fn from(entry: HistoryEntry) -> Self {
+        if entry.details.position == 0 {
+            return Self::MemberChange {
+                seen_at_ms: entry.at_ms,
+                what: entry.details.event,
+                member: entry.details.member,
+                name: entry.who,
+                is_me: entry.who_is_me,
+                other_name: entry.other_name,
+                warning: entry.is_warning,
+            };
+        }
         Self::MembershipNote(NoteReport {
             position: entry.details.position,
             seen_at_ms: entry.at_ms,
@@ -554,7 +634,12 @@ impl From<IssueView> for Report {
             id: issue.id,
             version: number("version"),
             missing_ms: number("missingFrom").zip(number("missingUntil")),
-            issue: issue.code,
+            junk: issue.code == JUNK_CODE,
+            count: number("count"),
+            issue: match issue.args.get("newest") {
+                Some(ErrorArgument::Word(newest)) => newest.clone(),
+                _ => issue.code,
+            },
             at_ms: issue.at_ms,
             message_id: issue.message_id,
         })
@@ -577,6 +662,22 @@ impl DiagnosisReport {
             commands: cause
                 .map(|cause| cause.all_commands.clone())
                 .unwrap_or_default(),
+            relay_private: false,
+            full_inboxes: None,
+            rejection: None,
+            recipient: None,
+        }
+    }
+
+    pub(crate) fn with_check(self, check: &RelayCheck) -> Self {
+        let obstacle = check.obstacle.as_ref();
+        Self {
+            ok: self.ok && obstacle.is_none(),
+            relay_private: check.is_private,
+            full_inboxes: Some(check.full_inboxes).filter(|count| *count > 0),
+            rejection: obstacle.map(|obstacle| obstacle.rejection),
+            recipient: obstacle.and_then(|obstacle| obstacle.name.clone()),
+            ..self
         }
     }
 }

@@ -117,6 +117,10 @@ api! {
         rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
         /// Takes this device's part of a group to another relay.
         set_group_relay(args: SetGroupRelay) -> () = this.client.set_group_relay(args).await;
+        /// Checks and stores an access token for a group's private relay.
+        set_access_token(args: SetAccessToken) -> () = this.client.groups.set_access_token(&args).await;
+        /// Asks a group's relay whether it is private or full, and what it rejects.
+        check_relay(args: InGroup) -> RelayCheck = this.client.groups.check_relay(&args.group).await;
         /// Hides the notice that a group's relay was found again.
         note_found_again(args: InGroup) -> () = this.client.groups.note_found_again(&args.group);
 
@@ -168,6 +172,10 @@ api! {
         set_relay_running(args: SetRelayRunning) -> () = this.client.switch_relay(Some(args.on)).await;
         /// Moves the embedded relay to other ports.
         set_relay_ports(args: SetRelayPorts) -> () = this.client.set_relay_ports(args).await;
+        /// Who uses the embedded relay.
+        relay_users() -> RelayUsers = this.client.relay.usage(&this.client.groups).await;
+        /// Makes the embedded relay private or open.
+        set_relay_private(args: SetRelayPrivate) -> () = this.client.relay.set_private(args).await;
         /// Lists the relays on the local network in this subscriber's state, or stops that.
         look_for_relays(args: LookForRelays) -> () = Ok(this.relay_list(|list| list.is_listed = args.on));
         /// Starts a relay test, whose steps come as `relay_test` events.
@@ -239,6 +247,11 @@ api! {
         retry_message(args: RetryMessage) -> () = this.client.groups.retry_message(args).await;
         /// Dismisses a delivery issue, and returns whether it was there.
         dismiss_issue(args: IssueIn) -> bool = this.client.groups.dismiss_issues(&args.group, Some(args.issue)).await;
+
+        /// Creates an access token for the embedded relay. Only this call returns it.
+        allow_group(args: RelayUserName) -> NewAccessToken = this.client.relay.allow(args.name).await;
+        /// Revokes an access token of the embedded relay, and unregisters its devices.
+        revoke_group(args: RelayUserName) -> () = this.client.relay.revoke(args.name).await;
 
         /// Gets a short code for a group's open invitation.
         start_code(args: StartCode) -> () = this.client.codes.start_code(args).await;

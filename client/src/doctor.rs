@@ -4,18 +4,19 @@ use std::sync::Arc;
 
 use sealpost_engine::core::diagnosis::ClockWitnesses;
 use sealpost_engine::core::status::Status;
+use sealpost_engine::engine::Engine;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::relay_test::{
     Cause, MendedAt, RelayExam, RelayStep, RelayStepReport, RelayStepState, System,
 };
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::invitation::{Invitation, extract_link};
 
 use crate::client::Client;
 use crate::error::{Error, ErrorCode, connection_error};
-use crate::groups::read_address;
+use crate::groups::{check_relay, read_address};
+use crate::invitation::parse_invitation;
 use crate::view::{
-    RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
+    RelayCheck, RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
     RelayTestView,
 };
 
@@ -27,8 +28,8 @@ pub async fn probe(relay: &RelayAddress) -> Option<Error> {
     connection_error(sealpost_engine::probe_relay(relay).await)
 }
 
-/// A relay test that is ready to run.
-pub struct RelayTest(RelayExam);
+/// A relay test that is ready to run, with the group that it is for.
+pub struct RelayTest(RelayExam, Option<Engine>);
 
 impl RelayTest {
     /// The test of a relay by its address, or by an invitation that names it. Needs no profile.
@@ -38,14 +39,18 @@ impl RelayTest {
     /// `relay-address-invalid`, `code-relay-invalid`.
     pub fn of_address(text: &str, web: Option<&str>) -> Result<Self, Error> {
         let web = web.map(RelayUrl::read_typed).transpose()?;
-        let invited = Invitation::parse(extract_link(text))
-            .ok()
-            .and_then(|found| found.relay);
+        let invited = match parse_invitation(text) {
+            Err(error) if error.reason == "upstream" => return Err(error),
+            parsed => parsed.ok().and_then(|found| found.relay),
+        };
         let relay = invited.map_or_else(|| read_address(text), Ok)?;
-        Ok(Self(RelayExam {
-            web,
-            ..RelayExam::of(relay)
-        }))
+        Ok(Self(
+            RelayExam {
+                web,
+                ..RelayExam::of(relay)
+            },
+            None,
+        ))
     }
 
     /// The test of a group's relay, over which a member also delivers to itself.
@@ -70,13 +75,16 @@ impl RelayTest {
         {
             witnesses.handle(&message.author, message.sent_at_ms, message.stored_at_ms);
         }
-        Ok(Self(RelayExam {
-            relay: relay.current().clone(),
-            web,
-            messages_off_ms: witnesses.off_ms(client.context.now_ms()),
-            clock: Arc::clone(&client.context.setup.clock),
-            own: is_member.then_some(engine),
-        }))
+        Ok(Self(
+            RelayExam {
+                relay: relay.current().clone(),
+                web,
+                messages_off_ms: witnesses.off_ms(client.context.now_ms()),
+                clock: Arc::clone(&client.context.setup.clock),
+                own: is_member.then(|| engine.clone()),
+            },
+            Some(engine),
+        ))
     }
 
     /// Runs the test and reports all steps after each change.
@@ -88,6 +96,12 @@ impl RelayTest {
             report(&view);
         })
         .await;
+        let is_reached = |step: &RelayTestStep| {
+            step.name == RelayTestStepName::PushPort && step.state == RelayTestState::Ok
+        };
+        if view.steps.iter().any(is_reached) {
+            view.check = check_relay(&self.0.relay, self.1.as_ref()).await;
+        }
         finish(&mut view);
         report(&view);
     }
@@ -98,6 +112,7 @@ fn beginning(run: u32) -> RelayTestView {
         run,
         steps: RelayStep::ALL.map(name_of).map(waiting).to_vec(),
         done: false,
+        check: RelayCheck::default(),
     }
 }
 
@@ -213,7 +228,7 @@ mod tests {
     fn remedies_name_the_blocked_ports_for_every_system() {
         let key = NoiseSecret::from_bytes([7; 32]).public();
         let relay = RelayAddress::new(key, "192.168.1.7", 7700, 7701).unwrap();
-        let RelayTest(exam) =
+        let RelayTest(exam, _) =
             RelayTest::of_address(&relay.to_text(), Some("192.168.1.7:9000")).unwrap();
         for (door, command) in [
             (Door::Push, "sudo ufw allow 7700,7701/tcp"),

@@ -44,6 +44,12 @@ pub enum ErrorArgument {
 #[serde(rename_all = "kebab-case")]
 #[ts(rename = "AppErrorCode")]
 pub enum ErrorCode {
+    /// The text holds no access token; `kind` says why.
+    AccessTokenInvalid,
+    /// The relay is private, and no access token was given.
+    AccessTokenNeeded,
+    /// The relay doesn't know the access token.
+    AccessTokenUnknown,
     /// This device is in a group or on its way into one already.
     AlreadyInGroup,
     /// The local API can't be served, or the connection to it is unusable.
@@ -228,6 +234,12 @@ pub enum ErrorCode {
     Storage,
     /// The group's data is of a newer version of this app.
     StoreTooNew,
+    /// An access token's name is empty or longer than `max` bytes.
+    TokenNameInvalid,
+    /// Another access token of the embedded relay has that name.
+    TokenNameTaken,
+    /// The embedded relay has no access token of that name.
+    TokenNameUnknown,
     /// The members of the group can't change any more.
     VersionsExhausted,
     /// A lasting wormhole has ended, or can't be used at the moment.

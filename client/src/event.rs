@@ -26,12 +26,14 @@ pub enum Event {
     MessageDeleted { group: String, position: u64 },
     /// Everything up to a position was read.
     Read { group: String, position: u64 },
-    /// A delivery issue was raised.
+    /// A delivery issue was raised. Junk is reported once, until it is dismissed.
     Issue {
         group: String,
         code: String,
         message_id: Option<String>,
         needs_attention: bool,
+        #[serde(default)]
+        is_junk: bool,
     },
     /// No group has a delivery issue any more.
     IssuesCleared,
@@ -47,6 +49,8 @@ pub enum Event {
         connection: ConnectionView,
         error: Option<Error>,
     },
+    /// A group's relay began or ceased to reject this device or a recipient's copies.
+    RelayState { group: String },
     /// A group's relay was found at another host of the local network.
     RelayFound { group: String, host: String },
     /// A device asked to join with an invitation that is closed.
@@ -86,6 +90,7 @@ impl Event {
             | Self::Issue { group, .. }
             | Self::Status { group, .. }
             | Self::Connection { group, .. }
+            | Self::RelayState { group }
             | Self::RelayFound { group, .. }
             | Self::StaleRequest { group, .. }
             | Self::AdmissionDropped { group, .. }

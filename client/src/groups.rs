@@ -3,6 +3,7 @@
 //! The rules of delivery, pairing and membership are the engine's. The modules below translate
 //! between them and the API, one topic each.
 
+mod access;
 mod deletion;
 mod device_info;
 mod events;
@@ -13,6 +14,7 @@ mod messages;
 mod opening;
 mod pairing;
 mod rejoin;
+mod relay_state;
 mod search;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -31,14 +33,16 @@ use sealpost_protocol::invitation::extract_link;
 use sealpost_protocol::key::MemberId;
 
 use self::device_info::Published;
-use self::issues::StaleIssues;
+use self::issues::IssueState;
 use self::view::Counted;
 use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{DroppedAdmissionView, PairingClosed, StaleRequestView, StatusReason};
 
+pub(crate) use self::access::Grant;
 pub(crate) use self::pairing::DrawnCode;
+pub(crate) use self::relay_state::check_relay;
 
 /// How many bytes of a key are shown for comparing by eye.
 const SHORT_KEY_BYTES: usize = 8;
@@ -63,6 +67,8 @@ struct State {
     unsaved_ends: BTreeMap<String, Option<StatusReason>>,
     /// Groups that were joined and whose restored copies are yet to be deleted.
     newly_joined: Vec<String>,
+    /// The embedded relay's key and its owner's token, once they were read.
+    owner: Option<Grant>,
 }
 
 struct Group {
@@ -91,7 +97,7 @@ struct GroupState {
     clock: ClockWitnesses,
     /// Whether the window was last told that it is off.
     clock_shown_off: bool,
-    /// Whether the draft, the issue count and the device infos have been read.
+    /// Whether the draft and the device infos have been read.
     has_details: bool,
     /// What was typed and not sent.
     draft: String,
@@ -99,8 +105,8 @@ struct GroupState {
     counted: Counted,
     /// Whether nothing has happened since it was counted.
     counted_is_current: bool,
-    /// How many delivery issues there are.
-    issue_count: u64,
+    /// What is known of the delivery issues.
+    issues: IssueState,
     /// What the members panel says of each member beside its name.
     members: BTreeMap<MemberId, KnownMember>,
     /// Whether that was asked for since the members changed.
@@ -113,8 +119,6 @@ struct GroupState {
     stored_from: Option<u64>,
     /// Whether messages are fetched from the relay.
     is_receiving: bool,
-    /// The delivery issues that only repeat a stale request.
-    stale_issues: StaleIssues,
 }
 
 /// What is known of a member beside its name.
@@ -167,7 +171,7 @@ impl Groups {
         is_embedded: bool,
     ) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
-        self.engine(group)?.set_relay(relay).await?;
+        self.move_engine(&self.engine(group)?, relay).await?;
         self.context.changed();
         GROUPS_ON_RELAY_HERE.update(&profile, |groups| match is_embedded {
             true => groups.insert(group.to_owned()),

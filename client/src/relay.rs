@@ -4,6 +4,8 @@
 //! groups and invitations name them. A relay whose key is gone is reported, and never started with a
 //! new one. Callers of `start` and `stop` hold the lifecycle lock.
 
+mod access;
+
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -15,6 +17,7 @@ use sealpost_engine::link::RelayUrl;
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_relay::store::Capacity;
 use sealpost_relay::{
     Config, MailboxLimits, Numbers, Relay, StartError, SystemClock, WebConfig, everywhere,
 };
@@ -41,7 +44,7 @@ struct State {
     phase: Phase,
     /// The addresses of this computer, best first.
     addresses: Vec<String>,
-    stats: Numbers,
+    stats: (Numbers, Capacity),
 }
 
 /// How far the relay is.
@@ -79,7 +82,7 @@ impl EmbeddedRelay {
 
     /// Stops the relay. What it stores stays.
     pub(crate) async fn stop(&self) {
-        self.state().stats = Numbers::default();
+        self.state().stats = Default::default();
         let phase = std::mem::take(&mut self.state().phase);
         if let Phase::On(relay) = phase
             && let Some(relay) = Arc::into_inner(relay)
@@ -106,7 +109,7 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn refresh_stats(&self) {
-        if let Some(stats) = self.with_running(|relay| relay.numbers())
+        if let Some(stats) = self.with_running(|relay| (relay.numbers(), relay.capacity()))
             && std::mem::replace(&mut self.state().stats, stats) != stats
         {
             self.context.changed();
@@ -175,7 +178,7 @@ impl EmbeddedRelay {
             .context
             .profile()
             .map(|profile| GROUPS_ON_RELAY_HERE.get(&profile));
-        let key = self.public_key();
+        let key = self.public_key().or_else(|| groups.own_relay_key());
         let mut engines = groups.engines();
         engines.retain(|(id, engine)| {
             listed.as_ref().is_some_and(|listed| listed.contains(id))
@@ -187,14 +190,13 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn view(&self) -> RelayView {
-        let settings = self
-            .context
-            .profile()
-            .and_then(|profile| RELAY.get(&profile));
+        let profile = self.context.profile();
+        let settings = profile.as_deref().and_then(|profile| RELAY.get(profile));
+        let is_private = profile.as_deref().is_none_or(access::is_private);
         let State {
             phase,
             addresses,
-            stats,
+            stats: (stats, capacity),
         } = &*self.state();
         let (state, relay, failure) = match phase {
             Phase::Off => (RelayState::Off, None, None),
@@ -223,6 +225,9 @@ impl EmbeddedRelay {
             devices: stats.receive_sessions,
             first_expiry_ms: stats.first_expiry_ms,
             is_announced: relay.is_some_and(|relay| relay.is_announced()),
+            is_private,
+            is_full: capacity.is_full,
+            full_inboxes: capacity.full_inboxes,
         }
     }
 
@@ -273,6 +278,7 @@ impl EmbeddedRelay {
     ) -> Result<Relay, Error> {
         let settings = RELAY.get(profile);
         let key = load_key(profile, keys, settings.is_some()).await?;
+        self.prepare_access(&key).await?;
         let serve = |ports| self.serve(profile, &key, ports);
         let relay = match settings {
             Some(settings) => serve((settings.receive_port, settings.push_port)).await,

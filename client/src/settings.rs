@@ -21,6 +21,9 @@ pub(crate) const PREFERENCES: Key<Preferences> = Key::new("preferences");
 pub(crate) const RELAY: Key<Option<RelaySettings>> = Key::new("relay");
 pub(crate) const PHONES: Key<PhonesSettings> = Key::new("phones");
 
+/// Whether the embedded relay is private. Absent until its store is first opened.
+pub(crate) const RELAY_PRIVATE: Key<Option<bool>> = Key::new("relayPrivate");
+
 /// Whether the user knows that closing the window only hides it.
 pub(crate) const HIDING_REPORTED: Key<bool> = Key::new("hidingTold");
 

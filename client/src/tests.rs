@@ -1,6 +1,7 @@
 //! The app without a window: real engines, real relays on free ports of the loopback
 //! address, keys in memory, and a screen that records what it was told.
 
+mod access;
 mod attention;
 mod backup;
 mod codes;

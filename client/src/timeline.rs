@@ -118,6 +118,7 @@ fn recipient_view(delivery: &Delivery) -> Option<RecipientView> {
         name: delivery.name.clone(),
         state: state_view(delivery.state)?,
         reason,
+        rejection: None,
     })
 }
 

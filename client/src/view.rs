@@ -9,6 +9,7 @@
 //!   events needs only the newest one.
 //! - Nothing here derives `Debug` if it can hold a name, a text, an address or a link.
 
+mod access;
 mod arguments;
 mod backup;
 mod codes;
@@ -26,6 +27,7 @@ use ts_rs::TS;
 
 use crate::error::Error;
 
+pub use access::*;
 pub use arguments::*;
 pub use backup::*;
 pub use codes::*;
@@ -196,6 +198,10 @@ pub struct GroupView {
     /// Why the relay isn't reached.
     #[ts(skip)]
     pub connection_error: Option<Error>,
+    /// Why a private relay doesn't serve this device.
+    pub rejection: Option<RelayRejection>,
+    /// The recipients for whom the relay hasn't taken a membership change, or rejects copies.
+    pub waiting: Vec<WaitingView>,
     /// The address at which this device reaches the relay.
     #[ts(skip)]
     pub relay_address: Option<String>,
@@ -353,6 +359,8 @@ pub struct MemberView {
     pub name: String,
     /// A short form of its key, to compare by eye.
     pub fingerprint: String,
+    /// The key of its inbox in hexadecimal, which the operator of a private relay can register.
+    pub relay_key: String,
     /// Whether it is this device.
     pub is_me: bool,
     /// The names of the phones that read and write the group through it.
@@ -528,6 +536,12 @@ pub struct RelayView {
     pub failure: Option<Error>,
     /// Whether it announces itself on the local network now.
     pub is_announced: bool,
+    /// Whether only registered devices have an inbox on it.
+    pub is_private: bool,
+    /// Whether its store or its disk is full.
+    pub is_full: bool,
+    /// How many of its inboxes are full.
+    pub full_inboxes: u64,
 }
 
 /// The states of the relay on this computer.

@@ -40,6 +40,41 @@ reason-suffix = { $has_reason ->
         [yes] , { $reason_words }
        *[no] {""}
     }
+-ask-operator = Ask the relay's operator for an access token; `sealpost-relay token new NAME`, `sealpost relay allow NAME` or the app's relay panel creates one.
+rejected-device = { $has_name ->
+        [yes] { $name }
+       *[no] This device
+    }
+rejection = { $rejection ->
+        [inboxFull] { rejected-device }'s inbox on the relay is full
+        [rateLimited] { rejected-device }'s inbox on the relay is getting too many messages
+        [relayFull] The relay is full
+        [notRegistered] { rejected-device } isn't registered on this private relay
+        [tokenUnknown] The group's access token was revoked
+        [deviceQuota] The access token's device quota is used up
+        [byteQuota] The access token's storage quota is used up
+       *[unavailable] The relay can't take messages right now
+    }
+rejection-suffix = { $has_rejection ->
+        [yes] . { rejection }.
+       *[no] {""}
+    }
+waiting-line = {"\u000A    "}Not on the relay yet: { $has_manifest ->
+        [yes] a membership change
+       *[no] messages
+    } for { $name }{ rejection-suffix }
+waiting-lines = { $has_waiting ->
+        [yes] { $waiting }
+       *[no] {""}
+    }
+junk = { $has_count ->
+        [yes] { junk-count }
+       *[no] Unreadable data was
+    } ignored. Anyone who knows this device's key can send such data, so nothing needs to be done. If it goes on, use a private relay.
+junk-count = { $count ->
+        [one] 1 unreadable message was
+       *[other] { $count } unreadable messages were
+    }
 
 ## Questions and prompts
 
@@ -69,6 +104,7 @@ prompt-new = { $secret ->
         [backup] New passphrase for the backup:
        *[keys] New passphrase for the key file:
     }
+prompt-token = Access token for the private relay:
 prompt-again = The same passphrase again:
 
 ## Notes, on stderr
@@ -79,6 +115,8 @@ note-link = { $name }: { $cause }
 note-link-still-valid = { $cause } The invitation's link is still valid.
 note-looking = Looking for relays on this network…
 note-plain = { $cause }
+note-rejected = { $cause } { $action }
+note-relay-private = This relay is private and keeps no inbox for a test key, so handing a message over and getting it back were not tested.
 note-relay-found = The relay was found again at { $host }.
 note-relay-key-created = Created a new relay key in { $path }.
 note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
@@ -105,11 +143,15 @@ report-group-status =
     }({ $relay }{ $has_relay_reason ->
         [yes] , { $relay_reason_words }
        *[no] {""}
-    })
+    }{ $has_relay_private ->
+        [yes] , private
+       *[no] {""}
+    }){ rejection-suffix }
     {"    "}{ $unread } unread, { $outbox_copies } copies wait for the relay, { $issues } delivery issues{ $holds_texts ->
         [yes] {"\u000A    "}Texts stay here until the words of the join are compared: `sealpost join`.
        *[no] {""}
-    }
+    }{ waiting-lines }
+report-group-status-waiting = { waiting-line }
 group-standing = { $status ->
         [notJoined] this device alone; `sealpost pair` lets others in
         [pendingJoin] waits to be let in
@@ -138,11 +180,24 @@ report-left = { $told ->
 report-removed = { $name } is removed{ $told ->
         [yes] ; the relay will notify the others. It keeps what it has.
        *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
-    }
+    }{ waiting-lines }
+report-removed-waiting = { waiting-line }
 report-forgotten = This computer has forgotten that it was in the group. Whoever wasn't notified still lists it.
 report-member = { $name }  { $id }{ $is_me ->
         [yes] {"  "}(this device)
        *[no] {""}
+    }{ $has_manifest_waiting ->
+        [yes] {"  "}(the relay doesn't have the latest membership change for it yet)
+       *[no] {""}
+    }{ $shows_key ->
+        [yes] {"\u000A    "}relay key: { $relay_key }
+       *[no] {""}
+    }
+report-member-change = { $seen_at_ms }  { $what ->
+        [renamed] { $other_name } is now called { $name }
+        [keyChanged] { $name } announced a new encryption key; earlier messages may not have reached it
+        [nameIgnored] Warning: an attempt to rename { $name } to { $other_name } was ignored
+       *[keyIgnored] Warning: an attempt to replace the encryption key of { $name } was ignored
     }
 report-membership = List { $version }, { $hash }: the same on devices that agree.{ $cohesion ->
         [unlisted] {"\u000A"}The others don't list this device at the moment. What it sends waits until they do.
@@ -251,7 +306,7 @@ report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
         [on_relay] on the relay
         [withdrawn] taken back, no longer in the group together
        *[other] { $state }
-    }{ reason-suffix }
+    }{ reason-suffix }{ rejection-suffix }
 report-issue =
     .status = Delivery issue: { $explained }
 report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $explained }{ $has_message_id ->
@@ -284,6 +339,21 @@ report-relay-running =
        *[no] {""}
     }
 report-relay-stopped = The relay stopped.
+report-relay-users =
+    { $private ->
+        [yes] The relay is private: it serves this profile's groups and those that you allow.
+       *[no] The relay is open to everybody who can reach it. `sealpost relay make-private` closes it.
+    }
+    { $own }{ $allowed }{ $unknown_devices ->
+        [0] {""}
+       *[other] {"\u000A"}Unregistered devices seen in the last 30 days: { $unknown_devices }. `sealpost relay make-private --keep-devices` registers them.
+    }
+report-relay-users-own = Own groups: { $groups_count }; devices: { $devices }; { $bytes } bytes waiting
+report-relay-users-allowed = {"\u000A"}{ $name }: { $devices } of { $devices_max } devices; { $bytes } of { $bytes_max } bytes waiting
+report-access-token = { $access_token }
+    .status = This is the access token for { $name }. It is shown only once. Give it to the group's founder.
+report-token-revoked = The access token for { $name } is revoked.
+report-token-saved = The access token is saved. The other members need none.
 report-found-relay =
     { $name }
     {"  "}{ $address }
@@ -307,8 +377,12 @@ relay-step = { $step ->
        *[web] Reach its web port
     }
 report-diagnosis = { $ok ->
-        [yes] All is well with this relay.
+        [yes] { diagnosis-ok }
        *[no] {"\u000A"}{ remedy-place }:{ $commands }
+    }
+diagnosis-ok = { $has_full_inboxes ->
+        [yes] The relay works, but some inboxes on it are full ({ $full_inboxes }). Messages to those devices wait until they connect.
+       *[no] All is well with this relay.
     }
 remedy-place = { $mended_at ->
         [relay] On the relay's computer
@@ -920,6 +994,41 @@ error-relay-vpn = A VPN diverts traffic meant for the relay.
 error-relay-behind-vpn = The relay's computer doesn't answer through the VPN.
     .why = It is off, or isn't on the network behind the VPN.
     .action = Make sure that it is on. If it is near you, turn off the VPN.
+error-access-token-needed = This relay is private.
+    .why = It only serves groups that have an access token.
+    .action = { -ask-operator } Pass it with --token-file or in SEALPOST_ACCESS_TOKEN.
+error-access-token-invalid = This is not an access token.
+    .why = An access token is spa1_ and 43 more characters; this one is missing, incomplete or damaged.
+    .action = Copy all of it again. If that doesn't help: { -ask-operator }
+error-access-token-unknown = The relay doesn't know this access token.
+    .why = It was revoked or mistyped, or belongs to another relay.
+    .action = { -ask-operator }
+error-token-file = The access token can't be read.
+    .why = { system-says }
+    .action = Check the file named by --token-file. { -unchanged }
+error-token-name-invalid = That name can't be used.
+    .why = A name needs 1 to { $max } bytes of visible text.
+    .action = Choose another name.
+error-token-name-taken = That name is taken.
+    .why = Another access token of this relay has it.
+    .action = Choose another name, or run `sealpost relay revoke` first.
+error-token-name-unknown = This relay has no access token of that name.
+    .why = It may have been revoked already.
+    .action = `sealpost relay users` lists the names.
+error-invitation-upstream = This is a TrueSeal pairing token.
+    .why = Sealpost can use a TrueSeal relay, but its groups are in Sealpost's own format, so it can't pair with TrueSeal's apps.
+    .action = Ask for an invitation from a device that runs Sealpost.
+error-relay-rejects = { rejection }
+    .why = Messages wait on the sending device and are retried; none is lost.
+    .action = { $rejection ->
+            [inboxFull] Start Sealpost on that device, so that it fetches its messages.
+            [notRegistered] { -ask-operator } One member passes it to `sealpost group token`. The operator can also register the keys from `sealpost members --keys`.
+            [tokenUnknown] { -ask-operator } One member passes it to `sealpost group token`.
+            [deviceQuota] Remove a device, or ask the relay's operator for a token with a larger quota.
+            [byteQuota] Start Sealpost on the devices that were away, or ask the relay's operator for a token with a larger quota.
+            [relayFull] Ask the relay's operator to make room.
+           *[other] Wait a moment. If it goes on, ask the relay's operator.
+        }
 error-relay-takes-nothing = The relay is full.
     .why = Its disk or one of its limits is used up.
     .action = Ask whoever runs it to make room. Your messages wait on this device until then.

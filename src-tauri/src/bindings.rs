@@ -38,6 +38,8 @@ macro_rules! export {
 fn export_types(directory: &Path) {
     let config = config(directory);
     export!(config; view::LookForRelays, view::NetworkView);
+    export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
+    export!(config; view::SetAccessToken, view::SetRelayPrivate);
     export!(config;
         sealpost_client::Error,
         view::AppView,

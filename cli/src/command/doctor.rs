@@ -6,7 +6,11 @@
 use sealpost_client::ErrorCode;
 use sealpost_client::doctor::RelayTest;
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, RelayTestCause, RelayTestState, RelayTestStep, RelayTestView};
+use sealpost_client::view::{
+    self, Obstacle, RelayCheck, RelayRejection, RelayTestCause, RelayTestState, RelayTestStep,
+    RelayTestView,
+};
+use serde_json::Value;
 
 use crate::arguments::Doctor;
 use crate::failure::Failure;
@@ -18,6 +22,7 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
     let mut steps = Steps {
         output: cli.output,
         finished: Vec::new(),
+        check: RelayCheck::default(),
         printed: Ok(()),
     };
     if let Some(address) = &doctor.address {
@@ -50,22 +55,40 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
         .iter()
         .find(|step| step.state == RelayTestState::Failed);
     let cause = failed.and_then(|step| step.cause.as_ref());
-    if cli.output.json || cause.is_none_or(|cause| !cause.all_commands.is_empty()) {
+    let diagnosis = DiagnosisReport::new(failed).with_check(&steps.check);
+    let obstacle = steps.check.obstacle;
+    let has_text = obstacle.is_none() && cause.is_none_or(|cause| !cause.all_commands.is_empty());
+    if steps.check.is_private && !cli.output.json {
         cli.output
-            .print(Report::Diagnosis(DiagnosisReport::new(failed)))?;
+            .note("relay-private", "relay-private", &Value::Null);
     }
-    cause.map_or(Ok(()), |cause| Err(failure(cause)))
+    if cli.output.json || has_text {
+        cli.output.print(Report::Diagnosis(diagnosis))?;
+    }
+    // Scripts know a full relay by the code of the step that it fails.
+    let cause = cause.filter(|cause| {
+        let is_full = |obstacle: &Obstacle| obstacle.rejection == RelayRejection::RelayFull;
+        obstacle
+            .as_ref()
+            .is_none_or(|obstacle| is_full(obstacle) && cause.code == "relayFull")
+    });
+    cause
+        .map(failure)
+        .or(obstacle.map(Failure::from))
+        .map_or(Ok(()), Err)
 }
 
 /// Prints each step once, when it has finished.
 struct Steps {
     output: Output,
     finished: Vec<RelayTestStep>,
+    check: RelayCheck,
     printed: Result<(), Failure>,
 }
 
 impl Steps {
     fn update(&mut self, test: &RelayTestView) {
+        self.check.clone_from(&test.check);
         for step in &test.steps {
             let is_finished = !matches!(
                 step.state,

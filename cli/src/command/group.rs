@@ -5,7 +5,8 @@ use sealpost_client::view::{self, GroupView, RelayChoice};
 use sealpost_client::{Error, ErrorCode, read_address};
 use sealpost_protocol::name;
 
-use crate::arguments::Group;
+use crate::access_token::with_token;
+use crate::arguments::{Group, GroupRelay, GroupToken};
 use crate::failure::Failure;
 use crate::invocation::Invocation;
 use crate::open_group::{OpenGroup, check_connection};
@@ -16,11 +17,19 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
         Group::New(new) => {
             let relay = read_address(&new.relay)?;
             let name = name::clean(&new.name).ok_or(Error::new(ErrorCode::GroupNameInvalid))?;
+            let token = new.token.given()?;
             let (api, output) = (cli.api().await?, cli.output);
             check_connection(probe(&relay).await, output)?;
-            let address = relay.to_text();
-            let args = view::CreateGroup { name, address };
-            let id = api.create_group(args).await?.group;
+            let create = async |access_token| {
+                let (name, address) = (name.clone(), relay.to_text());
+                api.create_group(view::CreateGroup {
+                    name,
+                    address,
+                    access_token,
+                })
+                .await
+            };
+            let id = with_token(token, create).await?.group;
             print(&OpenGroup { api, output, id }).await
         }
         Group::List => {
@@ -45,24 +54,56 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
                 told,
             })
         }
-        Group::Relay(moved) => {
-            let relay = read_address(&moved.address)?;
-            check_connection(probe(&relay).await, cli.output)?;
-            let group = cli.group(moved.group.group.as_ref()).await?;
-            let relay = RelayChoice::Address {
-                address: relay.to_text(),
-            };
-            group
-                .api
-                .set_group_relay(view::SetGroupRelay {
-                    group: group.id.clone(),
-                    relay,
-                })
-                .await?;
-            print(&group).await
-        }
+        Group::Relay(moved) => move_to_relay(cli, moved).await,
+        Group::Token(args) => set_token(cli, args).await,
         Group::Destroy(confirmed) => super::leave::destroy(cli, confirmed).await,
     }
+}
+
+async fn move_to_relay(cli: &Invocation, args: &GroupRelay) -> Result<(), Failure> {
+    let (relay, token) = (read_address(&args.address)?, args.token.given()?);
+    let error = probe(&relay).await;
+    let is_reached = error.is_none();
+    check_connection(error, cli.output)?;
+    let group = cli.group(args.group.group.as_ref()).await?;
+    let set_relay = async |access_token| {
+        let (id, address) = (group.id.clone(), relay.to_text());
+        let relay = RelayChoice::Address {
+            address,
+            access_token,
+        };
+        group
+            .api
+            .set_group_relay(view::SetGroupRelay { group: id, relay })
+            .await
+    };
+    with_token(token, set_relay).await?;
+    if is_reached {
+        warn_of_obstacle(&group).await?;
+    }
+    print(&group).await
+}
+
+async fn set_token(cli: &Invocation, args: &GroupToken) -> Result<(), Failure> {
+    let access_token = args.token.required()?;
+    let group = cli.group(args.group.group.as_ref()).await?;
+    let id = group.id.clone();
+    group
+        .api
+        .set_access_token(view::SetAccessToken {
+            group: id,
+            access_token,
+        })
+        .await?;
+    warn_of_obstacle(&group).await?;
+    cli.output.print(Report::TokenSaved { group: group.id })
+}
+
+async fn warn_of_obstacle(group: &OpenGroup<'_>) -> Result<(), Failure> {
+    if let Some(obstacle) = group.api.check_relay(group.args()).await?.obstacle {
+        group.output.warn(&obstacle.into(), "rejected");
+    }
+    Ok(())
 }
 
 async fn print(group: &OpenGroup<'_>) -> Result<(), Failure> {

@@ -11,7 +11,6 @@ use sealpost_client::doctor::probe;
 use sealpost_client::event::Event;
 use sealpost_client::view::{self, GroupStatus, JoinProgress, JoinView, StatusReason};
 use sealpost_client::{Error, ErrorCode, read_address};
-use sealpost_protocol::invitation::{Invitation, extract_link};
 use sealpost_protocol::wormhole::code;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
@@ -74,9 +73,7 @@ async fn begin<'a>(
     args: &Join,
     lines: &mut Option<Lines>,
 ) -> Result<OpenGroup<'a>, Failure> {
-    let named = Invitation::parse(extract_link(text))
-        .map_err(Error::from)?
-        .relay;
+    let named = sealpost_client::parse_invitation(text)?.relay;
     let relay = match (named, args.relay.as_deref().map(read_address).transpose()?) {
         (Some(named), Some(given)) if named != given => {
             return Err(Failure::new("relay-two", Exit::Input));

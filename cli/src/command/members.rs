@@ -19,7 +19,7 @@ pub(super) async fn run(cli: &Invocation, args: &Members) -> Result<(), Failure>
     cli.output.print_all(
         sorted(&view)
             .into_iter()
-            .map(report)
+            .map(|member| report(&view, member, args.keys))
             .chain(membership(&view)),
     )
 }
@@ -40,23 +40,28 @@ pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Fail
 
 pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failure> {
     let group = cli.group(args.confirmed.group.group.as_ref()).await?;
-    let member = match pick(group.view().await?.members, Some(&args.member), |one| {
+    let view = group.view().await?;
+    let member = match pick(view.members.clone(), Some(&args.member), |one| {
         (&one.id, &one.name)
     }) {
         Ok(member) => member,
         Err(0) => return Err(Error::new(ErrorCode::MemberUnknown).into()),
         Err(_) => return Err(Failure::new("member-ambiguous", Exit::Input)),
     };
-    cli.output.print(report(&member))?;
+    cli.output.print(report(&view, &member, false))?;
     Question::new("remove")
         .confirm(args.confirmed.yes, &mut None, cli.output)
         .await?;
     let removed = member_args(&group, &member.id);
     group.api.remove_member(removed).await?;
+    let told = group.flush().await;
+    let mut waiting = group.view().await?.waiting;
+    waiting.retain(|to| to.has_manifest);
     cli.output.print(Report::Removed {
         id: member.id,
         name: member.name,
-        told: group.flush().await,
+        told,
+        waiting,
     })
 }
 
@@ -91,11 +96,15 @@ fn sorted(view: &GroupView) -> Vec<&MemberView> {
     all
 }
 
-fn report(member: &MemberView) -> Report {
+fn report(view: &GroupView, member: &MemberView, shows_key: bool) -> Report {
+    let mut waiting = view.waiting.iter();
     Report::Member {
         id: member.id.clone(),
         name: member.name.clone(),
         is_me: member.is_me,
+        relay_key: member.relay_key.clone(),
+        manifest_waiting: waiting.any(|to| to.member == member.id && to.has_manifest),
+        shows_key,
     }
 }
 
@@ -111,7 +120,8 @@ async fn history(group: &OpenGroup<'_>, args: &Members) -> Result<(), Failure> {
                 limit,
             })
             .await?;
-        left = page.next.map_or(0, |_| left - page.entries.len());
+        let notes = page.entries.iter().filter(|line| line.details.position > 0);
+        left = page.next.map_or(0, |_| left - notes.count());
         before = page.next;
         group
             .output

@@ -5,9 +5,8 @@
 
 use std::time::Duration;
 
-use sealpost_client::Error;
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, DeliveryState, OutboxView};
+use sealpost_client::view::{self, DeliveryState, Obstacle, OutboxView, RelayRejection};
 use serde_json::Value;
 use tokio::time::{Instant, timeout};
 
@@ -65,8 +64,22 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
                     .with("of", of)),
             };
         }
-        if Instant::now() >= deadline || (send.wait.is_none() && outbox.error.is_some()) {
-            return unfinished(outbox.error, send.wait, "group", cli.output);
+        let obstacle = copies().find_map(|copy| {
+            let (rejection, name) = (copy.rejection?, Some(copy.name.clone()));
+            Some(Obstacle { rejection, name })
+        });
+        // The other recipients' copies are still worth waiting for, and a rate limit passes.
+        let is_stuck = copies().all(|copy| match copy.rejection {
+            Some(rejection) => rejection != RelayRejection::RateLimited,
+            None => matches!(copy.state, DeliveryState::OnRelay | DeliveryState::Failed),
+        });
+        let is_hopeless = is_stuck || outbox.error.is_some();
+        if Instant::now() >= deadline || (send.wait.is_none() && is_hopeless) {
+            let cause = outbox
+                .error
+                .map(Failure::from)
+                .or(obstacle.map(Failure::from));
+            return unfinished(cause, send.wait, "group", cli.output);
         }
     }
 }
@@ -104,14 +117,14 @@ pub(super) fn deadline(wait_s: Option<u32>) -> Instant {
 
 /// A text for a `group` or a `link` is stored and still waits. That fails only with `--wait`.
 pub(super) fn unfinished(
-    error: Option<Error>,
+    error: Option<impl Into<Failure>>,
     wait_s: Option<u32>,
     target: &str,
     output: Output,
 ) -> Result<(), Failure> {
     let failure = error.map_or_else(
         || Failure::new("relay-slow", Exit::TimedOut).with("target", target),
-        Failure::from,
+        Into::into,
     );
     if wait_s.is_some() {
         return Err(Failure::new("still-waiting", Exit::TimedOut)

@@ -2,7 +2,7 @@
 
 use sealpost_client::doctor::probe;
 use sealpost_client::read_address;
-use sealpost_client::view::GroupView;
+use sealpost_client::view::{GroupView, RelayCheck};
 
 use crate::arguments::InGroup;
 use crate::failure::Failure;
@@ -11,11 +11,11 @@ use crate::report::{Report, StatusReport, script_status};
 
 pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
     for group in cli.groups(args.group.as_ref()).await? {
-        let (view, outbox) = (group.view().await?, group.outbox(None).await?);
-        let address = view
+        let address = group
+            .view()
+            .await?
             .relay_address
-            .as_deref()
-            .map(read_address)
+            .map(|address| read_address(&address))
             .transpose()?;
         // A probe, because a status must not take messages out of the inbox.
         let (relay, relay_reason) = match &address {
@@ -26,6 +26,12 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
                 Some(error) => ("unreachable", Some(error.reason)),
             },
         };
+        let check = match relay {
+            "answers" => group.api.check_relay(group.args()).await?,
+            _ => RelayCheck::default(),
+        };
+        let (view, outbox) = (group.view().await?, group.outbox(None).await?);
+        let own = check.obstacle.filter(|obstacle| obstacle.name.is_none());
         cli.output.print(Report::GroupStatus(StatusReport {
             number: GroupView::number(&view.id).unwrap_or_default(),
             group: view.id,
@@ -39,6 +45,9 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             relay_host: address.map(|address| address.host().to_owned()),
             relay,
             relay_reason,
+            relay_private: check.is_private,
+            rejection: own.map(|obstacle| obstacle.rejection),
+            waiting: view.waiting,
         }))?;
     }
     Ok(())

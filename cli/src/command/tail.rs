@@ -91,11 +91,16 @@ impl Follower<'_> {
                 connection, error, ..
             } => self.print_connection(connection, error),
             Event::Issue {
-                code, message_id, ..
+                code,
+                message_id,
+                is_junk,
+                ..
             } => output.print(Report::Issue {
                 issue: code,
                 message_id,
+                junk: is_junk,
             }),
+            Event::RelayState { .. } => self.print_rejections().await,
             Event::Status { status, reason, .. } => output.print(Report::Status { status, reason }),
             Event::GroupDeleted { .. } => Err(Error::new(ErrorCode::GroupUnknown).into()),
             Event::RelayFound { host, .. } => {
@@ -126,6 +131,21 @@ impl Follower<'_> {
             let members = membership(&self.group.view().await?);
             if std::mem::replace(&mut self.members, members.clone()) != members {
                 self.group.output.print_all(members)?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn print_rejections(&self) -> Result<(), Failure> {
+        let view = self.group.view().await?;
+        let own = view.rejection.map(|rejection| (rejection, None));
+        let others = view.waiting.into_iter();
+        let others = others.filter_map(|to| Some((to.rejection?, Some(to.name))));
+        for (rejection, name) in own.into_iter().chain(others) {
+            // A rate limit comes and goes with every burst.
+            if rejection != view::RelayRejection::RateLimited {
+                let failure = view::Obstacle { rejection, name }.into();
+                self.group.output.warn(&failure, "rejected");
             }
         }
         Ok(())

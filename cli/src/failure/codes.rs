@@ -37,6 +37,9 @@ const fn alias(code: E) -> E {
 /// those that start with it.
 #[rustfmt::skip]
 pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
+    (E::AccessTokenInvalid, "", "access-token-invalid", Exit::Input),
+    (E::AccessTokenNeeded, "", "access-token-needed", Exit::Relay),
+    (E::AccessTokenUnknown, "", "access-token-unknown", Exit::Relay),
     (E::AlreadyInGroup, "", "already-in-group", Exit::Group),
     (E::ApiUnavailable, "reader", "inbox-in-use", Exit::Profile),
     (E::ApiUnavailable, "", "api-unavailable", Exit::Profile),
@@ -100,6 +103,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::InvitationInvalid, "tooLong", "invitation-too-long", Exit::Input),
     (E::InvitationInvalid, "tokenMissing", "invitation-cut", Exit::Input),
     (E::InvitationInvalid, "address.scheme", "invitation-unknown", Exit::Input),
+    (E::InvitationInvalid, "upstream", "invitation-upstream", Exit::Input),
     (E::InvitationInvalid, "token.empty", "code-missing", Exit::Input),
     (E::InvitationInvalid, "token.prefix", "code-prefix", Exit::Input),
     (E::InvitationInvalid, "token.appended", "code-appended", Exit::Input),
@@ -230,6 +234,9 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::Storage, "", "data-unavailable", Exit::Data),
     (E::StoreTooNew, "storeTooNew", "store-too-new", Exit::Group),
     (E::StoreTooNew, "", "store-too-new", Exit::Data),
+    (E::TokenNameInvalid, "", "token-name-invalid", Exit::Input),
+    (E::TokenNameTaken, "", "token-name-taken", Exit::Input),
+    (E::TokenNameUnknown, "", "token-name-unknown", Exit::Input),
     (E::VersionsExhausted, "", "versions-exhausted", Exit::Group),
     (E::WormholeProblem, "keyMissing", "wormholes-key-missing", Exit::Keys),
     (E::WormholeProblem, "storeTooNew", "wormholes-too-new", Exit::Data),

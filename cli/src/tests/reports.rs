@@ -138,6 +138,7 @@ fn what_the_relay_lacks_is_told_with_the_command_that_goes_on() {
             id: group(),
             name: name(),
             told: false,
+            waiting: Vec::new(),
         },
     ] {
         let text = text(&report);
@@ -427,6 +428,9 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
             relay_host: Some("relay.example".to_owned()),
             relay: "answers",
             relay_reason: None,
+            relay_private: false,
+            rejection: None,
+            waiting: Vec::new(),
         });
         assert!(
             text(&report).starts_with(&format!("1  Home  {words}")),

@@ -7,6 +7,7 @@ mod holder;
 mod link;
 mod link_bad_input;
 mod lossy_proxy;
+mod private_relay;
 mod program;
 mod relay_faults;
 mod scripts;

@@ -94,7 +94,7 @@ impl Client {
     /// The address that a choice stands for. Starts the embedded relay if that was chosen.
     pub(super) async fn chosen_relay(&self, choice: &RelayChoice) -> Result<RelayAddress, Error> {
         match choice {
-            RelayChoice::Address { address } => read_address(address),
+            RelayChoice::Address { address, .. } => read_address(address),
             RelayChoice::ThisComputer => {
                 self.run_relay(&self.context.opened()?).await?;
                 self.relay

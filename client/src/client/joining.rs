@@ -5,15 +5,16 @@ use sealpost_protocol::name;
 
 use super::Client;
 use crate::error::{Error, ErrorCode};
-use crate::groups::read_address;
+use crate::groups::{Grant, read_address};
 use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartGroup};
 
 impl Client {
     /// Starts a group under a default name and opens its first pairing window.
     pub(crate) async fn start_group(&self, args: StartGroup) -> Result<OpenedGroup, Error> {
+        let name = device_name(&args.device_name)?;
+        let grant = self.check_choice(&args.relay, true).await?;
         self.add_group(async {
-            let name = device_name(&args.device_name)?;
             let (profile, _) = self.context.opened()?;
             let relay = self.chosen_relay(&args.relay).await?;
             self.set_device_name(&name).await?;
@@ -21,6 +22,7 @@ impl Client {
                 .groups
                 .create(self.groups.unused_group_name(), relay)
                 .await?;
+            self.groups.grant(&group, grant).await?;
             if matches!(args.relay, RelayChoice::ThisComputer) {
                 GROUPS_ON_RELAY_HERE.update(&profile, |all| all.insert(group.clone()))?;
             }
@@ -33,7 +35,14 @@ impl Client {
     pub(crate) async fn create_group(&self, args: CreateGroup) -> Result<OpenedGroup, Error> {
         let relay = read_address(&args.address)?;
         let name = name::clean(&args.name).ok_or(EngineError::GroupNameEmpty)?;
-        self.add_group(self.groups.create(name, relay)).await
+        let token = args.access_token.as_deref();
+        let grant = self.groups.check_token(&relay, token, true).await?;
+        self.add_group(async {
+            let group = self.groups.create(name, relay).await?;
+            self.groups.grant(&group, grant).await?;
+            Ok(group)
+        })
+        .await
     }
 
     pub(crate) async fn join_group(&self, args: JoinGroup) -> Result<OpenedGroup, Error> {
@@ -59,11 +68,38 @@ impl Client {
 
     /// Takes this device's part of a group to another relay. The other devices stay where they are.
     pub(crate) async fn set_group_relay(&self, args: SetGroupRelay) -> Result<(), Error> {
+        let engine = self.groups.engine(&args.group)?;
+        // Another member may hold the token, and a new address of the same relay needs none.
+        let is_same = match (&args.relay, engine.relay()) {
+            (RelayChoice::Address { address, .. }, Some(old)) => {
+                read_address(address)?.public_key() == old.public_key()
+            }
+            _ => false,
+        };
+        let is_required = !is_same && engine.is_group_of_one();
+        let grant = self.check_choice(&args.relay, is_required).await?;
         let _lifecycle = self.context.lifecycle.lock().await;
-        self.groups.engine(&args.group)?;
         let relay = self.chosen_relay(&args.relay).await?;
+        self.groups.grant(&args.group, grant).await?;
         let is_embedded = matches!(args.relay, RelayChoice::ThisComputer);
         self.groups.set_relay(&args.group, relay, is_embedded).await
+    }
+
+    /// Checks the access token of a chosen relay. This waits for the network, so it takes no lock.
+    async fn check_choice(
+        &self,
+        choice: &RelayChoice,
+        is_required: bool,
+    ) -> Result<Option<Grant>, Error> {
+        let RelayChoice::Address {
+            address,
+            access_token,
+        } = choice
+        else {
+            return Ok(None);
+        };
+        let (relay, token) = (read_address(address)?, access_token.as_deref());
+        self.groups.check_token(&relay, token, is_required).await
     }
 
     /// Stores the device's name. A relay that is running is announced under it.

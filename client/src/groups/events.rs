@@ -19,6 +19,7 @@ impl Groups {
         // Dropping a subscription ends nothing; closing the engine does.
         engine.on_event(self.callback(group, Self::handle_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
+        self.follow_relay_state(group, engine);
         if self.context.is_resident() {
             self.start_receiving(group, engine);
         }
@@ -143,7 +144,7 @@ impl Groups {
                     spent: spent.into(),
                 };
                 self.with(id, |group| {
-                    group.stale_issues.expect();
+                    group.issues.expect_stale();
                     group.stale_request = Some(request.clone());
                 });
                 Event::StaleRequest { group, request }
@@ -159,7 +160,10 @@ impl Groups {
                 Event::AdmissionDropped { group, admission }
             }
             EngineEvent::MembersChanged(_) => {
-                self.with(id, |group| group.members_known = false);
+                self.with(id, |group| {
+                    group.members_known = false;
+                    group.issues.is_counted = false;
+                });
                 return self.recount(id);
             }
             EngineEvent::PairingChanged

@@ -1,83 +1,112 @@
 //! The delivery issues of all groups in one list.
 //!
 //! Owns the order (newest first over all groups) and the one action that each issue has.
-//! What is an issue is the engine's decision.
+//! What is an issue is the engine's decision. A group's junk is one entry and one event, and costs
+//! a lock per blob; so are the blobs that wait for a version that a member has announced.
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::issue::{DeliveryIssue, SendFailure, Unreadable};
-use sealpost_engine::engine::Engine;
+use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
+use sealpost_engine::engine::{Engine, IssueSummary};
 use sealpost_engine::history::{PAGE_ROWS_MAX, StoredIssue};
 
-use super::Groups;
 use super::membership::page_rows;
+use super::{GroupState, Groups};
 use crate::error::{Error, ErrorArgument};
 use crate::event::Event;
 use crate::timeline::Content;
-use crate::view::{IssueAction, IssuePage, IssueView, ReadIssues};
+use crate::view::{IssueAction, IssuePage, IssueView, JUNK_CODE, JUNK_ID, ReadIssues};
 
-/// The engine follows each stale request with the issue `unauthorized`. The window reports the
-/// request by name, so the issue is dismissed instead of alarming the person.
+/// What is remembered of a group's issues.
 #[derive(Default)]
-pub(crate) struct StaleIssues {
-    expected: usize,
-    stored: usize,
+pub(crate) struct IssueState {
+    /// The entries of the list.
+    pub(super) count: u64,
+    /// Whether nothing has changed since they were counted.
+    pub(super) is_counted: bool,
+    /// The highest End-to-End Version of the members, when the issues were last counted.
+    announced_version: u32,
+    is_junk_reported: bool,
+    is_held_reported: bool,
+    /// Whether some junk may be a held blob.
+    has_held_junk: bool,
+    /// The engine follows each stale request with the issue `unauthorized`. The window reports the
+    /// request by name, so the issue is dismissed instead of alarming the person.
+    stale_expected: u64,
+    stale_stored: u64,
 }
 
-impl StaleIssues {
+impl IssueState {
     /// Notes a stale request, whose issue comes next.
-    pub(crate) const fn expect(&mut self) {
-        self.expected = self.expected.saturating_add(1);
+    pub(super) const fn expect_stale(&mut self) {
+        self.stale_expected = self.stale_expected.saturating_add(1);
     }
 
-    /// Whether `issue` is the one for a stale request.
-    pub(crate) fn claim(&mut self, issue: &DeliveryIssue) -> bool {
-        let is_expected = self.expected > 0 && *issue == DeliveryIssue::Unauthorized;
-        if is_expected {
-            self.expected -= 1;
-            self.stored = self.stored.saturating_add(1);
-        }
-        is_expected
+    /// Has the issues counted again if some junk may be a held blob, and returns whether so.
+    pub(super) const fn expire_held_junk(&mut self) -> bool {
+        self.is_counted &= !self.has_held_junk;
+        self.has_held_junk
+    }
+
+    /// Notes an issue. If it is to be reported, returns whether it is junk.
+    fn note(&mut self, issue: &DeliveryIssue) -> Option<bool> {
+        let (is_junk, was_reported) = match issue {
+            DeliveryIssue::Unauthorized if self.stale_expected > 0 => {
+                self.stale_expected -= 1;
+                self.stale_stored += 1;
+                (false, false)
+            }
+            DeliveryIssue::HeldForUpgrade { version } if *version <= self.announced_version => {
+                (false, std::mem::replace(&mut self.is_held_reported, true))
+            }
+            DeliveryIssue::HeldForUpgrade { .. }
+            | DeliveryIssue::Unreadable(_)
+            | DeliveryIssue::Unauthorized => {
+                self.has_held_junk |= issue.version().is_some();
+                (true, std::mem::replace(&mut self.is_junk_reported, true))
+            }
+            _ => (false, false),
+        };
+        self.is_counted &= was_reported;
+        (!was_reported).then_some(is_junk)
+    }
+
+    fn update(&mut self, summary: &IssueSummary) {
+        let repeated = [&summary.junk, &summary.held].map(|entry| u64::from(entry.is_some()));
+        self.count = summary.individual + repeated.iter().sum::<u64>();
+        self.announced_version = summary.announced_version;
     }
 }
 
 impl Groups {
     pub(crate) fn handle_issue(&self, group: &str, issue: DeliveryIssue) {
-        self.with(group, |group| {
-            if !group.stale_issues.claim(&issue) {
-                group.issue_count = group.issue_count.saturating_add(1);
-            }
-        });
-        self.context.publish(&Event::Issue {
-            group: group.to_owned(),
-            code: issue.code().to_owned(),
-            message_id: issue.message().map(|id| id.to_text()),
-            needs_attention: needs_person(&issue),
-        });
+        if let Some(Some(is_junk)) = self.with(group, |group| group.issues.note(&issue)) {
+            self.context.publish(&Event::Issue {
+                group: group.to_owned(),
+                code: issue.code().to_owned(),
+                message_id: issue.message().map(|id| id.to_text()),
+                needs_attention: !is_junk && issue != DeliveryIssue::Unauthorized,
+                is_junk,
+            });
+        }
     }
 
-    /// Dismisses the issues that [`StaleIssues::claim`] has claimed.
+    /// Dismisses the issues that only repeat a stale request.
     pub(crate) async fn dismiss_stale_issues(&self) {
         for (group, engine) in self.engines() {
-            let count = self
-                .with(&group, |group| {
-                    std::mem::take(&mut group.stale_issues.stored)
-                })
-                .unwrap_or(0);
-            if count == 0 {
-                continue;
-            }
-            let newest = engine
-                .delivery_issues(PAGE_ROWS_MAX)
-                .await
-                .unwrap_or_default();
-            let stale = newest
-                .iter()
-                .filter(|one| one.issue == DeliveryIssue::Unauthorized);
-            for id in stale.take(count).map(|one| one.id).collect::<Vec<_>>() {
-                // One that stays is listed like any other.
-                let _ = engine.dismiss_issue(id).await;
-            }
+            self.dismiss_stale(&group, &engine).await;
+        }
+    }
+
+    async fn dismiss_stale(&self, group: &str, engine: &Engine) {
+        let stored = self.with(group, |group| {
+            std::mem::take(&mut group.issues.stale_stored)
+        });
+        if let Some(count @ 1..) = stored {
+            // What stays is listed as junk.
+            let _ = engine.dismiss_unauthorized(count).await;
+            self.with(group, |group| group.issues.is_counted = false);
+            self.context.changed();
         }
     }
 
@@ -89,23 +118,24 @@ impl Groups {
     pub(crate) async fn delivery_issues(&self, args: ReadIssues) -> Result<IssuePage, Error> {
         let skipped = usize::try_from(args.before.unwrap_or_default()).unwrap_or(PAGE_ROWS_MAX);
         let end = skipped.saturating_add(page_rows(args.limit));
-        let mut found: Vec<(String, Engine, StoredIssue)> = Vec::new();
+        let mut found: Vec<(String, Engine, Entry)> = Vec::new();
         if args.group.is_none() {
             self.ensure_all_open().await?;
         }
         let mut engines = self.engines();
         engines.retain(|(id, _)| args.group.as_ref().is_none_or(|group| group == id));
         for (group, engine) in engines {
-            for issue in engine.delivery_issues(end.saturating_add(1)).await? {
-                found.push((group.clone(), engine.clone(), issue));
+            self.dismiss_stale(&group, &engine).await;
+            for entry in entries(&engine, end.saturating_add(1)).await? {
+                found.push((group.clone(), engine.clone(), entry));
             }
         }
         // Two issues of one moment stay in the order in which they were raised.
-        found.sort_by_key(|(_, _, issue)| std::cmp::Reverse((issue.at_ms, issue.id)));
+        found.sort_by_key(|(_, _, one)| std::cmp::Reverse((one.stored.at_ms, one.stored.id)));
         let next = (found.len() > end).then(|| u64::try_from(end).unwrap_or(u64::MAX));
         let mut issues = Vec::new();
         for (group, engine, issue) in found.into_iter().take(end).skip(skipped) {
-            issues.push(issue_view(group, &engine, &issue).await);
+            issues.push(entry_view(group, &engine, &issue).await);
         }
         Ok(IssuePage { issues, next })
     }
@@ -118,18 +148,25 @@ impl Groups {
     ) -> Result<bool, Error> {
         let engine = self.engine(group)?;
         let was_there = match issue {
-            Some(issue) => engine.dismiss_issue(issue).await?,
+            Some(JUNK_ID) => engine.dismiss_junk().await?,
+            Some(issue) => engine.dismiss_with_repeats(issue).await?,
             None => engine.dismiss_all_issues().await.map(|()| true)?,
         };
-        self.count_issues(group, &engine).await;
+        self.with(group, |GroupState { issues, .. }| {
+            let is_junk_gone = issue.is_none_or(|id| id == JUNK_ID);
+            issues.is_junk_reported &= !is_junk_gone;
+            issues.has_held_junk &= !is_junk_gone;
+            (issues.is_held_reported, issues.is_counted) = (false, false);
+        });
+        let _counting = self.counting.lock().await;
         for (id, engine) in self.engines() {
-            self.load_details(&id, &engine).await;
+            self.count_issues(&id, &engine).await;
         }
         if self
             .state()
             .open
             .values()
-            .all(|group| group.state.issue_count == 0)
+            .all(|group| group.state.issues.count == 0)
         {
             self.context.publish(&Event::IssuesCleared);
         }
@@ -137,12 +174,52 @@ impl Groups {
         Ok(was_there)
     }
 
-    /// Counts a group's issues anew; their number is asked for with every view.
-    pub(crate) async fn count_issues(&self, group: &str, engine: &Engine) {
-        if let Ok(count) = engine.issue_count().await {
-            self.with(group, |group| group.issue_count = count);
+    /// Counts a group's issues if they have changed. The caller holds the counting lock.
+    pub(super) async fn count_issues(&self, group: &str, engine: &Engine) {
+        self.dismiss_stale(group, engine).await;
+        if self.set_flag(group, |group| &mut group.issues.is_counted)
+            && let Ok(summary) = engine.issue_summary().await
+        {
+            self.with(group, |group| group.issues.update(&summary));
         }
     }
+}
+
+/// One entry of the list: an issue, or the newest of `count` that are shown as one.
+struct Entry {
+    stored: StoredIssue,
+    count: Option<u64>,
+    is_junk: bool,
+}
+
+async fn entries(engine: &Engine, limit: usize) -> Result<Vec<Entry>, Error> {
+    let IssueSummary { junk, held, .. } = engine.issue_summary().await?;
+    let repeated = [(junk, true), (held, false)].into_iter();
+    let repeated = repeated.filter_map(|(issue, is_junk)| {
+        issue.map(|issue| (issue.newest, Some(issue.count), is_junk))
+    });
+    let individual = engine.individual_issues(limit).await?.into_iter();
+    let all = repeated.chain(individual.map(|stored| (stored, None, false)));
+    Ok(all
+        .map(|(stored, count, is_junk)| Entry {
+            stored,
+            count,
+            is_junk,
+        })
+        .collect())
+}
+
+async fn entry_view(group: String, engine: &Engine, entry: &Entry) -> IssueView {
+    let mut view = issue_view(group, engine, &entry.stored).await;
+    if entry.is_junk {
+        let newest = std::mem::replace(&mut view.code, JUNK_CODE.to_owned());
+        view.args = [("newest".to_owned(), ErrorArgument::Word(newest))].into();
+        (view.id, view.action) = (JUNK_ID, IssueAction::Dismiss);
+    }
+    let count = entry.count.map(ErrorArgument::Number);
+    view.args
+        .extend(count.map(|count| ("count".to_owned(), count)));
+    view
 }
 
 /// Shows an issue with the message that it is about, as far as that is still there.
@@ -184,20 +261,9 @@ fn action(issue: &DeliveryIssue, has_text: bool) -> IssueAction {
             SendFailure::Expired => IssueAction::Retry,
             SendFailure::TooLarge | SendFailure::Malformed => IssueAction::CopyText,
         },
-        DeliveryIssue::HeldForUpgrade { .. }
-        | DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld) => IssueAction::Update,
+        DeliveryIssue::HeldForUpgrade { .. } => IssueAction::Update,
         _ => IssueAction::Dismiss,
     }
-}
-
-/// Whether an issue needs a person. What anybody can cause with a few bytes, and what nobody
-/// here can mend, stays in the list without calling for anyone.
-pub(crate) fn needs_person(issue: &DeliveryIssue) -> bool {
-    !matches!(
-        issue,
-        DeliveryIssue::Unreadable(Unreadable::Malformed | Unreadable::Expired)
-            | DeliveryIssue::Unauthorized
-    )
 }
 
 #[cfg(test)]
@@ -205,13 +271,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_anybody_can_cause_calls_for_nobody() {
-        assert!(!needs_person(&DeliveryIssue::Unauthorized));
-        assert!(!needs_person(&DeliveryIssue::Unreadable(
-            Unreadable::Malformed
-        )));
-        assert!(needs_person(&DeliveryIssue::DeviceCopied));
-        assert!(needs_person(&DeliveryIssue::HeldForUpgrade { version: 2 }));
+    fn junk_and_held_blobs_are_reported_once_and_other_issues_each_time() {
+        let mut state = IssueState {
+            announced_version: 2,
+            ..IssueState::default()
+        };
+        let held = |version| DeliveryIssue::HeldForUpgrade { version };
+        assert_eq!(state.note(&held(3)), Some(true));
+        state.is_counted = true;
+        assert_eq!(state.note(&DeliveryIssue::Unauthorized), None);
+        assert!(state.is_counted, "more junk causes no query");
+        assert_eq!(state.note(&held(2)), Some(false));
+        assert_eq!(state.note(&held(2)), None);
+        for _ in 0..2 {
+            assert_eq!(state.note(&DeliveryIssue::DeviceCopied), Some(false));
+        }
     }
 
     #[test]

@@ -9,11 +9,12 @@ use sealpost_engine::engine::Engine;
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::KeyStoreKind;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::invitation::{Invitation, extract_link};
+use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::token::PairingToken;
 
 use super::{Groups, fingerprint, read_address};
 use crate::error::{Error, ErrorCode};
+use crate::invitation::parse_invitation;
 use crate::settings::{ENDED_GROUPS, SPARE_GROUPS};
 use crate::view::{InGroup, InvitationPreview};
 
@@ -40,7 +41,7 @@ impl Groups {
         let waiting = self.waiting_for(&token);
         let group = match &waiting {
             Some(group) => {
-                self.engine(group)?.set_relay(relay).await?;
+                self.move_engine(&self.engine(group)?, relay).await?;
                 group.clone()
             }
             None => self.open_new(relay).await?,
@@ -57,7 +58,7 @@ impl Groups {
 
     /// What an invitation names, for the user to confirm. Connects to nothing.
     pub(crate) fn read_invitation(&self, text: &str) -> Result<InvitationPreview, Error> {
-        let invitation = Invitation::parse(extract_link(text))?;
+        let invitation = parse_invitation(text)?;
         if self.is_own_token(&invitation.token) {
             return Err(ErrorCode::InvitationIsOwn.into());
         }
@@ -132,7 +133,7 @@ impl Groups {
         text: &str,
         address: Option<&str>,
     ) -> Result<(RelayAddress, PairingToken), Error> {
-        let Invitation { relay, token } = Invitation::parse(extract_link(text))?;
+        let Invitation { relay, token } = parse_invitation(text)?;
         let relay = match (relay, address) {
             (Some(relay), _) => relay,
             (None, Some(address)) => read_address(address)?,

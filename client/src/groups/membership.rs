@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
 use sealpost_engine::engine::Engine;
 use sealpost_engine::history::{PAGE_ROWS_MAX, StoredNote};
 use sealpost_protocol::key::MemberId;
@@ -90,7 +91,8 @@ impl Groups {
         Ok(())
     }
 
-    /// Who came and went, newest first.
+    /// Who came and went, newest first. The changes of keys and names in a page's span of time come
+    /// on top of its limit.
     ///
     /// # Errors
     ///
@@ -103,7 +105,23 @@ impl Groups {
         let more = notes.len() > limit;
         notes.truncate(limit);
         let next = notes.last().map(|note| note.position).filter(|_| more);
-        let entries = notes.into_iter().map(history_entry).collect();
+        let from_ms = notes
+            .last()
+            .filter(|_| more)
+            .map_or(0, |last| last.note.seen_ms);
+        let until_ms = page_end_ms(&engine, args.before).await?;
+        let mut changes = engine.member_changes(PAGE_ROWS_MAX).await?;
+        changes.retain(|change| (from_ms..until_ms).contains(&change.seen_ms));
+        let me = engine.me().id;
+        let changes = changes.iter().map(|change| change_entry(change, &me));
+        let mut changes = changes.peekable();
+        let mut entries = Vec::new();
+        for note in notes.into_iter().map(history_entry) {
+            let newer = || changes.next_if(|change| change.at_ms >= note.at_ms);
+            entries.extend(std::iter::from_fn(newer));
+            entries.push(note);
+        }
+        entries.extend(changes);
         Ok(HistoryPage { entries, next })
     }
 
@@ -187,6 +205,48 @@ fn history_entry(stored: StoredNote) -> HistoryEntry {
             .map(|name| name.as_str().to_owned())
             .unwrap_or_default(),
         by_is_me: note.by_me,
+        other_name: None,
+        is_warning: false,
         details,
+    }
+}
+
+/// The time of the line at the position `before`, with which the newer page ended.
+async fn page_end_ms(engine: &Engine, before: Option<u64>) -> Result<u64, Error> {
+    let Some(position) = before else {
+        return Ok(u64::MAX);
+    };
+    let notes = engine.membership_history(Some(position.saturating_add(1)), 1);
+    let found = notes.await?.pop().filter(|line| line.position == position);
+    Ok(found.map_or(u64::MAX, |line| line.note.seen_ms))
+}
+
+fn change_entry(change: &MemberChange, me: &MemberId) -> HistoryEntry {
+    let member = change.member.member_id();
+    let (kind, is_warning) = match change.kind {
+        MemberChangeKind::Renamed(_) => (HistoryKind::Renamed, false),
+        MemberChangeKind::KeyChanged => (HistoryKind::KeyChanged, false),
+        MemberChangeKind::NameIgnored(_) => (HistoryKind::NameIgnored, true),
+        _ => (HistoryKind::KeyIgnored, true),
+    };
+    HistoryEntry {
+        at_ms: change.seen_ms,
+        version: None,
+        kind,
+        who: change.name.as_str().to_owned(),
+        who_is_me: member == *me,
+        by: String::new(),
+        by_is_me: false,
+        other_name: change
+            .kind
+            .other_name()
+            .map(|name| name.as_str().to_owned()),
+        is_warning,
+        details: HistoryDetails {
+            position: 0,
+            event: change.kind.code().to_owned(),
+            member: member.as_str().to_owned(),
+            by_member: None,
+        },
     }
 }

@@ -8,9 +8,10 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Groups;
 use super::membership::page_rows;
+use super::relay_state::message_views;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
-use crate::timeline::{Content, message_view};
+use crate::timeline::Content;
 use crate::view::{
     MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter, OutboxView,
     ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage, read_client_id,
@@ -69,7 +70,7 @@ impl Groups {
             rows.remove(0);
         }
         Ok(MessagePage {
-            messages: rows.into_iter().map(message_view).collect(),
+            messages: message_views(&engine, rows),
             more,
         })
     }
@@ -79,11 +80,11 @@ impl Groups {
         &self,
         args: MessagesAfter,
     ) -> Result<Vec<MessageView>, Error> {
-        let rows = self
-            .engine(&args.group)?
+        let engine = self.engine(&args.group)?;
+        let rows = engine
             .messages_after(args.after, page_rows(args.limit))
             .await?;
-        Ok(rows.into_iter().map(message_view).collect())
+        Ok(message_views(&engine, rows))
     }
 
     /// What waits for the relay, and why.
@@ -101,7 +102,9 @@ impl Groups {
             is_kept: engine.is_group_of_one(),
             is_held: engine.pairing().join.is_some_and(|join| !join.confirmed),
             error: engine.push_failure().map(Error::from),
-            delivery: message.and_then(|message| message_view(message).delivery),
+            delivery: message_views(&engine, message)
+                .pop()
+                .and_then(|view| view.delivery),
         })
     }
 

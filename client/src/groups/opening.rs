@@ -123,11 +123,11 @@ impl Groups {
 
     pub(super) async fn open(
         &self,
-        (profile, keys): &Unlocked,
+        unlocked: &Unlocked,
         namespace: Namespace,
         relay: Option<RelayAddress>,
     ) -> Result<(), OpenError> {
-        let id = namespace.as_str().to_owned();
+        let (id, (profile, keys)) = (namespace.as_str().to_owned(), unlocked);
         let engine = Engine::open(OpenOptions {
             directory: profile.directory().to_owned(),
             namespace,
@@ -139,6 +139,7 @@ impl Groups {
             max_payload_bytes: None,
         })
         .await?;
+        self.grant_as_owner(unlocked, &engine).await;
         let state = GroupState {
             status_reason: ENDED_GROUPS.get(profile).remove(&id),
             finder: self.finder(&id, &engine),
@@ -162,6 +163,7 @@ impl Groups {
     /// Closes every group; all that they hold is on disk then.
     pub(crate) async fn close(&self) {
         self.state().unopened.clear();
+        self.state().owner = None;
         let groups = std::mem::take(&mut self.state().open);
         for group in groups.into_values() {
             group.engine.close().await;

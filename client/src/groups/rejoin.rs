@@ -54,7 +54,7 @@ impl Groups {
             let (profile, _) = self.context.opened()?;
             GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
         }
-        engine.set_relay(relay).await?;
+        self.move_engine(&engine, relay).await?;
         engine.join(token).await?;
         self.context.changed();
         Ok(OpenedGroup { group })

@@ -17,6 +17,7 @@ use sealpost_protocol::control_message::RefusalReason;
 use super::membership::known_members;
 use super::messages::max_text_bytes;
 use super::pairing::{DrawnCode, request_text};
+use super::relay_state::waiting_views;
 use super::{Group, GroupState, Groups, fingerprint};
 use crate::error::{Error, ErrorCode, connection_error};
 use crate::view::{
@@ -69,7 +70,9 @@ impl Groups {
                 group.counted.cohesion != CohesionView::Whole
                     || (group.clock_shown_off && group.clock.off_ms(now_ms).is_none())
             };
-            if self.with(&id, is_stale) == Some(true) {
+            // A member's announcement can turn junk into a held blob, and has no event.
+            let has_held_junk = self.with(&id, |group| group.issues.expire_held_junk());
+            if has_held_junk == Some(true) || self.with(&id, is_stale) == Some(true) {
                 self.recount(&id);
             }
         }
@@ -78,7 +81,6 @@ impl Groups {
     /// Reads, once, what is kept up to date from then on. A command that shows no view needs none of it.
     pub(super) async fn load_details(&self, id: &str, engine: &Engine) {
         if self.set_flag(id, |group| &mut group.has_details) {
-            self.count_issues(id, engine).await;
             self.load_draft(id, engine).await;
             self.load_device_infos(id, engine).await;
         }
@@ -88,6 +90,7 @@ impl Groups {
     async fn read_store(&self, id: &str, engine: &Engine) {
         let _counting = self.counting.lock().await;
         self.load_details(id, engine).await;
+        self.count_issues(id, engine).await;
         if self.set_flag(id, |group| &mut group.members_known) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);
@@ -210,7 +213,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
     let clock_off_ms = group.clock.off_ms(now_ms);
     group.clock_shown_off = clock_off_ms.is_some();
     let counted = group.counted;
-    let relay = engine.relay();
+    let (relay, relay_state) = (engine.relay(), engine.relay_state());
     let PairingState { window, join } = engine.pairing();
     GroupView {
         id,
@@ -219,6 +222,8 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
         status_reason: group.status_reason,
         connection: engine.connection().into(),
         connection_error: connection_error(engine.connection()),
+        rejection: relay_state.rejection.map(Into::into),
+        waiting: waiting_views(&relay_state),
         relay_address: engine
             .relay_places()
             .map(|places| places.current().to_text()),
@@ -226,10 +231,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
             version,
             hash: hex::encode(hash.as_bytes()),
         }),
-        relay_host: relay
-            .as_ref()
-            .map(|relay| relay.host().to_owned())
-            .unwrap_or_default(),
+        relay_host: relay.iter().map(RelayAddress::host).collect(),
         relay_found_host: engine
             .relay_places()
             .filter(|places| places.current() != places.for_others())
@@ -247,7 +249,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
         unread: counted.unread,
         last_position: counted.last_position,
         read_position: counted.read_position,
-        issue_count: group.issue_count,
+        issue_count: group.issues.count,
         draft: group.draft.clone(),
         clock_off_ms,
         cohesion: counted.cohesion,
@@ -319,6 +321,7 @@ fn member_view(member: &Member, is_me: bool, group: &GroupState) -> MemberView {
         id: member.id.as_str().to_owned(),
         name: member.name.as_str().to_owned(),
         fingerprint: fingerprint(member.keys.signing.as_bytes()),
+        relay_key: hex::encode(member.keys.noise.as_bytes()),
         is_me,
         phones: group.phones_of(&member.id),
         added_by: known.added_by,

@@ -128,11 +128,15 @@ async fn a_group_can_use_the_relay_of_somebody_else() {
     let group = host.start_group().await;
     let link = host.link(&group).await;
     let (address, _) = link.split_once('#').unwrap();
+    let name = "Guests".to_owned();
+    let allowed = host.controller.allow_group(RelayUserName { name }).await;
+    let token = allowed.unwrap().access_token;
     let guest = App::fresh(data.path(), "guest").await;
     let start = |address: &str| StartGroup {
         device_name: "Tablet".to_owned(),
         relay: RelayChoice::Address {
             address: address.to_owned(),
+            access_token: Some(token.clone()),
         },
     };
     let refused = guest

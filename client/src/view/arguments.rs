@@ -28,6 +28,10 @@ pub enum RelayChoice {
     Address {
         /// Its address as text.
         address: String,
+        /// The access token, if the relay is private.
+        #[serde(rename = "accessToken", default)]
+        #[ts(optional)]
+        access_token: Option<String>,
     },
 }
 
@@ -451,11 +455,14 @@ pub struct FindGroup {
 
 /// The arguments of `create_group`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct CreateGroup {
     /// The group's name.
     pub name: String,
     /// The relay's address.
     pub address: String,
+    /// The access token, if the relay is private.
+    pub access_token: Option<String>,
 }
 
 /// The arguments of `receive`.

@@ -39,6 +39,10 @@ pub struct HistoryEntry {
     pub by: String,
     /// Whether that is this device.
     pub by_is_me: bool,
+    /// The earlier name for `renamed`, and the ignored one for `nameIgnored`.
+    pub other_name: Option<String>,
+    /// Whether it is an attempted change that was ignored.
+    pub is_warning: bool,
     /// What the window doesn't show.
     #[serde(flatten)]
     #[ts(skip)]
@@ -63,6 +67,12 @@ pub enum HistoryKind {
     Left,
     /// A device changed its name.
     Renamed,
+    /// A device announced another encryption key.
+    KeyChanged,
+    /// A name for a device was ignored.
+    NameIgnored,
+    /// An encryption key for a device was ignored.
+    KeyIgnored,
     /// The group was destroyed.
     Destroyed,
 }
@@ -76,6 +86,13 @@ pub struct IssuePage {
     /// Where the next page begins; null at the end.
     pub next: Option<u64>,
 }
+
+/// The code of the one issue that stands for all junk of a group. Its argument `count` says how
+/// much there is, and `newest` is the code of the latest.
+pub const JUNK_CODE: &str = "junk";
+
+/// The id of that issue, which no stored issue has.
+pub const JUNK_ID: u64 = 0;
 
 /// One delivery issue.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
@@ -164,9 +181,9 @@ pub struct MatchRange {
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HistoryDetails {
-    /// Its place in the history of this device.
+    /// Its place in the history of this device; zero for a change of a key or name.
     pub position: u64,
-    /// `created`, `added`, `found`, `left`, `removed` or `void`.
+    /// `created`, `added`, `found`, `left`, `removed` or `void`; or the kind of a change.
     pub event: String,
     /// The Member ID of whom it happened to.
     pub member: String,

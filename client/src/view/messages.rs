@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+use super::RelayRejection;
 use crate::error::Error;
 use crate::timeline::Content;
 
@@ -116,6 +117,8 @@ pub struct RecipientView {
     pub state: DeliveryState,
     /// Why it failed.
     pub reason: Option<FailureReason>,
+    /// Why the relay doesn't take the copy, while it waits.
+    pub rejection: Option<RelayRejection>,
 }
 
 /// A recipient whose copy was taken back.

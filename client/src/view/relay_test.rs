@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+use super::RelayCheck;
 use crate::error::Error;
 
 /// The answer of `test_relay`.
@@ -23,6 +24,9 @@ pub struct RelayTestView {
     pub steps: Vec<RelayTestStep>,
     /// Whether nothing will change any more.
     pub done: bool,
+    /// What the relay says of itself and of the group. Known once the test is done.
+    #[serde(flatten)]
+    pub check: RelayCheck,
 }
 
 /// One step of a test.

@@ -85,6 +85,7 @@ impl WindowSession {
                     .into_iter()
                     .for_each(|id| rows.add_id(id))
             }),
+            Event::RelayState { group } => change(group, &|rows| rows.add_position(0)),
             Event::MessageDeleted { group, position } => {
                 self.window.emit_messages(&MessagesChanged {
                     group: group.clone(),

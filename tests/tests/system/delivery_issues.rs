@@ -14,13 +14,18 @@ fn every_issue_has_its_texts_in_each_language_and_no_other_has() {
             .filter(|line| line.starts_with("issue-"))
             .filter_map(|line| Some(line.split_once(" =")?.0.to_owned()))
             .collect();
-        let expected: BTreeSet<String> = DeliveryIssue::CODES.map(key).into();
+        // The client shows what anybody can cause as one issue.
+        let codes = DeliveryIssue::CODES.into_iter().chain(["junk"]);
+        let expected: BTreeSet<String> = codes.map(key).collect();
         assert_eq!(keys, expected, "{language}");
         for key in keys {
             let entry = catalogue
-                .split_once(&format!("\n{key} = "))
-                .map(|(_, rest)| rest.lines().skip(1).take(2).collect::<Vec<_>>())
-                .unwrap_or_default();
+                .split_once(&format!("\n{key} ="))
+                .map(|(_, rest)| rest.lines().skip(1))
+                .unwrap()
+                .take_while(|line| line.starts_with(' '))
+                .filter(|line| line.starts_with("    ."))
+                .collect::<Vec<_>>();
             assert!(entry[0].starts_with("    .why = "), "{language} {key}");
             assert!(entry[1].starts_with("    .action = "), "{language} {key}");
         }

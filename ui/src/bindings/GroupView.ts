@@ -7,8 +7,10 @@ import type { JoinView } from "./JoinView";
 import type { MemberView } from "./MemberView";
 import type { PairingClosed } from "./PairingClosed";
 import type { PairingView } from "./PairingView";
+import type { RelayRejection } from "./RelayRejection";
 import type { StaleRequestView } from "./StaleRequestView";
 import type { StatusReason } from "./StatusReason";
+import type { WaitingView } from "./WaitingView";
 
 /**
  * One group as the window shows it.
@@ -34,6 +36,14 @@ statusReason: StatusReason | null,
  * Whether the relay is reached.
  */
 connection: ConnectionView, 
+/**
+ * Why a private relay doesn't serve this device.
+ */
+rejection: RelayRejection | null, 
+/**
+ * The recipients for whom the relay hasn't taken a membership change, or rejects copies.
+ */
+waiting: Array<WaitingView>, 
 /**
  * The relay's host, empty when the group has no relay.
  */

@@ -32,4 +32,12 @@ by: string,
 /**
  * Whether that is this device.
  */
-byIsMe: boolean, };
+byIsMe: boolean, 
+/**
+ * The earlier name for `renamed`, and the ignored one for `nameIgnored`.
+ */
+otherName: string | null, 
+/**
+ * Whether it is an attempted change that was ignored.
+ */
+isWarning: boolean, };

@@ -17,6 +17,10 @@ name: string,
  */
 fingerprint: string, 
 /**
+ * The key of its inbox in hexadecimal, which the operator of a private relay can register.
+ */
+relayKey: string, 
+/**
  * Whether it is this device.
  */
 isMe: boolean, 

@@ -7,4 +7,8 @@ export type RelayChoice = { "kind": "thisComputer" } | { "kind": "address",
 /**
  * Its address as text.
  */
-address: string, };
+address: string, 
+/**
+ * The access token, if the relay is private.
+ */
+accessToken?: string, };

@@ -49,4 +49,16 @@ failure: AppError | null,
 /**
  * Whether it announces itself on the local network now.
  */
-isAnnounced: boolean, };
+isAnnounced: boolean, 
+/**
+ * Whether only registered devices have an inbox on it.
+ */
+isPrivate: boolean, 
+/**
+ * Whether its store or its disk is full.
+ */
+isFull: boolean, 
+/**
+ * How many of its inboxes are full.
+ */
+fullInboxes: number, };

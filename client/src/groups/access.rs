@@ -1,0 +1,124 @@
+//! The access tokens of groups on private relays.
+
+use std::sync::Arc;
+
+use sealpost_engine::engine::Engine;
+use sealpost_engine::keys::KeyItemName;
+use sealpost_engine::{RelayInfoError, relay_info};
+use sealpost_protocol::access::{AccessToken, AccessTokenError};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::NoisePublic;
+
+use super::Groups;
+use crate::context::{Unlocked, blocking};
+use crate::error::{Error, ErrorCode};
+use crate::settings::RELAY;
+use crate::view::SetAccessToken;
+
+/// A relay's key and an access token for it.
+pub(crate) type Grant = (NoisePublic, AccessToken);
+
+impl Groups {
+    /// Reads a token that the user gave, and asks the relay about it. A relay that can't be
+    /// reached is no error: the group's status shows a rejection later.
+    ///
+    /// # Errors
+    ///
+    /// `access-token-invalid`, `access-token-unknown`; `access-token-needed` if the relay is
+    /// private and a token `is_required`.
+    pub(crate) async fn check_token(
+        &self,
+        relay: &RelayAddress,
+        text: Option<&str>,
+        is_required: bool,
+    ) -> Result<Option<Grant>, Error> {
+        let text = text.filter(|text| !text.trim().is_empty());
+        let token = text.map(AccessToken::parse).transpose()?;
+        let key = *relay.public_key();
+        let owner = self.owner_grant(&self.context.opened()?).await;
+        if owner.is_some_and(|(own, _)| own == key) || (token.is_none() && !is_required) {
+            return Ok(None);
+        }
+        match relay_info(relay, token.clone()).await {
+            Err(RelayInfoError::Rejected(Rejection::TokenUnknown)) => {
+                Err(ErrorCode::AccessTokenUnknown.into())
+            }
+            Ok(Some(info)) if info.is_private && token.is_none() => {
+                Err(ErrorCode::AccessTokenNeeded.into())
+            }
+            _ => Ok(token.map(|token| (key, token))),
+        }
+    }
+
+    pub(crate) async fn set_access_token(&self, args: &SetAccessToken) -> Result<(), Error> {
+        let relay = self.engine(&args.group)?.relay_places();
+        let relay = relay.ok_or(ErrorCode::RelayNeeded)?;
+        AccessToken::parse(&args.access_token)?;
+        let grant = self.check_token(relay.current(), Some(&args.access_token), true);
+        self.grant(&args.group, grant.await?).await
+    }
+
+    /// Stores a token that [`Self::check_token`] has returned.
+    pub(crate) async fn grant(&self, group: &str, grant: Option<Grant>) -> Result<(), Error> {
+        if let Some((relay, token)) = grant {
+            self.engine(group)?.set_access_token(relay, token).await?;
+        }
+        Ok(())
+    }
+
+    /// Moves a group to a relay, with the owner's token if that is the embedded one.
+    pub(super) async fn move_engine(
+        &self,
+        engine: &Engine,
+        relay: RelayAddress,
+    ) -> Result<(), Error> {
+        engine.set_relay(relay).await?;
+        self.grant_as_owner(&self.context.opened()?, engine).await;
+        Ok(())
+    }
+
+    /// Gives the owner's token to a group on the embedded relay. After a failure, opening the
+    /// group tries again.
+    pub(super) async fn grant_as_owner(&self, unlocked: &Unlocked, engine: &Engine) {
+        if let Some((key, token)) = self.owner_grant(unlocked).await
+            && engine.relay().is_some_and(|at| *at.public_key() == key)
+        {
+            let _ = engine.set_access_token(key, token).await;
+        }
+    }
+
+    /// The embedded relay's key and its owner's token, if it has ever run.
+    pub(crate) async fn owner_grant(&self, (profile, keys): &Unlocked) -> Option<Grant> {
+        let cached = self.state().owner.clone();
+        if cached.is_some() || RELAY.get(profile).is_none() {
+            return cached;
+        }
+        let (id, keys) = (profile.id(), Arc::clone(keys));
+        let load = move || {
+            keys.load(&KeyItemName::relay(&id))
+                .ok()??
+                .relay_key(&id)
+                .ok()
+        };
+        let secret = blocking(load).await.ok()??;
+        let grant = Some((secret.public(), AccessToken::of_owner(&secret)));
+        self.state().owner.clone_from(&grant);
+        grant
+    }
+
+    /// The embedded relay's key, once a group was opened.
+    pub(crate) fn own_relay_key(&self) -> Option<NoisePublic> {
+        self.state().owner.as_ref().map(|(key, _)| *key)
+    }
+}
+
+impl From<AccessTokenError> for Error {
+    fn from(error: AccessTokenError) -> Self {
+        let kind = match error {
+            AccessTokenError::Missing => "missing",
+            _ => "damaged",
+        };
+        Self::new(ErrorCode::AccessTokenInvalid).with_word("kind", kind)
+    }
+}

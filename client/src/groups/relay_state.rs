@@ -1,0 +1,125 @@
+//! Why a relay that answers doesn't take a group's copies.
+
+use std::time::Duration;
+
+use sealpost_engine::core::relay_access::RelayState;
+use sealpost_engine::engine::Engine;
+use sealpost_engine::history::StoredMessage;
+use sealpost_engine::relay_info;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::extension::Rejection;
+use tokio::time::{sleep, timeout};
+
+use super::Groups;
+use crate::error::{Error, ErrorCode};
+use crate::event::Event;
+use crate::timeline::message_view;
+use crate::view::{DeliveryState, MessageView, Obstacle, RelayCheck, RelayRejection, WaitingView};
+
+/// How long a check waits for the relay's answer to the copies in the outbox.
+const PUSH_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+impl Groups {
+    /// Publishes the changes of a group's relay state until its engine is gone.
+    pub(super) fn follow_relay_state(&self, group: &str, engine: &Engine) {
+        let (this, group) = (self.this.clone(), group.to_owned());
+        let mut states = engine.watch_relay_state();
+        states.mark_changed();
+        tokio::spawn(async move {
+            let mut last = (None, Vec::new());
+            while states.changed().await.is_ok() {
+                let Some(this) = this.upgrade() else { return };
+                let state = states.borrow_and_update().clone();
+                let rejected = state.waiting.into_iter();
+                let rejected = rejected.filter_map(|to| Some((to.member, to.rejection?)));
+                let rejections = (state.rejection, rejected.collect());
+                if rejections == last {
+                    this.context.changed();
+                } else {
+                    last = rejections;
+                    let group = group.clone();
+                    this.context.publish(&Event::RelayState { group });
+                }
+            }
+        });
+    }
+
+    pub(crate) async fn check_relay(&self, group: &str) -> Result<RelayCheck, Error> {
+        let engine = self.engine(group)?;
+        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
+        Ok(check_relay(relay.current(), Some(&engine)).await)
+    }
+}
+
+/// Asks a relay for its state, and for what it rejects of a group. Fetches no message.
+pub(crate) async fn check_relay(relay: &RelayAddress, group: Option<&Engine>) -> RelayCheck {
+    let Ok(info) = relay_info(relay, None).await else {
+        return RelayCheck::default();
+    };
+    let mut check = RelayCheck::default();
+    if let Some(engine) = group {
+        engine.refresh_relay_state().await;
+        let _ = timeout(PUSH_TIMEOUT, until_answered(engine)).await;
+        check.obstacle = obstacle(&engine.relay_state());
+    }
+    if let Some(info) = info {
+        (check.is_private, check.full_inboxes) = (info.is_private, info.full_inboxes);
+        let full = info.is_full.then_some(Obstacle {
+            rejection: RelayRejection::RelayFull,
+            name: None,
+        });
+        check.obstacle = check.obstacle.or(full);
+    }
+    check
+}
+
+/// Rejections aren't stored, so a group that was just opened has to push before it knows any.
+async fn until_answered(engine: &Engine) {
+    while obstacle(&engine.relay_state()).is_none()
+        && engine.pairing().join.is_none_or(|join| join.confirmed)
+        && engine.outbox_copies().await.is_ok_and(|copies| copies > 0)
+    {
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn obstacle(state: &RelayState) -> Option<Obstacle> {
+    let own = state.rejection.map(|rejection| (rejection.into(), None));
+    let mut others = waiting_views(state).into_iter();
+    let other = others.find_map(|to| Some((to.rejection?, Some(to.name))));
+    let (rejection, name) = own.or(other)?;
+    Some(Obstacle { rejection, name })
+}
+
+pub(super) fn waiting_views(state: &RelayState) -> Vec<WaitingView> {
+    // If the group's token is the cause, that says more than an unregistered recipient.
+    let explain = |rejection| match rejection {
+        Rejection::NotRegistered => state.rejection.unwrap_or(rejection),
+        other => other,
+    };
+    let views = state.waiting.iter().map(|to| WaitingView {
+        member: to.member.as_str().to_owned(),
+        name: to.name.iter().map(|name| name.as_str()).collect(),
+        has_manifest: to.has_manifest,
+        rejection: to.rejection.map(explain).map(RelayRejection::from),
+    });
+    views.collect()
+}
+
+/// The views of stored messages, each waiting copy with its recipient's rejection.
+pub(super) fn message_views(
+    engine: &Engine,
+    rows: impl IntoIterator<Item = StoredMessage>,
+) -> Vec<MessageView> {
+    let waiting = waiting_views(&engine.relay_state());
+    let mut views: Vec<_> = rows.into_iter().map(message_view).collect();
+    let deliveries = views.iter_mut().flat_map(|view| &mut view.delivery);
+    for copy in deliveries.flat_map(|delivery| &mut delivery.recipients) {
+        if matches!(copy.state, DeliveryState::Waiting | DeliveryState::Sending) {
+            let recipient = waiting.iter().find(|to| to.member == copy.member);
+            copy.rejection = recipient.and_then(|to| to.rejection);
+        }
+    }
+    views
+}

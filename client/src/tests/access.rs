@@ -1,0 +1,201 @@
+//! Private relays, rejected copies and junk.
+
+use sealpost_protocol::token::{PairingSecret, PairingToken};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::until_some;
+
+use super::*;
+use crate::settings::RELAY_PRIVATE;
+
+async fn start_on(app: &App, address: &str, token: Option<&str>) -> Result<String, ErrorCode> {
+    let relay = RelayChoice::Address {
+        address: address.to_owned(),
+        access_token: token.map(str::to_owned),
+    };
+    let device_name = "Laptop".to_owned();
+    let started = app
+        .controller
+        .start_group(StartGroup { device_name, relay })
+        .await;
+    started
+        .map(|opened| opened.group)
+        .map_err(|error| error.code)
+}
+
+fn named(name: &str) -> RelayUserName {
+    RelayUserName {
+        name: name.to_owned(),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_relay_is_private_and_serves_own_and_allowed_groups() {
+    let pair = Pair::new().await;
+    let host = &pair.laptop.controller;
+    let users = host.relay_users().await.unwrap();
+    assert!(users.is_private && users.allowed.is_empty() && users.own.groups.len() == 1);
+    let refused = host.revoke_group(named("(own groups)")).await.unwrap_err();
+    assert_eq!(refused.code, ErrorCode::TokenNameUnknown);
+
+    let data = tempfile::tempdir().unwrap();
+    let guest = App::fresh(data.path(), "guest").await;
+    let address = host.view().await.relay.addresses.remove(0);
+    let wrong = format!("spa1_{}", "A".repeat(43));
+    for (token, code) in [
+        (None, ErrorCode::AccessTokenNeeded),
+        (Some("spa1_AAAA"), ErrorCode::AccessTokenInvalid),
+        (Some(wrong.as_str()), ErrorCode::AccessTokenUnknown),
+    ] {
+        assert_eq!(start_on(&guest, &address, token).await, Err(code));
+    }
+    let token = host
+        .allow_group(named("Guests"))
+        .await
+        .unwrap()
+        .access_token;
+    let group = start_on(&guest, &address, Some(&token)).await.unwrap();
+    let guests = Pair::of(guest, group, data).await;
+    let (guest, group) = (&guests.laptop.controller, &guests.laptop_group);
+    let shown = serde_json::to_string(&guest.view().await).unwrap();
+    assert!(!shown.contains("spa1_"));
+
+    host.revoke_group(named("Guests")).await.unwrap();
+    let obstacle = async || guest.check_relay(in_group(group)).await.unwrap().obstacle;
+    let rejection = until_some("the rejection", obstacle).await.rejection;
+    assert_eq!(rejection, RelayRejection::TokenUnknown);
+    guests.laptop.send(group, "later").await;
+    let access_token = host
+        .allow_group(named("Guests"))
+        .await
+        .unwrap()
+        .access_token;
+    let group = group.clone();
+    guest
+        .set_access_token(SetAccessToken {
+            group,
+            access_token,
+        })
+        .await
+        .unwrap();
+    guests
+        .phone
+        .until_messages(&guests.phone_group, "the text", |rows| !rows.is_empty())
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn relay_from_before_stays_open_and_can_keep_its_devices() {
+    let data = tempfile::tempdir().unwrap();
+    let host = App::fresh(data.path(), "host").await;
+    host.start_group().await;
+    let profile = host.controller.client.context.profile().unwrap();
+    RELAY_PRIVATE.set(&profile, &None).unwrap();
+    drop(profile);
+    let host = host.restart(data.path(), "host").await;
+    let mut relay = host.controller.view().await.relay;
+    assert!(!relay.is_private);
+
+    let guest = App::fresh(data.path(), "guest").await;
+    let group = start_on(&guest, &relay.addresses.remove(0), None)
+        .await
+        .unwrap();
+    let pair = Pair::of(guest, group, data).await;
+    let users = async || host.controller.relay_users().await.unwrap();
+    until_some("both devices", async || {
+        (users().await.unknown_devices == 2).then_some(())
+    })
+    .await;
+    let private = SetRelayPrivate {
+        is_private: true,
+        keep_devices: true,
+    };
+    host.controller.set_relay_private(private).await.unwrap();
+    let users = users().await;
+    assert!(users.is_private && users.unknown_devices == 0 && users.allowed[0].devices == 2);
+    pair.laptop.send(&pair.laptop_group, "still here").await;
+    pair.phone
+        .until_messages(&pair.phone_group, "the text", |rows| !rows.is_empty())
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sender_sees_whose_inbox_is_full() {
+    let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 8).await;
+    let data = tempfile::tempdir().unwrap();
+    let laptop = App::fresh(data.path(), "laptop").await;
+    let group = start_on(&laptop, &relay.address().to_text(), None)
+        .await
+        .unwrap();
+    let Pair {
+        laptop,
+        phone,
+        _data,
+        ..
+    } = Pair::of(laptop, group.clone(), data).await;
+    drop(phone);
+    let full = Some(RelayRejection::InboxFull);
+    let is_full = |to: &WaitingView| to.name == "Phone" && to.rejection == full;
+    until_some("a full inbox", async || {
+        laptop.send(&group, "more").await;
+        laptop
+            .group(&group)
+            .await
+            .waiting
+            .iter()
+            .any(is_full)
+            .then_some(())
+    })
+    .await;
+    let last_is_rejected = |rows: &[MessageView]| {
+        rows.last().unwrap().delivery.as_ref().unwrap().recipients[0].rejection == full
+    };
+    laptop
+        .until_messages(&group, "the reason", last_is_rejected)
+        .await;
+    let check = laptop
+        .controller
+        .check_relay(in_group(&group))
+        .await
+        .unwrap();
+    assert_eq!(check.obstacle.unwrap().name.as_deref(), Some("Phone"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn junk_is_one_issue_with_a_count_and_no_notification() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let mut forged = crate::parse_invitation(&app.link(&group).await).unwrap();
+    forged.token = PairingToken::new(forged.token.keys(), PairingSecret::from_bytes([7; 32]));
+    let mut strangers = Vec::new();
+    for name in ["one", "two", "three"] {
+        let stranger = App::fresh(data.path(), name).await;
+        stranger.join(&forged.to_link().unwrap()).await;
+        strangers.push(stranger);
+    }
+    let list = async || {
+        let args = ReadIssues {
+            group: None,
+            before: None,
+            limit: 9,
+        };
+        app.controller.delivery_issues(args).await.unwrap().issues
+    };
+    let all = crate::ErrorArgument::Number(3);
+    let issues = until_some("all junk", async || {
+        Some(list().await).filter(|found| found.iter().any(|one| one.args["count"] == all))
+    })
+    .await;
+    assert!(issues.len() == 1 && issues[0].code == JUNK_CODE);
+    app.window
+        .until("one issue", |view| view.issue_count == 1)
+        .await;
+    assert!(app.window.notices.lock().unwrap().is_empty());
+    let dismissed = IssueIn {
+        group,
+        issue: issues[0].id,
+    };
+    assert_eq!(app.controller.dismiss_issue(dismissed).await, Ok(true));
+    assert!(list().await.is_empty());
+    assert_eq!(app.controller.view().await.issue_count, 0);
+}
