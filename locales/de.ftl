@@ -426,6 +426,34 @@ delivery-malformed = das Relay konnte sie nicht lesen
     .action = Aktualisiere Sealpost auf diesem Gerät und schreibe sie noch einmal.
 delivery-expired = 30 Tage lang nicht angenommen
     .action = Das Relay war 30 Tage lang nicht zu erreichen. Prüfe es und schreibe sie noch einmal.
+rejection-inbox-full = { $whom ->
+    [me] Das Postfach dieses Geräts auf dem Relay ist voll
+    [none] Das Postfach eines Geräts auf dem Relay ist voll
+   *[other] Das Postfach von { $name } auf dem Relay ist voll
+}
+    .action = Sobald das Gerät online ist und seine Nachrichten abholt, ist wieder Platz. Sealpost versucht es weiter.
+rejection-rate-limited = { $whom ->
+    [me] Das Postfach dieses Geräts auf dem Relay bekommt zu viele Nachrichten
+    [none] Das Postfach eines Geräts auf dem Relay bekommt zu viele Nachrichten
+   *[other] Das Postfach von { $name } auf dem Relay bekommt zu viele Nachrichten
+}
+    .action = Sealpost versucht es weiter. Bleibt es so, sag der Person Bescheid, die das Relay betreibt.
+rejection-relay-full = Das Relay ist voll
+    .action = Wer es betreibt, muss Platz schaffen. Sealpost versucht es weiter.
+rejection-not-registered = { $whom ->
+    [me] Dieses Gerät ist auf diesem privaten Relay nicht registriert
+    [none] Ein Gerät ist auf diesem privaten Relay nicht registriert
+   *[other] { $name } ist auf diesem privaten Relay nicht registriert
+}
+    .action = Bitte die Person, die das Relay betreibt, um ein Zugangstoken. Ein Mitglied gibt es für die ganze Gruppe ein.
+rejection-token-unknown = Das Zugangstoken der Gruppe wurde widerrufen
+    .action = Bitte die Person, die das Relay betreibt, um ein neues. Ein Mitglied gibt es für die ganze Gruppe ein.
+rejection-device-quota = Das Zugangstoken erlaubt keine weiteren Geräte
+    .action = Entferne ein Gerät, oder bitte die Person, die das Relay betreibt, um ein Token für mehr Geräte.
+rejection-byte-quota = Die Gruppe hat ihren Platz auf dem Relay aufgebraucht
+    .action = Sobald die anderen Geräte ihre Nachrichten abholen, ist wieder Platz. Wer das Relay betreibt, kann auch mehr erlauben.
+rejection-unavailable = Das Relay kann gerade keine Nachrichten annehmen
+    .action = Sealpost versucht es weiter. Bleibt es so, sag der Person Bescheid, die das Relay betreibt.
 detail-title = Wo diese Nachricht ist
 detail-written = Geschrieben am { $moment }
 detail-nobody = Als du das geschrieben hast, war sonst niemand in der Gruppe. Es bleibt auf diesem Computer und seinen Handys; Geräte, die später dazukamen, haben es nicht.
@@ -452,6 +480,10 @@ member-phone-manage = Verwalten
 member-no-presence = Ob ein Gerät gerade eingeschaltet ist, sieht niemand, außer wer das Relay betreibt.
 member-remove = Aus der Gruppe entfernen
 member-removed = { $name } wurde entfernt.
+pending-title = Die letzte Änderung der Mitglieder wartet noch
+pending-about = Für diese Geräte hat das Relay sie noch nicht angenommen; sie benutzen vielleicht noch die alte Mitgliederliste. Lass Sealpost geöffnet.
+pending-unnamed = Unbekanntes Gerät
+pending-former = nicht mehr Mitglied
 compare-title = Vergleichscode
 compare-about = Ein Code über die Schlüssel beider Geräte. Zeigt { $name } denselben, ist niemand dazwischen.
 compare-show = Code zeigen
@@ -497,9 +529,25 @@ history-joined = { $actor ->
    *[other] Dieses Gerät ist beigetreten; { $by } hat es eingelassen
 }
 history-renamed = { $whom ->
-    [me] Dieses Gerät hat einen neuen Namen: { $who }
-   *[other] Ein Gerät heißt jetzt { $who }
+    [me] Dieses Gerät heißt jetzt { $who } statt { $other }
+   *[other] { $other } heißt jetzt { $who }
 }
+history-key-changed = { $whom ->
+    [me] Dieses Gerät hat einen neuen Schlüssel mitgeteilt
+   *[other] { $who } hat einen neuen Schlüssel mitgeteilt
+}
+    .about = Frühere Nachrichten sind dort vielleicht nicht angekommen.
+history-name-ignored = { $whom ->
+    [me] Ein Versuch, dieses Gerät in „{ $other }“ umzubenennen, wurde ignoriert
+   *[other] Ein Versuch, { $who } in „{ $other }“ umzubenennen, wurde ignoriert
+}
+    .about = Vielleicht will sich ein Mitglied als ein anderes ausgeben; ältere Versionen von Sealpost zeigen womöglich den falschen Namen. Frag die anderen und entferne Geräte, denen du nicht vertraust.
+history-key-ignored = { $whom ->
+    [me] Ein Versuch, den Schlüssel dieses Geräts zu ersetzen, wurde ignoriert
+   *[other] Ein Versuch, den Schlüssel von { $who } zu ersetzen, wurde ignoriert
+}
+    .about = Vielleicht will ein Mitglied das Gerät aussperren; ältere Versionen von Sealpost benutzen womöglich den falschen Schlüssel. Prüfe die Vergleichscodes und entferne Geräte, denen du nicht vertraust.
+history-warning = Warnung:
 history-destroyed = { $actor ->
     [me] Dieses Gerät hat die Gruppe aufgelöst
     [none] Die Gruppe wurde aufgelöst
@@ -591,11 +639,85 @@ relay-change-others = Die anderen Geräte dieser Gruppe müssen selbst zu diesem
 relay-change-kept = Was hier wartet, geht über das neue Relay hinaus. Was schon auf dem alten liegt, bleibt dort, bis es abgeholt wird oder seine Zeit um ist.
 relay-share = Adresse teilen
 relay-share-title = Adresse des Relays
-relay-share-about = Das ist nur die Adresse des Relays. Wer sie hat, kann das Relay benutzen, aber weder der Gruppe beitreten noch etwas lesen.
+relay-share-about = Mit dieser Adresse kann niemand der Gruppe beitreten oder etwas lesen. Ist das Relay privat, braucht eine andere Gruppe außerdem ein Zugangstoken.
 relay-copy = Adresse kopieren
 relay-ports-edit = Ports ändern
 relay-ports-about = Das Relay startet mit den neuen Ports neu und behält sie. Geräte, die die alten kennen, brauchen die neue Adresse.
 relay-ports-invalid = Es müssen zwei verschiedene Zahlen von 1 bis 65535 sein.
+
+relay-line-full = Relay hier: voll
+relay-full = Das Relay ist voll und nimmt keine neuen Nachrichten an. Gib Speicherplatz frei, oder widerrufe den Zugang einer Gruppe, die viel belegt.
+relay-full-inboxes = { $count ->
+    [one] Das Postfach eines Geräts ist voll. Neue Nachrichten warten bei ihren Absendern, bis es online ist.
+   *[other] Die Postfächer von { $count } Geräten sind voll. Neue Nachrichten warten bei ihren Absendern, bis die Geräte online sind.
+}
+
+# Private Relays
+token-label = Zugangstoken
+token-have = Ich habe ein Zugangstoken
+token-hint = Es beginnt mit spa1_. Geräte, die der Gruppe beitreten, brauchen es nicht.
+token-needed = Dieses Relay ist privat. Bitte die Person, die es betreibt, um ein Zugangstoken.
+token-enter = Zugangstoken eingeben
+token-about = Ein privates Relay bedient nur Gruppen mit einem Zugangstoken. Du bekommst es von der Person, die das Relay betreibt.
+token-use = Dieses Token benutzen
+token-checking = Wird geprüft …
+token-saved = Zugangstoken gespeichert.
+access-title = Wer dieses Relay benutzen darf
+access-private = Privat
+access-open = Offen für alle
+access-switch = Privates Relay
+access-private-about = Nur deine Gruppen und die, die du zulässt, können es benutzen. Wer ihnen beitritt, muss nichts weiter tun.
+access-open-about = Wer dieses Relay erreicht, kann es benutzen oder so füllen, dass deine Nachrichten nicht mehr durchkommen.
+access-make-private = Auf privat umstellen …
+access-private-title = Dieses Relay auf privat umstellen?
+access-private-does = Deine Gruppen und Handys funktionieren weiter, und du kannst jederzeit andere Gruppen zulassen.
+access-private-do = Auf privat umstellen
+access-private-done = Das Relay ist jetzt privat.
+access-keep = { $count ->
+    [one] Ein anderes Gerät, das es in den letzten 30 Tagen benutzt hat, weiter zulassen
+   *[other] { $count } andere Geräte, die es in den letzten 30 Tagen benutzt haben, weiter zulassen
+}
+access-keep-about = Sie stehen dann als „{ relay-kept-devices }“ in der Liste, und du kannst ihren Zugang später widerrufen.
+access-keep-not = Sie bekommen über dieses Relay keine neuen Nachrichten, bis du ihre Gruppe zulässt.
+access-open-title = Dieses Relay für alle öffnen?
+access-open-does = Wer es erreicht, kann es ohne Zugangstoken benutzen und auch füllen.
+access-open-not = Niemand kann darüber deine Nachrichten lesen oder deinen Gruppen beitreten.
+access-open-do = Relay öffnen
+access-loading = Wird geladen …
+access-own = Deine Gruppen
+access-own-none = Keine deiner Gruppen benutzt dieses Relay.
+access-own-usage = { $devices ->
+    [one] 1 Gerät
+   *[other] { $devices } Geräte
+} · { $bytes }
+access-others = Andere Gruppen
+access-others-none = Du hast keine anderen Gruppen zugelassen.
+access-usage = { $devices } von { $devicesMax } Geräten · { $bytes } von { $bytesMax }
+access-since = Zugelassen seit { $date }
+access-unknown = { $count ->
+    [one] Ein anderes Gerät hat es in den letzten 30 Tagen benutzt.
+   *[other] { $count } andere Geräte haben es in den letzten 30 Tagen benutzt.
+}
+relay-kept-devices = Bisherige Geräte
+allow-group = Weitere Gruppe zulassen
+allow-about = Du bekommst ein Zugangstoken, mit dem eine andere Gruppe dieses Relay benutzen kann. In deine Gruppen kommt damit niemand.
+allow-name = Für wen ist es?
+allow-name-hint = Nur du siehst diesen Namen, zum Beispiel „Annas Familie“.
+allow-create = Token erstellen
+allow-created = Zugangstoken für { $name }
+allow-once = Kopiere das Token jetzt: Es wird nicht noch einmal angezeigt. Wer es hat, kann dein Relay benutzen; gib es also vertraulich weiter.
+allow-how = Gib beides der Person, die die Gruppe beginnt. Sie wählt „{ relay-choice-address }“ und gibt es ein. Eine bestehende Gruppe gibt es unter „Relay“ ein.
+allow-copy = Token kopieren
+allow-no-address = Die Adresse erscheint hier, sobald das Relay an und dieser Computer in einem Netz ist.
+allow-done = Fertig
+revoke = Widerrufen
+revoke-of = Widerrufen: { $name }
+revoke-title = Zugang für { $name } widerrufen?
+revoke-does-token = Das Zugangstoken wird sofort ungültig.
+revoke-does-devices = Solange das Relay privat ist, nimmt es für die Geräte dieser Gruppe keine neuen Nachrichten an.
+revoke-not-group = Die Gruppe selbst bleibt bestehen und kann zu einem anderen Relay wechseln.
+revoke-not-final = Du kannst sie mit einem neuen Token wieder zulassen.
+revoked = Der Zugang für { $name } wurde widerrufen.
 
 # Relays im lokalen Netz
 network-title = Relays in diesem Netz
@@ -634,6 +756,11 @@ test-failed = gescheitert
 test-skipped = nicht getestet
 test-took = { $result }, { $ms } ms
 test-all-well = Mit diesem Relay ist alles in Ordnung.
+test-private = Dieses Relay ist privat, deshalb entfällt die Testnachricht.
+test-full-inboxes = Das Relay funktioniert, aber { $count ->
+    [one] ein Postfach darauf ist voll.
+   *[other] { $count } Postfächer darauf sind voll.
+}
 test-failed-at = Der Test endete bei „{ $step }“.
 clock-apart-days = { $count ->
     [one] 1 Tag
@@ -1277,6 +1404,9 @@ error-invitation-invalid-token = Der letzte Teil dieses Links ist beschädigt
 error-invitation-invalid-wrapped = Dieser Link ist über mehrere Zeilen zerbrochen
     .why = Ein Mailprogramm hat eigene Zeichen zwischen seine Teile gesetzt.
     .action = Entferne alles, was nicht zum Link gehört, oder nimm das Bild.
+error-invitation-invalid-upstream = Das ist ein Kopplungstoken von TrueSeal
+    .why = Sealpost kann ein TrueSeal-Relay benutzen, aber seine Gruppen haben ein eigenes Format. Mit den Apps von TrueSeal lässt es sich deshalb nicht koppeln.
+    .action = Bitte um eine Einladung von einem Gerät, auf dem Sealpost läuft.
 error-invitation-is-own = Das ist der Code dieses Geräts selbst
     .why = Ein Code lässt ein anderes Gerät herein; auf dem eigenen führt er nirgendwohin.
     .action = Benutze ihn auf dem anderen Gerät, oder gib den Code ein, den das andere zeigt.
@@ -1316,6 +1446,27 @@ error-relay-address-invalid-port = Ein Port in dieser Relay-Adresse ist beschäd
 error-relay-address-invalid-query = An diese Relay-Adresse wurde etwas angehängt
     .why = Nach dem ? darf nur „push=“ mit einem Port stehen.
     .action = Kopiere die Adresse noch einmal als einfachen Text.
+error-access-token-needed = Dieses Relay ist privat
+    .why = Es bedient nur Gruppen mit einem Zugangstoken.
+    .action = Bitte die Person, die es betreibt, um eines. Sie erstellt es mit „sealpost-relay token new NAME“ oder in der App unter „Relay“.
+error-access-token-invalid = Das ist kein Zugangstoken
+    .why = Ein Zugangstoken beginnt mit spa1_.
+    .action = Kopiere das ganze Token noch einmal, oder bitte die Person, die das Relay betreibt, um ein neues.
+error-access-token-invalid-damaged = Dieses Zugangstoken ist beschädigt
+    .why = Es ist unvollständig oder wurde verändert.
+    .action = Kopiere das ganze Token noch einmal, oder bitte die Person, die das Relay betreibt, um ein neues.
+error-access-token-unknown = Das Relay kennt dieses Zugangstoken nicht
+    .why = Es wurde widerrufen oder gehört zu einem anderen Relay.
+    .action = Bitte die Person, die das Relay betreibt, um ein neues.
+error-token-name-invalid = Dieser Name ist nicht möglich
+    .why = Ein Name braucht 1 bis { $max } Bytes sichtbaren Text.
+    .action = Wähle einen anderen Namen.
+error-token-name-taken = Dieser Name ist schon vergeben
+    .why = Eine andere Gruppe auf diesem Relay heißt so.
+    .action = Wähle einen anderen Namen, oder widerrufe zuerst den Zugang dieser Gruppe.
+error-token-name-unknown = Auf dem Relay ist keine Gruppe mit diesem Namen zugelassen
+    .why = Vielleicht wurde ihr Zugang schon widerrufen.
+    .action = Sieh in der Liste der zugelassenen Gruppen nach.
 error-relay-needed = Dieser Code nennt kein Relay
     .why = Es ist der bloße Code ohne die Adresse eines Relays.
     .action = Tippe die Adresse des Relays darunter ein, oder lass dir den ganzen Link geben.
@@ -1598,6 +1749,13 @@ issue-unreadable-dropped-while-held = Eine Nachricht, die auf ein Update wartete
 issue-unauthorized = Etwas kam von jemandem, der es nicht senden darf
     .why = Der Absender gehört nicht oder nicht mehr zur Gruppe, oder er wollte mit einem Code beitreten, der geschlossen ist.
     .action = Nichts zu tun. Wartet ein Gerät auf den Beitritt, zeig ihm einen neuen Code. Fehlt eines in der Liste der Mitglieder, kopple es neu.
+issue-junk = { $count ->
+    [one] Eine unlesbare Nachricht wurde ignoriert
+   *[other] { $count } unlesbare Nachrichten wurden ignoriert
+}
+    .why = Diese Daten kamen von keinem aktuellen Mitglied oder waren beschädigt oder zu alt. Das kann auslösen, wer den Schlüssel dieses Geräts kennt.
+    .action = Du musst nichts tun. Geht es so weiter, benutze ein privates Relay.
+issues-held = { $count } Nachrichten warten auf ein Update
 issue-held-for-upgrade = Eine Nachricht wartet auf ein Update
     .why = Sie wurde von einer neueren Version von Sealpost geschrieben. Sie wartet auf dem Relay, höchstens 30 Tage.
     .action = Aktualisiere Sealpost auf diesem Gerät. Noch ist nichts verloren.

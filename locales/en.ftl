@@ -422,6 +422,34 @@ delivery-malformed = the relay couldn’t read it
     .action = Update Sealpost on this device, then send it again.
 delivery-expired = not accepted within 30 days
     .action = The relay was unreachable for 30 days. Check it, then send the message again.
+rejection-inbox-full = { $whom ->
+    [me] This device’s inbox on the relay is full
+    [none] A device’s inbox on the relay is full
+   *[other] { $name }’s inbox on the relay is full
+}
+    .action = There will be room once that device comes online and downloads its messages. Sealpost keeps trying.
+rejection-rate-limited = { $whom ->
+    [me] This device’s inbox on the relay is getting too many messages
+    [none] A device’s inbox on the relay is getting too many messages
+   *[other] { $name }’s inbox on the relay is getting too many messages
+}
+    .action = Sealpost keeps trying. If this continues, tell the person who runs the relay.
+rejection-relay-full = The relay is full
+    .action = The person who runs it has to make room. Sealpost keeps trying.
+rejection-not-registered = { $whom ->
+    [me] This device isn’t registered on this private relay
+    [none] A device isn’t registered on this private relay
+   *[other] { $name } isn’t registered on this private relay
+}
+    .action = Ask the person who runs the relay for an access token. One member enters it for the whole group.
+rejection-token-unknown = The group’s access token was revoked
+    .action = Ask the person who runs the relay for a new one. One member enters it for the whole group.
+rejection-device-quota = The access token allows no more devices
+    .action = Remove a device, or ask the person who runs the relay for a token that allows more.
+rejection-byte-quota = The group has used up its space on the relay
+    .action = There will be room once the other devices download their messages. The person who runs the relay can also allow more.
+rejection-unavailable = The relay can’t take messages right now
+    .action = Sealpost keeps trying. If this continues, tell the person who runs the relay.
 detail-title = Delivery details
 detail-written = Written { $moment }
 detail-nobody = No other computer was in the group when you wrote this, so it’s only on this computer and its phones.
@@ -448,6 +476,10 @@ member-phone-manage = Manage
 member-no-presence = Only the person who runs the relay can see whether a device is online.
 member-remove = Remove from the group
 member-removed = { $name } was removed.
+pending-title = The latest change of members is still waiting
+pending-about = The relay hasn’t taken it for these devices yet, so they may still use the old list of members. Keep Sealpost open.
+pending-unnamed = Unknown device
+pending-former = no longer a member
 compare-title = Verification code
 compare-about = This code is made from both devices’ keys. If { $name } shows the same one, nobody is intercepting your messages.
 compare-show = Show the code
@@ -493,9 +525,25 @@ history-joined = { $actor ->
    *[other] This device joined, added by { $by }
 }
 history-renamed = { $whom ->
-    [me] This device has a new name: { $who }
-   *[other] A device is now called { $who }
+    [me] This device’s name changed from { $other } to { $who }
+   *[other] { $other } is now called { $who }
 }
+history-key-changed = { $whom ->
+    [me] This device announced a new encryption key
+   *[other] { $who } announced a new encryption key
+}
+    .about = Earlier messages may not have reached it.
+history-name-ignored = { $whom ->
+    [me] An attempt to rename this device to “{ $other }” was ignored
+   *[other] An attempt to rename { $who } to “{ $other }” was ignored
+}
+    .about = A member may be trying to pass as another, and older versions of Sealpost may show the wrong name. Ask the others, and remove any device you don’t trust.
+history-key-ignored = { $whom ->
+    [me] An attempt to replace this device’s encryption key was ignored
+   *[other] An attempt to replace { $who }’s encryption key was ignored
+}
+    .about = A member may be trying to cut it off, and older versions of Sealpost may use the wrong key. Compare verification codes, and remove any device you don’t trust.
+history-warning = Warning:
 history-destroyed = { $actor ->
     [me] This device destroyed the group
     [none] The group was destroyed
@@ -586,11 +634,85 @@ relay-change-others = Each device in the group has to switch to the same relay, 
 relay-change-kept = Messages waiting here will go through the new relay. Those already on the old one stay there until they’re downloaded or expire.
 relay-share = Share relay address
 relay-share-title = Relay address
-relay-share-about = Anyone with this address can use the relay, but can’t join the group or read any messages.
+relay-share-about = This address doesn’t let anyone join the group or read messages. If the relay is private, another group also needs an access token to use it.
 relay-copy = Copy address
 relay-ports-edit = Change ports
 relay-ports-about = The relay restarts with the new ports and keeps them. Devices that know the old ones need the new address.
 relay-ports-invalid = The two ports must be different numbers from 1 to 65535.
+
+relay-line-full = Relay is full
+relay-full = The relay is full and takes no new messages. Free some disk space, or revoke a group that uses a lot.
+relay-full-inboxes = { $count ->
+    [one] 1 device’s inbox is full. New messages for it wait with their senders until it comes online.
+   *[other] { $count } devices’ inboxes are full. New messages for them wait with their senders until they come online.
+}
+
+# Private relays
+token-label = Access token
+token-have = I have an access token
+token-hint = It starts with spa1_. Devices that join the group don’t need it.
+token-needed = This relay is private. Ask the person who runs it for an access token.
+token-enter = Enter an access token
+token-about = A private relay only serves groups that have an access token. Ask the person who runs it for one.
+token-use = Use this token
+token-checking = Checking…
+token-saved = Access token saved.
+access-title = Who can use this relay
+access-private = Private
+access-open = Open to anyone
+access-switch = Private relay
+access-private-about = Only your groups and those you allow can use it. Devices that join them need no extra step.
+access-open-about = Anyone who can reach this relay can use it, or fill it up so that your messages can’t get through.
+access-make-private = Make it private…
+access-private-title = Make this relay private?
+access-private-does = Your groups and phones keep working, and you can allow other groups at any time.
+access-private-do = Make it private
+access-private-done = The relay is now private.
+access-keep = { $count ->
+    [one] Keep allowing 1 other device that used it in the last 30 days
+   *[other] Keep allowing { $count } other devices that used it in the last 30 days
+}
+access-keep-about = They’ll be listed as “{ relay-kept-devices }”, and you can revoke them later.
+access-keep-not = They’ll get no new messages through this relay until you allow their group.
+access-open-title = Open this relay to anyone?
+access-open-does = Anyone who can reach it can use it without an access token, and can fill it up.
+access-open-not = Nobody can read your messages or join your groups through it.
+access-open-do = Open the relay
+access-loading = Loading…
+access-own = Your groups
+access-own-none = None of your groups use this relay.
+access-own-usage = { $devices ->
+    [one] 1 device
+   *[other] { $devices } devices
+} · { $bytes }
+access-others = Other groups
+access-others-none = You haven’t allowed any other groups.
+access-usage = { $devices } of { $devicesMax } devices · { $bytes } of { $bytesMax }
+access-since = Allowed since { $date }
+access-unknown = { $count ->
+    [one] 1 other device has used it in the last 30 days.
+   *[other] { $count } other devices have used it in the last 30 days.
+}
+relay-kept-devices = Devices from before
+allow-group = Allow another group
+allow-about = You’ll get an access token that lets someone else’s group use this relay. It doesn’t let them into your groups.
+allow-name = Who is it for?
+allow-name-hint = Only you see this name, for example “Anna’s family”.
+allow-create = Create token
+allow-created = Access token for { $name }
+allow-once = Copy the token now: it won’t be shown again. Anyone who has it can use your relay, so share it privately.
+allow-how = Give both to the person who starts the group. They choose “{ relay-choice-address }” and enter them. An existing group enters them in its Relay panel.
+allow-copy = Copy token
+allow-no-address = The address appears here when the relay is on and this computer is on a network.
+allow-done = Done
+revoke = Revoke
+revoke-of = Revoke: { $name }
+revoke-title = Revoke access for { $name }?
+revoke-does-token = Its access token stops working immediately.
+revoke-does-devices = While the relay is private, it takes no new messages for that group’s devices.
+revoke-not-group = The group itself continues, and can move to another relay.
+revoke-not-final = You can allow it again with a new token.
+revoked = Access for { $name } was revoked.
 
 # Relays on the local network
 network-title = Relays on this network
@@ -629,6 +751,11 @@ test-failed = failed
 test-skipped = skipped
 test-took = { $result }, { $ms } ms
 test-all-well = The relay is working.
+test-private = This relay is private, so no test message is needed.
+test-full-inboxes = The relay is working, but { $count ->
+    [one] 1 inbox on it is full.
+   *[other] { $count } inboxes on it are full.
+}
 test-failed-at = The test stopped at “{ $step }”.
 clock-apart-days = { $count ->
     [one] 1 day
@@ -1269,6 +1396,9 @@ error-invitation-invalid-token = The last part of this link is damaged
 error-invitation-invalid-wrapped = This link is broken over several lines
     .why = An email program has inserted extra characters.
     .action = Remove everything that doesn’t belong to the link, or use the QR code.
+error-invitation-invalid-upstream = This is a TrueSeal pairing token
+    .why = Sealpost can use a TrueSeal relay, but its groups are in Sealpost’s own format, so it can’t pair with TrueSeal’s apps.
+    .action = Ask for an invitation from a device that runs Sealpost.
 error-invitation-is-own = This code came from this device
     .why = A code lets another device in; it doesn’t work on the device that made it.
     .action = Use it on the other device, or enter the code that the other device shows.
@@ -1308,6 +1438,27 @@ error-relay-address-invalid-port = A port in this relay address is damaged
 error-relay-address-invalid-query = Something was added to this relay address
     .why = Only “push=” and a port may follow the question mark.
     .action = Copy the address again as plain text.
+error-access-token-needed = This relay is private
+    .why = It only serves groups that have an access token.
+    .action = Ask the person who runs it for one. They create it with “sealpost-relay token new NAME”, or in the app’s Relay panel.
+error-access-token-invalid = This isn’t an access token
+    .why = An access token starts with spa1_.
+    .action = Copy the whole token again, or ask the person who runs the relay for a new one.
+error-access-token-invalid-damaged = This access token is damaged
+    .why = It is incomplete or was changed.
+    .action = Copy the whole token again, or ask the person who runs the relay for a new one.
+error-access-token-unknown = The relay doesn’t know this access token
+    .why = It was revoked, or belongs to another relay.
+    .action = Ask the person who runs the relay for a new one.
+error-token-name-invalid = This name can’t be used
+    .why = A name needs 1 to { $max } bytes of visible text.
+    .action = Choose another name.
+error-token-name-taken = This name is already in use
+    .why = Another group on this relay has it.
+    .action = Choose another name, or revoke that group first.
+error-token-name-unknown = No group with this name is allowed on the relay
+    .why = It may have been revoked already.
+    .action = Check the list of allowed groups.
 error-relay-needed = This code has no relay address
     .why = It is the bare code without the address of a relay.
     .action = Type the relay’s address below it, or ask for the whole link.
@@ -1590,6 +1741,13 @@ issue-unreadable-dropped-while-held = A message waiting for an update was lost
 issue-unauthorized = A message from outside the group was ignored
     .why = Its sender isn’t a member, or tried to join with an old invitation.
     .action = If a device is waiting to join, give it a new code. If one is missing from the members, add it again. Otherwise you can dismiss this.
+issue-junk = { $count ->
+    [one] 1 unreadable message was ignored
+   *[other] { $count } unreadable messages were ignored
+}
+    .why = This data didn’t come from a current member, or was damaged or too old. Anyone who knows this device’s key can cause this.
+    .action = You don’t need to do anything. If it continues, use a private relay.
+issues-held = { $count } messages are waiting for an update
 issue-held-for-upgrade = A message is waiting for an update
     .why = It was written by a newer version of Sealpost. It waits on the relay, for 30 days at most.
     .action = Update Sealpost on this device. Nothing is lost yet.

@@ -18,6 +18,7 @@ import type { LeavingWarning } from "./bindings/LeavingWarning";
 import type { MessagePage } from "./bindings/MessagePage";
 import type { MessagesChanged } from "./bindings/MessagesChanged";
 import type { MessageText } from "./bindings/MessageText";
+import type { NewAccessToken } from "./bindings/NewAccessToken";
 import type { OpenedGroup } from "./bindings/OpenedGroup";
 import type { ReadHistory } from "./bindings/ReadHistory";
 import type { ReadIssues } from "./bindings/ReadIssues";
@@ -29,6 +30,7 @@ import type { RelayChoice } from "./bindings/RelayChoice";
 import type { RelayCode } from "./bindings/RelayCode";
 import type { RelayTestStarted } from "./bindings/RelayTestStarted";
 import type { RelayTestView } from "./bindings/RelayTestView";
+import type { RelayUsers } from "./bindings/RelayUsers";
 import type { Exported } from "./bindings/Exported";
 import type { RestoredBackup } from "./bindings/RestoredBackup";
 import type { SavedFile } from "./bindings/SavedFile";
@@ -37,6 +39,7 @@ import type { SearchPage } from "./bindings/SearchPage";
 import type { CommandName, EventName } from "./bindings/names";
 import type { SentMessage } from "./bindings/SentMessage";
 import type { SetRelayPorts } from "./bindings/SetRelayPorts";
+import type { SetRelayPrivate } from "./bindings/SetRelayPrivate";
 import type { SetSettings } from "./bindings/SetSettings";
 import type { StartGroup } from "./bindings/StartGroup";
 import type { SupportBundle } from "./bindings/SupportBundle";
@@ -103,6 +106,11 @@ export interface Api {
   deleteGroupHistory(group: string): Promise<void>;
   renameGroup(group: string, name: string): Promise<void>;
   setGroupRelay(group: string, relay: RelayChoice): Promise<void>;
+  setAccessToken(group: string, accessToken: string): Promise<void>;
+  relayUsers(): Promise<RelayUsers>;
+  setRelayPrivate(args: SetRelayPrivate): Promise<void>;
+  allowGroup(name: string): Promise<NewAccessToken>;
+  revokeGroup(name: string): Promise<void>;
   lookForRelays(on: boolean): Promise<void>;
   noteFoundAgain(group: string): Promise<void>;
   retryMessage(group: string, id: string): Promise<void>;
@@ -208,6 +216,11 @@ export function makeApi(channel: Channel): Api {
     deleteGroupHistory: (group) => call("delete_group_history", { group }),
     renameGroup: (group, name) => call("rename_group", { group, name }),
     setGroupRelay: (group, relay) => call("set_group_relay", { group, relay }),
+    setAccessToken: (group, accessToken) => call("set_access_token", { group, accessToken }),
+    relayUsers: () => call("relay_users"),
+    setRelayPrivate: (args) => call("set_relay_private", args),
+    allowGroup: (name) => call("allow_group", { name }),
+    revokeGroup: (name) => call("revoke_group", { name }),
     lookForRelays: (on) => call("look_for_relays", { on }),
     noteFoundAgain: (group) => call("note_found_again", { group }),
     retryMessage: (group, id) => call("retry_message", { group, id }),

@@ -5,7 +5,11 @@ import { deliverySummary, recipientSummary } from "./delivery";
 import { setLanguage } from "./text";
 
 function recipients(...states: RecipientView["state"][]): RecipientView[] {
-  return states.map((state, index) => ({ name: `n${index}`, state, reason: state === "failed" ? "expired" : null }));
+  return states.map((state, index) => ({ name: `n${index}`, state, reason: state === "failed" ? "expired" : null, rejection: null }));
+}
+
+function rejected(name: string, rejection: RecipientView["rejection"]): RecipientView {
+  return { name, state: "sending", reason: null, rejection };
 }
 
 function delivery(state: DeliveryView["state"], list: RecipientView[], reason: DeliveryView["reason"] = null): DeliveryView {
@@ -29,6 +33,10 @@ describe("the state of an own message", () => {
     ["On relay for 1 of 2 · 1 sending", delivery("sending", recipients("sending", "onRelay"))],
     ["Failed: not accepted within 30 days", delivery("failed", recipients("failed", "failed"), "expired")],
     ["On relay for 1 of 2 · 1 failed: too large for the relay", delivery("failed", recipients("failed", "onRelay"), "tooLarge")],
+    ["Desktop’s inbox on the relay is full", delivery("sending", [rejected("Desktop", "inboxFull")])],
+    ["A device’s inbox on the relay is full", delivery("sending", [rejected("", "inboxFull")])],
+    ["On relay for 1 of 3 · The relay is full", delivery("waiting", [...recipients("onRelay", "waiting"), rejected("Desktop", "relayFull")])],
+    ["Failed: not accepted within 30 days", delivery("failed", [...recipients("failed"), rejected("Desktop", "inboxFull")], "expired")],
     ["Saved here", delivery("kept", [])],
   ])("is said as %j", (text, view) => {
     expect(plain(deliverySummary(view))).toBe(text);

@@ -5,6 +5,7 @@ import type { DeliveryState } from "./bindings/DeliveryState";
 import type { DeliveryView } from "./bindings/DeliveryView";
 import type { FailureReason } from "./bindings/FailureReason";
 import type { RecipientView } from "./bindings/RecipientView";
+import { rejectionAction, rejectionText } from "./rejections";
 import { t } from "./text";
 
 const stateKeys: Record<DeliveryState, string> = {
@@ -29,6 +30,8 @@ export function deliverySummary(delivery: DeliveryView): string {
   if (state === "onRelay") return done.join("");
   const open = delivery.recipients.filter((recipient) => recipient.state === state).length;
   if (state === "failed") return [...done, failureText(delivery.reason, onRelay > 0 ? open : 0)].join(" · ");
+  const rejected = delivery.recipients.find((recipient) => recipient.rejection !== null);
+  if (rejected !== undefined) return [...done, recipientSummary(rejected)].join(" · ");
   if (onRelay === 0) return t(stateKeys[state]);
   return [...done, t(`${stateKeys[state]}.count`, { count: open })].join(" · ");
 }
@@ -36,7 +39,13 @@ export function deliverySummary(delivery: DeliveryView): string {
 /** The state of one recipient. */
 export function recipientSummary(recipient: RecipientView): string {
   if (recipient.state === "failed") return failureText(recipient.reason, 0);
+  if (recipient.rejection !== null) return rejectionText(recipient.rejection, recipient.name);
   return t(stateKeys[recipient.state]);
+}
+
+/** What to do about the copies that the relay rejects for now, once for each cause. */
+export function rejectionActions({ recipients }: DeliveryView): string[] {
+  return [...new Set(recipients.flatMap(({ rejection }) => (rejection === null ? [] : [rejectionAction(rejection)])))];
 }
 
 /** What to do about a failure; null where none has happened. */

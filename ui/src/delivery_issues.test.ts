@@ -22,6 +22,17 @@ describe("delivery issues", () => {
     }
   });
 
+  it("count junk in one entry that doesn't ask for an update", () => {
+    const { what, why, action } = issueText({ code: "junk", args: { count: 6325 } });
+    expect(what).toBe("6,325 unreadable messages were ignored");
+    expect(why + action).not.toMatch(/update/i);
+  });
+
+  it("count the messages that wait for an update", () => {
+    const what = (count: number): string => issueText({ code: "heldForUpgrade", args: { count } }).what;
+    expect([what(1), what(3)]).toEqual(["A message is waiting for an update", "3 messages are waiting for an update"]);
+  });
+
   it("name the span from which messages may be missing, if there is one", () => {
     const from = new Date(2026, 1, 3, 12).getTime();
     const until = new Date(2026, 2, 4, 12).getTime();

@@ -18,7 +18,8 @@ export interface IssueText {
 /** An issue in three sentences: what happened, why, what to do now. */
 export function issueText({ code, args }: Pick<IssueView, "code" | "args">): IssueText {
   const key = issueKey(code);
-  return { what: t(key, args), why: t(`${key}.why`, args), action: t(`${key}.action`, args) };
+  const areSeveralHeld = code === "heldForUpgrade" && Number(args["count"]) > 1;
+  return { what: t(areSeveralHeld ? "issues-held" : key, args), why: t(`${key}.why`, args), action: t(`${key}.action`, args) };
 }
 
 /** The span from which messages may be missing, where the issue names one. */

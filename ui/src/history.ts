@@ -3,21 +3,24 @@
 import type { HistoryEntry } from "./bindings/HistoryEntry";
 import type { HistoryKind } from "./bindings/HistoryKind";
 import { cleanName } from "./names";
-import { t } from "./text";
+import { hasText, t } from "./text";
 
 const kindKeys: Record<HistoryKind, string> = {
   added: "history-added",
   created: "history-created",
   destroyed: "history-destroyed",
   joined: "history-joined",
+  keyChanged: "history-key-changed",
+  keyIgnored: "history-key-ignored",
   left: "history-left",
+  nameIgnored: "history-name-ignored",
   present: "history-present",
   removed: "history-removed",
   renamed: "history-renamed",
 };
 
 /** Which form of the sentence is meant: another device, this one, or nobody known. */
-function form(name: string, isMe: boolean): string {
+export function nameForm(name: string, isMe: boolean): string {
   if (isMe) return "me";
   return name === "" ? "none" : "other";
 }
@@ -25,5 +28,12 @@ function form(name: string, isMe: boolean): string {
 export function historySentence(entry: HistoryEntry): string {
   const who = cleanName(entry.who);
   const by = cleanName(entry.by);
-  return t(kindKeys[entry.kind], { who, by, whom: form(who, entry.whoIsMe), actor: form(by, entry.byIsMe) });
+  const other = cleanName(entry.otherName ?? "");
+  return t(kindKeys[entry.kind], { who, by, other, whom: nameForm(who, entry.whoIsMe), actor: nameForm(by, entry.byIsMe) });
+}
+
+/** What an entry means and what to do about it; null if its sentence says enough. */
+export function historyAdvice(entry: HistoryEntry): string | null {
+  const key = `${kindKeys[entry.kind]}.about`;
+  return hasText(key) ? t(key) : null;
 }

@@ -108,9 +108,14 @@ describe("the errors", () => {
 
 describe("the words", () => {
   const forbidden = /\b(peers?|hosts?|sessions?|envelopes?|blobs?|handshakes?|inbox|mailbox|sent|gesendet)\b/i;
+  /** These say whose inbox on the relay is the problem, so they may use that one word. */
+  const aboutInboxes = ["rejection-inbox-full", "rejection-rate-limited", "relay-full-inboxes", "test-full-inboxes"];
 
   it.each(languages)("keep to the vocabulary of the interface (%s)", (language) => {
-    const hits = [...texts(language)].filter(([, pattern]) => forbidden.test(JSON.stringify(pattern).replace(/"name":"\w+"/g, "")));
+    const hits = [...texts(language)].filter(([key, pattern]) => {
+      const words = JSON.stringify(pattern).replace(/"name":"\w+"/g, "");
+      return forbidden.test(aboutInboxes.includes(key) ? words.replaceAll("inbox", "") : words);
+    });
     expect(hits.map(([key]) => key)).toEqual([]);
   });
 });

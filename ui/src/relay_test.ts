@@ -6,6 +6,7 @@ import type { RelayTestStep } from "./bindings/RelayTestStep";
 import type { RelayTestStepName } from "./bindings/RelayTestStepName";
 import type { RelayTestView } from "./bindings/RelayTestView";
 import { cleanName } from "./names";
+import { rejectionAction, rejectionText } from "./rejections";
 import { formatNumber, hasText, t } from "./text";
 
 const stepKeys: Record<RelayTestStepName, string> = {
@@ -89,6 +90,14 @@ export function stepTrouble(step: RelayTestStep, owner: string | null = null): {
 
 /** The whole in one sentence, to be spoken. */
 export function testSummary(test: RelayTestView): string {
+  if (test.obstacle !== null) return `${rejectionText(test.obstacle.rejection, test.obstacle.name)}.`;
   const failed = test.steps.find((step) => step.state === "failed");
-  return failed === undefined ? t("test-all-well") : t("test-failed-at", { step: stepName(failed) });
+  if (failed !== undefined) return t("test-failed-at", { step: stepName(failed) });
+  return test.fullInboxes > 0 ? t("test-full-inboxes", { count: test.fullInboxes }) : t("test-all-well");
+}
+
+/** What to do about an obstacle, or why steps were skipped; null if there is nothing to add. */
+export function testAdvice(test: RelayTestView): string | null {
+  if (test.obstacle !== null) return rejectionAction(test.obstacle.rejection);
+  return test.isPrivate ? t("test-private") : null;
 }

@@ -1,6 +1,7 @@
 // Every screen and state of the window.
 
 import type { Scene } from "./scene";
+import { accessScenes } from "./scenes_access";
 import { appScenes } from "./scenes_app";
 import { backupScenes } from "./scenes_backup";
 import { codeScenes } from "./scenes_codes";
@@ -8,4 +9,4 @@ import { groupScenes } from "./scenes_group";
 import { phoneScenes } from "./scenes_phones";
 import { startScenes } from "./scenes_start";
 
-export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...appScenes, ...backupScenes, ...phoneScenes, ...codeScenes };
+export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };

@@ -11,5 +11,6 @@ mod first_start;
 mod input;
 mod joining;
 mod names;
+mod private_relay;
 mod random_walk;
 mod relay;

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
-  import { failureAction, recipientSummary, stateOrder } from "../delivery";
+  import { failureAction, recipientSummary, rejectionActions, stateOrder } from "../delivery";
   import { cleanName } from "../names";
   import { formatDate, formatMoment, t } from "../text";
   import CopyButton from "./CopyButton.svelte";
@@ -31,9 +31,9 @@
   {:else}
     <ul data-testid="recipients">
       {#each recipients as recipient, index (index)}
-        <li class={recipient.state} data-state={recipient.state}>
+        <li class={recipient.state} class:rejected={recipient.rejection !== null} data-state={recipient.state}>
           <bdi>{cleanName(recipient.name)}</bdi>
-          <span><Icon name={recipient.state} size="small" />{recipientSummary(recipient)}</span>
+          <span><Icon name={recipient.rejection === null ? recipient.state : "waiting"} size="small" />{recipientSummary(recipient)}</span>
         </li>
       {/each}
     </ul>
@@ -41,6 +41,7 @@
   {#if delivery?.reason}
     <p class="action">{failureAction(delivery.reason)}</p>
   {/if}
+  {#each delivery === null ? [] : rejectionActions(delivery) as action (action)}<p>{action}</p>{/each}
   {#if delivery?.keptUntilMs}
     <p>{t("detail-kept", { date: formatDate(delivery.keptUntilMs) })}</p>
   {/if}
@@ -87,6 +88,11 @@
 
   .onRelay span {
     color: var(--good);
+  }
+
+  .rejected span {
+    color: var(--caution);
+    font-weight: 600;
   }
 
   .failed span {

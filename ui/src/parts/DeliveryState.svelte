@@ -12,10 +12,11 @@
   const { delivery, onclick }: Props = $props();
 
   const summary = $derived(deliverySummary(delivery));
+  const isRejected = $derived(delivery.state !== "failed" && delivery.recipients.some(({ rejection }) => rejection !== null));
 </script>
 
-<button type="button" class={delivery.state} {onclick} title={t("delivery-open")} data-testid="delivery-state" data-state={delivery.state}>
-  <Icon name={delivery.state} size="small" />{summary}
+<button type="button" class={delivery.state} class:rejected={isRejected} {onclick} title={t("delivery-open")} data-testid="delivery-state" data-state={delivery.state}>
+  <Icon name={isRejected ? "waiting" : delivery.state} size="small" />{summary}
 </button>
 
 <style>
@@ -38,6 +39,11 @@
 
   .onRelay {
     color: var(--good);
+  }
+
+  .rejected {
+    color: var(--caution);
+    font-weight: 600;
   }
 
   .failed {

@@ -11,9 +11,11 @@
     testid?: string;
     /** Whether it holds more than a few lines. */
     isWide?: boolean;
+    /** Whether a click beside it leaves it open, because its content can't be shown again. */
+    isKept?: boolean;
     children: Snippet;
   }
-  const { title, onclose, testid, isWide = false, children }: Props = $props();
+  const { title, onclose, testid, isWide = false, isKept = false, children }: Props = $props();
 
   const id = $props.id();
   const desk = useDesk();
@@ -45,7 +47,7 @@
   }
 
   function handleClick(event: MouseEvent): void {
-    if (event.target === dialog) onclose();
+    if (event.target === dialog && !isKept) onclose();
   }
 </script>
 

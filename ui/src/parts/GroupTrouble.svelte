@@ -9,6 +9,7 @@
   import { t } from "../text";
   import Icon from "./Icon.svelte";
   import Notice from "./Notice.svelte";
+  import AccessRejected from "./access/AccessRejected.svelte";
   import StaleRequest from "./add_device/StaleRequest.svelte";
 
   interface Props {
@@ -44,7 +45,7 @@
 {:else if canPair(group) && absentRelayOwner(group) !== null}
   <div class="caution in-column" role="status" data-testid="relay-advice"><Icon name="relay" /><p>{connectionAction(group)}</p></div>
 {/if}
-{#if canPair(group)}<div class="in-column"><StaleRequest {group} offersCode /></div>{/if}
+{#if canPair(group)}<div class="in-column"><AccessRejected {group} /><StaleRequest {group} offersCode /></div>{/if}
 {#if group.foundAgain !== null}
   <div class="in-column">
     <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />

@@ -16,6 +16,7 @@
   import MemberDetail from "./MemberDetail.svelte";
   import MembershipHistory from "./MembershipHistory.svelte";
   import Panel from "./Panel.svelte";
+  import PendingChange from "./PendingChange.svelte";
 
   interface Props {
     group: GroupView;
@@ -71,6 +72,7 @@
   <Panel bind:this={panel} title={t("members-title", { count: deviceCount(group) })} testid="members-panel">
     <div class="stack">
       <GroupName {group} />
+      <PendingChange {group} />
       <ul data-testid="members">
         {#each members as member (member.id)}
           {@const name = cleanName(member.name)}

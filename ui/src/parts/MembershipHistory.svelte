@@ -5,10 +5,11 @@
   import type { HistoryEntry } from "../bindings/HistoryEntry";
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
-  import { historySentence } from "../history";
+  import { historyAdvice, historySentence } from "../history";
   import { attempt } from "../state.svelte";
   import { formatShort, isoTime, t } from "../text";
   import ErrorText from "./ErrorText.svelte";
+  import Icon from "./Icon.svelte";
   import Waiting from "./Waiting.svelte";
 
   interface Props {
@@ -46,8 +47,13 @@
   {:else}
     <ol>
       {#each entries as entry, index (index)}
-        <li>
-          <p>{historySentence(entry)}</p>
+        {@const advice = historyAdvice(entry)}
+        <li class:warning={entry.isWarning} data-kind={entry.kind}>
+          <p class="what">
+            {#if entry.isWarning}<Icon name="failed" size="small" /><span class="visually-hidden">{t("history-warning")}</span>{/if}
+            {historySentence(entry)}
+          </p>
+          {#if advice !== null}<p class="advice">{advice}</p>{/if}
           <p class="hint"><time datetime={isoTime(entry.atMs)}>{formatShort(entry.atMs)}</time></p>
         </li>
       {/each}
@@ -63,5 +69,24 @@
   li {
     padding: 0.5rem 0 0.5rem 1rem;
     border-inline-start: 0.125rem solid var(--accent-line);
+  }
+
+  .warning {
+    padding-inline-end: 0.5rem;
+    border-color: var(--caution);
+    background: var(--caution-tint);
+  }
+
+  .warning .what {
+    font-weight: 600;
+  }
+
+  .what > :global(svg) {
+    color: var(--caution);
+    vertical-align: -0.125em;
+  }
+
+  .advice {
+    font-size: 0.875rem;
   }
 </style>

@@ -1,45 +1,53 @@
 <!-- Which relay a new group uses. Nothing has to be chosen: this computer is the default. -->
 <script lang="ts">
   import type { FoundRelayView } from "../bindings/FoundRelayView";
+  import type { RelayForm } from "../relay_form.svelte";
   import { t } from "../text";
   import NetworkRelays from "./NetworkRelays.svelte";
+  import TokenField from "./access/TokenField.svelte";
 
   interface Props {
-    /** The typed address; null while this computer is chosen. */
-    address: string | null;
-    /** Handles keys in the address field. */
+    form: RelayForm;
+    /** Handles keys in the text fields. */
     onkeydown?: (event: KeyboardEvent) => void;
   }
-  let { address = $bindable(), onkeydown }: Props = $props();
+  let { form = $bindable(), onkeydown }: Props = $props();
 
   const name = $props.id();
   let typed = $state("");
-  const isHere = $derived(address === null);
+  const isHere = $derived(form.address === null);
 
   function choose(relay: FoundRelayView): void {
     typed = relay.address;
-    address = relay.address;
+    form.address = relay.address;
   }
 </script>
 
 <fieldset>
   <legend>{t("relay-choice")}</legend>
   <label>
-    <input type="radio" {name} checked={isHere} onchange={() => (address = null)} data-testid="relay-here" />
+    <input type="radio" {name} checked={isHere} onchange={() => (form.address = null)} data-testid="relay-here" />
     <span>{t("relay-choice-here")}</span>
   </label>
   <label>
-    <input type="radio" {name} checked={!isHere} onchange={() => (address = typed)} data-testid="relay-elsewhere" />
+    <input type="radio" {name} checked={!isHere} onchange={() => (form.address = typed)} data-testid="relay-elsewhere" />
     <span>{t("relay-choice-address")}</span>
   </label>
   {#if !isHere}
     <label class="field">
       <span class="visually-hidden">{t("relay-address-label")}</span>
-      <input class="input mono" bind:value={typed} oninput={() => (address = typed)} placeholder="trueseal://…" spellcheck="false"
+      <input class="input mono" bind:value={typed} oninput={() => (form.address = typed)} placeholder="trueseal://…" spellcheck="false"
         autocomplete="off" {onkeydown} data-testid="relay-address" />
       <span class="hint">{t("relay-address-hint")}</span>
     </label>
-    <NetworkRelays chosen={address} onchoose={choose} />
+    <div class="token">
+      {#if form.token === null}
+        <button type="button" class="link" onclick={() => form.askForToken()} data-testid="have-token">{t("token-have")}</button>
+      {:else}
+        <TokenField bind:value={form.token} bind:field={form.tokenField} isNeeded={form.isTokenNeeded} {onkeydown} />
+      {/if}
+    </div>
+    <NetworkRelays chosen={form.address} onchoose={choose} />
   {/if}
 </fieldset>
 
@@ -57,8 +65,13 @@
     font-weight: 550;
   }
 
-  .field {
-    margin-bottom: 0.75rem;
+  .token {
+    margin-block: 0.25rem 0.75rem;
+  }
+
+  .link {
+    font-size: 0.875rem;
+    text-align: start;
   }
 
   label:not(.field) {

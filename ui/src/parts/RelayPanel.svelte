@@ -1,5 +1,6 @@
 <!-- The relay of the group, and the relay that this computer can run. -->
 <script lang="ts">
+  import { tick } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { GroupView } from "../bindings/GroupView";
   import type { SetSettings } from "../bindings/SetSettings";
@@ -14,6 +15,8 @@
   import RelayOfGroup from "./RelayOfGroup.svelte";
   import RelayPorts from "./RelayPorts.svelte";
   import Switch from "./Switch.svelte";
+  import RelayAccess from "./access/RelayAccess.svelte";
+  import RelayUsers from "./access/RelayUsers.svelte";
 
   interface Props {
     group: GroupView | null;
@@ -26,6 +29,8 @@
   const isWanted = $derived(relay !== null && relay.state !== "off");
   let failure = $state.raw<AppError | null>(null);
   let isShared = $state(false);
+  let showsUsers = $state(false);
+  let panel: Panel | undefined = $state();
 
   /** The part of an address that people know a computer by. */
   function hostOf(address: string): string {
@@ -39,63 +44,77 @@
   async function set(change: SetSettings): Promise<void> {
     failure = await attempt(() => desk.api.setSettings(change));
   }
+
+  async function showUsers(show: boolean): Promise<void> {
+    showsUsers = show;
+    await tick();
+    if (show) panel?.focus();
+    else document.getElementById("open-relay-users")?.focus();
+  }
 </script>
 
-<Panel title={t("relay-title")} testid="relay-panel">
-  <div class="stack">
-    {#if group !== null}{#key group.id}<RelayOfGroup {group} />{/key}{/if}
-    {#if relay !== null}
-      {@const trouble = failure ?? relay.failure}
-      <section class="card small stack" aria-labelledby="relay-run-title" data-testid="relay-card" data-state={relay.state}>
-        <h3 id="relay-run-title" class="visually-hidden">{t("relay-run")}</h3>
-        <Switch on={isWanted} label={t("relay-run")} onchange={switchTo} disabled={relay.state === "starting"} testid="relay-switch" />
-        {#if trouble}<ErrorText error={trouble} />{/if}
-        {#if relay.state === "off"}
-          <p class="hint">{t("relay-off-about")}</p>
-        {:else if relay.state === "starting"}
-          <p class="hint" role="status">{t("relay-line-starting")}</p>
-        {:else if relay.state === "on"}
-          <dl class="facts">
-            <div><dt>{t("relay-waiting")}</dt><dd>{t("relay-waiting-count", { count: relay.waitingBlobs })}</dd></div>
-            {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-for")}</dt><dd>{t("relay-waiting-devices", { count: relay.waitingInboxes })}</dd></div>{/if}
-            <div><dt>{t("relay-bytes")}</dt><dd>{formatBytes(relay.storedBytes)}</dd></div>
-            {#if relay.firstExpiryMs !== null}<div><dt>{t("relay-first-expiry")}</dt><dd>{formatDate(relay.firstExpiryMs)}</dd></div>{/if}
-            <div><dt>{t("relay-devices")}</dt><dd>{relay.devices}</dd></div>
-          </dl>
-          <h4>{t("relay-addresses")}</h4>
-          <ul>
-            {#each relay.addresses as address (address)}
-              <li>
-                <strong>{hostOf(address)}</strong>
-                <CopyButton text={address} label={t("copy")} small />
-              </li>
-            {:else}
-              <li class="hint">{t("relay-no-address")}</li>
-            {/each}
-          </ul>
-          {#if relay.addresses.length > 0 && !group?.relayIsHere}
-            <button type="button" class="button wide" onclick={() => (isShared = true)} data-testid="share-own-relay"><Icon name="pair" />{t("relay-share")}</button>
+{#if showsUsers && relay !== null}
+  <Panel bind:this={panel} title={t("access-title")} testid="relay-panel" onback={() => showUsers(false)}>
+    <RelayUsers {relay} />
+  </Panel>
+{:else}
+  <Panel title={t("relay-title")} testid="relay-panel">
+    <div class="stack">
+      {#if group !== null}{#key group.id}<RelayOfGroup {group} />{/key}{/if}
+      {#if relay !== null}
+        {@const trouble = failure ?? relay.failure}
+        <section class="card small stack" aria-labelledby="relay-run-title" data-testid="relay-card" data-state={relay.state}>
+          <h3 id="relay-run-title" class="visually-hidden">{t("relay-run")}</h3>
+          <Switch on={isWanted} label={t("relay-run")} onchange={switchTo} disabled={relay.state === "starting"} testid="relay-switch" />
+          {#if trouble}<ErrorText error={trouble} />{/if}
+          {#if relay.state !== "off" || relay.receivePort > 0}<RelayAccess {relay} onopen={() => showUsers(true)} />{/if}
+          {#if relay.state === "off"}
+            <p class="hint">{t("relay-off-about")}</p>
+          {:else if relay.state === "starting"}
+            <p class="hint" role="status">{t("relay-line-starting")}</p>
+          {:else if relay.state === "on"}
+            <dl class="facts">
+              <div><dt>{t("relay-waiting")}</dt><dd>{t("relay-waiting-count", { count: relay.waitingBlobs })}</dd></div>
+              {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-for")}</dt><dd>{t("relay-waiting-devices", { count: relay.waitingInboxes })}</dd></div>{/if}
+              <div><dt>{t("relay-bytes")}</dt><dd>{formatBytes(relay.storedBytes)}</dd></div>
+              {#if relay.firstExpiryMs !== null}<div><dt>{t("relay-first-expiry")}</dt><dd>{formatDate(relay.firstExpiryMs)}</dd></div>{/if}
+              <div><dt>{t("relay-devices")}</dt><dd>{relay.devices}</dd></div>
+            </dl>
+            <h4>{t("relay-addresses")}</h4>
+            <ul>
+              {#each relay.addresses as address (address)}
+                <li>
+                  <strong>{hostOf(address)}</strong>
+                  <CopyButton text={address} label={t("copy")} small />
+                </li>
+              {:else}
+                <li class="hint">{t("relay-no-address")}</li>
+              {/each}
+            </ul>
+            {#if relay.addresses.length > 0 && !group?.relayIsHere}
+              <button type="button" class="button wide" onclick={() => (isShared = true)} data-testid="share-own-relay"><Icon name="pair" />{t("relay-share")}</button>
+            {/if}
+            <p class="hint">{t("relay-on-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>
           {/if}
-          <p class="hint">{t("relay-on-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>
-        {/if}
-        {#if relay.receivePort > 0}<RelayPorts {relay} />{/if}
-        {#if settings !== null}
-          <Switch on={settings.startRelayWithApp} label={t("start-relay")} onchange={(startRelayWithApp) => set({ startRelayWithApp })} testid="relay-with-app" />
-        {/if}
-      </section>
-    {/if}
-    {#if relay !== null && settings !== null}
-      <section class="card small stack" aria-labelledby="relay-network-title" data-testid="network-card">
-        <h3 id="relay-network-title">{t("network-card")}</h3>
-        <Switch on={settings.announceRelay} label={t("network-announce")} onchange={(announceRelay) => set({ announceRelay })} testid="announce-relay" />
-        <p class="hint">{t("network-announce-about")}</p>
-        {#if relay.isAnnounced}<p class="good" role="status" data-testid="is-announced">{t("network-announced")}</p>{/if}
-        <Switch on={settings.findRelays} label={t("network-find")} onchange={(findRelays) => set({ findRelays })} testid="find-relays" />
-        <p class="hint">{t("network-find-about")}</p>
-      </section>
-    {/if}
-  </div>
-</Panel>
+          {#if relay.receivePort > 0}<RelayPorts {relay} />{/if}
+          {#if settings !== null}
+            <Switch on={settings.startRelayWithApp} label={t("start-relay")} onchange={(startRelayWithApp) => set({ startRelayWithApp })} testid="relay-with-app" />
+          {/if}
+        </section>
+      {/if}
+      {#if relay !== null && settings !== null}
+        <section class="card small stack" aria-labelledby="relay-network-title" data-testid="network-card">
+          <h3 id="relay-network-title">{t("network-card")}</h3>
+          <Switch on={settings.announceRelay} label={t("network-announce")} onchange={(announceRelay) => set({ announceRelay })} testid="announce-relay" />
+          <p class="hint">{t("network-announce-about")}</p>
+          {#if relay.isAnnounced}<p class="good" role="status" data-testid="is-announced">{t("network-announced")}</p>{/if}
+          <Switch on={settings.findRelays} label={t("network-find")} onchange={(findRelays) => set({ findRelays })} testid="find-relays" />
+          <p class="hint">{t("network-find-about")}</p>
+        </section>
+      {/if}
+    </div>
+  </Panel>
+{/if}
 {#if isShared}<RelayCode group={null} onclose={() => (isShared = false)} />{/if}
 
 <style>

@@ -4,7 +4,7 @@
   import type { RelayTestState } from "../bindings/RelayTestState";
   import type { TestRelay } from "../bindings/TestRelay";
   import { useDesk } from "../desk";
-  import { causeCommands, stepName, stepResult, stepTrouble, testSummary } from "../relay_test";
+  import { causeCommands, stepName, stepResult, stepTrouble, testAdvice, testSummary } from "../relay_test";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import CopyButton from "./CopyButton.svelte";
@@ -40,7 +40,7 @@
   /** Of a test that failed, the step says more than the verdict. */
   function showOutcome(verdict: HTMLElement): void {
     const failed = verdict.previousElementSibling?.querySelector(".failed");
-    (failed ?? verdict).scrollIntoView({ block: "nearest" });
+    (test?.obstacle ? verdict : (failed ?? verdict)).scrollIntoView({ block: "nearest" });
   }
 
   $effect(() => {
@@ -57,8 +57,9 @@
 {#if test !== null}
   <ol data-testid="test-steps" aria-label={t("test-relay")}>
     {#each test.steps as step (step.name)}
-      {@const trouble = stepTrouble(step, owner)}
-      {@const commands = causeCommands(step.cause, owner)}
+      <!-- An obstacle explains a failed step better than the step's own guess. -->
+      {@const trouble = test.obstacle === null ? stepTrouble(step, owner) : null}
+      {@const commands = test.obstacle === null ? causeCommands(step.cause, owner) : []}
       <li class={step.state} data-step={step.name} data-state={step.state}>
         <Icon name={signs[step.state]} size="small" />
         <span class="name">{stepName(step)}</span>
@@ -79,7 +80,13 @@
       </li>
     {/each}
   </ol>
-  {#if test.done}<p class="sum" {@attach showOutcome}>{testSummary(test)}</p>{/if}
+  {#if test.done}
+    {@const advice = testAdvice(test)}
+    <div class="verdict" class:obstructed={test.obstacle !== null || test.fullInboxes > 0} {@attach showOutcome} data-testid="test-verdict">
+      <p class="sum">{testSummary(test)}</p>
+      {#if advice !== null}<p class="hint">{advice}</p>{/if}
+    </div>
+  {/if}
 {/if}
 
 <style>
@@ -152,8 +159,15 @@
     color: var(--ink-soft);
   }
 
-  .sum {
+  .verdict {
     scroll-margin-block: 0.75rem;
+  }
+
+  .obstructed .sum {
+    color: var(--caution);
+  }
+
+  .sum {
     font-weight: 600;
   }
 </style>

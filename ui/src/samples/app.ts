@@ -8,7 +8,9 @@ import type { GroupView } from "../bindings/GroupView";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
 import type { EventName } from "../bindings/names";
+import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
+import type { RelayTestView } from "../bindings/RelayTestView";
 import { sampleIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages } from "./messages";
 import { member, otherWords, sceneView } from "./view";
@@ -39,6 +41,8 @@ export class SampleState {
   isCancelled = false;
   /** Where a test of a relay fails. */
   failingStep: RelayTestStepName | null = null;
+  /** What a test of a relay finds beside its steps. */
+  findings: Partial<RelayTestView> = {};
   readonly #size: number;
   /** Whether something was written in the group that has no other device yet. */
   readonly #hasKept: boolean;
@@ -114,6 +118,16 @@ export class SampleState {
     if (pairing === null) return;
     const request = { id: `request-${pairing.requests.length}`, name, words: shown, looksLike: null };
     this.change(id, { pairing: { ...pairing, requests: [...pairing.requests, request] } });
+  }
+
+  /** The relay rejects the newest own message for its last recipient. */
+  reject(id: string, rejection: RelayRejection): void {
+    const row = this.rows(id).findLast((one) => one.own);
+    const last = row?.delivery?.recipients.at(-1);
+    if (row?.delivery == null || last === undefined) return;
+    Object.assign(last, { state: "sending", rejection });
+    Object.assign(row.delivery, { state: "sending", onRelay: row.delivery.total - 1 });
+    this.emit("messages", { group: id, from: row.position });
   }
 
   /** Says no to a command from now on, or no longer. */

@@ -6,7 +6,7 @@ import type { GroupView } from "../bindings/GroupView";
 import type { SettingsView } from "../bindings/SettingsView";
 import { type Args, refusal, type SampleState } from "./app";
 import codeSvg from "./code.svg?raw";
-import { testStates } from "./relay_test";
+import { testStates, withFindings } from "./relay_test";
 import { foundRelays, group, relayOff, relayOn, sceneView } from "./view";
 
 const STEP_MS = 30;
@@ -110,7 +110,7 @@ function checkPassphrase(passphrase: unknown): void {
 function testRelay(app: SampleState): { run: number } {
   const run = (runs += 1);
   testStates(run, app.failingStep, "noAnswer").forEach((state, index) => {
-    setTimeout(() => app.emit("relay-test", state), STEP_MS * (index + 1));
+    setTimeout(() => app.emit("relay-test", withFindings(state, app.findings)), STEP_MS * (index + 1));
   });
   return { run };
 }

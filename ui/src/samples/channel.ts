@@ -4,6 +4,7 @@
 
 import type { Channel } from "../api";
 import type { CommandName } from "../bindings/names";
+import { accessCommands } from "./access_commands";
 import { type Args, SampleState } from "./app";
 import { appCommands } from "./app_commands";
 import { codeCommands } from "./code_commands";
@@ -33,7 +34,7 @@ export class SampleApp extends SampleState implements Channel {
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...appCommands(this) };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...appCommands(this) };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

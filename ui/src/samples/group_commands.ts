@@ -3,6 +3,7 @@
 import type { GroupView } from "../bindings/GroupView";
 import type { HistoryPage } from "../bindings/HistoryPage";
 import type { LeavingWarning } from "../bindings/LeavingWarning";
+import { checkAccess } from "./access_commands";
 import type { Args, SampleState } from "./app";
 import { pageOf, sampleHistory } from "./lists";
 
@@ -24,7 +25,10 @@ export function groupCommands(app: SampleState) {
     delete_group_history: ({ group: id }: Args) => app.remove(id),
     rename_group: ({ group: id, name }: Args) => app.change(String(id), { name: String(name) }),
     note_found_again: ({ group: id }: Args) => app.change(String(id), { foundAgain: null }),
-    set_group_relay: ({ group: id }: Args) => app.change(String(id), { relayHost: "relay.example.net", relayIsHere: false }),
+    set_group_relay: ({ group: id, relay }: Args) => {
+      checkAccess(relay);
+      app.change(String(id), { relayHost: "relay.example.net", relayIsHere: false });
+    },
   };
 }
 

@@ -27,7 +27,7 @@ export function pageOf<Item>(all: Item[], before: unknown, limit: unknown): Page
 
 export function sampleHistory(group: GroupView, nowMs: number): HistoryEntry[] {
   const made = (kind: HistoryKind, who: string, by: string, daysAgo: number): HistoryEntry => ({
-    atMs: nowMs - daysAgo * DAY_MS, version: 12, kind, who, whoIsMe: who === "me", by, byIsMe: by === "me",
+    atMs: nowMs - daysAgo * DAY_MS, version: 12, kind, who, whoIsMe: who === "me", by, byIsMe: by === "me", otherName: null, isWarning: false,
   });
   const others = group.members.map(({ name }) => name);
   const [first = "Pixel 9", second = "Desktop"] = others;
@@ -36,7 +36,10 @@ export function sampleHistory(group: GroupView, nowMs: number): HistoryEntry[] {
     ...over,
     made("removed", "Old phone", "me", 1),
     made("left", "Tablet", "", 2),
-    made("renamed", second, "", 9),
+    { ...made("keyIgnored", first, "", 3), isWarning: true },
+    { ...made("nameIgnored", second, "", 3), otherName: first, isWarning: true },
+    made("keyChanged", first, "", 5),
+    { ...made("renamed", second, "", 9), otherName: "Workstation" },
     ...others.map((name, index) => made("added", name, index % 2 === 0 ? "me" : first, 20 + index)),
     made("added", "Old phone", "", 60),
     made("created", "", "me", 61),
@@ -48,9 +51,7 @@ const issues: [string, IssueAction, string | null][] = [
   ["sendFailed.tooLarge", "copyText", "The whole manual of the washing machine, typed off by hand …"],
   ["sendFailed.expired", "retry", "Are you coming to the allotment on Sunday?"],
   ["heldForUpgrade", "update", null],
-  ["unauthorized", "dismiss", null],
-  ["unreadable.malformed", "dismiss", null],
-  ["unreadable.expired", "dismiss", null],
+  ["junk", "dismiss", null],
   ["storeRepaired", "dismiss", null],
   ["storeRestored", "dismiss", null],
   ["storeReset", "dismiss", null],
@@ -58,18 +59,23 @@ const issues: [string, IssueAction, string | null][] = [
   ["handlerGaveUp", "dismiss", null],
   ["idReused", "dismiss", null],
   ["sendFailed.malformed", "retry", "مرحبا، هل وصلت الرسالة؟"],
-  ["unreadable.senderOutdated", "update", null],
-  ["unreadable.droppedWhileHeld", "update", null],
+  ["sendFailed.expired", "retry", "The keys are under the blue pot."],
+  ["sendFailed.tooLarge", "copyText", "Minutes of the annual meeting, with all appendices …"],
   ["ofTheFuture", "dismiss", null],
 ];
 
 export function sampleIssues(group: GroupView, nowMs: number): IssueView[] {
+  const args: Record<string, IssueView["args"]> = {
+    awayTooLong: { missingFrom: nowMs - 64 * DAY_MS, missingUntil: nowMs - 33 * DAY_MS },
+    heldForUpgrade: { count: 3, version: 2 },
+    junk: { count: 6_325 },
+  };
   return issues.map(([code, action, text], index) => ({
     group: group.id,
     groupName: group.name,
     id: index + 1,
     code,
-    args: code === "awayTooLong" ? { missingFrom: nowMs - 64 * DAY_MS, missingUntil: nowMs - 33 * DAY_MS } : {},
+    args: args[code] ?? {},
     atMs: nowMs - (index + 1) * 7 * HOUR_MS,
     messageId: text === null ? null : `state-${index + 3}`,
     position: text === null ? null : 4,

@@ -58,7 +58,7 @@ function send(app: SampleState, id: string, text: string): { id: string } {
   const position = (rows.at(-1)?.position ?? 0) + 1;
   const names = app.group(id).members.map(({ name }) => name);
   const sent = app.newRow(position, "me", app.view.deviceName, text);
-  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null }));
+  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null, rejection: null }));
   sent.delivery = names.length === 0 ? keptHere : { state: "waiting", onRelay: 0, total: names.length, keptUntilMs: null, reason: null, recipients };
   app.messages.set(id, [...rows, sent]);
   app.emit("messages", { group: id, from: position });
@@ -70,7 +70,7 @@ function retry(app: SampleState, id: string, message: unknown): void {
   const row = app.rows(id).find((one) => one.id === message);
   if (row?.delivery == null) throw refusal("message-unknown");
   const names = row.delivery.recipients.map(({ name }) => name);
-  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null }));
+  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null, rejection: null }));
   replace(app, id, { ...row, delivery: { ...row.delivery, state: "waiting", reason: null, recipients } });
   setTimeout(() => replace(app, id, { ...row, delivery: onRelay(names, row.sentAtMs) }), ON_RELAY_AFTER_MS);
 }

@@ -35,7 +35,7 @@ export function onRelay(names: string[], nowMs: number): DeliveryView {
     total: names.length,
     keptUntilMs: nowMs + 30 * 24 * 60 * MINUTE_MS,
     reason: null,
-    recipients: names.map((name) => ({ name, state: "onRelay", reason: null })),
+    recipients: names.map((name) => ({ name, state: "onRelay", reason: null, rejection: null })),
   };
 }
 
@@ -90,11 +90,11 @@ export function messagesInEveryState(me: SampleAuthor, others: SampleAuthor[], n
   const made: [string | null, DeliveryView | null, string?][] = [
     ["This one is on the relay for everybody.", done],
     ["This one waits for one of them.", { ...done, state: "waiting", onRelay: rest.length, recipients: mixed(first, "waiting", rest) }],
-    ["This one is being handed over right now.", { ...done, state: "sending", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "sending", reason: null })) }],
-    ["This one was too large for the relay.", { ...done, state: "failed", onRelay: rest.length, reason: "tooLarge", recipients: [{ name: first, state: "failed", reason: "tooLarge" }, ...mixed(second, "onRelay", names.slice(2))] }],
-    ["This one was given up for everybody after its thirty days.", { ...done, state: "failed", onRelay: 0, keptUntilMs: null, reason: "expired", recipients: names.map((name) => ({ name, state: "failed", reason: "expired" })) }],
+    ["This one is being handed over right now.", { ...done, state: "sending", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "sending", reason: null, rejection: null })) }],
+    ["This one was too large for the relay.", { ...done, state: "failed", onRelay: rest.length, reason: "tooLarge", recipients: [{ name: first, state: "failed", reason: "tooLarge", rejection: null }, ...mixed(second, "onRelay", names.slice(2))] }],
+    ["This one was given up for everybody after its thirty days.", { ...done, state: "failed", onRelay: 0, keptUntilMs: null, reason: "expired", recipients: names.map((name) => ({ name, state: "failed", reason: "expired", rejection: null })) }],
     ["This one was written before anybody else was here.", keptHere],
-    ["This one has not left this computer yet.", { ...done, state: "waiting", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "waiting", reason: null })) }],
+    ["This one has not left this computer yet.", { ...done, state: "waiting", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "waiting", reason: null, rejection: null })) }],
     ["Somebody wrote this one on a phone.", null, "Moto"],
     ["This one was written on a phone of mine.", done, "Fairphone"],
     [null, null],
@@ -109,5 +109,5 @@ export function messagesInEveryState(me: SampleAuthor, others: SampleAuthor[], n
 }
 
 function mixed(name: string, state: "waiting" | "onRelay", others: string[]): DeliveryView["recipients"] {
-  return [{ name, state, reason: null }, ...others.map((other) => ({ name: other, state: "onRelay" as const, reason: null }))];
+  return [{ name, state, reason: null, rejection: null }, ...others.map((other) => ({ name: other, state: "onRelay" as const, reason: null, rejection: null }))];
 }

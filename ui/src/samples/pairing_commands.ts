@@ -1,6 +1,7 @@
 // The sample app's commands of the first start and of pairing.
 
 import type { InvitationPreview } from "../bindings/InvitationPreview";
+import { checkAccess } from "./access_commands";
 import { type Args, refusal, type SampleState } from "./app";
 import codeSvg from "./code.svg?raw";
 import { group, joiningGroup, member, relayOn, words } from "./view";
@@ -10,7 +11,8 @@ const CODE_LIFE_MS = 10 * 60_000;
 
 export function pairingCommands(app: SampleState) {
   return {
-    start_group: ({ deviceName }: Args) => {
+    start_group: ({ deviceName, relay: choice }: Args) => {
+      checkAccess(choice);
       const made = group(`group-${app.view.groups.length + 1}`, "", []);
       const relay = { ...relayOn, waitingBlobs: 0, waitingInboxes: 0, storedBytes: 0, devices: 1 };
       app.set({ deviceName: String(deviceName), screen: "ready", groups: [...app.view.groups, made], relay });
@@ -57,6 +59,7 @@ function readInvitation(raw: string): InvitationPreview {
   const text = raw.replace(/[\s<>"]/g, "");
   if (text === "") throw refusal("invitation-invalid", { part: "empty" });
   if (text.startsWith("tsp1_")) return { relayHost: null, relayText: null, needsRelay: true };
+  if (text.startsWith("upstream")) throw refusal("invitation-invalid", { part: "upstream" });
   if (!text.toLowerCase().startsWith("trueseal://")) throw refusal("invitation-invalid", { part: "scheme" });
   const [address = "", token] = text.split("#");
   if (token === undefined || !token.startsWith("tsp1_")) throw refusal("invitation-invalid", { part: "token" });

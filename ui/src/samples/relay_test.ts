@@ -33,10 +33,17 @@ export function testStates(run: number, failing: RelayTestStepName | null, code:
   for (let running = 0; running <= names.length; running += 1) {
     const steps = names.map((name, index) => stepAt(name, index, running, failing, code));
     const done = running === names.length || steps.some((step) => step.state === "failed");
-    states.push({ run, steps: done ? steps.map(skipRest) : steps, done });
+    states.push({ run, steps: done ? steps.map(skipRest) : steps, done, isPrivate: false, obstacle: null, fullInboxes: 0 });
     if (done) break;
   }
   return states;
+}
+
+/** Adds what the relay reports about itself to the last state of a run. */
+export function withFindings(test: RelayTestView, findings: Partial<RelayTestView>): RelayTestView {
+  if (!test.done) return test;
+  const isSkipped = ({ name }: RelayTestStep): boolean => findings.isPrivate === true && (name === "push" || name === "receive");
+  return { ...test, ...findings, steps: test.steps.map((step) => (isSkipped(step) ? { ...step, state: "skipped", ms: null } : step)) };
 }
 
 function stepAt(name: RelayTestStepName, index: number, running: number, failing: RelayTestStepName | null, code: string): RelayTestStep {

@@ -47,7 +47,7 @@ export const settings: SettingsView = {
 export function member(id: string, name: string, isMe = false): MemberView {
   const addedAtMs = Date.now() - 20 * DAY_MS - id.length * DAY_MS;
   const fingerprint = `${id.padEnd(4, "x").slice(0, 4)} 7Q2M 9KDA`.toUpperCase();
-  return { id, name, fingerprint, isMe, phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
+  return { id, name, fingerprint, relayKey: key, isMe, phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
 }
 
 export function group(id: string, name: string, others: MemberView[]): GroupView {
@@ -77,6 +77,8 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     staleRequest: null,
     droppedAdmission: null,
     cohesion: "whole",
+    rejection: null,
+    waiting: [],
   };
 }
 
@@ -92,6 +94,9 @@ export const relayOff: RelayView = {
   firstExpiryMs: null,
   failure: null,
   isAnnounced: false,
+  isPrivate: true,
+  isFull: false,
+  fullInboxes: 0,
 };
 
 const key = "38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a1260027e4b46c1f4884c67";
@@ -108,6 +113,9 @@ export const relayOn: RelayView = {
   firstExpiryMs: Date.now() + 9 * DAY_MS,
   failure: null,
   isAnnounced: true,
+  isPrivate: true,
+  isFull: false,
+  fullInboxes: 0,
 };
 
 /** What a network announces: one relay that calls itself nothing is listed by its address. */
@@ -204,6 +212,9 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "relay-off") setRelay(view, relayOff);
   if (name === "relay-starting") setRelay(view, { ...relayOff, state: "starting" }, { state: "connecting", reason: null });
   if (name === "relay-failed") setRelay(view, { ...relayOff, state: "failed", failure: { code: "relay-port-in-use", args: { port: 7700 } } });
+  if (name === "relay-open") view.relay = { ...relayOn, isPrivate: false };
+  if (name === "relay-full") view.relay = { ...relayOn, isFull: detail !== "inboxes", fullInboxes: 2 };
+  if (name === "rejected") view.groups.forEach((one) => Object.assign(one, { rejection: detail, relayIsHere: false, relayHost: "private.example.org" }));
   if (name === "network") view.network = { state: detail === "blocked" ? "blocked" : "quiet", relays: [] };
   if (name === "found-again") view.groups.forEach((one) => Object.assign(one, { connection: { state: "connected", reason: null }, foundAgain: "192.168.178.40", relayFoundHost: one.relayIsHere ? null : "192.168.178.40" }));
   if (name === "no-network") view.relay = { ...relayOn, addresses: [], isAnnounced: false, devices: 1 };

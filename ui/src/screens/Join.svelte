@@ -4,6 +4,7 @@
   import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
   import { connectionMood, connectionSentence } from "../groups";
+  import { rejectionAction, rejectionText } from "../rejections";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import ErrorText from "../parts/ErrorText.svelte";
@@ -39,6 +40,8 @@
   const isRefused = $derived(progress === "refused");
   const refusedKey = $derived(group.join?.refusal ? refusalKeys[group.join.refusal] : "join-refused-relay");
   const isReached = $derived(connectionMood(group) === "good");
+  /** The request to join, while the relay rejects it. */
+  const rejected = $derived(group.waiting.find(({ rejection }) => rejection !== null));
 
   async function run(work: () => Promise<void>): Promise<void> {
     busy = true;
@@ -62,6 +65,11 @@
   {/if}
   {#if isRefused}
     <div class="caution" role="status" data-testid="join-refused"><Icon name="failed" /><p>{t(`${refusedKey}.about`)}</p></div>
+  {:else if rejected?.rejection}
+    <div class="caution" role="status" data-testid="join-rejected">
+      <Icon name="waiting" />
+      <p><strong>{rejectionText(rejected.rejection, rejected.name)}</strong><br />{rejectionAction(rejected.rejection)}</p>
+    </div>
   {:else if isConfirmed && progress && progress !== "refused"}
     <Waiting text={t(waitKeys[progress])} />
   {/if}

@@ -4,6 +4,7 @@
   import type { AppError } from "../bindings/AppError";
   import { useDesk } from "../desk";
   import { nameProblem } from "../name_problem";
+  import { RelayForm } from "../relay_form.svelte";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import ErrorText from "../parts/ErrorText.svelte";
@@ -20,7 +21,7 @@
   const isFirst = $derived(desk.view?.screen === "firstStart");
   let name = $state(desk.deviceName);
   let groupName = $state("");
-  let address = $state<string | null>(null);
+  let form = $state.raw(new RelayForm(null));
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   let isRestoring = $state(false);
@@ -28,7 +29,7 @@
   let starter: HTMLButtonElement | undefined = $state();
 
   const isNamed = $derived(nameProblem(name) === null);
-  const canStart = $derived(isNamed && !busy && address?.trim() !== "" && (groupName === "" || nameProblem(groupName) === null));
+  const canStart = $derived(isNamed && !busy && form.isComplete && (groupName === "" || nameProblem(groupName) === null));
 
   onMount(() => {
     nameField?.focus();
@@ -38,9 +39,8 @@
   async function start(): Promise<void> {
     if (!canStart) return;
     busy = true;
-    const relay = address === null ? { kind: "thisComputer" as const } : { kind: "address" as const, address: address.trim() };
     const [wanted, from] = [groupName, desk.place];
-    failure = await attempt(async () => {
+    failure = await form.submit(async (relay) => {
       const { group } = await desk.api.startGroup({ deviceName: name.trim(), relay });
       if (desk.place === from) desk.addDevice(group);
       if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
@@ -84,13 +84,13 @@
       <PageHead title={t("start-title")} onback={() => desk.back()} />
     {/if}
 
-    <div class="ways" class:uneven={address !== null}>
+    <div class="ways" class:uneven={form.address !== null}>
       <section class="card stack" aria-labelledby="way-start">
         <div class="title"><h2 id="way-start">{t("way-start")}</h2><Picture name="start" /></div>
         <p class="hint">{t("way-start-about")}</p>
         <div class="stack">
           {#if !isFirst}<NameField bind:value={groupName} bind:field={nameField} label={t("group-name")} hint={t("group-name-new-hint")} isOptional onkeydown={startOnEnter} testid="new-group-name" />{/if}
-          <RelayChoice bind:address onkeydown={startOnEnter} />
+          <RelayChoice bind:form onkeydown={startOnEnter} />
           {#if failure}<ErrorText error={failure} />{/if}
         </div>
         <button type="button" class="button primary" bind:this={starter} onclick={start} data-testid="start-group" disabled={!canStart}>

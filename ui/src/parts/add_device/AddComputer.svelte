@@ -13,6 +13,7 @@
   import JoinRequests from "../JoinRequests.svelte";
   import RelayTest from "../RelayTest.svelte";
   import Waiting from "../Waiting.svelte";
+  import AccessRejected from "../access/AccessRejected.svelte";
   import InvitationLink from "./InvitationLink.svelte";
   import ShortCode from "./ShortCode.svelte";
   import StaleRequest from "./StaleRequest.svelte";
@@ -53,6 +54,7 @@
 
 <div class="stack">
   {#if failure}<ErrorText error={failure} />{/if}
+  <AccessRejected {group} />
   <StaleRequest {group} />
   {#if group.pairing?.requests.length}
     <JoinRequests group={group.id} requests={group.pairing.requests} />

@@ -1,0 +1,4 @@
+import { holdInEveryLook } from "./looks";
+import { accessScenes } from "./scenes_access";
+
+holdInEveryLook(accessScenes);
