@@ -92,10 +92,13 @@ impl Access {
             has_seen: Notify::new(),
         };
         let read = access.run(|connection| Ok(access_table::read_delivery_tokens(connection)?));
-        let inboxes = read.await.map_err(|error| match error {
+        let mut inboxes = read.await.map_err(|error| match error {
             AccessError::Store(error) => error,
             _ => StoreOpenError::Damaged,
         })?;
+        // Unregistered keys stop at half of the shares, whoever holds those, so they go first.
+        let registry = access.admission.registry();
+        inboxes.sort_by_key(|(inbox, _)| registry.is_member(inbox));
         for (inbox, tokens) in inboxes {
             // The mode or the limits may have changed. The device finds out when it connects.
             let _ = access.admission.set_delivery_tokens(inbox, &tokens);
@@ -128,10 +131,15 @@ impl Access {
         }
     }
 
-    pub(crate) async fn check_token(&self, token: TokenHash) -> Result<(), Rejection> {
-        let _turn = self.turn.lock().await;
-        let check = move |connection: &Connection| access_table::check_token(connection, token);
-        Ok(self.run(check).await?)
+    /// Checks in memory, so that made-up tokens never queue ahead of a registration.
+    pub(crate) fn check_token(&self, token: TokenHash) -> Result<(), Rejection> {
+        let is_known = self.admission.registry().access_tokens.contains(&token);
+        is_known.then_some(()).ok_or(Rejection::TokenUnknown)
+    }
+
+    fn check_member_token(&self, token: TokenHash) -> Result<(), Rejection> {
+        let is_known = self.admission.registry().member_tokens.contains(&token);
+        is_known.then_some(()).ok_or(Rejection::TokenUnknown)
     }
 
     pub(crate) async fn set_group(
@@ -140,6 +148,7 @@ impl Access {
         holder: NoisePublic,
         others: Vec<NoisePublic>,
     ) -> Result<(), Rejection> {
+        self.check_token(token)?;
         let keys = [vec![holder], others].concat();
         let all_fit = self.write(move |connection, now_ms| {
             Group::of_holder(connection, token, holder)?.replace(member_token, &keys, now_ms)
@@ -152,6 +161,7 @@ impl Access {
         token: TokenHash,
         keys: Vec<NoisePublic>,
     ) -> Result<(), Rejection> {
+        self.check_member_token(token)?;
         let all_fit = self.write(move |connection, now_ms| {
             Group::of_member(connection, token)?.add(&keys, now_ms)
         });
@@ -163,6 +173,7 @@ impl Access {
         token: TokenHash,
         key: NoisePublic,
     ) -> Result<(), Rejection> {
+        self.check_member_token(token)?;
         let add = move |connection: &Connection, now_ms| {
             Group::of_member(connection, token)?.add_guest(key, now_ms)
         };
@@ -174,10 +185,11 @@ impl Access {
         inbox: NoisePublic,
         tokens: &[TokenHash],
     ) -> Result<(), Rejection> {
-        let _turn = self.turn.lock().await;
         let now_ms = self.now_ms()?;
+        let before = self.admission.delivery_tokens(&inbox);
         let result = self.admission.set_delivery_tokens(inbox, tokens);
-        if result != Err(Rejection::NotRegistered) {
+        if self.admission.delivery_tokens(&inbox) != before {
+            let _turn = self.turn.lock().await;
             let tokens = self.admission.delivery_tokens(&inbox);
             self.run(move |connection| {
                 Ok(access_table::save_delivery_tokens(
@@ -186,14 +198,15 @@ impl Access {
             })
             .await?;
         }
+        self.note_seen(inbox);
         result
     }
 
-    /// Notes that a key has connected to an open relay, so that its operator can keep it when
-    /// making the relay private.
+    /// Notes that a key with an inbox has connected. That renews its delivery tokens, and lets the
+    /// operator keep it when making the relay private.
     pub(crate) fn note_seen(&self, device: NoisePublic) {
         let mut seen = lock(&self.seen);
-        if self.mode() == AccessMode::Open && seen.len() < SEEN_AT_ONCE_MAX {
+        if !self.admission.registry().excludes(&device) && seen.len() < SEEN_AT_ONCE_MAX {
             seen.insert(device);
             self.has_seen.notify_one();
         }

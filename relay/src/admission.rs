@@ -15,7 +15,7 @@ use sealpost_protocol::key::NoisePublic;
 
 pub(crate) use self::registry::Registry;
 pub(crate) use self::shares::ShareLease;
-use self::shares::Shares;
+use self::shares::{Allowance, Shares};
 use crate::limits::{
     KEEPING_UP_BLOBS_MAX, KEEPING_UP_BYTES_MAX, PushRate, PushRates, StoreLimits, charged_bytes,
 };
@@ -60,7 +60,9 @@ impl Submission {
 /// How much a relay knows of a key, which decides how its Receive Session is treated.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Standing {
-    /// It is registered, or has delivery tokens on an open relay.
+    /// It is registered under an access token.
+    Member,
+    /// It has delivery tokens on an open relay, which anybody can arrange.
     Known,
     /// It may have an inbox, and nothing more is known.
     Anonymous,
@@ -128,18 +130,24 @@ impl Admission {
     ///
     /// # Errors
     ///
-    /// The key isn't registered, or the relay has no room for the new shares. In the second case
-    /// the tokens that aren't listed are revoked all the same.
+    /// The key isn't registered, a guest asks for a new share, or the relay has no room for one.
+    /// The tokens that aren't listed are revoked all the same.
     pub fn set_delivery_tokens(
         &self,
         inbox: NoisePublic,
         tokens: &[TokenHash],
     ) -> Result<(), Rejection> {
-        if self.registry().excludes(&inbox) {
+        let registry = self.registry();
+        if registry.excludes(&inbox) {
             return Err(Rejection::NotRegistered);
         }
-        let all_fit = lock(&self.shares).replace(inbox, tokens);
-        all_fit.then_some(()).ok_or(Rejection::RelayFull)
+        let (allowance, rejection) = match (registry.is_member(&inbox), registry.is_private) {
+            (false, true) => (Allowance::Nothing, Rejection::NotRegistered),
+            (false, false) if registry.has_members() => (Allowance::Half, Rejection::RelayFull),
+            _ => (Allowance::All, Rejection::RelayFull),
+        };
+        let all_fit = lock(&self.shares).replace(inbox, tokens, allowance);
+        all_fit.then_some(()).ok_or(rejection)
     }
 
     /// The tokens of an inbox that have a share.
@@ -160,9 +168,9 @@ impl Admission {
         let registry = self.registry();
         if registry.excludes(device) {
             Standing::Stranger
-        } else if registry.is_member(device)
-            || (!registry.is_private && !self.delivery_tokens(device).is_empty())
-        {
+        } else if registry.is_member(device) {
+            Standing::Member
+        } else if !registry.is_private && !self.delivery_tokens(device).is_empty() {
             Standing::Known
         } else {
             Standing::Anonymous

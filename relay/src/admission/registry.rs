@@ -1,11 +1,12 @@
 //! The registered keys in memory, as of one generation of the store's access tables.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 
-use crate::limits::{GUEST_BYTES_MAX, charged_bytes};
+use crate::limits::{GUEST_BYTES_MAX, KEEPING_UP_BYTES_MAX, charged_bytes};
 use crate::store::InboxStore;
 
 /// See the module. The default is that of an open relay, before the store is read.
@@ -13,6 +14,9 @@ use crate::store::InboxStore;
 pub(crate) struct Registry {
     pub(crate) is_private: bool,
     pub(crate) generation: Option<i64>,
+    /// The valid tokens, so that an unknown one is rejected without a trip to the store.
+    pub(crate) access_tokens: BTreeSet<TokenHash>,
+    pub(crate) member_tokens: BTreeSet<TokenHash>,
     /// The tokens that each key counts against. A key without any is a guest.
     keys: BTreeMap<NoisePublic, Vec<i64>>,
     tokens: BTreeMap<i64, Token>,
@@ -51,7 +55,11 @@ impl Registry {
         self.is_private && !self.keys.contains_key(key)
     }
 
-    pub(super) fn is_member(&self, key: &NoisePublic) -> bool {
+    pub(super) fn has_members(&self) -> bool {
+        !self.tokens.is_empty()
+    }
+
+    pub(crate) fn is_member(&self, key: &NoisePublic) -> bool {
         self.keys.get(key).is_some_and(|tokens| !tokens.is_empty())
     }
 
@@ -78,9 +86,13 @@ impl Registry {
             fits(charged_bytes(sums.blobs, sums.bytes), token.bytes_max / 2)
                 || fits(used(), token.bytes_max)
         };
+        // Otherwise a flood at absent devices would also cut off those that are connected.
+        let keeps_up = || {
+            let usage = store.usage(key);
+            usage.is_watched && fits(usage.bytes, KEEPING_UP_BYTES_MAX)
+        };
         let mut tokens = tokens.iter().filter_map(|id| self.tokens.get(id));
-        tokens
-            .any(has_room)
+        (tokens.any(has_room) || keeps_up())
             .then_some(())
             .ok_or(Rejection::ByteQuota)
     }

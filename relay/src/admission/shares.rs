@@ -4,14 +4,16 @@
 //! away. It needs no rate limit: its space is freed only as fast as the recipient acknowledges.
 //!
 //! Invariant: all shares together hold at most a quarter of the store's byte limit, or
-//! [`SHARES_MIN`] shares. A revoked share counts until its last blob is gone. Which blobs are in
+//! [`SHARES_MIN`] shares. A revoked share counts until its last blob is gone, also against the
+//! [`EXTENSION_KEYS_MAX`] shares of its inbox. Which blobs are in
 //! a share isn't stored, so after a restart every share is empty.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::limit::EXTENSION_KEYS_MAX;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::limits::{SHARE_BYTES_MAX, SHARES_MIN, StoreLimits};
@@ -19,10 +21,24 @@ use crate::limits::{SHARE_BYTES_MAX, SHARES_MIN, StoreLimits};
 /// The shares of all inboxes.
 pub(super) struct Shares {
     inboxes: BTreeMap<NoisePublic, Vec<(TokenHash, Arc<Share>)>>,
+    /// Revoked shares that still hold blobs.
+    draining: Vec<(NoisePublic, Weak<Share>)>,
     slots: Arc<Semaphore>,
+    slots_max: usize,
     bytes_each: u64,
     /// What a blob costs at least, so that a share holds no more blobs than an inbox.
     charge_min: u64,
+}
+
+/// Which new shares an inbox may get.
+#[derive(Clone, Copy)]
+pub(super) enum Allowance {
+    /// Any that is free.
+    All,
+    /// Only while half of all shares stay free for registered keys.
+    Half,
+    /// None: it can only keep or revoke those that it has.
+    Nothing,
 }
 
 #[derive(Debug)]
@@ -44,23 +60,39 @@ impl Shares {
         let slots = (limits.total_bytes_max / 4 / SHARE_BYTES_MAX).max(SHARES_MIN);
         Self {
             inboxes: BTreeMap::new(),
+            draining: Vec::new(),
             slots: semaphore(slots),
+            slots_max: usize::try_from(slots).unwrap_or(usize::MAX),
             bytes_each,
             charge_min: bytes_each / limits.inbox_blobs_max.max(1),
         }
     }
 
     /// Replaces the tokens of an inbox, and returns whether each has a share.
-    pub(super) fn replace(&mut self, inbox: NoisePublic, tokens: &[TokenHash]) -> bool {
+    pub(super) fn replace(
+        &mut self,
+        inbox: NoisePublic,
+        tokens: &[TokenHash],
+        allowance: Allowance,
+    ) -> bool {
         let mut shares = self.inboxes.remove(&inbox).unwrap_or_default();
-        shares.retain(|(token, _)| tokens.contains(token));
+        let revoked = shares.extract_if(.., |(token, _)| !tokens.contains(token));
+        self.draining
+            .extend(revoked.map(|(_, share)| (inbox, Arc::downgrade(&share))));
+        self.draining.retain(|(_, share)| share.strong_count() > 0);
+        let draining = self
+            .draining
+            .iter()
+            .filter(|(key, _)| *key == inbox)
+            .count();
         let all_fit = tokens.iter().all(|token| {
             let exists = shares.iter().any(|(known, _)| known == token);
             exists
-                || self
-                    .allot()
-                    .map(|share| shares.push((*token, share)))
-                    .is_some()
+                || (shares.len() + draining < EXTENSION_KEYS_MAX
+                    && self
+                        .allot(allowance)
+                        .map(|share| shares.push((*token, share)))
+                        .is_some())
         });
         if !shares.is_empty() {
             self.inboxes.insert(inbox, shares);
@@ -95,7 +127,12 @@ impl Shares {
         self.inboxes.retain(|inbox, _| keep(inbox));
     }
 
-    fn allot(&self) -> Option<Arc<Share>> {
+    fn allot(&self, allowance: Allowance) -> Option<Arc<Share>> {
+        match allowance {
+            Allowance::All => {}
+            Allowance::Half if self.slots.available_permits() > self.slots_max / 2 => {}
+            Allowance::Half | Allowance::Nothing => return None,
+        }
         Some(Arc::new(Share {
             _slot: Arc::clone(&self.slots).try_acquire_owned().ok()?,
             bytes: semaphore(self.bytes_each),

@@ -156,3 +156,51 @@ fn full_inboxes_are_counted_until_they_have_room() {
     relay.acknowledge_ids(1, 1..=1);
     assert_eq!(relay.store.capacity().full_inboxes, 0);
 }
+
+#[test]
+fn guest_can_revoke_shares_but_gets_no_new_one() {
+    let relay = small_inboxes();
+    relay.allow(1, &[10, 11]).unwrap();
+    let mut registry = Registry::new(true, 1);
+    registry.add_guest(key(1));
+    relay.set_registry(registry);
+    assert_eq!(relay.allow(1, &[10, 12]), Err(Rejection::NotRegistered));
+    assert_eq!(relay.delivery_tokens(&key(1)), [token(10).hash()]);
+}
+
+#[test]
+fn revoked_shares_with_blobs_count_against_their_inbox() {
+    let relay = admission(StoreLimits::default());
+    for number in 0..64 {
+        relay.allow(1, &[number]).unwrap();
+        relay.push(1, 1, Some(number)).unwrap();
+    }
+    assert_eq!(relay.allow(1, &[64]), Err(Rejection::RelayFull));
+    assert_eq!(relay.allow(2, &[64]), Ok(()));
+}
+
+#[test]
+fn unregistered_keys_leave_half_of_the_shares_to_members() {
+    let relay = admission(StoreLimits {
+        total_bytes_max: 1_000,
+        ..StoreLimits::default()
+    });
+    let mut registry = Registry::new(false, 1);
+    registry.add_member(key(1), 7, 10_000);
+    relay.set_registry(registry);
+    let tokens = Vec::from_iter(0..64);
+    assert_eq!(relay.allow(2, &tokens), Err(Rejection::RelayFull));
+    assert_eq!(relay.allow(1, &tokens[..32]), Ok(()));
+}
+
+#[test]
+fn connected_device_receives_although_its_token_is_over_quota() {
+    let relay = admission(StoreLimits::default());
+    let mut registry = Registry::new(true, 1);
+    registry.add_member(key(1), 7, 10_000);
+    registry.add_member(key(2), 7, 10_000);
+    relay.set_registry(registry);
+    relay.fill(1, 744, None);
+    let _watch = relay.store.watch(key(2), Arc::default());
+    assert_eq!(relay.fill(2, 3_840, None), (256, Rejection::ByteQuota));
+}

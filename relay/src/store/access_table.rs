@@ -153,6 +153,13 @@ pub(crate) fn read_registry(
             false => registry.add_member(key.into(), token, bytes_max.unsigned_abs()),
         }
     }
+    let hashes = |sql| -> rusqlite::Result<BTreeSet<TokenHash>> {
+        let mut statement = connection.prepare(sql)?;
+        let rows = statement.query_map([], |row| row.get(0).map(TokenHash::from_bytes))?;
+        rows.collect()
+    };
+    registry.access_tokens = hashes("SELECT hash FROM access_tokens")?;
+    registry.member_tokens = hashes("SELECT member_hash FROM access_groups")?;
     Ok(Some(registry))
 }
 
@@ -379,15 +386,14 @@ pub(crate) fn save_delivery_tokens(
         .flat_map(TokenHash::as_bytes)
         .copied()
         .collect();
-    // Clearing the tokens never adds a row, because only rows with tokens are bounded here.
-    let sql = if tokens.is_empty() {
-        "UPDATE devices SET seen_day = ?2, delivery_hashes = ?3
-         WHERE key = ?1 AND delivery_hashes != ?3"
-    } else {
-        "INSERT INTO devices VALUES (?1, ?2, ?3)
-         ON CONFLICT DO UPDATE SET seen_day = ?2, delivery_hashes = ?3
-         WHERE seen_day != ?2 OR delivery_hashes != ?3"
-    };
+    // The number of shares bounds the rows added here, so a row must go with its last token.
+    if tokens.is_empty() {
+        let sql = "DELETE FROM devices WHERE key = ?1 AND delivery_hashes != x''";
+        return connection.execute(sql, [inbox.as_bytes()]).map(drop);
+    }
+    let sql = "INSERT INTO devices VALUES (?1, ?2, ?3)
+               ON CONFLICT DO UPDATE SET seen_day = ?2, delivery_hashes = ?3
+               WHERE seen_day != ?2 OR delivery_hashes != ?3";
     let values = params![inbox.as_bytes(), day(now_ms), hashes];
     connection.prepare_cached(sql)?.execute(values)?;
     Ok(())

@@ -68,6 +68,8 @@ pub struct InboxUsage {
     pub blobs: u64,
     /// Their bytes as the quotas count them.
     pub bytes: u64,
+    /// Whether its device is connected.
+    pub is_watched: bool,
 }
 
 /// Which limits of a store are reached.
@@ -103,7 +105,11 @@ impl Inbox {
     fn usage(&self) -> InboxUsage {
         let blobs = self.blobs().saturating_add(self.reserved_blobs);
         let bytes = charged_bytes(blobs, self.bytes.saturating_add(self.reserved_bytes));
-        InboxUsage { blobs, bytes }
+        InboxUsage {
+            blobs,
+            bytes,
+            is_watched: self.is_watched(),
+        }
     }
 
     fn is_filled(&self) -> bool {

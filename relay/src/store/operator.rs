@@ -67,8 +67,7 @@ impl Operator {
         let name = cleaned.ok_or(AccessError::NameInvalid)?;
         let [bytes, now_ms] = [quota.bytes, now_ms].map(|n| i64::try_from(n).unwrap_or(i64::MAX));
         let hash = token.hash();
-        // No key is registered under it yet, so a running relay has nothing to notice.
-        access_table::write(&self.connection, |connection| {
+        self.write(|connection| {
             connection.execute(
                 "INSERT OR IGNORE INTO access_tokens
                      (name, hash, devices_max, bytes_max, created_ms) VALUES (?1, ?2, ?3, ?4, ?5)",
@@ -99,6 +98,12 @@ impl Operator {
     pub fn revoke(&self, name: &str) -> Result<(), AccessError> {
         self.write(|connection| {
             let token = Group::of_operator(connection, &cleaned(name))?.token();
+            // Otherwise `unregistered_keys` would offer to register them again.
+            connection.execute(
+                "DELETE FROM devices WHERE key IN (SELECT key FROM registrations WHERE token = ?1
+                     EXCEPT SELECT key FROM registrations WHERE token != ?1)",
+                [token],
+            )?;
             connection.execute("DELETE FROM registrations WHERE token = ?1", [token])?;
             connection.execute("DELETE FROM access_groups WHERE token = ?1", [token])?;
             connection.execute("DELETE FROM access_tokens WHERE id = ?1", [token])?;
@@ -125,7 +130,10 @@ impl Operator {
     /// See the type.
     pub fn unregister(&self, key: NoisePublic) -> Result<bool, AccessError> {
         let sql = "DELETE FROM registrations WHERE key = ?1";
-        self.write(|connection| Ok(connection.execute(sql, [key.as_bytes()])? > 0))
+        self.write(|connection| {
+            connection.execute("DELETE FROM devices WHERE key = ?1", [key.as_bytes()])?;
+            Ok(connection.execute(sql, [key.as_bytes()])? > 0)
+        })
     }
 
     /// The keys that connected in the last 30 days and aren't registered. A private relay doesn't

@@ -162,6 +162,7 @@ listen_receive = ":1"
 listen_push = "127.0.0.1:2"
 listen_health = "off"
 listen_web = ":3"
+access = "private"
 announce = true
 announce_name = "Attic"
 ttl = "168h"

@@ -55,7 +55,7 @@ async fn handle(
     match request {
         Request::Info { token } => {
             if let Some(token) = token {
-                access.check_token(token.hash()).await?;
+                access.check_token(token.hash())?;
             }
             return Ok(Response::Info(info(endpoint)));
         }

@@ -38,6 +38,9 @@ const LAST_WORDS: Duration = Duration::from_secs(1);
 /// Replies of one kind that are written at a time.
 const REPLIES_PER_ROUND: u32 = 1_024;
 
+/// How often a session checks whether its key has been registered or unregistered.
+const STANDING_INTERVAL: Duration = Duration::from_secs(60);
+
 const PREFIXES: [Prefix; 2] = [Prefix::SEALPOST, Prefix::Transport(Dialect::TrueSeal)];
 
 /// Serves one session from accept to close.
@@ -90,17 +93,31 @@ async fn shake_hands<'a>(
 async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) {
     let standing = || endpoint.access.admission.standing(&device);
     slot.establish();
-    if standing() == Standing::Stranger
-        && let Some(place) = endpoint.strangers.take()
-    {
-        place.evicted().await;
+    let mut place = None;
+    loop {
+        let current = standing();
+        match current {
+            Standing::Member => slot.protect(),
+            Standing::Known => slot.protect_if_room(),
+            Standing::Anonymous | Standing::Stranger => slot.establish(),
+        }
+        place = match current {
+            Standing::Stranger => place.or_else(|| endpoint.strangers.take()),
+            _ => None,
+        };
+        let evicted = async {
+            match &place {
+                Some(place) => place.evicted().await,
+                None => std::future::pending().await,
+            }
+        };
+        let is_evicted = tokio::time::timeout(STANDING_INTERVAL, evicted)
+            .await
+            .is_ok();
+        if is_evicted && standing() == Standing::Stranger {
+            return;
+        }
     }
-    match standing() {
-        Standing::Stranger => return,
-        Standing::Known => slot.protect(),
-        Standing::Anonymous => {}
-    }
-    std::future::pending().await
 }
 
 /// Tells a device that it has its share of sessions.

@@ -87,6 +87,16 @@ impl Slot {
         self.move_to(|state| &mut state.protected);
     }
 
+    /// As [`Self::protect`], but only while half of the slots stay unprotected.
+    pub(super) fn protect_if_room(&self) {
+        let mut state = lock(&self.slots.state);
+        if state.protected.len() < self.slots.max / 2
+            && let Some(eviction) = state.remove(self.number)
+        {
+            state.protected.insert(self.number, eviction);
+        }
+    }
+
     /// Resolves when the connection must close.
     pub(super) async fn evicted(&self) {
         self.eviction.notified().await;
@@ -138,6 +148,14 @@ mod tests {
         let silent = take(&slots, 100, |_| ());
         assert_eq!(evicted(&sessions), [0, 1, 2]);
         assert_eq!(evicted(&silent), Vec::from_iter(0..97));
+    }
+
+    #[test]
+    fn self_declared_devices_protect_half_of_the_slots_at_most() {
+        let slots = Slots::new(4);
+        let declared = take(&slots, 4, Slot::protect_if_room);
+        let _members = take(&slots, 2, Slot::protect);
+        assert_eq!(evicted(&declared), [2, 3]);
     }
 
     #[test]
