@@ -2,7 +2,9 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
 
+mod extensions;
 mod hostile_bytes;
 mod names;
 mod round_trips;
+mod upstream_vectors;
 mod wire_docs;

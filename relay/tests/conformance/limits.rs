@@ -170,23 +170,34 @@ async fn enter_again(relay: &RelayAddress, device: &NoiseSecret) {
     within("a session slot is free again", entering).await;
 }
 
-pub(crate) async fn connections_over_the_cap_are_closed_and_the_others_go_on() {
+pub(crate) async fn connection_over_the_cap_evicts_the_oldest_and_the_others_go_on() {
     let relay = TestRelay::start_with(|config| config.sessions.connections_max = 2).await;
-    let mut first = Session::push(&relay).await;
-    let second = Session::push(&relay).await;
-    let mut over = connect(relay.ports().push).await;
-    assert_eq!(read_to_end(&mut over).await, b"");
-    assert_eq!(
-        first.store(device(1).public(), b"still here").await,
-        Said::Ack
-    );
+    let to = device(1).public();
+    let mut sessions = Vec::new();
+    for _ in 0..3 {
+        let mut session = Session::push(&relay).await;
+        assert_eq!(session.store(to, b"in").await, Said::Ack);
+        sessions.push(session);
+    }
+    sessions.remove(0).assert_closed().await;
+    until("the cap holds", || relay.stats().connections == 2).await;
     // The other port has a cap of its own.
     Session::receive(&relay, &device(1)).await.hear_blob().await;
-    drop(second);
-    until("one is left", || relay.stats().connections <= 1).await;
-    let mut third = Session::push(&relay).await;
-    assert_eq!(
-        third.store(device(1).public(), b"there is room").await,
-        Said::Ack
-    );
+    for session in &mut sessions {
+        assert_eq!(session.store(to, b"still here").await, Said::Ack);
+    }
+}
+
+pub(crate) async fn connection_is_refused_while_members_hold_every_slot() {
+    let relay = TestRelay::start_with(|config| config.sessions.connections_max = 1).await;
+    relay.make_private("home");
+    relay
+        .operator()
+        .register("home", &[device(1).public()])
+        .unwrap();
+    let mut member = Session::receive(&relay, &device(1)).await;
+    member.assert_nothing_waits().await;
+    let mut over = connect(relay.ports().receive).await;
+    assert_eq!(read_to_end(&mut over).await, b"");
+    member.assert_nothing_waits().await;
 }

@@ -12,6 +12,7 @@
 
 mod deadlines;
 mod delivery;
+mod dialects;
 mod frames;
 mod greeting;
 mod limits;
@@ -101,6 +102,7 @@ fn main() -> ExitCode {
         trials: Vec::new(),
     };
     add_sessions(&mut suite);
+    add_dialects(&mut suite);
     add_storing(&mut suite);
     libtest_mimic::run(&arguments, suite.trials).exit_code()
 }
@@ -144,6 +146,22 @@ fn add_sessions(suite: &mut Suite) {
         records_that_are_no_noise_messages_close_the_session,
         a_repeated_record_closes_the_session,
         frames_that_arrive_byte_by_byte_are_put_together,
+    );
+}
+
+fn add_dialects(suite: &mut Suite) {
+    any!(
+        suite,
+        dialects,
+        blobs_cross_between_dialects_and_leave_when_acknowledged,
+        unserved_prefixes_are_refused,
+        prologue_of_another_dialect_gets_no_session,
+    );
+    own!(
+        suite,
+        "small quotas",
+        dialects,
+        refusal_codes_follow_the_dialect_of_each_connection
     );
 }
 
@@ -196,6 +214,7 @@ fn add_storing(suite: &mut Suite) {
         the_whole_relay_has_one_cap,
         a_disk_below_its_floor_refuses,
         the_rate_is_counted_per_recipient_and_after_size_and_form,
-        connections_over_the_cap_are_closed_and_the_others_go_on,
+        connection_over_the_cap_evicts_the_oldest_and_the_others_go_on,
+        connection_is_refused_while_members_hold_every_slot,
     );
 }

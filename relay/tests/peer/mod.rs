@@ -1,6 +1,7 @@
 //! Clients of the Noise ports, shared by the `relay` and `conformance` test binaries.
 
 pub(crate) mod client;
+pub(crate) mod extension;
 pub(crate) mod raw_client;
 
 use sealpost_protocol::address::RelayAddress;

@@ -16,19 +16,25 @@ pub(crate) const PREFIX: [u8; 6] = *b"TSRL\x00\x01";
 
 pub(crate) struct RawClient {
     pub(crate) stream: TcpStream,
+    pub(crate) handshake_hash: [u8; 32],
     noise: TransportState,
 }
 
 impl RawClient {
     pub(crate) async fn push(relay: &impl Reachable) -> Self {
-        let mut noise = push_initiator(relay, &PREFIX);
+        Self::push_with(relay, &PREFIX).await
+    }
+
+    pub(crate) async fn push_with(relay: &impl Reachable, prefix: &[u8]) -> Self {
+        let mut noise = push_initiator(relay, prefix);
         let mut stream = connect_to(relay, Door::Push).await;
         let hello = next_message(&mut noise);
         assert_eq!(hello.len(), 48);
-        send_first(&mut stream, &hello).await;
+        send_first(&mut stream, prefix, &hello).await;
         read_message(&mut noise, &read_record(&mut stream).await.unwrap(), 48);
         Self {
             stream,
+            handshake_hash: noise.get_handshake_hash().try_into().unwrap(),
             noise: noise.into_transport_mode().unwrap(),
         }
     }
@@ -39,7 +45,15 @@ impl RawClient {
     }
 
     pub(crate) async fn receive(relay: &impl Reachable, device: &NoiseSecret) -> Self {
-        let mut noise = builder("Noise_XX_25519_ChaChaPoly_BLAKE2s", &PREFIX)
+        Self::receive_with(relay, device, &PREFIX).await
+    }
+
+    pub(crate) async fn receive_with(
+        relay: &impl Reachable,
+        device: &NoiseSecret,
+        prefix: &[u8],
+    ) -> Self {
+        let mut noise = builder("Noise_XX_25519_ChaChaPoly_BLAKE2s", prefix)
             .local_private_key(device.as_bytes())
             .unwrap()
             .build_initiator()
@@ -47,7 +61,7 @@ impl RawClient {
         let mut stream = connect_to(relay, Door::Receive).await;
         let hello = next_message(&mut noise);
         assert_eq!(hello.len(), 32);
-        send_first(&mut stream, &hello).await;
+        send_first(&mut stream, prefix, &hello).await;
         read_message(&mut noise, &read_record(&mut stream).await.unwrap(), 96);
         assert_eq!(
             noise.get_remote_static().unwrap(),
@@ -58,6 +72,7 @@ impl RawClient {
         stream.write_all(&record(&finish)).await.unwrap();
         Self {
             stream,
+            handshake_hash: noise.get_handshake_hash().try_into().unwrap(),
             noise: noise.into_transport_mode().unwrap(),
         }
     }
@@ -117,10 +132,18 @@ fn read_message(noise: &mut HandshakeState, message: &[u8], bytes: usize) {
     assert_eq!(payload, 0, "handshake payloads are empty");
 }
 
-async fn send_first(stream: &mut TcpStream, hello: &[u8]) {
-    let mut bytes = PREFIX.to_vec();
-    bytes.extend(record(hello));
-    stream.write_all(&bytes).await.unwrap();
+/// Like TrueSeal's client, it waits for the answer to any prefix but Sealpost's own, and writes a
+/// record's length separately.
+async fn send_first(stream: &mut TcpStream, prefix: &[u8], hello: &[u8]) {
+    let record = record(hello);
+    if prefix == PREFIX {
+        return stream.write_all(&[prefix, &record].concat()).await.unwrap();
+    }
+    stream.write_all(prefix).await.unwrap();
+    let answer = tokio::time::timeout(IO_TIMEOUT, stream.read_u8()).await;
+    assert_eq!(answer.unwrap().unwrap(), 1);
+    stream.write_all(&record[..2]).await.unwrap();
+    stream.write_all(hello).await.unwrap();
 }
 
 pub(crate) fn record(message: &[u8]) -> Vec<u8> {

@@ -18,7 +18,7 @@ async fn a_serving_relay_says_so() {
     let answer = ask(&relay, "GET", "/healthz").await;
     assert!(answer.starts_with("HTTP/1.1 200 "), "{answer}");
     let (_, body) = answer.split_once("\r\n\r\n").unwrap();
-    let expected = r#"{"status":"ok","transport_version":{"min":1,"max":1},"dev_mode":false}"#;
+    let expected = r#"{"status":"ok","transport_version":{"min":1,"max":1},"access":"open","full":false,"full_inboxes":0,"dev_mode":false}"#;
     assert_eq!(body, expected);
 }
 

@@ -11,7 +11,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::peer::client::{IO_TIMEOUT, Said, Session, envelope, new_device, number_of};
-use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, record};
+use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
 
 /// A deadline that ends within a test, and long enough for an honest handshake on a machine
 /// that is busy.
@@ -235,31 +235,41 @@ async fn push_without_reading(mut session: RawClient) -> io::Result<()> {
     }
 }
 
-/// All places of one port are taken: the other one serves, and so do sessions that are in.
+/// Silent connections take all slots of one port: registered devices stay, and new sessions get in.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_flood_on_one_port_leaves_the_other_and_those_who_are_in() {
-    let relay = TestRelay::start_with(|config| config.sessions.connections_max = CROWD).await;
+    let relay = TestRelay::start_with(|config| {
+        config.sessions.connections_max = CROWD;
+        config.sessions.handshake = Duration::from_secs(3_600);
+    })
+    .await;
+    relay.make_private("home");
+    relay.operator().set_private(false).unwrap();
     for flooded in DOORS {
         let alice = new_device();
+        relay
+            .operator()
+            .register("home", &[alice.public()])
+            .unwrap();
         let mut sender = Session::push(&relay).await;
         let mut receiver = Session::receive(&relay, &alice).await;
+        assert_eq!(sender.store(new_device().public(), b"in").await, Said::Ack);
+        receiver.assert_nothing_waits().await;
         let mut crowd = Vec::new();
-        // Each of them is in the way until the relay has closed what is over its cap.
         for _ in 0..CROWD * 4 {
             crowd.push(connect_to(&relay, flooded).await);
         }
-        let mut over = connect_to(&relay, flooded).await;
-        assert!(!matches!(over.read(&mut [0; 1]).await, Ok(1..)), "closed");
+        for over in &mut crowd[..CROWD * 3] {
+            assert_eq!(read_to_end(over).await, b"", "the oldest are closed");
+        }
         for number in 0..HONEST_BLOBS {
             let sent = envelope(number, 300);
             assert_eq!(sender.store(alice.public(), &sent).await, Said::Ack);
             assert_eq!(receiver.hear_blob().await.1, sent);
         }
-        match flooded {
-            Door::Push => drop(Session::receive(&relay, &new_device()).await),
-            Door::Receive => drop(Session::push(&relay).await),
-        }
-        drop((crowd, over, sender, receiver));
+        drop(Session::receive(&relay, &new_device()).await);
+        drop(Session::push(&relay).await);
+        drop((crowd, sender, receiver));
         wait_until_alone(&relay).await;
     }
     assert_honest_go_on(&relay).await;

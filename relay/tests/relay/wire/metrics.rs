@@ -74,7 +74,7 @@ async fn page(relay: &TestRelay) -> Page {
 }
 
 /// Every family and its type. Whoever changes one breaks somebody's dashboard.
-const FAMILIES: [(&str, &str); 31] = [
+const FAMILIES: [(&str, &str); 36] = [
     ("build_info", "gauge"),
     ("commit_duration_seconds", "histogram"),
     ("commit_failures_total", "counter"),
@@ -85,10 +85,15 @@ const FAMILIES: [(&str, &str); 31] = [
     ("deliveries_total", "counter"),
     ("delivery_acks_total", "counter"),
     ("expired_blobs_total", "counter"),
+    ("full", "gauge"),
+    ("full_inboxes", "gauge"),
     ("mailbox_bytes", "gauge"),
     ("mailbox_envelopes", "gauge"),
     ("mailboxes", "gauge"),
+    ("private", "gauge"),
+    ("pushes_over_quota_total", "counter"),
     ("pushes_total", "counter"),
+    ("pushes_unregistered_total", "counter"),
     ("read_failures_total", "counter"),
     ("receive_sessions_open", "gauge"),
     ("sessions_total", "counter"),
@@ -289,14 +294,36 @@ async fn buckets_are_cumulative_and_end_in_the_count() {
 #[tokio::test]
 async fn connections_over_the_cap_are_counted() {
     let relay = TestRelay::start_with(|config| config.sessions.connections_max = 1).await;
-    let _first = Session::push(&relay).await;
-    let mut second = connect(relay.ports().push).await;
-    let _ = read_to_end(&mut second).await;
+    let mut first = Session::push(&relay).await;
+    let _second = connect(relay.ports().push).await;
+    first.assert_closed().await;
     let page = page(&relay).await;
     let refused = "connections_closed_total{port=\"push\",ending=\"too_many_connections\"}";
     assert_eq!(page.value(refused), 1.0);
     assert_eq!(page.value("connections_total{port=\"push\"}"), 2.0);
     assert_eq!(page.value("connections_open{port=\"push\"}"), 1.0);
+}
+
+#[tokio::test]
+async fn access_and_capacity_are_reported() {
+    let relay = TestRelay::start_with(|config| {
+        (config.store.inbox_blobs_max, config.store.inboxes_max) = (1, 1);
+    })
+    .await;
+    let names = [
+        "private",
+        "full",
+        "full_inboxes",
+        "pushes_unregistered_total",
+    ];
+    let before = page(&relay).await;
+    assert_eq!(names.map(|name| before.value(name)), [0.0; 4]);
+    let mut sender = Session::push(&relay).await;
+    sender.store(device(1).public(), b"stored").await;
+    relay.make_private("home");
+    sender.store(device(1).public(), b"refused").await;
+    let after = page(&relay).await;
+    assert_eq!(names.map(|name| after.value(name)), [1.0; 4]);
 }
 
 #[tokio::test]

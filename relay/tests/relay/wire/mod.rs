@@ -1,8 +1,11 @@
 //! The relay's program, its life and its crashes, over real sockets on the loopback interface.
 //! What any relay must do is in the conformance suite.
 
+mod access;
 mod backup;
+mod capacity;
 mod crash;
+mod extension;
 #[cfg(target_os = "linux")]
 mod full_disk;
 mod health;

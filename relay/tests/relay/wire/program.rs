@@ -37,6 +37,7 @@ pub(crate) fn run_command(folder: &Path) -> Command {
 pub(crate) struct Running {
     pub(crate) child: Child,
     pub(crate) output: BufReader<std::process::ChildStdout>,
+    pub(crate) banner: String,
     pub(crate) receive_port: u16,
     pub(crate) push_port: u16,
 }
@@ -46,7 +47,7 @@ impl Running {
         let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
         let mut output = BufReader::new(child.stdout.take().unwrap());
         let (mut receive_port, mut push_port) = (0, 0);
-        let mut line = String::new();
+        let (mut line, mut banner) = (String::new(), String::new());
         while !line.starts_with("Stop it with") {
             line.clear();
             assert_ne!(
@@ -54,6 +55,7 @@ impl Running {
                 0,
                 "the relay has not started"
             );
+            banner.push_str(&line);
             let number = || line.rsplit(' ').next().unwrap().trim().parse().unwrap();
             if line.contains("Receive port:") {
                 receive_port = number();
@@ -64,6 +66,7 @@ impl Running {
         Self {
             child,
             output,
+            banner,
             receive_port,
             push_port,
         }

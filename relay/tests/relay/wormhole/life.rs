@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use sealpost_testkit::wait::until;
 use serde_json::json;
+use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 
 use super::person::{Person, phases, wormhole};
 use crate::link::door::Door;
@@ -236,4 +238,22 @@ async fn use_is_recorded_where_an_operator_asks_for_it_and_nowhere_else() {
         }
         drop(stays);
     }
+}
+
+#[tokio::test]
+async fn close_frame_is_answered_and_earlier_commands_are_done() {
+    let door = Door::open().await;
+    let (mut person, _) = Person::opened(door.port, "a", "box").await;
+    person
+        .say(json!({"type": "add", "phase": "last", "body": "00"}))
+        .await;
+    let (code, reason) = (1000.into(), "".into());
+    person
+        .send(Message::Close(Some(CloseFrame { code, reason })))
+        .await;
+    assert_eq!(person.rest().await.1, Some(1000));
+    until("the message is stored", || {
+        door.relay.stats().wormhole_messages == 1
+    })
+    .await;
 }
