@@ -40,12 +40,13 @@ use world::World;
 
 /// Seeds of histories that failed once; each is run again by the tests. What a seed draws
 /// changes with the simulation, so what failed is also kept step by step, in `scripted`.
-pub const SEEDS_THAT_FAILED: [u64; 11] = [
+pub const SEEDS_THAT_FAILED: [u64; 12] = [
     10,
     35,
     39,
     160,
     315,
+    636,
     1_624,
     1_883_268_402_119_172,
     1_883_272_091_027_280,

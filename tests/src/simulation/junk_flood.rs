@@ -70,6 +70,12 @@ impl World {
     pub(super) fn flood_with_junk(&mut self, flood: JunkFlood) -> Verdict {
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
         self.model.flooded = Some(VICTIM);
+        // Either may have crashed while it first connected.
+        for index in [SENDER, VICTIM] {
+            if !self.nodes[index].is_up {
+                self.connect(index)?;
+            }
+        }
         if !flood.is_connected {
             self.nodes[VICTIM].is_cut = true;
             self.cut(VICTIM)?;
