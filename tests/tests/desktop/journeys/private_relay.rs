@@ -22,6 +22,7 @@ async fn allowed_group_uses_a_private_relay_until_it_is_revoked() -> anyhow::Res
     friend
         .see_text("access-token-hint", "This relay is private")
         .await?;
+    friend.settle().await?;
     friend.screenshot("needed")?;
     friend.type_text(&format!("{token}\n")).await?;
     friend.click("group").await?;
@@ -68,6 +69,7 @@ async fn allow(owner: &mut Computer, name: &str) -> anyhow::Result<(String, Stri
     owner.fill("allow-name", &format!("{name}\n")).await?;
     let token = owner.see("new-token").await?;
     let address = owner.see("token-address").await?;
+    owner.settle().await?;
     owner.screenshot("token")?;
     owner.click("copy-token").await?;
     owner.until_copied(&token)?;
