@@ -517,7 +517,11 @@ impl Outbox {
             .entry(recipient.noise)
             .or_insert_with(|| Lane::new(recipient));
         let copies = match queued.kind {
-            OutboxKind::Sync { .. } => &mut lane.sync,
+            OutboxKind::Sync { .. } => {
+                // A removed member may have claimed this key; its lane must not be withdrawn.
+                lane.recipient = recipient;
+                &mut lane.sync
+            }
             OutboxKind::Pair | OutboxKind::Revoke | OutboxKind::GroupManifest => &mut lane.control,
         };
         if copies.insert(sequence) {
