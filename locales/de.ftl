@@ -1754,7 +1754,7 @@ issue-junk = { $count ->
    *[other] { $count } unlesbare Nachrichten wurden ignoriert
 }
     .why = Diese Daten kamen von keinem aktuellen Mitglied oder waren beschädigt oder zu alt. Das kann auslösen, wer den Schlüssel dieses Geräts kennt.
-    .action = Du musst nichts tun. Geht es so weiter, benutze ein privates Relay.
+    .action = Du musst nichts tun.
 issues-held = { $count } Nachrichten warten auf ein Update
 issue-held-for-upgrade = Eine Nachricht wartet auf ein Update
     .why = Sie wurde von einer neueren Version von Sealpost geschrieben. Sie wartet auf dem Relay, höchstens 30 Tage.

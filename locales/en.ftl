@@ -1746,7 +1746,7 @@ issue-junk = { $count ->
    *[other] { $count } unreadable messages were ignored
 }
     .why = This data didn’t come from a current member, or was damaged or too old. Anyone who knows this device’s key can cause this.
-    .action = You don’t need to do anything. If it continues, use a private relay.
+    .action = You don’t need to do anything.
 issues-held = { $count } messages are waiting for an update
 issue-held-for-upgrade = A message is waiting for an update
     .why = It was written by a newer version of Sealpost. It waits on the relay, for 30 days at most.
