@@ -454,3 +454,37 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
         assert_eq!(changed.rfind(char::is_uppercase), Some(0), "{changed}");
     }
 }
+
+#[test]
+fn ignored_change_by_a_member_is_a_warning() {
+    let base = json!({
+        "atMs": AT_MS, "who": "Desktop", "whoIsMe": false, "by": "", "byIsMe": false,
+        "otherName": "Laptop", "position": 0, "member": "id",
+    });
+    for (kind, is_warning, words) in [
+        ("renamed", false, "Laptop is now called Desktop"),
+        (
+            "keyChanged",
+            false,
+            "Desktop announced a new encryption key",
+        ),
+        ("nameIgnored", true, "rename Desktop to Laptop was ignored"),
+        ("keyIgnored", true, "key of Desktop was ignored"),
+    ] {
+        let changed = json!({ "kind": kind, "event": kind, "isWarning": is_warning });
+        let report = view::<sealpost_client::view::HistoryEntry>(base.clone(), &changed).into();
+        assert!(text(&report).contains(words), "{}", text(&report));
+        assert_eq!(text(&report).contains("Warning: "), is_warning);
+        assert_eq!(json!(report)["type"], "member_change");
+    }
+}
+
+#[test]
+fn junk_has_a_count_and_asks_for_no_update() {
+    let issue = json!({ "group": "", "groupName": "", "id": 0, "code": "junk", "atMs": AT_MS, "action": "dismiss" });
+    let args = json!({ "args": { "count": 6325, "newest": "heldForUpgrade" } });
+    let report = view::<IssueView>(issue, &args).into();
+    assert!(to_json(&report).ends_with(r#""junk":true,"count":6325}"#));
+    let text = text(&report).to_lowercase();
+    assert!(text.contains("325 unreadable messages") && !text.contains("update"));
+}

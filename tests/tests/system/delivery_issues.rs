@@ -23,7 +23,7 @@ fn every_issue_has_its_texts_in_each_language_and_no_other_has() {
                 .split_once(&format!("\n{key} ="))
                 .map(|(_, rest)| rest.lines().skip(1))
                 .unwrap()
-                .take_while(|line| line.starts_with(' '))
+                .take_while(|line| line.starts_with([' ', '}']))
                 .filter(|line| line.starts_with("    ."))
                 .collect::<Vec<_>>();
             assert!(entry[0].starts_with("    .why = "), "{language} {key}");
