@@ -70,7 +70,7 @@ waiting-lines = { $has_waiting ->
 junk = { $has_count ->
         [yes] { junk-count }
        *[no] Unreadable data was
-    } ignored. Anyone who knows this device's key can send such data, so nothing needs to be done. If it goes on, use a private relay.
+    } ignored. Anyone who knows this device's key can send such data, so nothing needs to be done.
 junk-count = { $count ->
         [one] 1 unreadable message was
        *[other] { $count } unreadable messages were
