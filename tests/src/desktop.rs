@@ -3,6 +3,7 @@
 //! Everything lives in one temporary folder, with a HOME and XDG folders of its own. The
 //! session bus knows no activatable services, so nothing starts on it that isn't named here.
 
+use std::fs::File;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -48,7 +49,7 @@ impl Desktop {
             .prefix("sealpost-desktop-")
             .tempdir()?;
         let mut environment = environment_of(folder.path())?;
-        let (screen, display) = start_screen()?;
+        let (screen, display) = start_screen(folder.path())?;
         environment.push(("DISPLAY", display));
         let (bus, address) = start_bus(folder.path(), &environment)?;
         // What the system's own bus says is nobody's business here.
@@ -157,7 +158,8 @@ fn environment_of(folder: &Path) -> anyhow::Result<Vec<(&'static str, String)>> 
     ])
 }
 
-fn start_screen() -> anyhow::Result<(OwnedProcess, String)> {
+fn start_screen(folder: &Path) -> anyhow::Result<(OwnedProcess, String)> {
+    let log = folder.join("xvfb.log");
     let mut command = Command::new("Xvfb");
     command
         .args([
@@ -173,9 +175,12 @@ fn start_screen() -> anyhow::Result<(OwnedProcess, String)> {
         ])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(Stdio::null());
+        .stderr(File::create(&log)?);
     let mut screen = OwnedProcess::start("Xvfb", &mut command)?;
-    let number = first_line(&mut screen).context("Xvfb named no display")?;
+    let number = first_line(&mut screen).with_context(|| {
+        let errors = std::fs::read_to_string(&log).unwrap_or_default();
+        format!("Xvfb named no display; its error output:\n{errors}")
+    })?;
     Ok((screen, format!(":{number}")))
 }
 
