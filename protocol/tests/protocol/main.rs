@@ -6,5 +6,6 @@ mod extensions;
 mod hostile_bytes;
 mod names;
 mod round_trips;
+mod token_vectors;
 mod upstream_vectors;
 mod wire_docs;

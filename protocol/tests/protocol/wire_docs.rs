@@ -14,9 +14,13 @@ const VECTORS: &str = include_str!("../vectors/trueseal.json");
 /// The link vectors, which the pages show under `/link`.
 const LINK_VECTORS: &str = include_str!("../vectors/paired-mailbox.json");
 
+/// The token vectors, which the pages show under `/tokens`.
+const TOKEN_VECTORS: &str = include_str!("../vectors/tokens.json");
+
 fn vectors() -> Value {
     let mut vectors: Value = serde_json::from_str(VECTORS).unwrap();
     vectors["link"] = serde_json::from_str(LINK_VECTORS).unwrap();
+    vectors["tokens"] = serde_json::from_str(TOKEN_VECTORS).unwrap();
     vectors
 }
 
