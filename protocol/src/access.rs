@@ -150,7 +150,7 @@ pub struct TokenHash([u8; HASH_BYTES]);
 opaque_bytes!(TokenHash, HASH_BYTES);
 
 impl TokenHash {
-    fn of(token: &[u8; KEY_BYTES]) -> Self {
+    pub(crate) fn of(token: &[u8; KEY_BYTES]) -> Self {
         let hash = Sha256::new().chain_update(label::TOKEN_HASH);
         Self(hash.chain_update(token).finalize().into())
     }
@@ -197,7 +197,7 @@ impl InboxProof {
 }
 
 /// HMAC-SHA256 of the concatenated `input`.
-fn derive(key: &[u8; KEY_BYTES], input: &[&[u8]]) -> [u8; HASH_BYTES] {
+pub(crate) fn derive(key: &[u8; KEY_BYTES], input: &[&[u8]]) -> [u8; HASH_BYTES] {
     // HMAC pads a short key with zeros; doing that here avoids a constructor that can fail.
     let mut block = zeroize::Zeroizing::new([0; 64]);
     block.iter_mut().zip(key).for_each(|(to, from)| *to = *from);

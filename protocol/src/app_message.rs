@@ -9,7 +9,7 @@
 //! | 1 | id | in use |
 //! | 2 | text | in use |
 //! | 3 | group name | in use |
-//! | 4 | file offer | reserved |
+//! | 4 | [file offer](crate::transfer::FileOffer) | in use, beside 2 |
 //! | 5 | file chunk | reserved |
 //! | 6 | receipt | reserved |
 //! | 7 | reaction | reserved |

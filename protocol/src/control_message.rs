@@ -227,9 +227,12 @@ impl Capabilities {
     /// The member reserves space in its inbox for each other member, and registers their keys.
     pub const DELIVERY_TOKENS: u64 = 1;
 
+    /// The member can receive [files](crate::transfer).
+    pub const FILES: u64 = 1 << 1;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
-        features: Self::DELIVERY_TOKENS,
+        features: Self::DELIVERY_TOKENS | Self::FILES,
         end_to_end_version: END_TO_END_VERSION as u32,
     };
 }

@@ -11,6 +11,7 @@ use thiserror::Error;
 use crate::access::{AccessToken, DeliveryToken, InboxProof, MemberToken, TokenHash};
 use crate::frame::Refusal;
 use crate::key::NoisePublic;
+use crate::transfer::{PayloadKey, ReleaseToken, TransferId, UploadSecret};
 
 /// What a device asks of a relay.
 #[derive(Clone, PartialEq, Eq)]
@@ -60,6 +61,45 @@ pub enum Request {
         /// Registers an unknown recipient as a guest of the sender's group.
         member_token: Option<MemberToken>,
     },
+    /// Creates a [transfer](crate::transfer), or continues its upload. The answer is
+    /// [`Response::Stored`].
+    Upload {
+        /// Names the transfer, and shows that it is the client's.
+        secret: UploadSecret,
+        /// The size of all its chunks.
+        sealed_bytes: u64,
+        /// The hashes of the recipients' release tokens.
+        recipients: Vec<TokenHash>,
+        /// A registered key and its proof. Only a private relay gets them.
+        sender: Option<(NoisePublic, InboxProof)>,
+    },
+    /// The next chunk of this session's upload, whose payload follows. It has no answer of its
+    /// own: the relay sends [`Response::Stored`] whenever more chunks are durable.
+    PutChunk {
+        /// The chunk's place.
+        index: u32,
+        /// Decrypts the payload.
+        key: PayloadKey,
+    },
+    /// Asks for a chunk, and waits for it if it is still to come.
+    GetChunk {
+        /// The transfer.
+        id: TransferId,
+        /// The chunk's place.
+        index: u32,
+    },
+    /// Says that one recipient no longer needs a transfer.
+    Release {
+        /// The transfer.
+        id: TransferId,
+        /// Identifies the recipient.
+        token: ReleaseToken,
+    },
+    /// Deletes a transfer for all recipients.
+    Delete {
+        /// Names the transfer, and shows that it is the client's.
+        secret: UploadSecret,
+    },
 }
 
 redacted_debug!(Request);
@@ -74,6 +114,20 @@ pub enum Response {
     Info(RelayInfo),
     /// The request failed.
     Rejected(Rejection),
+    /// How far this session's upload is.
+    Stored {
+        /// The number of leading chunks that are on disk.
+        chunks: u32,
+    },
+    /// The answer to [`Request::GetChunk`], whose payload follows.
+    Chunk {
+        /// Decrypts the payload.
+        key: PayloadKey,
+        /// The size of the chunk. The payload is longer by its tag.
+        bytes: u32,
+    },
+    /// The requested chunk hasn't been uploaded yet. The answer is still to come.
+    Pending,
 }
 
 /// A relay's features, limits and state.
@@ -90,6 +144,10 @@ pub struct RelayInfo {
     pub is_full: bool,
     /// How many inboxes have reached their limit.
     pub full_inboxes: u64,
+    /// The largest transfer that it stores, in sealed bytes.
+    pub transfer_bytes_max: u64,
+    /// How long it keeps a transfer.
+    pub transfer_lifetime_s: u32,
 }
 
 impl RelayInfo {
@@ -97,6 +155,8 @@ impl RelayInfo {
     pub const REGISTRATION: u64 = 1;
     /// The relay serves [`Request::SetDeliveryTokens`] and [`Request::Push`].
     pub const DELIVERY_TOKENS: u64 = 1 << 1;
+    /// The relay stores transfers.
+    pub const FILES: u64 = 1 << 2;
 }
 
 /// Why a relay rejects a request. It is more specific than a [`Refusal`].
@@ -109,7 +169,7 @@ pub enum Rejection {
     /// The relay doesn't know this kind of request.
     #[error("the relay doesn't support the request")]
     Unsupported = 2,
-    /// The envelope is above the relay's size limit.
+    /// The envelope or transfer is above the relay's size limit.
     #[error("the envelope is too large")]
     TooLarge = 3,
     /// The relay can't serve the request now. An unknown number is read as this.
@@ -136,11 +196,23 @@ pub enum Rejection {
     /// The inboxes of the access token hold as many bytes as they may.
     #[error("the token's storage quota is used up")]
     ByteQuota = 11,
+    /// The relay's operator hasn't allowed files.
+    #[error("the relay stores no files")]
+    FilesDisabled = 12,
+    /// The transfer hasn't been created yet, was abandoned or has expired.
+    #[error("the transfer is unknown")]
+    TransferUnknown = 13,
+    /// The sender has deleted the transfer.
+    #[error("the transfer was cancelled")]
+    TransferCancelled = 14,
+    /// Every recipient has released the transfer, so the relay has deleted it.
+    #[error("the transfer was released")]
+    TransferReleased = 15,
 }
 
 impl Rejection {
     /// Every rejection.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 15] = [
         Self::Malformed,
         Self::Unsupported,
         Self::TooLarge,
@@ -152,6 +224,10 @@ impl Rejection {
         Self::TokenUnknown,
         Self::DeviceQuota,
         Self::ByteQuota,
+        Self::FilesDisabled,
+        Self::TransferUnknown,
+        Self::TransferCancelled,
+        Self::TransferReleased,
     ];
 
     /// The nearest code of a Push Session.
@@ -168,7 +244,11 @@ impl Rejection {
             | Self::NotRegistered
             | Self::TokenUnknown
             | Self::DeviceQuota
-            | Self::ByteQuota => Refusal::Unavailable,
+            | Self::ByteQuota
+            | Self::FilesDisabled
+            | Self::TransferUnknown
+            | Self::TransferCancelled
+            | Self::TransferReleased => Refusal::Unavailable,
         }
     }
 }

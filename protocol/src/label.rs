@@ -106,6 +106,27 @@ pub const WORMHOLE_MAILBOX: &[u8] = b"sealpost wormhole mailbox v1\0";
 /// The HKDF info of a lasting wormhole's seed, from the key of the wormhole it begins with.
 pub const WORMHOLE_SEED: &[u8] = b"sealpost wormhole seed v1\0";
 
+/// Derives an upload secret from a transfer's seed.
+pub const TRANSFER_UPLOAD: &[u8] = b"sealpost transfer upload secret v1\0";
+
+/// Derives a content key from a transfer's seed.
+pub const TRANSFER_KEY: &[u8] = b"sealpost transfer content key v1\0";
+
+/// Derives a one-time signing key from a transfer's seed.
+pub const TRANSFER_SIGNER: &[u8] = b"sealpost transfer signing key v1\0";
+
+/// Derives a transfer's id from its upload secret.
+pub const TRANSFER_ID: &[u8] = b"sealpost transfer id v1\0";
+
+/// In front of the transfer and the recipient in a release token.
+pub const TRANSFER_RELEASE: &[u8] = b"sealpost transfer release token v1\0";
+
+/// In front of the salt in a chunk's key.
+pub const CHUNK_KEY: &[u8] = b"sealpost transfer chunk key v1\0";
+
+/// In front of what a chunk's signature covers.
+pub const CHUNK_SIGNATURE: &[u8] = b"sealpost transfer chunk signature v1\0";
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -144,6 +165,13 @@ mod tests {
             LINK_WELCOME,
             WORMHOLE_MAILBOX,
             WORMHOLE_SEED,
+            TRANSFER_UPLOAD,
+            TRANSFER_KEY,
+            TRANSFER_SIGNER,
+            TRANSFER_ID,
+            TRANSFER_RELEASE,
+            CHUNK_KEY,
+            CHUNK_SIGNATURE,
         ];
         for (i, one) in labels.iter().enumerate() {
             assert_eq!(one.iter().filter(|byte| **byte == 0).count(), 1);

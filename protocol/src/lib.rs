@@ -88,5 +88,6 @@ pub mod name;
 pub mod pair;
 pub mod pairing_words;
 pub mod token;
+pub mod transfer;
 pub mod version;
 pub mod wormhole;

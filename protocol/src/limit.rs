@@ -161,6 +161,48 @@ pub const WORMHOLE_NONCE_BYTES: usize = 24;
 /// Words of a code that pairs two devices, and of one that hands a text over.
 pub const WORMHOLE_CODE_WORDS: usize = 3;
 
+/// A sealed chunk of a transfer. Only the last one is shorter.
+pub const CHUNK_BYTES: usize = 1 << 20;
+
+/// The random salt in front of a chunk.
+pub const CHUNK_SALT_BYTES: usize = 16;
+
+/// What sealing adds to a chunk: salt, tag and signature.
+pub const CHUNK_OVERHEAD_BYTES: usize = CHUNK_SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
+
+/// The part of a transfer's stream that one chunk carries.
+pub const CHUNK_STREAM_BYTES: usize = CHUNK_BYTES - CHUNK_OVERHEAD_BYTES;
+
+/// How many chunks may be on their way and not yet durable. A crash repeats at most these.
+pub const CHUNKS_IN_FLIGHT_MAX: u32 = 12;
+
+/// The contents of all files of one transfer.
+pub const TRANSFER_BYTES_MAX: u64 = 64 << 30;
+
+/// The files and folders of one transfer.
+pub const TRANSFER_ENTRIES_MAX: usize = 100_000;
+
+/// How deeply the folders of a transfer may be nested.
+pub const TRANSFER_DEPTH_MAX: usize = 100;
+
+/// An encoded listing.
+pub const LISTING_BYTES_MAX: usize = 16 << 20;
+
+/// A name in a listing: 255 characters of any size.
+pub const ENTRY_NAME_BYTES_MAX: usize = 1_020;
+
+/// A file name that every common file system accepts.
+pub const FILE_NAME_BYTES_MAX: usize = 255;
+
+/// How many top-level items a file offer names.
+pub const OFFER_ITEMS_MAX: usize = 64;
+
+/// The caption of a file offer.
+pub const CAPTION_BYTES_MAX: usize = 8 * 1024;
+
+/// The JPEG in a file offer.
+pub const THUMBNAIL_BYTES_MAX: usize = 16 * 1024;
+
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;
 
@@ -172,6 +214,12 @@ pub const REPLAY_WINDOW_MS: u64 = 60 * DAY_MS;
 
 /// The longest, and the usual, time that a relay keeps a Blob.
 pub const RELAY_LIFE_MS_MAX: u64 = 30 * DAY_MS;
+
+/// How long a relay keeps a transfer unless its operator chooses otherwise.
+pub const TRANSFER_LIFE_MS: u64 = 7 * DAY_MS;
+
+/// The longest time that a relay keeps a transfer.
+pub const TRANSFER_LIFE_MS_MAX: u64 = 30 * DAY_MS;
 
 /// How often a device sends a Heartbeat.
 pub const HEARTBEAT_INTERVAL_MS: u64 = 25 * SECOND_MS;

@@ -52,6 +52,15 @@ impl RecordBuffer {
         }
     }
 
+    /// Moves bytes that aren't a message, such as a chunk's payload, to the front of `target`.
+    /// Returns how many there were.
+    pub fn take_into(&mut self, target: &mut [u8]) -> usize {
+        let count = target.len().min(self.bytes.len());
+        self.bytes
+            .copy_to_slice(target.get_mut(..count).unwrap_or_default());
+        count
+    }
+
     /// Whether nothing is left.
     #[must_use]
     pub fn is_empty(&self) -> bool {

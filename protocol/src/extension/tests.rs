@@ -16,6 +16,7 @@ fn add_keys(count: usize) -> Request {
 fn every_request_round_trips() {
     let token = AccessToken::from_bytes([1; 32]);
     let hash = TokenHash::from_bytes([3; 32]);
+    let secret = UploadSecret::from_bytes([8; 32]);
     let requests = [
         Request::Info { token: None },
         Request::Info {
@@ -39,6 +40,25 @@ fn every_request_round_trips() {
             delivery_token: Some(DeliveryToken::from_bytes([7; 32])),
             member_token: None,
         },
+        Request::Upload {
+            secret: secret.clone(),
+            sealed_bytes: 4_192,
+            recipients: vec![hash],
+            sender: Some((key(2), InboxProof::from_bytes([6; 32]))),
+        },
+        Request::PutChunk {
+            index: 3,
+            key: PayloadKey::from_bytes([9; 32]),
+        },
+        Request::GetChunk {
+            id: secret.id(),
+            index: 0,
+        },
+        Request::Release {
+            id: secret.id(),
+            token: ReleaseToken::from_bytes([5; 32]),
+        },
+        Request::Delete { secret },
     ];
     for request in requests {
         assert_eq!(Request::decode(&request.encode()), Ok(request));
@@ -53,11 +73,14 @@ fn responses_have_the_documented_bytes() {
         is_private: true,
         is_full: false,
         full_inboxes: 2,
+        ..RelayInfo::default()
     };
     for (response, bytes) in [
         (Response::Done, "0a00"),
         (Response::Info(info), "120a080310d0e30318012802"),
         (Response::Rejected(Rejection::NotRegistered), "1808"),
+        (Response::Stored { chunks: 0 }, "2000"),
+        (Response::Pending, "3200"),
     ] {
         assert_eq!(hex::encode(response.encode()), bytes);
         assert_eq!(Response::decode(&response.encode()), Some(response));

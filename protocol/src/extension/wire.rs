@@ -5,7 +5,8 @@ use prost::Message as _;
 use super::{Rejection, RelayInfo, Request, Response};
 use crate::access::{AccessToken, DeliveryToken, InboxProof, MemberToken, TokenHash};
 use crate::key::NoisePublic;
-use crate::limit::{EXTENSION_KEYS_MAX, KEY_BYTES};
+use crate::limit::{CHUNK_BYTES, EXTENSION_KEYS_MAX, KEY_BYTES};
+use crate::transfer::{PayloadKey, ReleaseToken, TransferId, UploadSecret};
 
 impl Request {
     /// The request as bytes, before encryption.
@@ -52,6 +53,28 @@ impl Request {
                 ),
                 member_token: optional_bytes(member_token.as_ref().map(MemberToken::as_bytes)),
             }),
+            Self::Upload {
+                secret,
+                sealed_bytes,
+                recipients,
+                sender,
+            } => WireKind::Upload(WireUpload::new(
+                secret,
+                *sealed_bytes,
+                recipients,
+                sender.as_ref(),
+            )),
+            Self::PutChunk { index, key } => {
+                WireKind::PutChunk(WireNumbered::new(key.as_bytes(), *index))
+            }
+            Self::GetChunk { id, index } => {
+                WireKind::GetChunk(WireNumbered::new(id.as_bytes(), *index))
+            }
+            Self::Release { id, token } => WireKind::Release(WireRelease {
+                id: id.as_bytes().to_vec(),
+                token: token.as_bytes().to_vec(),
+            }),
+            Self::Delete { secret } => WireKind::Delete(secret.as_bytes().to_vec()),
         };
         WireRequest { kind: Some(kind) }.encode_to_vec()
     }
@@ -88,6 +111,28 @@ impl Request {
                 member_token: optional(&push.member_token, MemberToken::from_bytes)?,
                 envelope: push.envelope,
             },
+            WireKind::Upload(upload) => Self::Upload {
+                secret: UploadSecret::from_bytes(field(&upload.secret)?),
+                sealed_bytes: upload.sealed_bytes,
+                recipients: list(&upload.recipients, TokenHash::from_bytes)?,
+                sender: optional(&upload.sender, NoisePublic::from_bytes)?
+                    .zip(optional(&upload.proof, InboxProof::from_bytes)?),
+            },
+            WireKind::PutChunk(put) => Self::PutChunk {
+                index: put.number,
+                key: PayloadKey::from_bytes(field(&put.field)?),
+            },
+            WireKind::GetChunk(get) => Self::GetChunk {
+                id: TransferId::from_bytes(field(&get.field)?),
+                index: get.number,
+            },
+            WireKind::Release(release) => Self::Release {
+                id: TransferId::from_bytes(field(&release.id)?),
+                token: ReleaseToken::from_bytes(field(&release.token)?),
+            },
+            WireKind::Delete(secret) => Self::Delete {
+                secret: UploadSecret::from_bytes(field(&secret)?),
+            },
         })
     }
 }
@@ -104,8 +149,15 @@ impl Response {
                 is_private: info.is_private,
                 is_full: info.is_full,
                 full_inboxes: info.full_inboxes,
+                transfer_bytes_max: info.transfer_bytes_max,
+                transfer_lifetime_s: info.transfer_lifetime_s,
             }),
             Self::Rejected(rejection) => WireOutcome::Rejected(rejection as u64),
+            Self::Stored { chunks } => WireOutcome::Stored(chunks),
+            Self::Chunk { key, bytes } => {
+                WireOutcome::Chunk(WireNumbered::new(key.as_bytes(), bytes))
+            }
+            Self::Pending => WireOutcome::Pending(WireDone {}),
         };
         let outcome = Some(outcome);
         WireResponse { outcome }.encode_to_vec()
@@ -122,11 +174,19 @@ impl Response {
                 is_private: info.is_private,
                 is_full: info.is_full,
                 full_inboxes: info.full_inboxes,
+                transfer_bytes_max: info.transfer_bytes_max,
+                transfer_lifetime_s: info.transfer_lifetime_s,
             }),
             WireOutcome::Rejected(number) => {
                 let known = Rejection::ALL.into_iter().find(|one| *one as u64 == number);
                 Self::Rejected(known.unwrap_or(Rejection::Unavailable))
             }
+            WireOutcome::Stored(chunks) => Self::Stored { chunks },
+            WireOutcome::Chunk(chunk) => Self::Chunk {
+                key: PayloadKey::from_bytes(field(&chunk.field).ok()?),
+                bytes: Some(chunk.number).filter(|bytes| *bytes as usize <= CHUNK_BYTES)?,
+            },
+            WireOutcome::Pending(WireDone {}) => Self::Pending,
         })
     }
 }
@@ -163,7 +223,7 @@ fn list_bytes<T>(items: &[T], as_bytes: fn(&T) -> &Field) -> Vec<u8> {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireRequest {
-    #[prost(oneof = "WireKind", tags = "1, 2, 3, 4, 5")]
+    #[prost(oneof = "WireKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
     kind: Option<WireKind>,
 }
 
@@ -179,6 +239,16 @@ enum WireKind {
     SetDeliveryTokens(WireSetDeliveryTokens),
     #[prost(message, tag = "5")]
     Push(WirePush),
+    #[prost(message, tag = "6")]
+    Upload(WireUpload),
+    #[prost(message, tag = "7")]
+    PutChunk(WireNumbered),
+    #[prost(message, tag = "8")]
+    GetChunk(WireNumbered),
+    #[prost(message, tag = "9")]
+    Release(WireRelease),
+    #[prost(bytes, tag = "10")]
+    Delete(Vec<u8>),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -230,8 +300,63 @@ struct WirePush {
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
+struct WireUpload {
+    #[prost(bytes = "vec", tag = "1")]
+    secret: Vec<u8>,
+    #[prost(uint64, tag = "2")]
+    sealed_bytes: u64,
+    #[prost(bytes = "vec", tag = "3")]
+    recipients: Vec<u8>,
+    #[prost(bytes = "vec", tag = "4")]
+    sender: Vec<u8>,
+    #[prost(bytes = "vec", tag = "5")]
+    proof: Vec<u8>,
+}
+
+impl WireUpload {
+    fn new(
+        secret: &UploadSecret,
+        sealed_bytes: u64,
+        recipients: &[TokenHash],
+        sender: Option<&(NoisePublic, InboxProof)>,
+    ) -> Self {
+        Self {
+            secret: secret.as_bytes().to_vec(),
+            sealed_bytes,
+            recipients: list_bytes(recipients, TokenHash::as_bytes),
+            sender: optional_bytes(sender.map(|(key, _)| key.as_bytes())),
+            proof: optional_bytes(sender.map(|(_, proof)| proof.as_bytes())),
+        }
+    }
+}
+
+/// A key or id with a chunk's index or size.
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireNumbered {
+    #[prost(bytes = "vec", tag = "1")]
+    field: Vec<u8>,
+    #[prost(uint32, tag = "2")]
+    number: u32,
+}
+
+impl WireNumbered {
+    fn new(field: &Field, number: u32) -> Self {
+        let field = field.to_vec();
+        Self { field, number }
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireRelease {
+    #[prost(bytes = "vec", tag = "1")]
+    id: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    token: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
 struct WireResponse {
-    #[prost(oneof = "WireOutcome", tags = "1, 2, 3")]
+    #[prost(oneof = "WireOutcome", tags = "1, 2, 3, 4, 5, 6")]
     outcome: Option<WireOutcome>,
 }
 
@@ -243,6 +368,12 @@ enum WireOutcome {
     Info(WireInfo),
     #[prost(uint64, tag = "3")]
     Rejected(u64),
+    #[prost(uint32, tag = "4")]
+    Stored(u32),
+    #[prost(message, tag = "5")]
+    Chunk(WireNumbered),
+    #[prost(message, tag = "6")]
+    Pending(WireDone),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -260,4 +391,8 @@ struct WireInfo {
     is_full: bool,
     #[prost(uint64, tag = "5")]
     full_inboxes: u64,
+    #[prost(uint64, tag = "6")]
+    transfer_bytes_max: u64,
+    #[prost(uint32, tag = "7")]
+    transfer_lifetime_s: u32,
 }

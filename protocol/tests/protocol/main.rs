@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
 
 mod extensions;
+mod file_vectors;
 mod hostile_bytes;
 mod names;
 mod round_trips;

@@ -1,0 +1,237 @@
+//! Sealing and opening the chunks of a transfer.
+//!
+//! A sealed chunk is a salt, the ciphertext, its tag and a signature. The salt gives every sealing
+//! its own key, so sealing a chunk again after a crash never reuses a nonce. Every recipient has
+//! the content key, so only the signature shows that a chunk comes from the sender.
+
+use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::error::Unspecified;
+use rand_core::{CryptoRng, RngCore};
+use thiserror::Error;
+use zeroize::Zeroizing;
+
+use super::{ChunkParts, ContentKey, Layout, TransferId, TransferSeed};
+use crate::access::derive;
+use crate::key::{Signer, SigningPublic};
+use crate::label;
+use crate::limit::{
+    CHUNK_SALT_BYTES, LISTING_BYTES_MAX, SIGNATURE_BYTES, TAG_BYTES, TRANSFER_BYTES_MAX,
+};
+
+/// What a recipient needs to fetch and open a transfer. Its sizes are within the limits.
+#[derive(Clone, PartialEq, Eq)]
+pub struct TransferAccess {
+    pub(super) id: TransferId,
+    pub(super) key: ContentKey,
+    pub(super) signer: SigningPublic,
+    pub(super) listing_bytes: u64,
+    pub(super) content_bytes: u64,
+}
+
+redacted_debug!(TransferAccess);
+
+impl TransferAccess {
+    /// The access to the transfer of `seed`; `None` if a size is outside its limit.
+    #[must_use]
+    pub fn new(seed: &TransferSeed, listing_bytes: u64, content_bytes: u64) -> Option<Self> {
+        let access = Self {
+            id: seed.upload_secret().id(),
+            key: seed.content_key(),
+            signer: seed.signing_secret().public(),
+            listing_bytes,
+            content_bytes,
+        };
+        access.checked()
+    }
+
+    pub(super) fn checked(self) -> Option<Self> {
+        let is_valid = (1..=LISTING_BYTES_MAX as u64).contains(&self.listing_bytes)
+            && self.content_bytes <= TRANSFER_BYTES_MAX
+            && !self.signer.is_weak();
+        is_valid.then_some(self)
+    }
+
+    /// The transfer's id.
+    #[must_use]
+    pub const fn id(&self) -> &TransferId {
+        &self.id
+    }
+
+    /// The key of the contents.
+    #[must_use]
+    pub const fn key(&self) -> &ContentKey {
+        &self.key
+    }
+
+    /// The size of the encoded listing.
+    #[must_use]
+    pub const fn listing_bytes(&self) -> u64 {
+        self.listing_bytes
+    }
+
+    /// The size of all files together.
+    #[must_use]
+    pub const fn content_bytes(&self) -> u64 {
+        self.content_bytes
+    }
+
+    /// The sizes of the sealed chunks.
+    #[must_use]
+    pub const fn layout(&self) -> Layout {
+        Layout::of_stream(self.listing_bytes.saturating_add(self.content_bytes))
+    }
+
+    /// What the chunk at `index` carries.
+    #[must_use]
+    pub fn parts(&self, index: u32) -> ChunkParts {
+        ChunkParts::of(index, self.listing_bytes, self.content_bytes)
+    }
+
+    /// The chunk that carries the byte at `offset` of the contents.
+    #[must_use]
+    pub fn chunk_of(&self, offset: u64) -> u32 {
+        ChunkParts::index_at(self.listing_bytes.saturating_add(offset))
+    }
+
+    /// Checks that the sender sealed `chunk` for this place, without decrypting it.
+    ///
+    /// # Errors
+    ///
+    /// It is damaged, forged, or belongs to another place or transfer.
+    pub fn verify(&self, index: u32, chunk: &[u8]) -> Result<(), ChunkError> {
+        if self.layout().chunk_bytes(index) != Some(chunk.len()) {
+            return Err(ChunkError);
+        }
+        let (signed, signature) = chunk.split_last_chunk().ok_or(ChunkError)?;
+        let input = self.signature_input(index, signed);
+        let is_signed = self.signer.is_signed(&input, signature);
+        is_signed.then_some(()).ok_or(ChunkError)
+    }
+
+    /// Verifies `chunk` and decrypts it in place. Returns its part of the listing and its part of
+    /// the contents.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::verify`], or it can't be decrypted.
+    pub fn open<'a>(
+        &self,
+        index: u32,
+        chunk: &'a mut [u8],
+    ) -> Result<(&'a [u8], &'a [u8]), ChunkError> {
+        self.verify(index, chunk)?;
+        let (salt, rest) = chunk.split_first_chunk_mut().ok_or(ChunkError)?;
+        let (sealed, _) = rest
+            .split_last_chunk_mut::<SIGNATURE_BYTES>()
+            .ok_or(ChunkError)?;
+        let cipher = self.cipher(salt)?;
+        let plain = cipher.open_in_place(zero_nonce(), self.place(index), sealed)?;
+        let (listing, content) = split_parts(plain, &self.parts(index)).ok_or(ChunkError)?;
+        Ok((listing, content))
+    }
+
+    fn cipher(&self, salt: &[u8; CHUNK_SALT_BYTES]) -> Result<LessSafeKey, Unspecified> {
+        let key = Zeroizing::new(derive(self.key.as_bytes(), &[label::CHUNK_KEY, salt]));
+        UnboundKey::new(&CHACHA20_POLY1305, key.as_slice()).map(LessSafeKey::new)
+    }
+
+    fn place(&self, index: u32) -> Aad<Vec<u8>> {
+        Aad::from([self.id.as_bytes().as_slice(), &index.to_be_bytes()].concat())
+    }
+
+    fn signature_input(&self, index: u32, signed: &[u8]) -> Vec<u8> {
+        let (place, hash) = (self.place(index), digest(&SHA256, signed));
+        [label::CHUNK_SIGNATURE, place.as_ref(), hash.as_ref()].concat()
+    }
+}
+
+/// Seals the chunks of one transfer.
+pub struct ChunkSealer {
+    pub(super) access: TransferAccess,
+    signer: Signer,
+    listing: Vec<u8>,
+}
+
+redacted_debug!(ChunkSealer);
+
+impl ChunkSealer {
+    /// A sealer for the stream that starts with the encoded `listing`; `None` if a size is
+    /// outside its limit.
+    #[must_use]
+    pub fn new(seed: &TransferSeed, listing: Vec<u8>, content_bytes: u64) -> Option<Self> {
+        Some(Self {
+            access: TransferAccess::new(seed, listing.len() as u64, content_bytes)?,
+            signer: seed.signing_secret().signer(),
+            listing,
+        })
+    }
+
+    /// What the recipients need.
+    #[must_use]
+    pub const fn access(&self) -> &TransferAccess {
+        &self.access
+    }
+
+    /// Replaces `chunk` with the sealed chunk at `index`. `read` fills a slice with the contents
+    /// from an offset on.
+    ///
+    /// # Errors
+    ///
+    /// That of `read`, or `index` is beyond the last chunk.
+    pub fn seal<E: From<ChunkError>>(
+        &self,
+        index: u32,
+        chunk: &mut Vec<u8>,
+        rng: &mut (impl RngCore + CryptoRng),
+        read: impl FnOnce(u64, &mut [u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let (access, parts) = (&self.access, self.access.parts(index));
+        chunk.resize(access.layout().chunk_bytes(index).ok_or(ChunkError)?, 0);
+        let (signed, signature) = chunk.split_last_chunk_mut().ok_or(ChunkError)?;
+        let (salt, rest) = signed.split_first_chunk_mut().ok_or(ChunkError)?;
+        let (plain, tag) = rest.split_last_chunk_mut::<TAG_BYTES>().ok_or(ChunkError)?;
+
+        let (listing, content) = split_parts(plain, &parts).ok_or(ChunkError)?;
+        let skipped = usize::try_from(parts.listing.start).map_err(|_| ChunkError)?;
+        let source = self.listing.get(skipped..).ok_or(ChunkError)?;
+        listing.copy_from_slice(source.get(..listing.len()).ok_or(ChunkError)?);
+        read(parts.content.start, content)?;
+        let used = listing.len().saturating_add(content.len());
+        plain.get_mut(used..).unwrap_or_default().fill(0);
+
+        rng.fill_bytes(salt);
+        let made = access.cipher(salt).and_then(|cipher| {
+            cipher.seal_in_place_separate_tag(zero_nonce(), access.place(index), plain)
+        });
+        tag.copy_from_slice(made.map_err(ChunkError::from)?.as_ref());
+        *signature = self.signer.sign(&access.signature_input(index, signed));
+        Ok(())
+    }
+}
+
+/// A chunk is damaged or forged, or belongs to another place or transfer.
+#[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
+#[error("a chunk is not the sender's")]
+pub struct ChunkError;
+
+impl From<Unspecified> for ChunkError {
+    fn from(_: Unspecified) -> Self {
+        Self
+    }
+}
+
+/// The nonce for a key that seals one message.
+pub(super) fn zero_nonce() -> Nonce {
+    Nonce::assume_unique_for_key([0; NONCE_LEN])
+}
+
+fn split_parts<'a>(
+    plain: &'a mut [u8],
+    parts: &ChunkParts,
+) -> Option<(&'a mut [u8], &'a mut [u8])> {
+    let [listing_bytes, content_bytes] = [&parts.listing, &parts.content]
+        .map(|range| usize::try_from(range.end.saturating_sub(range.start)).ok());
+    let (listing, rest) = plain.split_at_mut_checked(listing_bytes?)?;
+    Some((listing, rest.get_mut(..content_bytes?)?))
+}

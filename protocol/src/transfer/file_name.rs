@@ -1,0 +1,92 @@
+//! File names from peers, made safe to show and to save.
+
+use unicode_normalization::UnicodeNormalization as _;
+use unicode_properties::{GeneralCategory, UnicodeGeneralCategory as _};
+
+use crate::limit::FILE_NAME_BYTES_MAX;
+use crate::name::is_filler;
+
+/// Stands for a character that a file system forbids, and for a name of which nothing is left.
+const REPLACEMENT: char = '_';
+
+/// A longer run of spaces could push the extension out of view.
+const SPACES_MAX: usize = 2;
+
+/// A longer ending isn't kept as an extension when a name is shortened.
+const EXTENSION_BYTES_MAX: usize = 32;
+
+/// Turns any text into one component of a path that Linux, macOS and Windows accept, and that
+/// hides nothing from its reader. Ordinary names stay as they are, in normal form C.
+///
+/// The rule is the same on every system, because a disk may be any system's.
+#[must_use]
+pub fn safe_name(raw: &str) -> String {
+    let name = fitted(&visible(raw));
+    if name.is_empty() || is_device(&name) {
+        return fitted(&format!("{REPLACEMENT}{name}"));
+    }
+    name
+}
+
+fn visible(raw: &str) -> String {
+    let mut name = String::new();
+    let mut spaces: usize = 0;
+    for c in raw.nfc() {
+        let previous = name.chars().next_back();
+        let Some(c) = kept_char(c, previous) else {
+            continue;
+        };
+        spaces = if c.is_whitespace() {
+            spaces.saturating_add(1)
+        } else {
+            0
+        };
+        if spaces <= SPACES_MAX {
+            name.push(c);
+        }
+    }
+    name.nfc().collect()
+}
+
+fn kept_char(c: char, previous: Option<char>) -> Option<char> {
+    // Persian and emoji need these. Between Latin letters they would only hide a difference.
+    if matches!(c, '\u{200c}' | '\u{200d}' | '\u{fe0f}') {
+        let is_needed = previous.is_some_and(|p| p != c && !p.is_ascii() && !p.is_whitespace());
+        return is_needed.then_some(c);
+    }
+    match c.general_category() {
+        _ if "/\\<>:\"|?*".contains(c) => Some(REPLACEMENT),
+        GeneralCategory::SpaceSeparator => Some(c),
+        _ if c.is_whitespace() => Some(' '),
+        GeneralCategory::Control | GeneralCategory::Format => None,
+        _ if is_filler(c) => None,
+        _ => Some(c),
+    }
+}
+
+/// Shortens a name in front of its extension, and removes what Windows drops from its end.
+fn fitted(name: &str) -> String {
+    let is_dropped = |c: char| c == '.' || c.is_whitespace();
+    let name = name.trim_start().trim_end_matches(is_dropped);
+    let dot = name.rfind('.');
+    let dot = dot.filter(|dot| name.len().saturating_sub(*dot) <= EXTENSION_BYTES_MAX);
+    let (stem, extension) = name.split_at(dot.unwrap_or(name.len()));
+    let room = FILE_NAME_BYTES_MAX.saturating_sub(extension.len());
+    let (stem, _) = stem.split_at(stem.floor_char_boundary(room));
+    format!("{stem}{extension}")
+        .trim_end_matches(is_dropped)
+        .to_owned()
+}
+
+/// Whether Windows takes the name for a device, as it does with any extension.
+fn is_device(name: &str) -> bool {
+    let stem = name.split('.').next().unwrap_or_default();
+    let stem = stem.trim_end().to_ascii_uppercase();
+    let port = stem.strip_prefix("COM").or(stem.strip_prefix("LPT"));
+    let is_number = |text: &str| {
+        text.parse()
+            .is_ok_and(|c: char| "0123456789¹²³".contains(c))
+    };
+    port.is_some_and(is_number)
+        || ["CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"].contains(&stem.as_str())
+}

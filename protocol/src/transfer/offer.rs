@@ -1,0 +1,296 @@
+//! The app message that offers a transfer to a group.
+//!
+//! The offer directly follows the message's id, so a store can find offers by one byte. The
+//! message also has a text, which is what a device without file support shows.
+
+use prost::Message as _;
+
+use super::{ContentKey, Listing, TransferAccess, TransferId, safe_name};
+use crate::app_message::{AppMessage, AppMessageKind};
+use crate::key::SigningPublic;
+use crate::limit::{
+    APP_MESSAGE_ID_BYTES, CAPTION_BYTES_MAX, OFFER_ITEMS_MAX, THUMBNAIL_BYTES_MAX,
+    TRANSFER_ENTRIES_MAX,
+};
+use crate::name::DeviceName;
+
+/// The id's field with its key and length.
+const ID_FIELD_BYTES: usize = 2 + APP_MESSAGE_ID_BYTES;
+
+/// The protobuf key of field 4.
+const OFFER_KEY: u8 = 0x22;
+
+/// How many items the text for older devices names.
+const FALLBACK_ITEMS: usize = 5;
+
+/// Offers files and folders.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FileOffer {
+    /// How to fetch and open them.
+    pub access: TransferAccess,
+    /// The first top-level items; at least one.
+    pub items: Vec<OfferItem>,
+    /// How many top-level items there are.
+    pub item_count: u32,
+    /// How many files there are, at any depth.
+    pub file_count: u32,
+    /// The sender's text, of at most [`CAPTION_BYTES_MAX`]. It may be empty.
+    pub caption: String,
+    /// A small picture of the first item.
+    pub thumbnail: Option<Thumbnail>,
+    /// When the sender expects the relay to delete the transfer.
+    pub expires_at_ms: u64,
+}
+
+/// A file or folder at the top level of a transfer.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OfferItem {
+    /// Its name, after [`safe_name`].
+    pub name: String,
+    /// The size of the file, or of all files in the folder.
+    pub bytes: u64,
+    /// Whether it is a folder.
+    pub is_folder: bool,
+}
+
+/// A small picture. Nothing about it is checked but its length.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Thumbnail {
+    /// A JPEG of at most [`THUMBNAIL_BYTES_MAX`].
+    pub jpeg: Vec<u8>,
+    /// The width of the original, in pixels.
+    pub width: u32,
+    /// The height of the original, in pixels.
+    pub height: u32,
+}
+
+redacted_debug!(FileOffer);
+
+redacted_debug!(OfferItem);
+
+redacted_debug!(Thumbnail);
+
+impl FileOffer {
+    /// The offer of `listing`, without caption and thumbnail.
+    #[must_use]
+    pub fn new(access: TransferAccess, listing: &Listing, expires_at_ms: u64) -> Self {
+        let (mut items, mut item_count, mut file_count) = (Vec::new(), 0_u32, 0_u32);
+        // For each entry, the number of the top-level item that it belongs to.
+        let mut roots: Vec<u32> = Vec::with_capacity(listing.entries().len());
+        for entry in listing.entries() {
+            let parent = entry.parent.and_then(|parent| roots.get(parent as usize));
+            let root = parent.copied().unwrap_or(item_count);
+            roots.push(root);
+            item_count = item_count.saturating_add(entry.parent.is_none().into());
+            file_count = file_count.saturating_add(entry.size.is_some().into());
+            if entry.parent.is_none() && items.len() < OFFER_ITEMS_MAX {
+                items.push(OfferItem {
+                    name: safe_name(&entry.name),
+                    bytes: 0,
+                    is_folder: entry.size.is_none(),
+                });
+            }
+            if let Some(item) = items.get_mut(root as usize) {
+                item.bytes = item.bytes.saturating_add(entry.size.unwrap_or(0));
+            }
+        }
+        Self {
+            access,
+            items,
+            item_count,
+            file_count,
+            caption: String::new(),
+            thumbnail: None,
+            expires_at_ms,
+        }
+    }
+
+    /// Whether `listing` holds what this offer shows. A sender could otherwise show one name and
+    /// have another saved.
+    #[must_use]
+    pub fn describes(&self, listing: &Listing) -> bool {
+        let actual = Self::new(self.access.clone(), listing, 0);
+        listing.content_bytes() == self.access.content_bytes()
+            && (actual.item_count, actual.file_count) == (self.item_count, self.file_count)
+            && actual.items == self.items
+    }
+
+    /// The offer as plain text: a line for each item, then the caption.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        self.lines(OFFER_ITEMS_MAX)
+    }
+
+    /// The app message that carries the offer.
+    #[must_use]
+    pub fn to_body(&self, id: [u8; APP_MESSAGE_ID_BYTES], via: Option<DeviceName>) -> Vec<u8> {
+        let text = format!(
+            "{}\nUpdate Sealpost to receive files.",
+            self.lines(FALLBACK_ITEMS)
+        );
+        let kind = AppMessageKind::Text(text);
+        let mut body = AppMessage { id, kind, via }.encode();
+        let field = WireBody {
+            offer: self.encode(),
+        };
+        body.splice(ID_FIELD_BYTES..ID_FIELD_BYTES, field.encode_to_vec());
+        body
+    }
+
+    /// The offer in an app message; `None` if it has none, or a malformed one.
+    #[must_use]
+    pub fn of_body(body: &[u8]) -> Option<Self> {
+        if body.get(ID_FIELD_BYTES) != Some(&OFFER_KEY) {
+            return None;
+        }
+        Self::decode(&WireBody::decode(body).ok()?.offer)
+    }
+
+    /// The offer alone, as the value of its field.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        let items = self.items.iter().map(|item| WireItem {
+            name: item.name.clone(),
+            bytes: item.bytes,
+            is_folder: item.is_folder,
+        });
+        let thumbnail = self.thumbnail.as_ref().map(|thumbnail| WireThumbnail {
+            jpeg: thumbnail.jpeg.clone(),
+            width: thumbnail.width,
+            height: thumbnail.height,
+        });
+        let wire = WireOffer {
+            id: self.access.id.as_bytes().to_vec(),
+            key: self.access.key.as_bytes().to_vec(),
+            signer: self.access.signer.as_bytes().to_vec(),
+            listing_bytes: self.access.listing_bytes,
+            content_bytes: self.access.content_bytes,
+            items: items.collect(),
+            item_count: self.item_count,
+            file_count: self.file_count,
+            caption: self.caption.clone(),
+            thumbnail,
+            expires_at_ms: self.expires_at_ms,
+        };
+        wire.encode_to_vec()
+    }
+
+    /// Reads what [`Self::encode`] wrote; `None` if it is malformed or exceeds a limit.
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        let wire = WireOffer::decode(bytes).ok()?;
+        let (item_count, file_count) = (wire.item_count as usize, wire.file_count as usize);
+        let is_valid = (1..=TRANSFER_ENTRIES_MAX).contains(&item_count)
+            && file_count <= TRANSFER_ENTRIES_MAX
+            && wire.items.len() == item_count.min(OFFER_ITEMS_MAX)
+            && wire.caption.len() <= CAPTION_BYTES_MAX;
+        if !is_valid {
+            return None;
+        }
+        let access = TransferAccess {
+            id: TransferId::from_bytes(wire.id.try_into().ok()?),
+            key: ContentKey::from_bytes(wire.key.try_into().ok()?),
+            signer: SigningPublic::from_bytes(wire.signer.try_into().ok()?),
+            listing_bytes: wire.listing_bytes,
+            content_bytes: wire.content_bytes,
+        };
+        let items = wire.items.into_iter().map(|item| OfferItem {
+            name: safe_name(&item.name),
+            bytes: item.bytes,
+            is_folder: item.is_folder,
+        });
+        let thumbnail = wire.thumbnail.map(|thumbnail| Thumbnail {
+            jpeg: thumbnail.jpeg,
+            width: thumbnail.width,
+            height: thumbnail.height,
+        });
+        Some(Self {
+            access: access.checked()?,
+            items: items.collect(),
+            item_count: wire.item_count,
+            file_count: wire.file_count,
+            caption: wire.caption,
+            thumbnail: thumbnail.filter(|thumbnail| thumbnail.jpeg.len() <= THUMBNAIL_BYTES_MAX),
+            expires_at_ms: wire.expires_at_ms,
+        })
+    }
+
+    fn lines(&self, items_max: usize) -> String {
+        let items = self.items.iter().take(items_max).map(|item| {
+            let slash = if item.is_folder { "/" } else { "" };
+            format!("{}{slash} ({})", item.name, size_text(item.bytes))
+        });
+        let mut lines: Vec<String> = items.collect();
+        let more = (self.item_count as usize).saturating_sub(lines.len());
+        if more > 0 {
+            let total = size_text(self.access.content_bytes());
+            lines.push(format!("+{more} ({total})"));
+        }
+        if !self.caption.is_empty() {
+            lines.push(self.caption.clone());
+        }
+        lines.join("\n")
+    }
+}
+
+fn size_text(bytes: u64) -> String {
+    let units = [(1_u64 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
+    match units.into_iter().find(|(unit, _)| bytes >= *unit) {
+        Some((unit, name)) => format!("{:.1} {name}", bytes as f64 / unit as f64),
+        None => format!("{bytes} B"),
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireBody {
+    #[prost(bytes = "vec", tag = "4")]
+    offer: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireOffer {
+    #[prost(bytes = "vec", tag = "1")]
+    id: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    key: Vec<u8>,
+    #[prost(bytes = "vec", tag = "3")]
+    signer: Vec<u8>,
+    #[prost(uint64, tag = "4")]
+    listing_bytes: u64,
+    #[prost(uint64, tag = "5")]
+    content_bytes: u64,
+    #[prost(message, repeated, tag = "6")]
+    items: Vec<WireItem>,
+    #[prost(uint32, tag = "7")]
+    item_count: u32,
+    #[prost(uint32, tag = "8")]
+    file_count: u32,
+    #[prost(string, tag = "9")]
+    caption: String,
+    #[prost(message, optional, tag = "10")]
+    thumbnail: Option<WireThumbnail>,
+    #[prost(uint64, tag = "11")]
+    expires_at_ms: u64,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireItem {
+    #[prost(string, tag = "1")]
+    name: String,
+    #[prost(uint64, tag = "2")]
+    bytes: u64,
+    #[prost(bool, tag = "3")]
+    is_folder: bool,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireThumbnail {
+    #[prost(bytes = "vec", tag = "1")]
+    jpeg: Vec<u8>,
+    #[prost(uint32, tag = "2")]
+    width: u32,
+    #[prost(uint32, tag = "3")]
+    height: u32,
+}

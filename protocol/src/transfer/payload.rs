@@ -1,0 +1,55 @@
+//! The transport encryption of a chunk between a device and a relay.
+//!
+//! A chunk doesn't fit a Noise message, so it follows one, encrypted under a key that this message
+//! carries. An observer then can't match a download with an upload by its bytes, or change what
+//! the relay stores. AES-GCM is used because processors run it several times faster than ChaCha20.
+
+use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, UnboundKey};
+use rand_core::{CryptoRng, RngCore};
+
+use super::ChunkError;
+use super::chunk::zero_nonce;
+use crate::limit::{KEY_BYTES, TAG_BYTES};
+
+/// The key of one payload.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct PayloadKey([u8; KEY_BYTES]);
+
+opaque_bytes!(PayloadKey, KEY_BYTES);
+
+impl PayloadKey {
+    /// Encrypts `chunk` in place under a new key, appends the tag and returns the key.
+    ///
+    /// # Errors
+    ///
+    /// The cipher refuses the input, which it does for no chunk.
+    pub fn seal(
+        chunk: &mut Vec<u8>,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, ChunkError> {
+        let mut key = Self([0; KEY_BYTES]);
+        rng.fill_bytes(&mut key.0);
+        // Growing by itself, the vector would double.
+        chunk.reserve_exact(TAG_BYTES);
+        let cipher = key.cipher()?;
+        cipher.seal_in_place_append_tag(zero_nonce(), Aad::empty(), chunk)?;
+        Ok(key)
+    }
+
+    /// Decrypts `payload` in place and removes its tag.
+    ///
+    /// # Errors
+    ///
+    /// It was changed on the way.
+    pub fn open(&self, payload: &mut Vec<u8>) -> Result<(), ChunkError> {
+        let cipher = self.cipher()?;
+        let chunk = cipher.open_in_place(zero_nonce(), Aad::empty(), payload)?;
+        let length = chunk.len();
+        payload.truncate(length);
+        Ok(())
+    }
+
+    fn cipher(&self) -> Result<LessSafeKey, ChunkError> {
+        Ok(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &self.0)?))
+    }
+}
