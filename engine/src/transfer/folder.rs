@@ -1,0 +1,336 @@
+//! Saves a transfer's contents into a folder. All of it blocks.
+//!
+//! Everything is first written into a hidden partial folder inside the destination, through
+//! `cap-std`, which confines each path to it. [`publish`] then renames the top-level items, so a
+//! partial file never has its final name. Files are only ever created, never opened if they
+//! exist, except for the one that a resumed save continues.
+
+mod mark;
+mod publish;
+mod sync;
+#[cfg(test)]
+mod tests;
+mod tree;
+
+use std::fs::File;
+use std::io::{self, Seek, SeekFrom, Write};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use cap_std::ambient_authority;
+use cap_std::fs::{Dir, DirBuilder, OpenOptions};
+use sealpost_protocol::transfer::Listing;
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::publish::{choose_names, publish};
+use self::sync::Syncer;
+use self::tree::{Cursor, Tree};
+use super::file_name::UniqueNames;
+
+/// Where a transfer is saved.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Destination {
+    /// The folder that receives the top-level items. It is created if it is missing.
+    #[serde(with = "any_path")]
+    pub folder: PathBuf,
+    /// The user's name for the item, in place of the sender's. It must be one path component,
+    /// and the transfer must have a single top-level item.
+    pub name: Option<String>,
+    /// Whether a file replaces an existing file called `name`. A folder is never replaced, nor is
+    /// anything under a name that the sender chose.
+    pub replace: bool,
+}
+
+redacted_debug!(Destination(..));
+
+impl Destination {
+    fn open(&self) -> io::Result<Dir> {
+        Dir::open_ambient_dir(&self.folder, ambient_authority())
+    }
+
+    fn create(&self) -> io::Result<Dir> {
+        let missing = self.folder.ancestors().take_while(|path| !path.exists());
+        let parents: Vec<_> = missing.filter_map(|path| path.parent()).collect();
+        std::fs::create_dir_all(&self.folder)?;
+        for parent in parents.iter().filter(|path| path.is_dir()) {
+            sync::folder(&Dir::open_ambient_dir(parent, ambient_authority())?)?;
+        }
+        self.open()
+    }
+}
+
+/// Stores a path as an `OsString`, because serde refuses a `Path` that isn't valid Unicode.
+mod any_path {
+    use std::ffi::OsString;
+    use std::path::{Path, PathBuf};
+
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error> {
+        path.as_os_str().serialize(to)
+    }
+
+    pub(super) fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<PathBuf, D::Error> {
+        OsString::deserialize(from).map(PathBuf::from)
+    }
+}
+
+/// Makes everything durable that was written before it was created.
+pub(crate) type Checkpoint = Box<dyn FnOnce() -> io::Result<()> + Send>;
+
+/// Writes a transfer's content stream into its partial folder.
+///
+/// After an error, drop the writer and open a new one at the last checkpoint. Drop it before
+/// [`publish`] or [`discard`] as well: Windows can't rename or remove a folder that is open.
+pub(crate) struct FolderWriter {
+    tree: Arc<Tree>,
+    cursor: Cursor,
+    syncer: Arc<Syncer>,
+    /// The first entry that doesn't exist yet.
+    next: usize,
+    /// The entry before `next`, while it lacks bytes.
+    current: Option<OpenFile>,
+}
+
+struct OpenFile {
+    file: File,
+    missing_bytes: u64,
+}
+
+impl FolderWriter {
+    /// Starts a save, or resumes it at a `content_offset` that a checkpoint made durable.
+    ///
+    /// # Errors
+    ///
+    /// `NotFound` if what was written before is missing or short; start again at 0 then.
+    /// `InvalidInput` if the destination's name doesn't suit the listing. Any I/O error.
+    pub(crate) fn open(
+        destination: &Destination,
+        label: &str,
+        listing: Listing,
+        content_offset: u64,
+    ) -> io::Result<Self> {
+        publish::check_name(destination, &listing)?;
+        if content_offset > listing.content_bytes() {
+            return Err(io::ErrorKind::InvalidInput.into());
+        }
+        let name = partial_name(label);
+        if content_offset == 0 {
+            create_partial(&destination.create()?, &name)?;
+        }
+        let tree = Arc::new(Tree {
+            root: open_partial(&destination.open()?, &name)?,
+            path: destination.folder.join(name),
+            names: UniqueNames::new(listing),
+        });
+        let mut writer = Self {
+            cursor: Cursor::new(Arc::clone(&tree)),
+            syncer: Arc::new(Syncer::new(Arc::clone(&tree))?),
+            tree,
+            next: 0,
+            current: None,
+        };
+        if content_offset > 0 {
+            writer.resume(content_offset)?;
+        }
+        Ok(writer)
+    }
+
+    /// Appends to the content stream.
+    ///
+    /// # Errors
+    ///
+    /// `InvalidInput` beyond the end of the content. Any I/O error.
+    pub(crate) fn write(&mut self, mut content: &[u8]) -> io::Result<()> {
+        while !content.is_empty() {
+            let Some(current) = &mut self.current else {
+                self.create_next()?;
+                continue;
+            };
+            let missing = usize::try_from(current.missing_bytes).unwrap_or(usize::MAX);
+            let (part, rest) = content.split_at(missing.min(content.len()));
+            current.file.write_all(part)?;
+            current.missing_bytes -= part.len() as u64;
+            content = rest;
+            self.close_if_whole();
+        }
+        Ok(())
+    }
+
+    /// Returns the work that makes everything written so far durable. It may run on another
+    /// thread while writing goes on.
+    pub(crate) fn checkpoint(&mut self) -> io::Result<Checkpoint> {
+        let (syncer, whole, end) = (Arc::clone(&self.syncer), self.whole_entries(), self.next);
+        Ok(Box::new(move || syncer.sync(whole, end)))
+    }
+
+    /// Creates the empty files and folders that follow the last byte, and dates the folders.
+    /// Call it before the last checkpoint.
+    ///
+    /// # Errors
+    ///
+    /// `UnexpectedEof` if content is missing. Any I/O error.
+    pub(crate) fn complete(&mut self) -> io::Result<()> {
+        let tree = Arc::clone(&self.tree);
+        let entries = tree.names.entries();
+        while self.current.is_none() && self.next < entries.len() {
+            self.create_next()?;
+        }
+        if self.current.is_some() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        for (index, entry) in entries.iter().enumerate() {
+            if entry.size.is_none()
+                && let Ok(folder) = self.cursor.folder(Some(index))?.open(".")
+            {
+                let folder = folder.into_std();
+                mark::as_downloaded(&folder, || tree.path_of(index));
+                set_modified(&folder, entry.modified_s);
+            }
+        }
+        self.cursor.close();
+        Ok(())
+    }
+
+    /// How many leading entries won't be written to again.
+    fn whole_entries(&self) -> usize {
+        self.next - usize::from(self.current.is_some())
+    }
+
+    fn create_next(&mut self) -> io::Result<()> {
+        let index = self.next;
+        let entry = self.tree.names.entries().get(index);
+        let size = entry.ok_or(io::ErrorKind::InvalidInput)?.size;
+        let (parent, name) = self.cursor.locate(index)?;
+        if let Some(missing_bytes) = size {
+            // The default mode has no execute bits, and `create_new` follows no link.
+            let file = parent.open_with(name, OpenOptions::new().write(true).create_new(true))?;
+            let file = file.into_std();
+            mark::as_downloaded(&file, || self.tree.path_of(index));
+            self.current = Some(OpenFile {
+                file,
+                missing_bytes,
+            });
+        } else {
+            parent.create_dir(name)?;
+        }
+        self.next += 1;
+        self.close_if_whole();
+        Ok(())
+    }
+
+    fn close_if_whole(&mut self) {
+        if let Some(whole) = self.current.take_if(|open| open.missing_bytes == 0) {
+            let entry = &self.tree.names.entries()[self.next - 1];
+            set_modified(&whole.file, entry.modified_s);
+        }
+    }
+
+    /// Returns the partial folder to its state just after `content_offset` bytes were written.
+    fn resume(&mut self, content_offset: u64) -> io::Result<()> {
+        let tree = Arc::clone(&self.tree);
+        let entries = tree.names.entries();
+        let mut end = 0;
+        while end < content_offset {
+            end += entries[self.next].size.unwrap_or(0);
+            self.next += 1;
+        }
+        // What followed the checkpoint may have survived in part. It goes before the rest is
+        // checked, in case the file system takes one of its names for an earlier one.
+        for (index, entry) in entries.iter().enumerate().skip(self.next) {
+            if entry.parent.is_none_or(|at| (at as usize) < self.next) {
+                let (parent, name) = self.cursor.locate(index)?;
+                remove(parent, &name)?;
+            }
+        }
+        for (index, entry) in entries.iter().enumerate().take(self.next) {
+            let missing_bytes = if index + 1 == self.next {
+                end - content_offset
+            } else {
+                0
+            };
+            let (parent, name) = self.cursor.locate(index)?;
+            let found = parent.symlink_metadata(&name)?;
+            let is_intact = match entry.size {
+                None => found.is_dir(),
+                Some(size) => {
+                    found.is_file() && (size - missing_bytes..=size).contains(&found.len())
+                }
+            };
+            if !is_intact {
+                return Err(io::ErrorKind::NotFound.into());
+            }
+            if let Some(size) = entry.size.filter(|_| missing_bytes > 0) {
+                let file = parent.open_with(name, OpenOptions::new().write(true))?;
+                let mut file = file.into_std();
+                file.seek(SeekFrom::Start(size - missing_bytes))?;
+                self.current = Some(OpenFile {
+                    file,
+                    missing_bytes,
+                });
+            }
+        }
+        self.syncer.set_durable(self.whole_entries());
+        Ok(())
+    }
+}
+
+/// Removes the partial folder of a save, if there is one.
+///
+/// # Errors
+///
+/// Any I/O error.
+pub(crate) fn discard(destination: &Destination, label: &str) -> io::Result<()> {
+    match if_found(destination.open())? {
+        Some(folder) => remove(&folder, &partial_name(label)),
+        None => Ok(()),
+    }
+}
+
+fn partial_name(label: &str) -> String {
+    format!(".sealpost-{label}.partial")
+}
+
+/// Creates an empty partial folder that other users can't enter.
+fn create_partial(folder: &Dir, name: &str) -> io::Result<()> {
+    remove(folder, name)?;
+    #[cfg_attr(not(unix), expect(unused_mut, reason = "only Unix has modes"))]
+    let mut builder = DirBuilder::new();
+    #[cfg(unix)]
+    cap_std::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    folder.create_dir_with(name, &builder)?;
+    sync::folder(folder)
+}
+
+/// Fails with `NotFound` if a link or a file is in the partial folder's place.
+fn open_partial(folder: &Dir, name: &str) -> io::Result<Dir> {
+    if !folder.symlink_metadata(name)?.is_dir() {
+        return Err(io::ErrorKind::NotFound.into());
+    }
+    folder.open_dir(name)
+}
+
+/// Removes whatever has this name, without following links.
+fn remove(folder: &Dir, name: &str) -> io::Result<()> {
+    match if_found(folder.symlink_metadata(name))? {
+        Some(found) if found.is_dir() => folder.remove_dir_all(name),
+        Some(_) => folder.remove_file(name),
+        None => Ok(()),
+    }
+}
+
+fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// Best effort. An unknown time (0) or one in the future leaves the time of writing.
+fn set_modified(file: &File, modified_s: u64) {
+    let time = SystemTime::UNIX_EPOCH.checked_add(Duration::from_secs(modified_s));
+    if let Some(time) = time.filter(|time| modified_s > 0 && *time <= SystemTime::now()) {
+        drop(file.set_modified(time));
+    }
+}

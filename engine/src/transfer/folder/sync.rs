@@ -1,0 +1,120 @@
+//! Makes the written part of a partial folder durable.
+
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use cap_std::fs::{Dir, OpenOptions};
+
+use super::tree::{Cursor, Tree};
+
+/// Above this many entries, one `syncfs` is cheaper than an `fsync` for each, although it also
+/// waits for other programs' writes.
+#[cfg(target_os = "linux")]
+const SEPARATE_SYNCS_MAX: usize = 16;
+
+pub(super) struct Syncer {
+    tree: Arc<Tree>,
+    /// Opened before the first write: `syncfs` reports only the errors since then.
+    #[cfg(unix)]
+    root: File,
+    /// How many leading entries are whole and durable.
+    durable: AtomicUsize,
+}
+
+impl Syncer {
+    pub(super) fn new(tree: Arc<Tree>) -> io::Result<Self> {
+        Ok(Self {
+            #[cfg(unix)]
+            root: tree.root.open(".")?.into_std(),
+            tree,
+            durable: AtomicUsize::new(0),
+        })
+    }
+
+    pub(super) fn set_durable(&self, entries: usize) {
+        self.durable.fetch_max(entries, Ordering::SeqCst);
+    }
+
+    /// Syncs the entries before `end`. Those before `whole` won't change again.
+    pub(super) fn sync(&self, whole: usize, end: usize) -> io::Result<()> {
+        self.sync_entries(self.durable.load(Ordering::SeqCst)..end)?;
+        self.set_durable(whole);
+        Ok(())
+    }
+
+    fn sync_entries(&self, entries: Range<usize>) -> io::Result<()> {
+        #[cfg(target_os = "linux")]
+        if entries.len() > SEPARATE_SYNCS_MAX && has_syncfs(&self.root) {
+            return Ok(rustix::fs::syncfs(&self.root)?);
+        }
+        let mut cursor = Cursor::new(Arc::clone(&self.tree));
+        let mut folders = BTreeSet::new();
+        for index in entries {
+            folders.insert(self.tree.parent_of(index));
+            if self.tree.names.entries()[index].size.is_none() {
+                folders.insert(Some(index));
+                continue;
+            }
+            let (parent, name) = cursor.locate(index)?;
+            let file = parent.open_with(name, OpenOptions::new().write(true))?;
+            flush(&file.into_std())?;
+        }
+        for index in folders {
+            on_folder(cursor.folder(index)?, flush)?;
+        }
+        #[cfg(target_os = "macos")]
+        if_supported(self.root.sync_all())?;
+        Ok(())
+    }
+}
+
+/// FUSE accepts `syncfs` without passing it on.
+#[cfg(target_os = "linux")]
+fn has_syncfs(file: &File) -> bool {
+    const FUSE_SUPER_MAGIC: rustix::fs::FsWord = 0x6573_5546;
+    rustix::fs::fstatfs(file).is_ok_and(|found| found.f_type != FUSE_SUPER_MAGIC)
+}
+
+/// On macOS, `sync_all` also empties the drive's cache, which is slow and is needed only once.
+#[cfg(target_os = "macos")]
+fn flush(file: &File) -> io::Result<()> {
+    Ok(rustix::fs::fsync(file)?)
+}
+
+#[cfg(not(target_os = "macos"))]
+fn flush(file: &File) -> io::Result<()> {
+    file.sync_all()
+}
+
+/// Makes the names in a folder durable.
+pub(super) fn folder(folder: &Dir) -> io::Result<()> {
+    on_folder(folder, File::sync_all)
+}
+
+/// Only Unix can sync a folder, and only one that the user may list.
+fn on_folder(folder: &Dir, sync: fn(&File) -> io::Result<()>) -> io::Result<()> {
+    if !cfg!(unix) {
+        return Ok(());
+    }
+    match folder.open(".") {
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+        opened => if_supported(sync(&opened?.into_std())),
+    }
+}
+
+/// Some network file systems can't sync folders.
+fn if_supported(result: io::Result<()>) -> io::Result<()> {
+    #[cfg(unix)]
+    if let Err(error) = &result {
+        use rustix::io::Errno;
+        let unsupported = [Errno::INVAL, Errno::NOTSUP, Errno::NOSYS];
+        if Errno::from_io_error(error).is_some_and(|errno| unsupported.contains(&errno)) {
+            return Ok(());
+        }
+    }
+    result
+}

@@ -1,0 +1,321 @@
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use sealpost_protocol::transfer::Entry;
+use tempfile::{TempDir, tempdir};
+
+use super::*;
+
+const LABEL: &str = "test";
+const MODIFIED_S: u64 = 1_000_000_000;
+const CONTENT: &[u8] = b"0123456789";
+
+fn listing(entries: &[(Option<u32>, &str, Option<u64>)]) -> Listing {
+    let entries = entries.iter().map(|&(parent, name, size)| Entry {
+        parent,
+        name: name.to_owned(),
+        size,
+        modified_s: MODIFIED_S,
+    });
+    Listing::new(entries.collect()).unwrap()
+}
+
+/// Not depth first, with empty entries at the start, in the middle and at the end.
+fn sample() -> Listing {
+    listing(&[
+        (None, "top", None),
+        (Some(0), "empty", Some(0)),
+        (Some(0), "a.txt", Some(3)),
+        (Some(0), "sub", None),
+        (None, "single", Some(2)),
+        (Some(3), "x", Some(4)),
+        (Some(0), "A.txt", Some(1)),
+        (Some(3), "last", None),
+        (Some(7), "empty", Some(0)),
+    ])
+}
+
+const SAMPLE: [(&str, &str); 9] = [
+    ("single", "34"),
+    ("top", "folder"),
+    ("top/A (2).txt", "9"),
+    ("top/a.txt", "012"),
+    ("top/empty", ""),
+    ("top/sub", "folder"),
+    ("top/sub/last", "folder"),
+    ("top/sub/last/empty", ""),
+    ("top/sub/x", "5678"),
+];
+
+fn destination() -> (TempDir, Destination) {
+    let root = tempdir().unwrap();
+    let destination = Destination {
+        folder: root.path().join("target"),
+        name: None,
+        replace: false,
+    };
+    fs::create_dir(&destination.folder).unwrap();
+    (root, destination)
+}
+
+/// Writes the rest of the content, and leaves the result unpublished.
+fn write_from(destination: &Destination, listing: &Listing, offset: usize) {
+    let mut writer =
+        FolderWriter::open(destination, LABEL, listing.clone(), offset as u64).unwrap();
+    let end = listing.content_bytes() as usize;
+    writer.write(&CONTENT[offset..end]).unwrap();
+    writer.complete().unwrap();
+    writer.checkpoint().unwrap()().unwrap();
+}
+
+fn save_from(destination: &Destination, listing: &Listing, offset: usize) -> Vec<String> {
+    write_from(destination, listing, offset);
+    let mut names = choose_names(destination, listing).unwrap();
+    publish(destination, LABEL, &mut names).unwrap();
+    names
+}
+
+fn contents(root: &Path) -> BTreeMap<String, String> {
+    let mut found = BTreeMap::new();
+    for child in fs::read_dir(root).unwrap().map(Result::unwrap) {
+        let name = child.file_name().into_string().unwrap();
+        let kind = child.file_type().unwrap();
+        let content = if kind.is_dir() {
+            let below = contents(&child.path()).into_iter();
+            found.extend(below.map(|(path, content)| (format!("{name}/{path}"), content)));
+            "folder".to_owned()
+        } else if kind.is_symlink() {
+            "link".to_owned()
+        } else {
+            fs::read_to_string(child.path()).unwrap()
+        };
+        found.insert(name, content);
+    }
+    found
+}
+
+#[track_caller]
+fn assert_contents(root: &Path, expected: &[(&str, &str)]) {
+    let expected = expected
+        .iter()
+        .map(|&(path, text)| (path.into(), text.into()));
+    assert_eq!(contents(root), expected.collect());
+}
+
+#[test]
+fn resuming_at_any_checkpoint_gives_the_same_files() {
+    for checkpoint in 0..=CONTENT.len() {
+        for lost in [
+            0,
+            (CONTENT.len() - checkpoint) / 2,
+            CONTENT.len() - checkpoint,
+        ] {
+            let (_root, destination) = destination();
+            let mut writer = FolderWriter::open(&destination, LABEL, sample(), 0).unwrap();
+            writer.write(&CONTENT[..checkpoint]).unwrap();
+            let sync = writer.checkpoint().unwrap();
+            writer.write(&b"?".repeat(lost)).unwrap();
+            sync().unwrap();
+            drop(writer);
+            let found = contents(&destination.folder);
+            assert!(found.keys().all(|path| path.starts_with(".sealpost-test.")));
+
+            save_from(&destination, &sample(), checkpoint);
+            assert_contents(&destination.folder, &SAMPLE);
+            for (path, _) in SAMPLE
+                .iter()
+                .filter(|file| cfg!(unix) || file.1 != "folder")
+            {
+                let modified = fs::metadata(destination.folder.join(path))
+                    .unwrap()
+                    .modified();
+                let expected = SystemTime::UNIX_EPOCH + Duration::from_secs(MODIFIED_S);
+                assert_eq!(modified.unwrap(), expected, "{path}");
+            }
+        }
+    }
+}
+
+#[test]
+fn resuming_fails_if_earlier_output_is_missing_or_short() {
+    let damages: [fn(&Path) -> io::Result<()>; 4] = [
+        |partial| fs::remove_dir_all(partial),
+        |partial| fs::remove_file(partial.join("0/empty")),
+        |partial| fs::write(partial.join("1"), "3"),
+        |partial| fs::write(partial.join("0/sub/x"), "5"),
+    ];
+    for damage in damages {
+        let (_root, destination) = destination();
+        write_from(&destination, &sample(), 0);
+        damage(&destination.folder.join(partial_name(LABEL))).unwrap();
+        let error = FolderWriter::open(&destination, LABEL, sample(), 7).err();
+        assert_eq!(error.unwrap().kind(), io::ErrorKind::NotFound);
+        save_from(&destination, &sample(), 0);
+        assert_contents(&destination.folder, &SAMPLE);
+    }
+}
+
+#[test]
+fn too_little_or_too_much_content_is_an_error_and_can_be_discarded() {
+    let (_root, destination) = destination();
+    for (content, kind) in [
+        (&b"012"[..], io::ErrorKind::UnexpectedEof),
+        (b"0123456789+", io::ErrorKind::InvalidInput),
+    ] {
+        let mut writer = FolderWriter::open(&destination, LABEL, sample(), 0).unwrap();
+        let result = writer.write(content).and_then(|()| writer.complete());
+        assert_eq!(result.unwrap_err().kind(), kind);
+    }
+    discard(&destination, LABEL).unwrap();
+    discard(&destination, LABEL).unwrap();
+    assert_contents(&destination.folder, &[]);
+}
+
+#[test]
+fn hostile_names_stay_inside_the_target() {
+    let (root, destination) = destination();
+    let absolute = root.path().join("absolute");
+    let names = [
+        "..",
+        ".",
+        "../up",
+        "..\\up",
+        absolute.to_str().unwrap(),
+        "NUL",
+        "a\0b",
+        ".sealpost-test.partial",
+        &"é".repeat(500),
+    ];
+    let mut entries = Vec::new();
+    for name in names {
+        let folder = Some(entries.len() as u32);
+        entries.extend([(None, name, None), (None, name, Some(0))]);
+        entries.extend(names.map(|inner| (folder, inner, Some(0))));
+    }
+    save_from(&destination, &listing(&entries), 0);
+    assert_eq!(contents(&destination.folder).len(), entries.len());
+    assert_eq!(contents(root.path()).len(), entries.len() + 1);
+}
+
+#[test]
+fn publishing_numbers_names_that_are_taken_and_can_be_repeated() {
+    let (_root, destination) = destination();
+    let folder = &destination.folder;
+    let listing = listing(&[
+        (None, "a.txt", Some(1)),
+        (None, "b.txt", Some(1)),
+        (None, "c", None),
+        (None, "d", Some(1)),
+    ]);
+    fs::write(folder.join("a.txt"), "old").unwrap();
+    write_from(&destination, &listing, 0);
+    let mut names = choose_names(&destination, &listing).unwrap();
+    fs::write(folder.join("b.txt"), "meanwhile").unwrap();
+    fs::create_dir(folder.join("c")).unwrap();
+    // As if a crash had interrupted an earlier call.
+    fs::rename(folder.join(partial_name(LABEL)).join("3"), folder.join("d")).unwrap();
+    for _ in 0..2 {
+        publish(&destination, LABEL, &mut names).unwrap();
+        assert_eq!(names, ["a (2).txt", "b (2).txt", "c (2)", "d"]);
+    }
+    let expected = [
+        ("a.txt", "old"),
+        ("a (2).txt", "0"),
+        ("b.txt", "meanwhile"),
+        ("b (2).txt", "1"),
+        ("c", "folder"),
+        ("c (2)", "folder"),
+        ("d", "2"),
+    ];
+    assert_contents(folder, &expected);
+}
+
+#[test]
+fn only_a_file_that_the_user_named_is_replaced() {
+    let (_root, mut destination) = destination();
+    let file = listing(&[(None, "old", Some(2))]);
+    fs::write(destination.folder.join("old"), "old").unwrap();
+    fs::create_dir(destination.folder.join("folder")).unwrap();
+    destination.replace = true;
+    assert_eq!(save_from(&destination, &file, 0), ["old (2)"]);
+    destination.name = Some("folder".to_owned());
+    assert_eq!(save_from(&destination, &file, 0), ["folder (2)"]);
+    destination.name = Some("old".to_owned());
+    assert_eq!(save_from(&destination, &file, 0), ["old"]);
+    assert_eq!(contents(&destination.folder)["old"], "01");
+
+    choose_names(&destination, &sample()).unwrap_err();
+    for name in ["", "..", "../up", "a/b", "a/"] {
+        destination.name = Some(name.to_owned());
+        choose_names(&destination, &file).unwrap_err();
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn links_in_the_target_are_not_followed() {
+    use std::os::unix::fs::symlink;
+
+    let (root, destination) = destination();
+    let outside = root.path().join("outside");
+    fs::create_dir(&outside).unwrap();
+    fs::write(outside.join("0"), "kept").unwrap();
+    symlink(&outside, destination.folder.join("top")).unwrap();
+    symlink(outside.join("new"), destination.folder.join("single")).unwrap();
+    symlink(&outside, destination.folder.join(partial_name(LABEL))).unwrap();
+    let error = FolderWriter::open(&destination, LABEL, sample(), 1).err();
+    assert_eq!(error.unwrap().kind(), io::ErrorKind::NotFound);
+    assert_eq!(
+        save_from(&destination, &sample(), 0),
+        ["top (2)", "single (2)"]
+    );
+    assert_contents(&outside, &[("0", "kept")]);
+}
+
+#[cfg(unix)]
+#[test]
+fn moving_without_an_exclusive_rename_replaces_nothing() {
+    let (root, destination) = destination();
+    let (from, to) = (root.path().join("from"), &destination.folder);
+    fs::create_dir_all(from.join("folder")).unwrap();
+    fs::write(from.join("file"), "new").unwrap();
+    fs::write(from.join("linked"), "half moved").unwrap();
+    fs::hard_link(from.join("linked"), to.join("linked")).unwrap();
+    fs::write(to.join("taken"), "old").unwrap();
+    let mover = publish::Mover {
+        from: Dir::open_ambient_dir(&from, ambient_authority()).unwrap(),
+        to: &destination.open().unwrap(),
+    };
+    for item in ["file", "folder", "linked"] {
+        assert!(!mover.move_by_link(item, "taken").unwrap());
+        assert!(mover.move_by_link(item, item).unwrap());
+    }
+    assert_contents(&from, &[]);
+    let expected = [
+        ("file", "new"),
+        ("folder", "folder"),
+        ("linked", "half moved"),
+        ("taken", "old"),
+    ];
+    assert_contents(to, &expected);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn saved_files_are_marked_and_not_executable() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let (root, destination) = destination();
+    save_from(&destination, &listing(&[(None, "run.sh", Some(3))]), 0);
+    let path = destination.folder.join("run.sh");
+    assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o111, 0);
+    let flags = rustix::fs::XattrFlags::empty();
+    if rustix::fs::setxattr(root.path(), "user.probe", b"1", flags).is_err() {
+        println!("mark not checked: this file system has no extended attributes");
+        return;
+    }
+    let mut value = [0; 64];
+    let length = rustix::fs::getxattr(&path, "user.xdg.origin.url", &mut value).unwrap();
+    assert_eq!(&value[..length], b"about:internet");
+}

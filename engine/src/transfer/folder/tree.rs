@@ -1,0 +1,81 @@
+//! Finds the entries of a listing in a partial folder.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use cap_std::fs::Dir;
+
+use crate::transfer::file_name::UniqueNames;
+
+/// A partial folder and what belongs into it.
+pub(super) struct Tree {
+    pub(super) root: Dir,
+    pub(super) path: PathBuf,
+    pub(super) names: UniqueNames,
+}
+
+impl Tree {
+    pub(super) fn parent_of(&self, index: usize) -> Option<usize> {
+        self.names.entries()[index].parent.map(|at| at as usize)
+    }
+
+    /// The full path of an entry, for the system calls that take no handle.
+    pub(super) fn path_of(&self, index: usize) -> PathBuf {
+        let mut path = self.path.clone();
+        path.extend(self.chain(Some(index)).iter().map(|at| self.names.get(*at)));
+        path
+    }
+
+    /// The entries from the top level down to `last`.
+    fn chain(&self, last: Option<usize>) -> Vec<usize> {
+        let mut chain: Vec<_> = std::iter::successors(last, |at| self.parent_of(*at)).collect();
+        chain.reverse();
+        chain
+    }
+}
+
+/// Keeps the folders on the way to the last entry open. Neighbouring entries then cost no
+/// lookup, and no limit on the length of a path applies.
+pub(super) struct Cursor {
+    tree: Arc<Tree>,
+    open: Vec<(usize, Dir)>,
+}
+
+impl Cursor {
+    pub(super) fn new(tree: Arc<Tree>) -> Self {
+        Self {
+            tree,
+            open: Vec::new(),
+        }
+    }
+
+    /// The folder that contains an entry, and the entry's name in it.
+    pub(super) fn locate(&mut self, index: usize) -> io::Result<(&Dir, String)> {
+        let (parent, name) = (self.tree.parent_of(index), self.tree.names.get(index));
+        Ok((self.folder(parent)?, name))
+    }
+
+    /// The folder at `index`, or the partial folder itself for `None`.
+    pub(super) fn folder(&mut self, index: Option<usize>) -> io::Result<&Dir> {
+        if self.open.last().map(|(at, _)| *at) != index {
+            let chain = self.tree.chain(index);
+            let pairs = self.open.iter().zip(&chain);
+            let shared = pairs.take_while(|((at, _), wanted)| at == *wanted).count();
+            self.open.truncate(shared);
+            for at in chain.into_iter().skip(shared) {
+                let folder = self.innermost().open_dir(self.tree.names.get(at))?;
+                self.open.push((at, folder));
+            }
+        }
+        Ok(self.innermost())
+    }
+
+    pub(super) fn close(&mut self) {
+        self.open.clear();
+    }
+
+    fn innermost(&self) -> &Dir {
+        self.open.last().map_or(&self.tree.root, |(_, open)| open)
+    }
+}

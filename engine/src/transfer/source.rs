@@ -1,0 +1,381 @@
+//! Reads the files that are being sent, as one content stream. All of it blocks.
+//!
+//! A scan records each file's size and modification time. Every read compares them afterwards,
+//! so the bytes of a file that changed are never returned.
+
+mod scan;
+mod spool;
+#[cfg(test)]
+mod tests;
+
+use std::fs::{File, Metadata};
+use std::io::{self, Read, Seek, SeekFrom};
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use cap_std::ambient_authority;
+use cap_std::fs::Dir;
+use prost::Message;
+use sealpost_protocol::transfer::Listing;
+
+use self::scan::Scan;
+pub use self::spool::Spool;
+
+/// Why something can't be sent. The paths are for the user, and are left out of `Display`.
+#[derive(Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum SourceError {
+    /// It doesn't exist, or no longer does.
+    #[error("a file is missing")]
+    Missing(PathBuf),
+    /// The system refused to read it.
+    #[error("a file can't be read: {1}")]
+    Unreadable(PathBuf, io::ErrorKind),
+    /// Its size or modification time differs from the scan.
+    #[error("a file has changed")]
+    Changed(PathBuf),
+    /// Its name is not valid Unicode.
+    #[error("a name is not valid Unicode")]
+    NameNotUnicode(PathBuf),
+    /// It is a device, a pipe, a socket or something else without a fixed size and a name.
+    #[error("not a regular file or a folder")]
+    NotAFile(PathBuf),
+    /// There are too many files and folders, or their names are too long in total.
+    #[error("too many files and folders")]
+    TooManyEntries,
+    /// The files are too large in total.
+    #[error("the files are too large")]
+    TooLarge,
+    /// It is inside too many folders.
+    #[error("folders are nested too deeply")]
+    TooDeep(PathBuf),
+    /// There are no items.
+    #[error("nothing to send")]
+    Empty,
+}
+
+redacted_debug!(SourceError: Missing, Unreadable, Changed, NameNotUnicode, NotAFile, TooManyEntries, TooLarge, TooDeep, Empty);
+
+impl SourceError {
+    fn from_io(path: &Path, error: &io::Error) -> Self {
+        match error.kind() {
+            io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => Self::Missing(path.into()),
+            kind => Self::Unreadable(path.into(), kind),
+        }
+    }
+}
+
+/// Bytes that are sent in place of a file's own. A patch never changes the size.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Patch {
+    /// Where they begin in the file.
+    pub offset: u64,
+    /// The replacement.
+    pub bytes: Vec<u8>,
+}
+
+redacted_debug!(Patch(..));
+
+impl Patch {
+    /// Overwrites the patched part of `buffer`, which was read at `offset`.
+    fn apply(&self, offset: u64, buffer: &mut [u8]) {
+        let distance = |to: u64, from| usize::try_from(to.saturating_sub(from)).ok();
+        let target = distance(self.offset, offset).and_then(|skip| buffer.get_mut(skip..));
+        let bytes = distance(offset, self.offset).and_then(|skip| self.bytes.get(skip..));
+        if let Some((target, bytes)) = target.zip(bytes) {
+            let length = target.len().min(bytes.len());
+            target[..length].copy_from_slice(&bytes[..length]);
+        }
+    }
+}
+
+/// A top-level item to send.
+pub enum Item {
+    /// A file or a folder.
+    Path {
+        /// Where it is. A link is followed here, but not inside a folder.
+        path: PathBuf,
+        /// Applied to a file, ignored for a folder.
+        patches: Vec<Patch>,
+    },
+    /// Bytes that have no file.
+    Spooled {
+        /// The name that recipients see.
+        name: String,
+        /// The content.
+        spool: Spool,
+    },
+}
+
+redacted_debug!(Item: Path, Spooled);
+
+/// What sending a path would transfer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Measure {
+    /// The total size of the files.
+    pub bytes: u64,
+    /// How many files there are.
+    pub files: u64,
+    /// How many links and special files are left out.
+    pub skipped: u64,
+    /// Whether the path is a folder.
+    pub is_folder: bool,
+}
+
+/// Measures a file or a folder without reading its contents.
+///
+/// # Errors
+///
+/// Whatever would prevent sending it.
+pub fn measure(path: &Path) -> Result<Measure, SourceError> {
+    let (path, patches) = (path.to_owned(), Vec::new());
+    let source = Source::scan(vec![Item::Path { path, patches }])?;
+    let entries = source.listing.entries();
+    Ok(Measure {
+        bytes: source.listing.content_bytes(),
+        files: entries.iter().filter(|entry| entry.size.is_some()).count() as u64,
+        skipped: source.skipped,
+        is_folder: entries.first().is_some_and(|entry| entry.size.is_none()),
+    })
+}
+
+/// The scanned items of one transfer.
+pub(crate) struct Source {
+    listing: Listing,
+    /// The top-level items with their index in the listing. Paths are canonical.
+    roots: Vec<(usize, Item)>,
+    /// For each entry, see [`modified_ns`].
+    modified_ns: Vec<i64>,
+    /// For each entry, where it ends in the content stream.
+    ends: Vec<u64>,
+    skipped: u64,
+}
+
+/// What [`Source::encode`] stores.
+#[derive(Message)]
+#[prost(skip_debug)]
+struct StoredSource {
+    #[prost(bytes = "vec", tag = "1")]
+    listing: Vec<u8>,
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    roots: Vec<Vec<u8>>,
+    #[prost(sfixed64, repeated, tag = "3")]
+    modified_ns: Vec<i64>,
+    #[prost(uint64, tag = "4")]
+    skipped: u64,
+}
+
+redacted_debug!(StoredSource(..));
+
+impl Source {
+    /// Lists the items, and checks that every file can be opened. Links and special files
+    /// inside folders are skipped and counted.
+    ///
+    /// # Errors
+    ///
+    /// The first item that can't be sent, or the first limit that is exceeded.
+    pub(crate) fn scan(items: Vec<Item>) -> Result<Self, SourceError> {
+        if items.is_empty() {
+            return Err(SourceError::Empty);
+        }
+        let mut scan = Scan::default();
+        let roots = items.into_iter().map(|item| scan.add_item(item));
+        let roots = roots.collect::<Result<_, _>>()?;
+        // The scan has checked every limit but the encoded size.
+        let listing = Listing::new(scan.entries).map_err(|_| SourceError::TooManyEntries)?;
+        Self::new(listing, roots, scan.modified_ns, scan.skipped).ok_or(SourceError::Empty)
+    }
+
+    /// `None` if the parts don't belong together.
+    fn new(listing: Listing, roots: Vec<Item>, times: Vec<i64>, skipped: u64) -> Option<Self> {
+        let entries = listing.entries();
+        let top_level = (0..entries.len()).filter(|index| entries[*index].parent.is_none());
+        if top_level.clone().count() != roots.len() || times.len() != entries.len() {
+            return None;
+        }
+        let ends = entries.iter().scan(0, |end, entry| {
+            *end += entry.size.unwrap_or(0);
+            Some(*end)
+        });
+        Some(Self {
+            roots: top_level.zip(roots).collect(),
+            ends: ends.collect(),
+            listing,
+            modified_ns: times,
+            skipped,
+        })
+    }
+
+    pub(crate) fn listing(&self) -> &Listing {
+        &self.listing
+    }
+
+    /// How many links and special files were left out.
+    pub(crate) fn skipped(&self) -> u64 {
+        self.skipped
+    }
+
+    /// What is needed to read the source again after a restart. `None` if it has spools or
+    /// patches, which exist only in memory.
+    pub(crate) fn encode(&self) -> Option<Vec<u8>> {
+        let roots = self.roots.iter().map(|(_, item)| match item {
+            Item::Path { path, patches } if patches.is_empty() => path_to_bytes(path),
+            Item::Path { .. } | Item::Spooled { .. } => None,
+        });
+        let stored = StoredSource {
+            roots: roots.collect::<Option<_>>()?,
+            listing: self.listing.encode(),
+            modified_ns: self.modified_ns.clone(),
+            skipped: self.skipped,
+        };
+        Some(stored.encode_to_vec())
+    }
+
+    /// The inverse of [`Self::encode`]. It touches no file.
+    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+        let stored = StoredSource::decode(bytes).ok()?;
+        let roots = stored.roots.into_iter().map(|bytes| {
+            let (path, patches) = (path_from_bytes(bytes)?, Vec::new());
+            Some(Item::Path { path, patches })
+        });
+        let roots = roots.collect::<Option<_>>()?;
+        let listing = Listing::decode(&stored.listing).ok()?;
+        Self::new(listing, roots, stored.modified_ns, stored.skipped)
+    }
+
+    /// Fills `buffer` from the content stream.
+    ///
+    /// # Errors
+    ///
+    /// A file is missing, unreadable or changed; the buffer's content is then unspecified.
+    /// [`SourceError::TooLarge`] if the range ends beyond the content.
+    pub(crate) fn read_at(
+        &self,
+        mut offset: u64,
+        mut buffer: &mut [u8],
+    ) -> Result<(), SourceError> {
+        let mut open_root = None;
+        while !buffer.is_empty() {
+            let index = self.ends.partition_point(|end| *end <= offset);
+            let end = *self.ends.get(index).ok_or(SourceError::TooLarge)?;
+            let start = index.checked_sub(1).map_or(0, |before| self.ends[before]);
+            let left = usize::try_from(end - offset).unwrap_or(usize::MAX);
+            let (part, rest) = buffer.split_at_mut(left.min(buffer.len()));
+            self.read_file(index, offset - start, part, &mut open_root)?;
+            offset += part.len() as u64;
+            buffer = rest;
+        }
+        Ok(())
+    }
+
+    /// `open_root` keeps a top-level folder open from one file to the next.
+    fn read_file(
+        &self,
+        index: usize,
+        offset: u64,
+        buffer: &mut [u8],
+        open_root: &mut Option<(usize, Dir)>,
+    ) -> Result<(), SourceError> {
+        let (root, inner) = self.locate(index);
+        let (root_path, patches) = match &self.roots[root].1 {
+            Item::Path { path, patches } => (path, patches),
+            Item::Spooled { name, spool } => {
+                let read = spool.read_at(offset, buffer);
+                return read.map_err(|error| SourceError::Unreadable(name.into(), error.kind()));
+            }
+        };
+        let path = || root_path.iter().chain(&inner).collect::<PathBuf>();
+        let failed = |error| SourceError::from_io(&path(), &error);
+        let is_top_level = inner.as_os_str().is_empty();
+        let mut file = if is_top_level {
+            open_file(root_path).map_err(failed)?
+        } else {
+            let folder = match open_root.take().filter(|(open, _)| *open == root) {
+                Some((_, folder)) => folder,
+                None => Dir::open_ambient_dir(root_path, ambient_authority()).map_err(failed)?,
+            };
+            // Confined, in case a folder was replaced by a link since the scan.
+            let (_, folder) = open_root.insert((root, folder));
+            let file = folder.open_with(&inner, &read_options());
+            file.map_err(failed)?.into_std()
+        };
+        let check = |file: &File| {
+            let now = file.metadata().map_err(failed)?;
+            let is_same = now.is_file()
+                && Some(now.len()) == self.listing.entries()[index].size
+                && modified_ns(&now) == self.modified_ns[index];
+            is_same
+                .then_some(())
+                .ok_or_else(|| SourceError::Changed(path()))
+        };
+        // Checked before as well, so that a device in the file's place is never read.
+        check(&file)?;
+        let read = (file.seek(SeekFrom::Start(offset))).and_then(|_| file.read_exact(buffer));
+        check(&file)?;
+        read.map_err(failed)?;
+        for patch in patches.iter().filter(|_| is_top_level) {
+            patch.apply(offset, buffer);
+        }
+        Ok(())
+    }
+
+    /// The place in `roots` of the item that contains an entry, and the path from there.
+    fn locate(&self, mut index: usize) -> (usize, PathBuf) {
+        let entries = self.listing.entries();
+        let mut names = Vec::new();
+        while let Some(parent) = entries[index].parent {
+            names.push(&entries[index].name);
+            index = parent as usize;
+        }
+        let root = self.roots.partition_point(|(at, _)| *at < index);
+        (root, names.iter().rev().collect())
+    }
+}
+
+/// The modification time in nanoseconds from the epoch, wrapping; 0 if there is none.
+fn modified_ns(metadata: &Metadata) -> i64 {
+    let time = metadata.modified().unwrap_or(UNIX_EPOCH);
+    match time.duration_since(UNIX_EPOCH) {
+        Ok(after) => after.as_nanos() as i64,
+        Err(before) => (before.duration().as_nanos() as i64).wrapping_neg(),
+    }
+}
+
+/// Opening a FIFO blocks until it has a writer, and opening a terminal may adopt it.
+#[cfg(unix)]
+const OPEN_FLAGS: i32 = rustix::fs::OFlags::NONBLOCK
+    .union(rustix::fs::OFlags::NOCTTY)
+    .bits()
+    .cast_signed();
+
+fn open_file(path: &Path) -> io::Result<File> {
+    let mut options = File::options();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, OPEN_FLAGS);
+    options.read(true).open(path)
+}
+
+fn read_options() -> cap_std::fs::OpenOptions {
+    let mut options = cap_std::fs::OpenOptions::new();
+    #[cfg(unix)]
+    cap_std::fs::OpenOptionsExt::custom_flags(&mut options, OPEN_FLAGS);
+    options.read(true);
+    options
+}
+
+fn path_to_bytes(path: &Path) -> Option<Vec<u8>> {
+    let is_decodable = cfg!(unix) || path.to_str().is_some();
+    is_decodable.then(|| path.as_os_str().as_encoded_bytes().to_vec())
+}
+
+#[cfg(unix)]
+fn path_from_bytes(bytes: Vec<u8>) -> Option<PathBuf> {
+    use std::os::unix::ffi::OsStringExt;
+    Some(std::ffi::OsString::from_vec(bytes).into())
+}
+
+#[cfg(not(unix))]
+fn path_from_bytes(bytes: Vec<u8>) -> Option<PathBuf> {
+    String::from_utf8(bytes).ok().map(PathBuf::from)
+}
