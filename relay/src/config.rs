@@ -10,6 +10,7 @@
 mod duration;
 mod effective;
 mod settings;
+mod transit;
 mod web;
 mod wormhole;
 
@@ -25,6 +26,7 @@ use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 pub use duration::{DurationError, parse_duration};
 pub use effective::{effective_toml, effective_toml_with};
 pub use settings::{Settings, SuppliedKey};
+pub use transit::TransitConfig;
 pub use web::{Claims, Hosts, TlsFiles, WebConfig};
 pub use wormhole::WormholeConfig;
 

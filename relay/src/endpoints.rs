@@ -3,5 +3,6 @@
 pub(crate) mod link;
 pub(crate) mod native;
 mod page;
+pub(crate) mod transit;
 pub(crate) mod web;
 pub(crate) mod wormhole;

@@ -196,6 +196,7 @@ mod tests {
         let (inboxes, clock) = ((Arc::clone(&store), access), Arc::new(SystemClock));
         let endpoint = NativeEndpoint::new(key, inboxes, clock, SessionLimits::default());
         let metrics = metrics::Source {
+            transit: Arc::default(),
             endpoint,
             store: Arc::clone(&store),
             mailboxes,

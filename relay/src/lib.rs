@@ -34,6 +34,7 @@ mod start_error;
 pub mod store;
 pub mod terminal_code;
 pub mod text_file;
+pub mod transit;
 pub mod wormhole;
 
 pub use access::AccessMode;
@@ -42,8 +43,8 @@ pub use announcer::{AnnounceError, reachable_addresses};
 pub use clock::{Clock, SystemClock};
 pub use config::{
     Claims, Config, ConfigError, DurationError, Hosts, Place, Reason, Settings, SuppliedKey,
-    TlsFiles, WebConfig, WormholeConfig, effective_toml, effective_toml_with, everywhere,
-    parse_duration,
+    TlsFiles, TransitConfig, WebConfig, WormholeConfig, effective_toml, effective_toml_with,
+    everywhere, parse_duration,
 };
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,

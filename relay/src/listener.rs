@@ -49,13 +49,17 @@ impl fmt::Display for Port {
 /// Opens a port. The unspecified IPv6 address takes IPv4 connections too, and stands for the
 /// unspecified IPv4 address on a machine without IPv6.
 pub(crate) fn listen(port: Port, address: SocketAddr) -> Result<TcpListener, StartError> {
-    let opened = match open(address) {
+    bind(address).map_err(|error| start_error(port, address.port(), error.kind()))
+}
+
+/// As [`listen`], for a port that [`Port`] has no name for.
+pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
+    match open(address) {
         Err(error) if is_everywhere(address) && is_without_ipv6(&error) => {
             open(SocketAddr::from((Ipv4Addr::UNSPECIFIED, address.port())))
         }
         opened => opened,
-    };
-    opened.map_err(|error| start_error(port, address.port(), error.kind()))
+    }
 }
 
 fn open(address: SocketAddr) -> io::Result<TcpListener> {

@@ -9,6 +9,7 @@
 //! - on each port, connections ever = open + closed, but for the moment between the two.
 
 mod page;
+mod transit;
 mod web;
 
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -19,6 +20,7 @@ use sealpost_protocol::frame::{Frame, Refusal};
 use crate::endpoints::native::SessionKind;
 
 pub(crate) use page::{CONTENT_TYPE, Source};
+pub(crate) use transit::TransitMetrics;
 pub(crate) use web::WebMetrics;
 
 /// A number that only grows.
@@ -78,6 +80,21 @@ words! {
         RateLimited = "rate_limited",
         Unavailable = "unavailable",
         InternalError = "internal_error",
+    }
+}
+
+words! {
+    /// How a connection to the transit relay ended.
+    TransitEnding {
+        Closed = "closed",
+        Disconnected = "disconnected",
+        BadHandshake = "bad_handshake",
+        Impatient = "impatient",
+        Redundant = "redundant",
+        WaitTimeout = "wait_timeout",
+        Idle = "idle",
+        TooManyBytes = "too_many_bytes",
+        TooManyConnections = "too_many_connections",
     }
 }
 
@@ -249,7 +266,7 @@ mod tests {
 
     #[test]
     fn every_value_has_a_word_of_its_own() {
-        for words in [EndingKind::WORDS, PushResult::WORDS] {
+        for words in [EndingKind::WORDS, PushResult::WORDS, TransitEnding::WORDS] {
             let mut sorted = words.to_vec();
             sorted.sort_unstable();
             sorted.dedup();

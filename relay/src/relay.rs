@@ -5,6 +5,7 @@
 //! lets pushes in progress commit, cancels the remaining sessions and closes the store.
 
 use std::fmt;
+use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
@@ -20,8 +21,9 @@ use crate::access::{Access, AccessMode};
 use crate::announcer::{AnnounceError, Announcer};
 use crate::capacity_log;
 use crate::clock::Clock;
-use crate::config::{Config, WebConfig};
+use crate::config::{Config, TransitConfig, WebConfig};
 use crate::endpoints::native::{NativeEndpoint, SessionKind};
+use crate::endpoints::transit::Transit;
 use crate::endpoints::web::{OpenEndpoint, WebPort};
 use crate::endpoints::wormhole::Wormholes;
 use crate::health::{self, Health};
@@ -47,6 +49,7 @@ pub struct Relay {
     wormholes: Wormholes,
     web: Mutex<Option<OpenEndpoint>>,
     wormhole_port: OnceLock<OpenEndpoint>,
+    transit: Arc<Transit>,
     announcer: Mutex<Option<Announcer>>,
     listen_receive: SocketAddr,
     web_metrics: Arc<WebMetrics>,
@@ -64,6 +67,8 @@ pub struct Options {
     /// Who may have an inbox. Without it, the [operator's](crate::store::Operator) choice in the
     /// store applies, which is open at first.
     pub access: Option<AccessMode>,
+    /// The Magic Wormhole transit relay, which [`Relay::open_transit`] starts.
+    pub transit: TransitConfig,
 }
 
 /// The ports a relay got.
@@ -158,16 +163,14 @@ impl Relay {
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
         config.check()?;
+        options.transit.check()?;
+        let transit = Transit::new(options.transit);
         let listeners = Listeners::open(&config)?;
         let ports = listeners.ports()?;
         let public_key = key.public();
         let store = Arc::new(open_store(&config).await?);
-        let access = Access::load(
-            Arc::clone(&store),
-            &config,
-            options.access,
-            Arc::clone(&clock),
-        );
+        let mode = options.access;
+        let access = Access::load(Arc::clone(&store), &config, mode, Arc::clone(&clock));
         let access = Arc::new(access.await?);
         let (commits, ended) = (store.metrics(), store.ended());
         let mailbox_store: Arc<dyn MailboxStore> = Arc::<SqliteStore>::clone(&store);
@@ -188,6 +191,7 @@ impl Relay {
                 mailboxes: mailboxes.clone(),
                 wormholes: wormholes.counter(),
                 web: Arc::clone(&web_metrics),
+                transit: transit.metrics(),
                 commits,
                 store_path: config.store_path,
                 started_at_ms: clock.now_ms(),
@@ -214,6 +218,7 @@ impl Relay {
             wormholes,
             web: Mutex::new(web),
             wormhole_port: OnceLock::new(),
+            transit,
             announcer: Mutex::new(None),
             listen_receive: config.listen_receive,
             web_metrics,
@@ -287,6 +292,17 @@ impl Relay {
     /// The port that [`Self::open_wormhole_port`] opened.
     pub fn wormhole_port(&self) -> Option<u16> {
         self.wormhole_port.get().map(OpenEndpoint::port)
+    }
+
+    /// Opens the transit port of [`Options::transit`] until the relay stops, and returns its
+    /// number; `None` if it is off. This is a separate step because [`StartError`] can't name
+    /// another port.
+    ///
+    /// # Errors
+    ///
+    /// Why the port can't be opened.
+    pub fn open_transit(&self) -> io::Result<Option<u16>> {
+        self.transit.open(&self.stop)
     }
 
     fn serve_web(

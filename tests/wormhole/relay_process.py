@@ -12,13 +12,18 @@ import urllib.request
 
 
 class Relay:
-    """Starts `SEALPOST_RELAY_PROGRAM`. Settings are those of the section `wormhole`."""
+    """Starts `SEALPOST_RELAY_PROGRAM`. Settings are those of the section `wormhole`.
 
-    def __init__(self, **settings):
+    With `transit`, a dictionary of that section's settings, it is a transit relay too.
+    """
+
+    def __init__(self, transit=None, **settings):
         self.folder = tempfile.mkdtemp(prefix="sealpost-wormhole-")
         self.database = os.path.join(self.folder, "inbox.db")
         self.port = free_port()
         self.health_port = free_port()
+        self.transit_port = free_port()
+        self.transit = transit
         self.settings = settings
         self.process = None
         self.start()
@@ -62,6 +67,9 @@ class Relay:
             "claim_rate = 1000000",
         ]
         lines += [f'{name} = "{value}"' for name, value in self.settings.items()]
+        if self.transit is not None:
+            lines += ["[transit]", f'listen = "127.0.0.1:{self.transit_port}"']
+            lines += [f'{name} = "{value}"' for name, value in self.transit.items()]
         return "\n".join(lines) + "\n"
 
     @property
@@ -70,8 +78,11 @@ class Relay:
 
     def openings(self):
         """How many connections have a mailbox open, as the relay counts them."""
+        return self.metric("wormhole_openings")
+
+    def metric(self, name):
         page = urllib.request.urlopen(f"http://127.0.0.1:{self.health_port}/metrics")
-        found = re.search(r"wormhole_openings (\d+)", page.read().decode())
+        found = re.search(rf"^sealpost_relay_{name} (\d+)", page.read().decode(), re.MULTILINE)
         return int(found.group(1))
 
     def kill(self):

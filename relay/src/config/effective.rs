@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use super::{Config, Hosts, TlsFiles, WebConfig, WormholeConfig};
+use super::{Config, Hosts, TlsFiles, TransitConfig, WebConfig, WormholeConfig};
 use crate::access::AccessMode;
 use crate::relay::Options;
 
@@ -31,6 +31,7 @@ pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) 
         section("relay", &relay_values),
         section("web", &web_values(config)),
         section("wormhole", &wormhole_values(config)),
+        section("transit", &transit_values(&options.transit)),
         section("store", &store_values),
     ];
     sections.join("\n")
@@ -160,6 +161,23 @@ fn wormhole_values(config: &Config) -> Vec<(&'static str, String)> {
     ]
 }
 
+fn transit_values(transit: &TransitConfig) -> Vec<(&'static str, String)> {
+    let listen = transit.listen;
+    let listen = listen.map_or_else(|| "off".to_owned(), |address| address.to_string());
+    vec![
+        ("listen", text_of(&listen)),
+        ("max_connections", transit.connections_max.to_string()),
+        (
+            "max_connections_per_address",
+            transit.connections_per_address_max.to_string(),
+        ),
+        ("wait_timeout", duration(transit.wait_timeout)),
+        ("idle_timeout", duration(transit.idle_timeout)),
+        ("max_pair_bytes", transit.pair_bytes_max.to_string()),
+        ("bytes_per_second", transit.bytes_per_second.to_string()),
+    ]
+}
+
 fn text_of(text: &str) -> String {
     toml::Value::from(text).to_string()
 }
@@ -224,6 +242,25 @@ mod tests {
         }
     }
 
+    #[test]
+    fn transit_settings_read_back() {
+        let transit = TransitConfig {
+            listen: Some(([127, 0, 0, 1], 4001).into()),
+            connections_max: 2,
+            connections_per_address_max: 3,
+            wait_timeout: Duration::from_secs(4),
+            idle_timeout: Duration::from_secs(5),
+            pair_bytes_max: 600_000,
+            bytes_per_second: 700_000,
+        };
+        let options = Options {
+            transit,
+            ..Options::default()
+        };
+        let text = effective_toml_with(&Config::default(), &options, Path::new("key"));
+        assert_eq!(read(&text).options, options);
+    }
+
     const EXAMPLE: &str = include_str!("../../../packaging/relay.toml");
 
     #[test]
@@ -268,6 +305,7 @@ mod tests {
             ..Config::default()
         };
         assert_eq!(settings.config, defaults);
+        assert_eq!(settings.options, Options::default());
         for key in names().filter_map(|(key, _)| key) {
             let (_, name) = key.split_once('.').unwrap();
             assert!(text.contains(&format!("\n{name} = ")), "{key}");
@@ -301,7 +339,9 @@ mod tests {
             .iter()
             .map(|(section, lines)| format!("[{section}]\n{}", lines.concat()))
             .collect();
-        assert_eq!(read(&text.concat()).config, Config::default());
+        let settings = read(&text.concat());
+        assert_eq!(settings.config, Config::default());
+        assert_eq!(settings.options, Options::default());
         for (key, variable) in names() {
             assert!(page.contains(&format!("`{variable}`")), "{variable}");
             assert!(

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::web::STATUSES;
 use super::{
     Counter, EndingKind, EndpointMetrics, Histogram, PortMetrics, PushResult, StoreMetrics,
-    WebMetrics,
+    TransitEnding, TransitMetrics, WebMetrics,
 };
 use crate::access::AccessMode;
 use crate::endpoints::native::NativeEndpoint;
@@ -28,6 +28,7 @@ pub(crate) struct Source {
     /// What wormhole mailboxes hold, and how many connections have one open.
     pub(crate) wormholes: Box<dyn Fn() -> (WormholeSums, u64) + Send + Sync>,
     pub(crate) web: Arc<WebMetrics>,
+    pub(crate) transit: Arc<TransitMetrics>,
     pub(crate) commits: Arc<StoreMetrics>,
     pub(crate) store_path: PathBuf,
     pub(crate) started_at_ms: u64,
@@ -47,6 +48,7 @@ impl Source {
         page.web(&self.web);
         page.mailboxes(&self.mailboxes);
         page.wormholes((self.wormholes)());
+        page.transit(&self.transit);
         page.commits(&self.commits);
         page.files(&self.store_path);
         page.0
@@ -227,6 +229,33 @@ impl Page {
             "wormhole_openings",
             "Connections that have a wormhole mailbox open.",
             openings,
+        );
+    }
+
+    fn transit(&mut self, transit: &TransitMetrics) {
+        self.gauge(
+            "transit_connections_open",
+            "Connections that are open on the transit port.",
+            transit.open.load(std::sync::atomic::Ordering::Relaxed),
+        );
+        let closed = "transit_connections_closed_total";
+        self.family(
+            closed,
+            "counter",
+            "Transit connections that have ended, by how.",
+        );
+        for (word, count) in TransitEnding::WORDS.iter().zip(&transit.closed) {
+            self.sample(closed, &[("ending", word)], count.get());
+        }
+        self.counter(
+            "transit_pairs_total",
+            "Pairs of transit connections that were joined.",
+            &transit.pairs,
+        );
+        self.counter(
+            "transit_bytes_total",
+            "Bytes forwarded between them.",
+            &transit.bytes,
         );
     }
 

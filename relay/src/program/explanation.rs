@@ -47,6 +47,14 @@ impl Explanation {
         )
     }
 
+    pub(crate) fn transit(error: &io::Error) -> Self {
+        Self::new(
+            "The relay did not start.",
+            format!("the transit port can't be opened: {error}."),
+            "set transit.listen to a free port above 1023, such as :4001, or to off.",
+        )
+    }
+
     pub(crate) fn no_health_port() -> Self {
         Self::new(
             "The relay can't be asked how it is.",

@@ -69,7 +69,11 @@ async fn serve(setup: &Setup) -> Result<(), Explanation> {
         }
         () = &mut stop => return Ok(()),
     };
-    if let Err(error) = print_start(setup, &relay, relay.access().await) {
+    let access = relay.access().await;
+    let transit = relay
+        .open_transit()
+        .map_err(|error| Explanation::transit(&error));
+    if let Err(error) = transit.and_then(|port| print_start(setup, &relay, access, port)) {
         relay.stop().await;
         return Err(error);
     }
@@ -101,7 +105,12 @@ async fn run_until(
     Ok(())
 }
 
-fn print_start(setup: &Setup, relay: &Relay, access: AccessMode) -> Result<(), Explanation> {
+fn print_start(
+    setup: &Setup,
+    relay: &Relay,
+    access: AccessMode,
+    transit_port: Option<u16>,
+) -> Result<(), Explanation> {
     let ports = relay.ports();
     print("The relay is running.")?;
     print(format!("  Receive port: {}", ports.receive))?;
@@ -112,6 +121,11 @@ fn print_start(setup: &Setup, relay: &Relay, access: AccessMode) -> Result<(), E
     }
     if let Some(port) = ports.web {
         print(format!("  Web port:     {port}"))?;
+    }
+    if let Some(port) = transit_port {
+        print(format!(
+            "  Transit port: {port} (open to anyone who can reach it)"
+        ))?;
     }
     print(format!("  Key file:     {}", shown(&setup.key_path)))?;
     print(format!(

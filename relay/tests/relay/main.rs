@@ -8,5 +8,6 @@ mod log_canary;
 #[path = "../peer/mod.rs"]
 #[expect(dead_code, reason = "the conformance suite uses the rest")]
 mod peer;
+mod transit;
 mod wire;
 mod wormhole;

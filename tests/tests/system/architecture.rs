@@ -144,11 +144,12 @@ const FOREIGN_RULES: [(&str, &[&str], &str); 4] = [
 ];
 
 /// Code that gets the time, its randomness and every byte as an argument.
-const PURE: [&str; 4] = [
+const PURE: [&str; 5] = [
     "protocol/src",
     "engine/src/core",
     "relay/src/limits",
     "relay/src/mailbox",
+    "relay/src/transit",
 ];
 
 /// What pure code may not name, and what it does instead.

@@ -195,6 +195,15 @@ max_frame_bytes = 35000
 connection_rate = 36
 claim_rate = 37
 
+[transit]
+listen = ":4"
+max_connections = 38
+max_connections_per_address = 39
+wait_timeout = "40s"
+idle_timeout = "41s"
+max_pair_bytes = 420000
+bytes_per_second = 430000
+
 [store]
 type = "sqlite"
 sqlite_path = "/data/inbox.db"

@@ -74,7 +74,7 @@ async fn page(relay: &TestRelay) -> Page {
 }
 
 /// Every family and its type. Whoever changes one breaks somebody's dashboard.
-const FAMILIES: [(&str, &str); 36] = [
+const FAMILIES: [(&str, &str); 40] = [
     ("build_info", "gauge"),
     ("commit_duration_seconds", "histogram"),
     ("commit_failures_total", "counter"),
@@ -102,6 +102,10 @@ const FAMILIES: [(&str, &str); 36] = [
     ("stored_blobs", "gauge"),
     ("stored_bytes", "gauge"),
     ("stored_inboxes", "gauge"),
+    ("transit_bytes_total", "counter"),
+    ("transit_connections_closed_total", "counter"),
+    ("transit_connections_open", "gauge"),
+    ("transit_pairs_total", "counter"),
     ("watches_open", "gauge"),
     ("web_answers_total", "counter"),
     ("web_connections_open", "gauge"),
@@ -117,7 +121,8 @@ const FAMILIES: [(&str, &str); 36] = [
 const WORDS: &str = "acked channel_failed closed database disconnected handshake_deadline \
     handshake_failed idle inbox_full internal_error log malformed malformed_frames \
     malformed_record push push_session_deadline rate_limited receive stopping store_failed \
-    too_large too_many_connections too_many_sessions unavailable unsupported_version";
+    too_large too_many_connections too_many_sessions unavailable unsupported_version \
+    bad_handshake impatient redundant too_many_bytes wait_timeout";
 
 #[tokio::test]
 async fn names_and_types_stay_and_labels_are_fixed_words() {

@@ -1,0 +1,187 @@
+//! The port of the Magic Wormhole transit relay. Its rules are in [`crate::transit`].
+//!
+//! Each connection has a task until it finds a waiting partner; then it hands its socket to the
+//! partner's task, which serves the pair. Nothing is stored, and an address is kept in memory only
+//! while it has a connection.
+
+mod pair;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
+use tokio_util::sync::CancellationToken;
+
+use crate::config::TransitConfig;
+use crate::limits::AddressKey;
+use crate::listener::{Acceptor, bind};
+use crate::metrics::{TransitEnding as Ending, TransitMetrics};
+use crate::mutex::lock;
+use crate::transit::{Handshake, HandshakeError, Pacer, Pairing};
+
+/// How long a closing connection is drained. Closing a socket with unread data resets it, and the
+/// client would lose the last bytes that were written to it.
+const LINGER: Duration = Duration::from_secs(5);
+
+/// See the module.
+pub(crate) struct Transit {
+    config: TransitConfig,
+    metrics: Arc<TransitMetrics>,
+    connections: Mutex<BTreeMap<AddressKey, usize>>,
+    pairing: Mutex<Pairing<oneshot::Sender<Connection>>>,
+    pacer: Mutex<Pacer>,
+    /// The origin of the pacer's times.
+    started: Instant,
+}
+
+impl Transit {
+    pub(crate) fn new(config: TransitConfig) -> Arc<Self> {
+        Arc::new(Self {
+            metrics: Arc::default(),
+            connections: Mutex::default(),
+            pairing: Mutex::new(Pairing::new()),
+            pacer: Mutex::new(Pacer::new(config.bytes_per_second)),
+            started: Instant::now(),
+            config,
+        })
+    }
+
+    pub(crate) fn metrics(&self) -> Arc<TransitMetrics> {
+        Arc::clone(&self.metrics)
+    }
+
+    /// Opens the port, if one is configured, and serves it until `stop`.
+    pub(crate) fn open(self: &Arc<Self>, stop: &CancellationToken) -> io::Result<Option<u16>> {
+        let Some(address) = self.config.listen else {
+            return Ok(None);
+        };
+        let listener = bind(address)?;
+        let port = listener.local_addr()?.port();
+        let accepting = Arc::clone(self).accept(Acceptor::new(listener), stop.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(accepting));
+        Ok(Some(port))
+    }
+
+    async fn accept(self: Arc<Self>, mut acceptor: Acceptor, stop: CancellationToken) {
+        loop {
+            let (stream, address) = acceptor.accept_with_address().await;
+            match self.admit(stream, address.into()) {
+                Some(connection) => {
+                    let serving = Arc::clone(&self).serve(connection);
+                    tokio::spawn(stop.clone().run_until_cancelled_owned(serving));
+                }
+                None => self.metrics.close(Ending::TooManyConnections),
+            }
+        }
+    }
+
+    fn admit(self: &Arc<Self>, stream: TcpStream, address: AddressKey) -> Option<Connection> {
+        let mut connections = lock(&self.connections);
+        if self.metrics.open.load(Ordering::Relaxed) >= self.config.connections_max as u64 {
+            return None;
+        }
+        let count = connections.entry(address).or_default();
+        if *count >= self.config.connections_per_address_max {
+            return None;
+        }
+        *count += 1;
+        self.metrics.open.fetch_add(1, Ordering::Relaxed);
+        let _ = stream.set_nodelay(true);
+        Some(Connection {
+            stream,
+            address,
+            ending: Ending::Disconnected,
+            transit: Arc::clone(self),
+        })
+    }
+
+    async fn serve(self: Arc<Self>, mut connection: Connection) {
+        let deadline = Instant::now() + self.config.wait_timeout;
+        let handshake = timeout_at(deadline, read_handshake(&mut connection.stream)).await;
+        let handshake = match handshake.unwrap_or(Err(Ending::WaitTimeout)) {
+            Ok(handshake) => handshake,
+            Err(ending) => return connection.close(ending).await,
+        };
+        let (sender, partner) = oneshot::channel();
+        let arrival = lock(&self.pairing).arrive(&handshake, sender);
+        let ticket = match arrival {
+            // If the partner has just given up, this connection closes with it.
+            Ok(waiting) => return drop(waiting.send(connection)),
+            Err(ticket) => ticket,
+        };
+        let partner = tokio::select! {
+            biased;
+            partner = partner => partner.map_err(|_| Ending::Redundant),
+            byte = connection.stream.read_u8() => {
+                Err(byte.map_or(Ending::Disconnected, |_| Ending::Impatient))
+            }
+            () = sleep_until(deadline) => Err(Ending::WaitTimeout),
+        };
+        lock(&self.pairing).leave(&ticket);
+        match partner {
+            Ok(mut partner) => {
+                let ending = pair::serve(&self, &mut connection.stream, &mut partner.stream).await;
+                tokio::join!(connection.close(ending), partner.close(ending));
+            }
+            Err(ending) => connection.close(ending).await,
+        }
+    }
+}
+
+async fn read_handshake(stream: &mut TcpStream) -> Result<Handshake, Ending> {
+    let mut received = Vec::with_capacity(Handshake::BYTES_MAX + 1);
+    loop {
+        if !matches!(stream.read_buf(&mut received).await, Ok(1..)) {
+            return Err(Ending::Disconnected);
+        }
+        match Handshake::parse(&received) {
+            Ok(Some(handshake)) => return Ok(handshake),
+            Ok(None) => {}
+            Err(HandshakeError::Malformed) => return Err(Ending::BadHandshake),
+            Err(HandshakeError::Impatient) => return Err(Ending::Impatient),
+        }
+    }
+}
+
+/// An admitted connection. It counts against the limits until it is dropped.
+struct Connection {
+    stream: TcpStream,
+    address: AddressKey,
+    ending: Ending,
+    transit: Arc<Transit>,
+}
+
+impl Connection {
+    async fn close(mut self, ending: Ending) {
+        self.ending = ending;
+        let last_line: &[u8] = match ending {
+            Ending::BadHandshake => b"bad handshake\n",
+            Ending::Impatient => b"impatient\n",
+            _ => b"",
+        };
+        let closing = async {
+            self.stream.write_all(last_line).await?;
+            self.stream.shutdown().await?;
+            tokio::io::copy(&mut self.stream, &mut tokio::io::sink()).await
+        };
+        let _ = timeout(LINGER, closing).await;
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        let mut connections = lock(&self.transit.connections);
+        match connections.get_mut(&self.address) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => drop(connections.remove(&self.address)),
+        }
+        self.transit.metrics.open.fetch_sub(1, Ordering::Relaxed);
+        self.transit.metrics.close(self.ending);
+    }
+}
