@@ -9,15 +9,20 @@
 
 mod access_token;
 mod announcement;
+mod chunk;
 mod control_message;
 mod extension;
+mod file_name;
+mod file_offer;
 mod frame;
 mod handshake;
 mod link;
+mod listing;
 mod prefix;
 mod record;
 mod seeded;
 mod store_opener;
+mod transit;
 mod web_request;
 mod wormhole;
 mod wormhole_client;
@@ -33,7 +38,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 13] = [
+pub const TARGETS: [Target; 18] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -98,6 +103,31 @@ pub const TARGETS: [Target; 13] = [
         name: "wormhole_client",
         run: wormhole_client::run,
         seeds: wormhole_client::seeds,
+    },
+    Target {
+        name: "transit",
+        run: transit::run,
+        seeds: transit::seeds,
+    },
+    Target {
+        name: "file_offer",
+        run: file_offer::run,
+        seeds: file_offer::seeds,
+    },
+    Target {
+        name: "listing",
+        run: listing::run,
+        seeds: listing::seeds,
+    },
+    Target {
+        name: "chunk",
+        run: chunk::run,
+        seeds: chunk::seeds,
+    },
+    Target {
+        name: "file_name",
+        run: file_name::run,
+        seeds: file_name::seeds,
     },
 ];
 

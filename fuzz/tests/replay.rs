@@ -93,6 +93,31 @@ fn what_a_link_reads_is_replayed() {
 }
 
 #[test]
+fn transit_handshakes_are_replayed() {
+    replay("transit");
+}
+
+#[test]
+fn file_offers_are_replayed() {
+    replay("file_offer");
+}
+
+#[test]
+fn listings_are_replayed() {
+    replay("listing");
+}
+
+#[test]
+fn chunks_are_replayed() {
+    replay("chunk");
+}
+
+#[test]
+fn file_names_are_replayed() {
+    replay("file_name");
+}
+
+#[test]
 fn corpora_belong_to_targets_and_are_small() {
     let mut bytes = 0;
     for folder in std::fs::read_dir(corpora()).unwrap() {
