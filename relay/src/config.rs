@@ -9,6 +9,7 @@
 
 mod duration;
 mod effective;
+mod files;
 mod settings;
 mod transit;
 mod web;
@@ -25,6 +26,7 @@ use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 
 pub use duration::{DurationError, parse_duration};
 pub use effective::{effective_toml, effective_toml_with};
+pub use files::FilesConfig;
 pub use settings::{Settings, SuppliedKey};
 pub use transit::TransitConfig;
 pub use web::{Claims, Hosts, TlsFiles, WebConfig};
@@ -251,6 +253,9 @@ pub enum ConfigError {
 fn expectation(setting: &str, reason: Reason) -> String {
     match (setting, reason) {
         ("relay.access", Reason::NotSwitch) => "open or private is expected".to_owned(),
+        ("files.ttl", Reason::LifeAboveCeiling) => {
+            "files are kept 720h (30 days) at most".to_owned()
+        }
         _ => reason.to_string(),
     }
 }

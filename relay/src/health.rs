@@ -165,8 +165,10 @@ mod tests {
     use crate::access::Access;
     use crate::clock::SystemClock;
     use crate::config::Config;
+    use crate::config::FilesConfig;
     use crate::config::everywhere;
     use crate::endpoints::native::NativeEndpoint;
+    use crate::files::Files;
     use crate::in_process::Mailboxes;
     use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
     use crate::listener::{Port, listen, number_of};
@@ -194,7 +196,12 @@ mod tests {
         let store: Arc<dyn InboxStore> = store;
         let key = NoiseSecret::from_bytes([1; 32]);
         let (inboxes, clock) = ((Arc::clone(&store), access), Arc::new(SystemClock));
-        let endpoint = NativeEndpoint::new(key, inboxes, clock, SessionLimits::default());
+        let config = Config {
+            store_path: path,
+            ..config
+        };
+        let files = Files::open(&config, FilesConfig::default(), Arc::new(SystemClock)).await;
+        let endpoint = NativeEndpoint::new(key, inboxes, files, clock, SessionLimits::default());
         let metrics = metrics::Source {
             transit: Arc::default(),
             endpoint,

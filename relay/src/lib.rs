@@ -5,8 +5,8 @@
 //! on the tokio runtime it was started on.
 //!
 //! Where to read on: `endpoints::native` for sessions, `endpoints::web` and `endpoints::link` for
-//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `limits`
-//! and `admission` for who may use how much.
+//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `files`
+//! for file transfers, `limits` and `admission` for who may use how much.
 
 #[macro_use]
 mod redact;
@@ -19,6 +19,7 @@ mod clock;
 pub mod command_line;
 mod config;
 mod endpoints;
+mod files;
 mod folder;
 mod health;
 mod in_process;
@@ -42,15 +43,18 @@ pub use admission::{Admission, Submission};
 pub use announcer::{AnnounceError, reachable_addresses};
 pub use clock::{Clock, SystemClock};
 pub use config::{
-    Claims, Config, ConfigError, DurationError, Hosts, Place, Reason, Settings, SuppliedKey,
-    TlsFiles, TransitConfig, WebConfig, WormholeConfig, effective_toml, effective_toml_with,
-    everywhere, parse_duration,
+    Claims, Config, ConfigError, DurationError, FilesConfig, Hosts, Place, Reason, Settings,
+    SuppliedKey, TlsFiles, TransitConfig, WebConfig, WormholeConfig, effective_toml,
+    effective_toml_with, everywhere, parse_duration,
 };
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,
 };
-pub use endpoints::web::{Authority, CertificateError, check_certificate};
+pub use endpoints::web::{
+    Authority, CertificateError, ChunkAnswer, ChunkRequest, PhoneFiles, check_certificate,
+};
+pub use files::FileStats;
 pub use in_process::Mailboxes;
 pub use limits::{
     BLOB_OVERHEAD_BYTES, MailboxLimits, PushRate, PushRates, Rate, Rates, SessionLimits,

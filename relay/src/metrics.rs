@@ -65,6 +65,7 @@ words! {
         Malformed = "malformed_frames",
         TooManySessions = "too_many_sessions",
         TooManyConnections = "too_many_connections",
+        UploadStopped = "upload_stopped",
         Store = "store_failed",
         Stopping = "stopping",
     }

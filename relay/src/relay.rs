@@ -21,11 +21,12 @@ use crate::access::{Access, AccessMode};
 use crate::announcer::{AnnounceError, Announcer};
 use crate::capacity_log;
 use crate::clock::Clock;
-use crate::config::{Config, TransitConfig, WebConfig};
+use crate::config::{Config, ConfigError, FilesConfig, TransitConfig, WebConfig};
 use crate::endpoints::native::{NativeEndpoint, SessionKind};
 use crate::endpoints::transit::Transit;
-use crate::endpoints::web::{OpenEndpoint, WebPort};
+use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
+use crate::files::{FileStats, Files};
 use crate::health::{self, Health};
 use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
@@ -69,6 +70,16 @@ pub struct Options {
     pub access: Option<AccessMode>,
     /// The Magic Wormhole transit relay, which [`Relay::open_transit`] starts.
     pub transit: TransitConfig,
+    /// The limits of file transfers.
+    pub files: FilesConfig,
+}
+
+impl Options {
+    fn check(&self, config: &Config) -> Result<(), ConfigError> {
+        config.check()?;
+        self.transit.check()?;
+        self.files.check()
+    }
 }
 
 /// The ports a relay got.
@@ -162,8 +173,7 @@ impl Relay {
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
-        config.check()?;
-        options.transit.check()?;
+        options.check(&config)?;
         let transit = Transit::new(options.transit);
         let listeners = Listeners::open(&config)?;
         let ports = listeners.ports()?;
@@ -179,11 +189,12 @@ impl Relay {
         let store: Arc<dyn InboxStore> = store;
         let web_metrics = Arc::<WebMetrics>::default();
         let inboxes = (Arc::clone(&store), Arc::clone(&access));
-        let endpoint = NativeEndpoint::new(key, inboxes, Arc::clone(&clock), config.sessions);
+        let files = Files::open(&config, options.files, Arc::clone(&clock)).await;
+        let endpoint =
+            NativeEndpoint::new(key, inboxes, files, Arc::clone(&clock), config.sessions);
         let stop = CancellationToken::new();
         let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
-        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &access);
-        tasks.push(spawn_until(&stop, log_capacity(&store, &endpoint)));
+        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &endpoint);
         if let Some(listener) = listeners.health {
             let source = Source {
                 endpoint: Arc::clone(&endpoint),
@@ -259,11 +270,25 @@ impl Relay {
     ///
     /// Tells why it can't be opened, or that it is open.
     pub fn open_web(&self, config: WebConfig) -> Result<u16, StartError> {
+        self.open_web_with_files(config, None)
+    }
+
+    /// As [`Self::open_web`], and passes the chunk requests of phones to `files`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::open_web`].
+    pub fn open_web_with_files(
+        &self,
+        config: WebConfig,
+        files: Option<Arc<dyn PhoneFiles>>,
+    ) -> Result<u16, StartError> {
         let mut web = self.web();
         if web.is_some() {
             return Err(StartError::WebOpen);
         }
-        let opened = self.serve_web(config, WebPort::open)?;
+        let open = |config| Ok(WebPort::open(config)?.with_files(files));
+        let opened = self.serve_web(config, open)?;
         let port = opened.port();
         *web = Some(opened);
         drop(web);
@@ -308,7 +333,7 @@ impl Relay {
     fn serve_web(
         &self,
         config: WebConfig,
-        open: fn(WebConfig) -> Result<WebPort, StartError>,
+        open: impl FnOnce(WebConfig) -> Result<WebPort, StartError>,
     ) -> Result<OpenEndpoint, StartError> {
         let port =
             open(config).inspect_err(|error| tracing::warn!(%error, "web port not opened"))?;
@@ -424,6 +449,16 @@ impl Relay {
             wormhole_bytes: wormholes.bytes,
             wormhole_openings,
         }
+    }
+
+    /// The file transfers that it holds and has served.
+    pub fn file_stats(&self) -> FileStats {
+        self.endpoint.files().stats()
+    }
+
+    /// The bytes that file transfers may use in the present access mode; 0 if they are off.
+    pub fn file_quota(&self) -> u64 {
+        self.endpoint.file_quota()
     }
 
     /// Which of its limits are reached. Asks the file system.
@@ -567,8 +602,9 @@ fn spawn_upkeep(
     stop: &CancellationToken,
     (store, mailboxes, clock): (Arc<dyn InboxStore>, Mailboxes, Arc<dyn Clock>),
     reap_interval: Duration,
-    access: &Arc<Access>,
+    endpoint: &Arc<NativeEndpoint>,
 ) -> Vec<JoinHandle<()>> {
+    let (access, logging) = (endpoint.access(), log_capacity(&store, endpoint));
     let (sweeping, saving) = (
         sweep(Arc::clone(access), Arc::clone(&clock)),
         Arc::clone(access),
@@ -576,6 +612,11 @@ fn spawn_upkeep(
     let reaping = reap(store, mailboxes, Arc::clone(access), clock, reap_interval);
     vec![
         spawn_until(stop, reaping),
+        spawn_until(
+            stop,
+            reap_files(Arc::clone(endpoint.files()), reap_interval),
+        ),
+        spawn_until(stop, logging),
         spawn_until(stop, sweeping),
         spawn_until(stop, async move { saving.keep_saving_seen().await }),
     ]
@@ -605,6 +646,14 @@ async fn reap(
             tokio::time::sleep(REAP_PAUSE).await;
         }
         access.expire().await;
+        tokio::time::sleep(interval).await;
+    }
+}
+
+/// Separate from [`reap`], which mustn't wait while a large file is deleted.
+async fn reap_files(files: Arc<Files>, interval: Duration) {
+    loop {
+        files.expire().await;
         tokio::time::sleep(interval).await;
     }
 }

@@ -12,7 +12,8 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::store::{Operator, Quota};
 use sealpost_relay::{
-    Clock, Config, Numbers, Ports, Relay, StartError, StoreOpenError, SystemClock, WebConfig,
+    Clock, Config, FilesConfig, Numbers, Options, Ports, Relay, StartError, StoreOpenError,
+    SystemClock, WebConfig,
 };
 use tempfile::TempDir;
 
@@ -40,10 +41,11 @@ pub fn loopback_config(directory: &Path) -> Config {
 }
 
 /// Configures a [`TestRelay`]. The defaults are [`loopback_config`] in a new temporary directory,
-/// a new key and the system clock.
+/// a new key and the system clock. Files are on, without a reserve of free disk space.
 #[must_use]
 pub struct TestRelayBuilder {
     config: Config,
+    options: Options,
     key: NoiseSecret,
     clock: Arc<dyn Clock>,
     directory: Arc<TempDir>,
@@ -53,6 +55,12 @@ impl TestRelayBuilder {
     /// Changes the configuration.
     pub fn config(mut self, change: impl FnOnce(&mut Config)) -> Self {
         change(&mut self.config);
+        self
+    }
+
+    /// Changes the limits of file transfers.
+    pub fn files(mut self, change: impl FnOnce(&mut FilesConfig)) -> Self {
+        change(&mut self.options.files);
         self
     }
 
@@ -113,7 +121,13 @@ impl TestRelayBuilder {
 
     async fn start_relay(&self) -> Result<Relay, StartError> {
         let clock = Arc::clone(&self.clock);
-        Relay::start(self.config.clone(), self.key.clone(), clock).await
+        Relay::start_with(
+            self.config.clone(),
+            self.options.clone(),
+            self.key.clone(),
+            clock,
+        )
+        .await
     }
 }
 
@@ -139,8 +153,12 @@ impl TestRelay {
     /// Returns a builder with the defaults.
     pub fn builder() -> TestRelayBuilder {
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
+        let mut options = Options::default();
+        options.files = FilesConfig::bundled();
+        options.files.disk_free_bytes_min = 0;
         TestRelayBuilder {
             config: loopback_config(directory.path()),
+            options,
             key: NoiseSecret::generate(&mut OsRng),
             clock: Arc::new(SystemClock),
             directory: Arc::new(directory),
@@ -205,6 +223,11 @@ impl TestRelay {
     /// Returns the configuration for the next [`Self::resume`] or [`Self::restart`].
     pub const fn config_mut(&mut self) -> &mut Config {
         &mut self.setup.config
+    }
+
+    /// Returns the limits of file transfers for the next [`Self::resume`] or [`Self::restart`].
+    pub const fn files_mut(&mut self) -> &mut FilesConfig {
+        &mut self.setup.options.files
     }
 
     /// Returns the relay itself, which must be running.

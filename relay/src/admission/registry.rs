@@ -17,6 +17,8 @@ pub(crate) struct Registry {
     /// The valid tokens, so that an unknown one is rejected without a trip to the store.
     pub(crate) access_tokens: BTreeSet<TokenHash>,
     pub(crate) member_tokens: BTreeSet<TokenHash>,
+    /// The hash of each access token by its row, whose number is reused after a revocation.
+    pub(crate) token_hashes: BTreeMap<i64, TokenHash>,
     /// The tokens that each key counts against. A key without any is a guest.
     keys: BTreeMap<NoisePublic, Vec<i64>>,
     tokens: BTreeMap<i64, Token>,
@@ -61,6 +63,17 @@ impl Registry {
 
     pub(crate) fn is_member(&self, key: &NoisePublic) -> bool {
         self.keys.get(key).is_some_and(|tokens| !tokens.is_empty())
+    }
+
+    /// The access tokens that `key` is a member under, each with its byte quota.
+    pub(crate) fn quotas(&self, key: &NoisePublic) -> Vec<(TokenHash, u64)> {
+        let quota = |id| Some((*self.token_hashes.get(id)?, self.tokens.get(id)?.bytes_max));
+        self.keys
+            .get(key)
+            .into_iter()
+            .flatten()
+            .filter_map(quota)
+            .collect()
     }
 
     /// Checks that one of the tokens of `key` has room for `charge` more bytes. An open relay

@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use super::{Config, Hosts, TlsFiles, TransitConfig, WebConfig, WormholeConfig};
+use super::{Config, FilesConfig, Hosts, TlsFiles, TransitConfig, WebConfig, WormholeConfig};
 use crate::access::AccessMode;
 use crate::relay::Options;
 
@@ -32,6 +32,7 @@ pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) 
         section("web", &web_values(config)),
         section("wormhole", &wormhole_values(config)),
         section("transit", &transit_values(&options.transit)),
+        section("files", &files_values(&options.files)),
         section("store", &store_values),
     ];
     sections.join("\n")
@@ -178,6 +179,15 @@ fn transit_values(transit: &TransitConfig) -> Vec<(&'static str, String)> {
     ]
 }
 
+fn files_values(files: &FilesConfig) -> Vec<(&'static str, String)> {
+    let bytes_max = files.bytes_max.map(|bytes| bytes.to_string());
+    vec![
+        ("max_bytes", bytes_max.unwrap_or_else(|| text_of(""))),
+        ("ttl", duration(Duration::from_millis(files.life_ms))),
+        ("min_free_bytes", files.disk_free_bytes_min.to_string()),
+    ]
+}
+
 fn text_of(text: &str) -> String {
     toml::Value::from(text).to_string()
 }
@@ -259,6 +269,23 @@ mod tests {
         };
         let text = effective_toml_with(&Config::default(), &options, Path::new("key"));
         assert_eq!(read(&text).options, options);
+    }
+
+    #[test]
+    fn file_settings_read_back() {
+        for bytes_max in [None, Some(0), Some(5)] {
+            let files = FilesConfig {
+                bytes_max,
+                life_ms: 6_000,
+                disk_free_bytes_min: 7,
+            };
+            let options = Options {
+                files,
+                ..Options::default()
+            };
+            let text = effective_toml_with(&Config::default(), &options, Path::new("key"));
+            assert_eq!(read(&text).options, options);
+        }
     }
 
     const EXAMPLE: &str = include_str!("../../../packaging/relay.toml");

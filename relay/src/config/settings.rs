@@ -4,6 +4,7 @@
 //! same table, so no two of them can disagree about a range. Later sources win: file, then
 //! environment, then options. Never does: read the file or the environment itself.
 
+mod files;
 mod transit;
 mod value;
 mod web;
@@ -253,7 +254,7 @@ const SPECIAL_SETTINGS: &[Setting] = &[
 /// Every setting.
 fn all() -> impl Iterator<Item = &'static Setting> {
     let endpoints = web::SETTINGS.iter().chain(wormhole::SETTINGS);
-    let endpoints = endpoints.chain(transit::SETTINGS);
+    let endpoints = endpoints.chain(transit::SETTINGS).chain(files::SETTINGS);
     SETTINGS.iter().chain(SPECIAL_SETTINGS).chain(endpoints)
 }
 

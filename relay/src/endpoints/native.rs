@@ -37,6 +37,7 @@ use self::session_count::SessionCount;
 use self::slots::{Slot, Slots};
 use crate::access::Access;
 use crate::clock::Clock;
+use crate::files::Files;
 use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::EndpointMetrics;
@@ -56,6 +57,7 @@ pub(crate) struct NativeEndpoint {
     clock: Arc<dyn Clock>,
     limits: SessionLimits,
     access: Arc<Access>,
+    files: Arc<Files>,
     push_room: Arc<Semaphore>,
     receive_sessions: SessionCount,
     /// The Receive Sessions of unregistered keys on a private relay.
@@ -90,6 +92,7 @@ impl NativeEndpoint {
     pub(crate) fn new(
         key: NoiseSecret,
         (store, access): (Arc<dyn InboxStore>, Arc<Access>),
+        files: Arc<Files>,
         clock: Arc<dyn Clock>,
         limits: SessionLimits,
     ) -> Arc<Self> {
@@ -100,6 +103,7 @@ impl NativeEndpoint {
             clock,
             limits,
             access,
+            files,
             push_room: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
             strangers: Slots::new(STRANGER_SESSIONS_MAX),
@@ -158,7 +162,8 @@ impl NativeEndpoint {
     }
 
     /// Stops accepting connections and pushes, waits up to `drain` for the pushes already read to
-    /// be committed and answered, then cancels all sessions. The caller closes the store.
+    /// be committed and answered, then cancels all sessions and closes the files. The caller
+    /// closes the store.
     pub(crate) async fn stop(&self, drain: Duration) {
         self.stops.accepting.cancel();
         self.stops.pushing.cancel();
@@ -172,6 +177,7 @@ impl NativeEndpoint {
             self.receive_tasks.wait().await;
         };
         let _ = tokio::time::timeout(CANCEL_GRACE, rest).await;
+        self.files.close().await;
     }
 
     /// Ends everything at once.
@@ -199,6 +205,16 @@ impl NativeEndpoint {
     /// Who may have an inbox.
     pub(crate) fn access(&self) -> &Arc<Access> {
         &self.access
+    }
+
+    pub(crate) const fn files(&self) -> &Arc<Files> {
+        &self.files
+    }
+
+    /// The quota of file transfers in the present access mode; 0 if uploads are refused.
+    pub(crate) fn file_quota(&self) -> u64 {
+        let is_private = self.access.admission.registry().is_private;
+        self.files.config.quota(is_private)
     }
 
     /// Receive Sessions past their handshake.

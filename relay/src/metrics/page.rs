@@ -13,6 +13,7 @@ use super::{
 };
 use crate::access::AccessMode;
 use crate::endpoints::native::NativeEndpoint;
+use crate::files::FileStats;
 use crate::folder::beside;
 use crate::in_process::Mailboxes;
 use crate::store::{Capacity, InboxStore, WormholeSums};
@@ -49,6 +50,7 @@ impl Source {
         page.mailboxes(&self.mailboxes);
         page.wormholes((self.wormholes)());
         page.transit(&self.transit);
+        page.transfers(self.endpoint.file_quota(), self.endpoint.files().stats());
         page.commits(&self.commits);
         page.files(&self.store_path);
         page.0
@@ -257,6 +259,63 @@ impl Page {
             "Bytes forwarded between them.",
             &transit.bytes,
         );
+    }
+
+    fn transfers(&mut self, quota: u64, stats: FileStats) {
+        for (name, help, value) in [
+            (
+                "file_quota_bytes",
+                "The quota of files; 0 if they are off.",
+                quota,
+            ),
+            (
+                "file_reserved_bytes",
+                "Bytes that count against it.",
+                stats.bytes,
+            ),
+            (
+                "file_transfers",
+                "Transfers stored or being uploaded.",
+                stats.transfers,
+            ),
+            (
+                "file_sessions_open",
+                "Sessions that upload or download.",
+                stats.sessions,
+            ),
+        ] {
+            self.gauge(name, help, value);
+        }
+        for (name, help, value) in [
+            (
+                "file_received_bytes_total",
+                "Bytes of uploaded chunks.",
+                stats.received_bytes,
+            ),
+            (
+                "file_sent_bytes_total",
+                "Bytes of downloaded chunks.",
+                stats.sent_bytes,
+            ),
+            (
+                "file_refusals_total",
+                "Uploads refused or stopped for lack of space.",
+                stats.refused,
+            ),
+            (
+                "file_expired_total",
+                "Transfers that expired or were abandoned.",
+                stats.expired,
+            ),
+            (
+                "file_failures_total",
+                "Storage errors other than a full disk.",
+                stats.failures,
+            ),
+        ] {
+            self.family(name, "counter", help);
+            self.sample(name, &[], value);
+        }
     }
 
     fn mailboxes(&mut self, mailboxes: &Mailboxes) {

@@ -31,7 +31,8 @@ pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> 
         shown(&options.file)
     );
     print(format!(
-        "{done}\nThe relay's key is not in it; keep a copy of the key file too."
+        "{done}\nThe relay's key is not in it; keep a copy of the key file too.\n\
+         Files that wait for their recipients are not in it either."
     ))
     .map_err(|error| error.with_summary(format!("{done} Only the report failed.")))
 }

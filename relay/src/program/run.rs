@@ -13,7 +13,7 @@ use super::access::NEW_TOKEN;
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{key, print, shown};
+use super::{key, print, shown, size};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -140,8 +140,18 @@ fn print_start(
         print("                (put the name or IP address of this machine in place of HOST)")?;
     }
     print_network(relay)?;
+    print_files(setup, relay.file_quota())?;
     print_access(setup, access)?;
     print("Stop it with Ctrl+C.")
+}
+
+fn print_files(setup: &Setup, quota: u64) -> Result<(), Explanation> {
+    let state = match (quota, setup.options.files.bytes_max) {
+        (0, None) => "off while the relay is open; set files.max_bytes to allow them".to_owned(),
+        (0, Some(_)) => "off".to_owned(),
+        _ => format!("up to {}", size::format(quota)),
+    };
+    print(format!("  Files:        {state}"))
 }
 
 fn print_access(setup: &Setup, access: AccessMode) -> Result<(), Explanation> {

@@ -153,13 +153,15 @@ pub(crate) fn read_registry(
             false => registry.add_member(key.into(), token, bytes_max.unsigned_abs()),
         }
     }
-    let hashes = |sql| -> rusqlite::Result<BTreeSet<TokenHash>> {
-        let mut statement = connection.prepare(sql)?;
-        let rows = statement.query_map([], |row| row.get(0).map(TokenHash::from_bytes))?;
-        rows.collect()
-    };
-    registry.access_tokens = hashes("SELECT hash FROM access_tokens")?;
-    registry.member_tokens = hashes("SELECT member_hash FROM access_groups")?;
+    let mut statement = connection.prepare("SELECT id, hash FROM access_tokens")?;
+    let rows = statement.query_map([], |row| {
+        Ok((row.get(0)?, TokenHash::from_bytes(row.get(1)?)))
+    })?;
+    registry.token_hashes = rows.collect::<Result<_, _>>()?;
+    registry.access_tokens = registry.token_hashes.values().copied().collect();
+    let mut statement = connection.prepare("SELECT member_hash FROM access_groups")?;
+    let rows = statement.query_map([], |row| row.get(0).map(TokenHash::from_bytes))?;
+    registry.member_tokens = rows.collect::<Result<_, _>>()?;
     Ok(Some(registry))
 }
 

@@ -3,6 +3,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
 
+mod files;
 mod link;
 mod log_canary;
 #[path = "../peer/mod.rs"]

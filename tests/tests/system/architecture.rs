@@ -144,9 +144,11 @@ const FOREIGN_RULES: [(&str, &[&str], &str); 4] = [
 ];
 
 /// Code that gets the time, its randomness and every byte as an argument.
-const PURE: [&str; 5] = [
+const PURE: [&str; 7] = [
     "protocol/src",
     "engine/src/core",
+    "relay/src/files/ledger",
+    "relay/src/files/record",
     "relay/src/limits",
     "relay/src/mailbox",
     "relay/src/transit",

@@ -195,6 +195,11 @@ max_frame_bytes = 35000
 connection_rate = 36
 claim_rate = 37
 
+[files]
+max_bytes = 44
+ttl = "45h"
+min_free_bytes = 46
+
 [transit]
 listen = ":4"
 max_connections = 38

@@ -46,6 +46,9 @@ pub(super) enum Ending {
     /// A newer connection needed its slot.
     #[error("too many connections")]
     Evicted,
+    /// An upload was rejected after it had begun.
+    #[error("upload stopped")]
+    UploadStopped,
     /// The store doesn't answer.
     #[error("store failed: {0}")]
     Store(#[from] StoreError),
@@ -70,6 +73,7 @@ impl From<&Ending> for EndingKind {
             Ending::Malformed => Self::Malformed,
             Ending::TooManySessions => Self::TooManySessions,
             Ending::Evicted => Self::TooManyConnections,
+            Ending::UploadStopped => Self::UploadStopped,
             Ending::Store(_) => Self::Store,
             Ending::Stopping => Self::Stopping,
         }

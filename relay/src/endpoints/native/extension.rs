@@ -1,48 +1,145 @@
-//! Extension sessions: registration, delivery tokens and pushes with a token
-//! (`docs/wire/extensions.md`).
+//! Extension sessions: registration, delivery tokens, pushes with a token
+//! (`docs/wire/extensions.md`) and file transfers (`docs/wire/files.md`).
 //!
-//! Requests are rare, so each is answered before the next is read.
+//! Each request is answered before the next is read. Only an upload's chunks overlap.
+
+mod channel;
+mod download;
+mod upload;
 
 use sealpost_protocol::access::MemberToken;
 use sealpost_protocol::channel::Channel;
 use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::limit::{HASH_BYTES, MALFORMED_FRAMES_MAX};
+use sealpost_protocol::transfer::Layout;
 use tokio::net::TcpStream;
 
+use self::channel::{Decoded, Incoming, Outgoing};
 use super::ending::Ending;
 use super::record_reader::RecordReader;
 use super::{NativeEndpoint, push, wire};
 use crate::access::AccessMode;
 use crate::admission::Submission;
+use crate::files::SessionGuard;
 use crate::store::StoreError;
 
-/// Answers requests until the device closes the session.
-pub(super) async fn serve(
-    endpoint: &NativeEndpoint,
-    stream: &TcpStream,
+struct Session<'a> {
+    endpoint: &'a NativeEndpoint,
+    handshake_hash: [u8; HASH_BYTES],
+    incoming: Incoming<'a>,
+    outgoing: Outgoing<'a>,
+    /// Malformed requests so far.
+    strikes: u32,
+    /// Whether a download may still wait for its transfer to be created.
+    has_grace: bool,
+    on_transfer: &'a (dyn Fn() + Sync),
+    /// Set from the first accepted upload or download on.
+    transferring: Option<SessionGuard<'a>>,
+}
+
+/// Answers requests until the device closes the session. `on_transfer` is called when it first
+/// uploads or downloads; from then on it ends when it is idle, and needs no other deadline.
+pub(super) async fn serve<'a>(
+    endpoint: &'a NativeEndpoint,
+    stream: &'a TcpStream,
     channel: Channel,
-    mut reader: RecordReader<'_>,
+    reader: RecordReader<'a>,
+    on_transfer: &'a (dyn Fn() + Sync),
 ) -> Ending {
-    let handshake_hash = *channel.handshake_hash();
-    let (mut sealer, mut opener) = channel.split();
-    let session = async {
-        let mut strikes = 0;
-        while strikes < MALFORMED_FRAMES_MAX {
-            let record = endpoint.stops.pushing.run_until_cancelled(reader.next());
-            let record = record.await.ok_or(Ending::Stopping)??;
-            let result = match Request::decode(&opener.open(&record)?) {
-                Ok(request) => handle(endpoint, &handshake_hash, request).await,
-                Err(rejection) => Err(rejection),
-            };
-            strikes += u32::from(result == Err(Rejection::Malformed));
-            let response = result.unwrap_or_else(Response::Rejected);
-            wire::write(stream, &sealer.seal_bytes(&response.encode())?).await?;
-        }
-        wire::close_softly(stream).await;
-        Ok(Ending::Malformed)
+    let (handshake_hash, idle) = (*channel.handshake_hash(), endpoint.limits.push_session);
+    let (sealer, opener) = channel.split();
+    let mut session = Session {
+        endpoint,
+        handshake_hash,
+        incoming: Incoming {
+            stream,
+            reader,
+            opener,
+            idle,
+        },
+        outgoing: Outgoing {
+            stream,
+            sealer,
+            idle,
+        },
+        strikes: 0,
+        has_grace: true,
+        on_transfer,
+        transferring: None,
     };
-    session.await.unwrap_or_else(|ending| ending)
+    match session.run().await {
+        Ok(ending) | Err(ending) => ending,
+    }
+}
+
+impl Session<'_> {
+    async fn run(&mut self) -> Result<Ending, Ending> {
+        let endpoint = self.endpoint;
+        let mut next = None;
+        while self.strikes < MALFORMED_FRAMES_MAX {
+            let request = match next {
+                Some(request) => request,
+                None => until_stopping(endpoint, self.incoming.request()).await?,
+            };
+            next = self.answer(request).await?;
+        }
+        wire::close_softly(self.outgoing.stream).await;
+        Ok(Ending::Malformed)
+    }
+
+    /// Answers one request, and returns the next one if it had to be read for that.
+    async fn answer(&mut self, request: Decoded) -> Result<Option<Decoded>, Ending> {
+        let endpoint = self.endpoint;
+        let result = match request {
+            Ok(Request::Upload {
+                secret,
+                sealed_bytes,
+                recipients,
+                sender,
+            }) => {
+                let transfer = (secret.id(), sealed_bytes);
+                match self.begin_upload(transfer, recipients, sender).await {
+                    Ok(upload) => return until_stopping(endpoint, self.upload(upload)).await,
+                    Err(rejection) => Err(rejection),
+                }
+            }
+            Ok(Request::PutChunk { .. }) => {
+                let rejecting = async { Err(self.reject_chunks(Rejection::Malformed).await) };
+                return until_stopping(endpoint, rejecting).await;
+            }
+            Ok(Request::GetChunk { id, index }) => {
+                match until_stopping(endpoint, self.download(id, index)).await? {
+                    Ok(()) => return Ok(None),
+                    Err(rejection) => Err(rejection),
+                }
+            }
+            Ok(request) => handle(endpoint, &self.handshake_hash, request).await,
+            Err(rejection) => Err(rejection),
+        };
+        self.strikes += u32::from(result == Err(Rejection::Malformed));
+        let response = result.unwrap_or_else(Response::Rejected);
+        self.outgoing.response(response).await?;
+        Ok(None)
+    }
+
+    fn become_transfer(&mut self) {
+        if self.transferring.is_none() {
+            let idle = self.endpoint.limits.receive_idle;
+            (self.incoming.idle, self.outgoing.idle) = (idle, idle);
+            self.transferring = Some(self.endpoint.files.enter());
+            (self.on_transfer)();
+        }
+    }
+}
+
+/// A stopping relay waits neither for a request nor for a transfer, which can be resumed.
+async fn until_stopping<T>(
+    endpoint: &NativeEndpoint,
+    work: impl Future<Output = Result<T, Ending>>,
+) -> Result<T, Ending> {
+    let result = endpoint.stops.pushing.run_until_cancelled(work).await;
+    result.unwrap_or(Err(Ending::Stopping))
 }
 
 async fn handle(
@@ -91,6 +188,8 @@ async fn handle(
                 .answer(&refusal.map_or(Frame::Ack, Frame::Error));
             stored
         }
+        Request::Release { id, token } => endpoint.files.transfer(id).release(token.hash()).await,
+        Request::Delete { secret } => endpoint.files.transfer(secret.id()).cancel().await,
         _ => Err(Rejection::Unsupported),
     }
     .map(|()| Response::Done)
@@ -108,6 +207,12 @@ fn info(endpoint: &NativeEndpoint) -> RelayInfo {
     info.is_private = endpoint.access.mode() == AccessMode::Private;
     info.is_full = capacity.is_full;
     info.full_inboxes = capacity.full_inboxes;
+    info.transfer_bytes_max = endpoint.file_quota().min(Layout::MAX.sealed_bytes());
+    let lifetime_s = endpoint.files.config.life_ms / 1_000;
+    info.transfer_lifetime_s = lifetime_s.try_into().unwrap_or(u32::MAX);
+    if info.transfer_bytes_max > 0 {
+        info.features |= RelayInfo::FILES;
+    }
     info
 }
 

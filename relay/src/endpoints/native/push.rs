@@ -4,6 +4,8 @@
 //! Reading and answering are independent, so that many pushes share one commit; how far
 //! reading runs ahead is bounded. Never does: answer `Ack` before the store says durable.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use bytes::Bytes;
 use rand_core::OsRng;
 use sealpost_protocol::channel::{Channel, ExpectPushHello, Opener, PUSH_HELLO_BYTES, Sealer};
@@ -28,6 +30,18 @@ const UNANSWERED_MAX: usize = 64;
 
 /// Serves one connection to the push port from accept to close.
 pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream, slot: &Slot) -> Ending {
+    let is_transfer = AtomicBool::new(false);
+    // Transfers last long, so they would be the first to be evicted.
+    let on_transfer = || {
+        is_transfer.store(true, Ordering::Relaxed);
+        slot.protect_if_room();
+    };
+    let deadline = async {
+        tokio::time::sleep(endpoint.limits.push_session).await;
+        if is_transfer.load(Ordering::Relaxed) {
+            std::future::pending::<()>().await;
+        }
+    };
     let session = async {
         let handshake = before_deadline(endpoint, shake_hands(endpoint, stream));
         let (prefix, channel, reader) = match handshake.await {
@@ -36,13 +50,23 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &TcpStream, slot: &
         };
         slot.establish();
         if prefix == Prefix::Extension {
-            Box::pin(extension::serve(endpoint, stream, channel, reader)).await
+            Box::pin(extension::serve(
+                endpoint,
+                stream,
+                channel,
+                reader,
+                &on_transfer,
+            ))
+            .await
         } else {
             exchange(endpoint, stream, channel, reader).await
         }
     };
-    let ending = tokio::time::timeout(endpoint.limits.push_session, session).await;
-    ending.unwrap_or(Ending::PushDeadline)
+    tokio::select! {
+        biased;
+        () = deadline => Ending::PushDeadline,
+        ending = session => ending,
+    }
 }
 
 async fn shake_hands<'a>(

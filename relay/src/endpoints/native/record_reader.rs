@@ -51,6 +51,13 @@ impl<'a> RecordReader<'a> {
         }
     }
 
+    /// Moves the bytes behind the last message to the front of `target`, and returns their count.
+    pub(super) fn take_into(&mut self, target: &mut [u8]) -> usize {
+        let count = self.buffer.take_into(target);
+        self.release();
+        count
+    }
+
     async fn read_more(&mut self) -> Result<(), Ending> {
         let buffer = &mut self.buffer;
         match wire::read(self.stream, |bytes| buffer.push(bytes)).await? {

@@ -50,7 +50,7 @@ pub(super) async fn write(stream: &TcpStream, mut bytes: &[u8]) -> io::Result<()
     Ok(())
 }
 
-fn is_not_yet(error: &io::Error) -> bool {
+pub(super) fn is_not_yet(error: &io::Error) -> bool {
     matches!(
         error.kind(),
         io::ErrorKind::WouldBlock | io::ErrorKind::Interrupted
@@ -66,17 +66,22 @@ const DISCARD_MAX: Duration = Duration::from_secs(1);
 /// Half-closes and reads a little, so that a reset for unread bytes doesn't destroy what was
 /// written last.
 pub(super) async fn close_softly(stream: &TcpStream) {
+    close_discarding(stream, DISCARD_BYTES_MAX, DISCARD_MAX).await;
+}
+
+/// As [`close_softly`], for a device that may have sent up to `bytes_max` ahead.
+pub(super) async fn close_discarding(stream: &TcpStream, bytes_max: usize, limit: Duration) {
     if SockRef::from(stream).shutdown(Shutdown::Write).is_err() {
         return;
     }
     let discard = async {
         let mut discarded = 0;
-        while discarded < DISCARD_BYTES_MAX {
+        while discarded < bytes_max {
             match read(stream, |_| ()).await {
                 Ok(0) | Err(_) => return,
                 Ok(count) => discarded = discarded.saturating_add(count),
             }
         }
     };
-    let _ = tokio::time::timeout(DISCARD_MAX, discard).await;
+    let _ = tokio::time::timeout(limit, discard).await;
 }

@@ -43,7 +43,7 @@ async fn info_reports_features_mode_and_token_validity() {
     };
     assert_eq!(
         info.features,
-        RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS
+        RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS | RelayInfo::FILES
     );
     assert!(info.is_private && !info.is_full);
     let token = Some(AccessToken::from_bytes([9; 32]));

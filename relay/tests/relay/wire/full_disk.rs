@@ -9,6 +9,7 @@ use std::io::{Write, stderr};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::key_file;
@@ -76,15 +77,15 @@ async fn a_disk_that_takes_no_writes_for_a_while_needs_no_restart() {
 }
 
 /// A relay and the disk that it writes to.
-struct SmallDisk {
+pub(crate) struct SmallDisk {
     running: Running,
-    folder: PathBuf,
+    pub(crate) folder: PathBuf,
     key: NoisePublic,
 }
 
 impl SmallDisk {
     /// None where the system gives this user no disk of its own.
-    fn start(folder: &Path, floor: u64) -> Option<Self> {
+    pub(crate) fn start(folder: &Path, floor: u64) -> Option<Self> {
         let namespaces = ["unshare", "--user", "--map-root-user", "--mount"];
         let mount = format!("mount -t tmpfs -o size={DISK},mode=700 tmpfs data && exec \"$@\"");
         fs::create_dir(folder.join("data")).unwrap();
@@ -119,6 +120,11 @@ impl SmallDisk {
             folder,
             key,
         }
+    }
+
+    pub(crate) fn address(&self) -> RelayAddress {
+        let (receive, push) = (self.running.receive_port, self.running.push_port);
+        RelayAddress::new(self.key, "127.0.0.1", receive, push).unwrap()
     }
 
     async fn sender(&self) -> Session {
@@ -184,6 +190,8 @@ fn run_through(folder: &Path, floor: u64, through: &[&str]) -> Command {
     command.current_dir(folder).env_clear().env("PATH", path);
     command
         .env("TRUESEAL_RELAY_STORE_MIN_FREE_BYTES", floor.to_string())
+        .env("TRUESEAL_RELAY_FILES_MIN_FREE_BYTES", floor.to_string())
+        .env("TRUESEAL_RELAY_FILES_MAX_BYTES", DISK.to_string())
         .env("TRUESEAL_RELAY_PUSH_RATE", "1000000")
         .env("TRUESEAL_RELAY_PUSH_BURST", "1000000");
     command.args(rest).arg(run.get_program());

@@ -74,7 +74,7 @@ async fn page(relay: &TestRelay) -> Page {
 }
 
 /// Every family and its type. Whoever changes one breaks somebody's dashboard.
-const FAMILIES: [(&str, &str); 40] = [
+const FAMILIES: [(&str, &str); 49] = [
     ("build_info", "gauge"),
     ("commit_duration_seconds", "histogram"),
     ("commit_failures_total", "counter"),
@@ -85,6 +85,15 @@ const FAMILIES: [(&str, &str); 40] = [
     ("deliveries_total", "counter"),
     ("delivery_acks_total", "counter"),
     ("expired_blobs_total", "counter"),
+    ("file_expired_total", "counter"),
+    ("file_failures_total", "counter"),
+    ("file_quota_bytes", "gauge"),
+    ("file_received_bytes_total", "counter"),
+    ("file_refusals_total", "counter"),
+    ("file_reserved_bytes", "gauge"),
+    ("file_sent_bytes_total", "counter"),
+    ("file_sessions_open", "gauge"),
+    ("file_transfers", "gauge"),
     ("full", "gauge"),
     ("full_inboxes", "gauge"),
     ("mailbox_bytes", "gauge"),
@@ -122,7 +131,7 @@ const WORDS: &str = "acked channel_failed closed database disconnected handshake
     handshake_failed idle inbox_full internal_error log malformed malformed_frames \
     malformed_record push push_session_deadline rate_limited receive stopping store_failed \
     too_large too_many_connections too_many_sessions unavailable unsupported_version \
-    bad_handshake impatient redundant too_many_bytes wait_timeout";
+    upload_stopped bad_handshake impatient redundant too_many_bytes wait_timeout";
 
 #[tokio::test]
 async fn names_and_types_stay_and_labels_are_fixed_words() {

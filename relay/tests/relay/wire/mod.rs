@@ -7,7 +7,7 @@ mod capacity;
 mod crash;
 mod extension;
 #[cfg(target_os = "linux")]
-mod full_disk;
+pub(crate) mod full_disk;
 mod health;
 mod hostile;
 mod input;
@@ -16,4 +16,4 @@ mod lifecycle;
 mod metrics;
 mod output;
 mod packaging;
-mod program;
+pub(crate) mod program;

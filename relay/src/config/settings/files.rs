@@ -1,0 +1,14 @@
+//! The settings of file transfers.
+
+use super::value::{BYTES_MAX, checked, milliseconds, number, unless};
+use super::{Setting, settings};
+use crate::config::check_life;
+
+pub(super) const SETTINGS: &[Setting] = settings! { |to, text|
+    "files.max_bytes", "TRUESEAL_RELAY_FILES_MAX_BYTES" =>
+        to.options.files.bytes_max = unless(text, "", |text| number(text, 0..=BYTES_MAX))?;
+    "files.ttl", "TRUESEAL_RELAY_FILES_TTL" =>
+        to.options.files.life_ms = checked(milliseconds(text)?, check_life)?;
+    "files.min_free_bytes", "TRUESEAL_RELAY_FILES_MIN_FREE_BYTES" =>
+        to.options.files.disk_free_bytes_min = number(text, 0..=BYTES_MAX)?;
+};

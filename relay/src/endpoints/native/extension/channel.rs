@@ -1,0 +1,103 @@
+//! The two directions of an extension session: Noise messages, and the payloads of chunks that
+//! follow some of them.
+
+use std::io;
+use std::time::Duration;
+
+use sealpost_protocol::channel::{Opener, Sealer};
+use sealpost_protocol::extension::{Rejection, Request, Response};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+use crate::endpoints::native::ending::Ending;
+use crate::endpoints::native::record_reader::RecordReader;
+use crate::endpoints::native::wire;
+
+/// The longest that one payload may take, however steadily it trickles. It holds a buffer that
+/// other sessions may be waiting for.
+const PAYLOAD_TIMEOUT: Duration = Duration::from_mins(10);
+
+/// What the device sends.
+pub(super) struct Incoming<'a> {
+    pub(super) stream: &'a TcpStream,
+    pub(super) reader: RecordReader<'a>,
+    pub(super) opener: Opener,
+    /// The longest that the device may send nothing.
+    pub(super) idle: Duration,
+}
+
+/// What the relay sends.
+pub(super) struct Outgoing<'a> {
+    pub(super) stream: &'a TcpStream,
+    pub(super) sealer: Sealer,
+    /// The longest that the device may read nothing.
+    pub(super) idle: Duration,
+}
+
+/// A request, or why it can't be decoded.
+pub(super) type Decoded = Result<Request, Rejection>;
+
+impl Incoming<'_> {
+    pub(super) async fn request(&mut self) -> Result<Decoded, Ending> {
+        let record = within(self.idle, self.reader.next()).await?;
+        Ok(Request::decode(&self.opener.open(&record)?))
+    }
+
+    /// Fills `payload` straight from the socket.
+    pub(super) async fn payload(&mut self, payload: &mut [u8]) -> Result<(), Ending> {
+        let mut filled = self.reader.take_into(payload);
+        let reading = async {
+            while let Some(rest @ [_, ..]) = payload.get_mut(filled..) {
+                tokio::task::coop::consume_budget().await;
+                match self.stream.try_read(rest) {
+                    Ok(0) => return Err(Ending::Closed),
+                    Ok(count) => filled += count,
+                    Err(error) => wait(error, self.idle, self.stream.readable()).await?,
+                }
+            }
+            Ok(())
+        };
+        within(PAYLOAD_TIMEOUT, reading).await
+    }
+}
+
+impl Outgoing<'_> {
+    pub(super) async fn response(&mut self, response: Response) -> Result<(), Ending> {
+        let record = self.sealer.seal_bytes(&response.encode())?;
+        within(self.idle, wire::write(self.stream, &record)).await
+    }
+
+    pub(super) async fn payload(&self, mut payload: &[u8]) -> Result<(), Ending> {
+        let writing = async {
+            while !payload.is_empty() {
+                match self.stream.try_write(payload) {
+                    Ok(0) => return Err(Ending::Disconnected),
+                    Ok(count) => payload = payload.get(count..).unwrap_or_default(),
+                    Err(error) => wait(error, self.idle, self.stream.writable()).await?,
+                }
+            }
+            Ok(())
+        };
+        within(PAYLOAD_TIMEOUT, writing).await
+    }
+}
+
+/// Waits for the socket if `error` only says that it isn't ready.
+async fn wait(
+    error: io::Error,
+    idle: Duration,
+    ready: impl Future<Output = io::Result<()>>,
+) -> Result<(), Ending> {
+    match wire::is_not_yet(&error) {
+        true => within(idle, ready).await,
+        false => Err(error.into()),
+    }
+}
+
+async fn within<T, E: Into<Ending>>(
+    limit: Duration,
+    work: impl Future<Output = Result<T, E>>,
+) -> Result<T, Ending> {
+    let result = timeout(limit, work).await.map_err(|_| Ending::Idle)?;
+    result.map_err(Into::into)
+}

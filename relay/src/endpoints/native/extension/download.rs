@@ -1,0 +1,60 @@
+//! Downloads: one chunk at a time, as soon as it is durable.
+
+use std::time::Duration;
+
+use sealpost_protocol::extension::{Rejection, Response};
+use sealpost_protocol::limit::TAG_BYTES;
+use sealpost_protocol::transfer::TransferId;
+use tokio::time::timeout;
+
+use super::{Ending, Session};
+
+/// How long a session's first request waits for its transfer to be created. An offer can reach a
+/// recipient just before the upload reaches the relay.
+const CREATION_GRACE: Duration = Duration::from_millis(500);
+
+/// When a waiting device gets its first `Pending`, and then each further one.
+const PENDING_DELAY: Duration = Duration::from_secs(1);
+const PENDING_INTERVAL: Duration = Duration::from_secs(10);
+
+impl Session<'_> {
+    /// Sends a chunk, or returns why there is none.
+    pub(super) async fn download(
+        &mut self,
+        id: TransferId,
+        index: u32,
+    ) -> Result<Result<(), Rejection>, Ending> {
+        let (endpoint, files) = (self.endpoint, &self.endpoint.files);
+        let transfer = files.transfer(id);
+        if transfer.progress() == Err(Rejection::TransferUnknown) {
+            endpoint.access.refresh().await;
+            if endpoint.file_quota() == 0 {
+                return Ok(Err(Rejection::FilesDisabled));
+            }
+            if std::mem::take(&mut self.has_grace) {
+                let _ = timeout(CREATION_GRACE, transfer.created()).await;
+            }
+        }
+        if let Err(rejection) = transfer.progress() {
+            return Ok(Err(rejection));
+        }
+        self.become_transfer();
+        let mut reading = std::pin::pin!(transfer.read(index));
+        let mut delay = PENDING_DELAY;
+        let (key, payload) = loop {
+            match timeout(delay, &mut reading).await {
+                Ok(Ok(chunk)) => break chunk,
+                Ok(Err(rejection)) => return Ok(Err(rejection)),
+                Err(_) => self.outgoing.response(Response::Pending).await?,
+            }
+            delay = PENDING_INTERVAL;
+        };
+        let bytes = u32::try_from(payload.len() - TAG_BYTES).unwrap_or(u32::MAX);
+        self.outgoing
+            .response(Response::Chunk { key, bytes })
+            .await?;
+        self.outgoing.payload(&payload).await?;
+        files.counters.sent_bytes.add(bytes.into());
+        Ok(Ok(()))
+    }
+}

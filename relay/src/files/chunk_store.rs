@@ -1,0 +1,180 @@
+//! Where transfers are kept: the storage trait, and its implementation in plain files.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
+use std::path::{Path, PathBuf};
+
+use sealpost_protocol::transfer::{Layout, TransferId};
+
+use super::record::Record;
+use crate::folder::{create_private_folder, folder_of, private_file, sync_folder};
+
+/// Durable storage for records and chunks. Every method may block.
+///
+/// The caller serializes the changes to one record, and writes a transfer's chunks in order.
+pub(super) trait ChunkStore: Send + Sync {
+    /// Returns every intact transfer and tombstone, and deletes what a crash has left of others.
+    fn load(&self) -> io::Result<Vec<(TransferId, Record)>>;
+
+    /// Durably adds a transfer without chunks.
+    fn create(&self, id: &TransferId, record: &Record) -> io::Result<()>;
+
+    /// Durably replaces a record.
+    fn update(&self, id: &TransferId, record: &Record) -> io::Result<()>;
+
+    /// Writes a chunk, which may be lost until [`Self::sync_chunks`] returns.
+    fn write_chunk(&self, id: &TransferId, index: u32, chunk: &[u8]) -> io::Result<()>;
+
+    /// Makes the chunks durable that were written before the call.
+    fn sync_chunks(&self, id: &TransferId) -> io::Result<()>;
+
+    /// Fills `chunk`, which has the chunk's length.
+    fn read_chunk(&self, id: &TransferId, index: u32, chunk: &mut [u8]) -> io::Result<()>;
+
+    /// Deletes the chunks, if there are any.
+    fn remove_chunks(&self, id: &TransferId) -> io::Result<()>;
+
+    /// Deletes the record and the chunks, if there are any.
+    fn remove(&self, id: &TransferId) -> io::Result<()>;
+
+    /// The free space, if it is bounded and known.
+    fn free_bytes(&self) -> Option<u64>;
+}
+
+const RECORD: &str = "record";
+const CHUNKS: &str = "chunks";
+/// A record before its rename.
+const DRAFT: &str = "draft";
+
+/// A folder with `ID.record` and `ID.chunks` for each transfer, created with the first one.
+///
+/// The record is a file of its own, so that syncing it doesn't wait for the chunks that have
+/// arrived since. No file stays open between calls, so transfers use up no file descriptors.
+pub(super) struct ChunkFolder {
+    folder: PathBuf,
+}
+
+impl ChunkFolder {
+    /// The folder that belongs to a database: `inbox.files` for `inbox.db`.
+    pub(super) fn beside(store_path: &Path) -> Self {
+        let folder = store_path.with_extension("files");
+        Self { folder }
+    }
+
+    fn path(&self, id: &TransferId, extension: &str) -> PathBuf {
+        let name = hex::encode(id.as_bytes());
+        self.folder.join(name).with_extension(extension)
+    }
+
+    fn open_to_write(&self, id: &TransferId, extension: &str) -> io::Result<File> {
+        let path = self.path(id, extension);
+        OpenOptions::new().write(true).open(path)
+    }
+
+    /// `None` if the record is missing or damaged, or counts chunks that aren't there.
+    fn read_intact(&self, id: &TransferId) -> io::Result<Option<Record>> {
+        let bytes = unless_missing(fs::read(self.path(id, RECORD)))?;
+        let chunks = unless_missing(fs::metadata(self.path(id, CHUNKS)))?;
+        let has_chunks = |record: &Record| {
+            let is_long_enough = |file: fs::Metadata| file.len() >= record.stored_bytes();
+            !record.is_live() || chunks.is_some_and(is_long_enough)
+        };
+        let record = bytes.as_deref().and_then(Record::decode).filter(has_chunks);
+        if bytes.is_some() && record.is_none() {
+            tracing::warn!("a damaged file transfer is dropped");
+        }
+        Ok(record)
+    }
+}
+
+impl ChunkStore for ChunkFolder {
+    fn load(&self) -> io::Result<Vec<(TransferId, Record)>> {
+        let mut ids = Vec::new();
+        for entry in unless_missing(fs::read_dir(&self.folder))?
+            .into_iter()
+            .flatten()
+        {
+            ids.extend(id_of(&entry?.path()));
+        }
+        ids.sort_unstable();
+        ids.dedup();
+        let mut records = Vec::new();
+        for id in ids {
+            let record = self.read_intact(&id)?;
+            // What can't be deleted now is found again at the next start.
+            let _ = match &record {
+                Some(record) if record.is_live() => Ok(()),
+                Some(_) => self.remove_chunks(&id),
+                None => self.remove(&id),
+            };
+            records.extend(record.map(|record| (id, record)));
+        }
+        Ok(records)
+    }
+
+    fn create(&self, id: &TransferId, record: &Record) -> io::Result<()> {
+        if !self.folder.exists() {
+            create_private_folder(&self.folder)?;
+            sync_folder(folder_of(&self.folder))?;
+        }
+        private_file(&self.path(id, CHUNKS))?;
+        overwrite(private_file(&self.path(id, DRAFT))?, record)?;
+        fs::rename(self.path(id, DRAFT), self.path(id, RECORD))?;
+        sync_folder(&self.folder)
+    }
+
+    fn update(&self, id: &TransferId, record: &Record) -> io::Result<()> {
+        overwrite(self.open_to_write(id, RECORD)?, record)
+    }
+
+    fn write_chunk(&self, id: &TransferId, index: u32, chunk: &[u8]) -> io::Result<()> {
+        let mut file = self.open_to_write(id, CHUNKS)?;
+        file.seek(SeekFrom::Start(Layout::offset(index)))?;
+        file.write_all(chunk)
+    }
+
+    fn sync_chunks(&self, id: &TransferId) -> io::Result<()> {
+        self.open_to_write(id, CHUNKS)?.sync_data()
+    }
+
+    fn read_chunk(&self, id: &TransferId, index: u32, chunk: &mut [u8]) -> io::Result<()> {
+        let mut file = File::open(self.path(id, CHUNKS))?;
+        file.seek(SeekFrom::Start(Layout::offset(index)))?;
+        file.read_exact(chunk)
+    }
+
+    fn remove_chunks(&self, id: &TransferId) -> io::Result<()> {
+        unless_missing(fs::remove_file(self.path(id, CHUNKS))).map(drop)
+    }
+
+    fn remove(&self, id: &TransferId) -> io::Result<()> {
+        for extension in [RECORD, DRAFT, CHUNKS] {
+            unless_missing(fs::remove_file(self.path(id, extension)))?;
+        }
+        Ok(())
+    }
+
+    fn free_bytes(&self) -> Option<u64> {
+        let free = fs4::available_space(&self.folder);
+        free.or_else(|_| fs4::available_space(folder_of(&self.folder)))
+            .ok()
+    }
+}
+
+fn overwrite(mut file: File, record: &Record) -> io::Result<()> {
+    file.write_all(&record.encode())?;
+    file.sync_data()
+}
+
+/// The transfer that a file belongs to; `None` for a file that the relay didn't create.
+fn id_of(path: &Path) -> Option<TransferId> {
+    let bytes = hex::decode(path.file_stem()?.to_str()?).ok()?;
+    Some(TransferId::from_bytes(bytes.try_into().ok()?))
+}
+
+fn unless_missing<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        result => result.map(Some),
+    }
+}

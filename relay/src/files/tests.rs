@@ -1,0 +1,177 @@
+//! The order of storage operations, and storage faults, which sockets don't show.
+
+use rand_core::OsRng;
+use sealpost_protocol::limit::CHUNK_BYTES;
+use sealpost_protocol::transfer::{Layout, PayloadKey};
+
+use super::record::Record;
+use super::*;
+use crate::clock::SystemClock;
+
+const MIB: u64 = CHUNK_BYTES as u64;
+const FLOOR: u64 = 100 * MIB;
+
+/// A store that keeps nothing, logs its calls, and fails one of them on request.
+#[derive(Default)]
+struct Script {
+    calls: Mutex<Vec<&'static str>>,
+    fault: Mutex<Option<(&'static str, io::ErrorKind)>>,
+    free_bytes: AtomicU64,
+}
+
+impl Script {
+    fn call(&self, name: &'static str) -> io::Result<()> {
+        lock(&self.calls).push(name);
+        let fault = lock(&self.fault).take_if(|(failing, _)| *failing == name);
+        fault.map_or(Ok(()), |(_, kind)| Err(kind.into()))
+    }
+
+    fn fail(&self, name: &'static str, kind: io::ErrorKind) {
+        *lock(&self.fault) = Some((name, kind));
+    }
+}
+
+impl ChunkStore for Arc<Script> {
+    fn load(&self) -> io::Result<Vec<(TransferId, Record)>> {
+        self.call("load").map(|()| Vec::new())
+    }
+
+    fn create(&self, _: &TransferId, _: &Record) -> io::Result<()> {
+        self.call("create")
+    }
+
+    fn update(&self, _: &TransferId, _: &Record) -> io::Result<()> {
+        self.call("update")
+    }
+
+    fn write_chunk(&self, _: &TransferId, _: u32, _: &[u8]) -> io::Result<()> {
+        self.call("write")
+    }
+
+    fn sync_chunks(&self, _: &TransferId) -> io::Result<()> {
+        self.call("sync")
+    }
+
+    fn read_chunk(&self, _: &TransferId, _: u32, _: &mut [u8]) -> io::Result<()> {
+        self.call("read")
+    }
+
+    fn remove_chunks(&self, _: &TransferId) -> io::Result<()> {
+        self.call("remove chunks")
+    }
+
+    fn remove(&self, _: &TransferId) -> io::Result<()> {
+        self.call("remove")
+    }
+
+    fn free_bytes(&self) -> Option<u64> {
+        Some(self.free_bytes.load(Ordering::Relaxed))
+    }
+}
+
+/// Files on a disk that has 5 MiB above the floor, half of which belongs to messages.
+async fn files(script: &Arc<Script>) -> Arc<Files> {
+    script.free_bytes.store(FLOOR + 5 * MIB, Ordering::Relaxed);
+    let mut config = FilesConfig::bundled();
+    config.disk_free_bytes_min = FLOOR / 2;
+    let store = Box::new(Arc::clone(script));
+    Files::load(store, config, FLOOR / 2, Arc::new(SystemClock)).await
+}
+
+/// Begins an upload of three chunks.
+async fn begin(files: &Arc<Files>, number: u8) -> Result<Upload, Rejection> {
+    let request = UploadRequest {
+        id: TransferId::from_bytes([number; 32]),
+        layout: Layout::new(3 * MIB).unwrap(),
+        recipients: Vec::new(),
+        bytes_max: u64::MAX,
+        accounts: None,
+    };
+    files.transfer(request.id).upload(request).await
+}
+
+async fn write(files: &Files, upload: &Upload, index: u32) -> Result<(), Rejection> {
+    let mut chunk = files.buffer(CHUNK_BYTES).await?;
+    let key = PayloadKey::seal(&mut chunk, &mut OsRng).unwrap();
+    upload.write(index, key, chunk).await
+}
+
+#[tokio::test]
+async fn commit_syncs_a_batch_once_and_then_records_its_count() {
+    let script = Arc::default();
+    let files = files(&script).await;
+    let upload = begin(&files, 1).await.unwrap();
+    write(&files, &upload, 0).await.unwrap();
+    write(&files, &upload, 1).await.unwrap();
+    upload.commit(2).await.unwrap();
+    let expected = ["load", "create", "write", "write", "sync", "update"];
+    assert_eq!(*lock(&script.calls), expected);
+    assert_eq!(begin(&files, 1).await.unwrap().first, 2);
+    drop(upload);
+    assert!(lock(&files.in_use).is_empty());
+}
+
+#[tokio::test]
+async fn failed_commit_counts_no_chunk() {
+    for (failing, kind, rejection) in [
+        ("sync", io::ErrorKind::Other, Rejection::Unavailable),
+        ("sync", io::ErrorKind::StorageFull, Rejection::RelayFull),
+        ("update", io::ErrorKind::Other, Rejection::Unavailable),
+    ] {
+        let script = Arc::default();
+        let files = files(&script).await;
+        let upload = begin(&files, 1).await.unwrap();
+        write(&files, &upload, 0).await.unwrap();
+        script.fail(failing, kind);
+        assert_eq!(upload.commit(1).await, Err(rejection));
+        assert_eq!(begin(&files, 1).await.unwrap().first, 0);
+    }
+}
+
+#[tokio::test]
+async fn failed_creation_returns_its_reservation() {
+    let script = Arc::default();
+    let files = files(&script).await;
+    script.fail("create", io::ErrorKind::PermissionDenied);
+    assert_eq!(begin(&files, 1).await.err(), Some(Rejection::Unavailable));
+    assert_eq!((files.stats().bytes, files.stats().failures), (0, 1));
+}
+
+#[tokio::test]
+async fn replaced_upload_can_neither_write_nor_commit() {
+    let files = files(&Arc::default()).await;
+    let old = begin(&files, 1).await.unwrap();
+    write(&files, &old, 0).await.unwrap();
+    let _new = begin(&files, 1).await.unwrap();
+    assert_eq!(write(&files, &old, 1).await, Err(Rejection::Unavailable));
+    assert_eq!(old.commit(1).await, Err(Rejection::Unavailable));
+}
+
+#[tokio::test]
+async fn disk_space_is_promised_to_connected_uploaders_only() {
+    let files = files(&Arc::default()).await;
+    let first = begin(&files, 1).await.unwrap();
+    assert_eq!(begin(&files, 2).await.err(), Some(Rejection::RelayFull));
+    drop(first);
+    assert!(begin(&files, 2).await.is_ok());
+}
+
+#[tokio::test]
+async fn chunk_is_not_written_below_the_floor() {
+    let script = Arc::default();
+    let files = files(&script).await;
+    let upload = begin(&files, 1).await.unwrap();
+    script.free_bytes.store(FLOOR + MIB - 1, Ordering::Relaxed);
+    assert_eq!(write(&files, &upload, 0).await, Err(Rejection::RelayFull));
+    script.free_bytes.store(FLOOR + MIB, Ordering::Relaxed);
+    assert_eq!(write(&files, &upload, 0).await, Ok(()));
+}
+
+#[tokio::test]
+async fn unreadable_store_refuses_uploads() {
+    let script = Arc::<Script>::default();
+    script.fail("load", io::ErrorKind::PermissionDenied);
+    let files = files(&script).await;
+    assert_eq!(begin(&files, 1).await.err(), Some(Rejection::Unavailable));
+    assert_eq!(*lock(&script.calls), ["load"]);
+}

@@ -1,0 +1,351 @@
+//! The operations on one transfer: each stores its change, then applies it to the ledger, then
+//! notifies the sessions that wait.
+//!
+//! Only the latest [`Upload`] may write or commit. A chunk that is uploaded again has a new salt,
+//! so a late write of a replaced session would corrupt it.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use rand_core::OsRng;
+use sealpost_protocol::access::TokenHash;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
+use tokio::sync::watch;
+
+use super::record::{Record, State};
+use super::{Buffer, Files, UploadRequest};
+use crate::mutex::lock;
+
+/// The locks and the notifier of one id, shared by all that use it.
+pub(crate) struct Transfer {
+    files: Arc<Files>,
+    id: TransferId,
+    /// Held while the record changes. Taken before `chunk_lock`.
+    record_lock: Mutex<()>,
+    /// Held while a chunk is written, which may overlap a commit.
+    chunk_lock: Mutex<()>,
+    /// The number of the valid upload, which changes only under both locks. Its receivers are
+    /// also notified of every change to the record.
+    epoch: watch::Sender<u64>,
+    uploads: AtomicUsize,
+}
+
+/// Proves that the caller holds a transfer's `record_lock`.
+type Locked<'a> = MutexGuard<'a, ()>;
+
+/// The right to append to a transfer, until a newer upload replaces it or the transfer ends.
+pub(crate) struct Upload {
+    transfer: Arc<Transfer>,
+    epoch: u64,
+    pub(crate) layout: Layout,
+    /// The count of durable chunks when it began.
+    pub(crate) first: u32,
+}
+
+impl Transfer {
+    pub(super) fn new(files: Arc<Files>, id: TransferId) -> Self {
+        Self {
+            files,
+            id,
+            record_lock: Mutex::default(),
+            chunk_lock: Mutex::default(),
+            epoch: watch::Sender::new(0),
+            uploads: AtomicUsize::new(0),
+        }
+    }
+
+    pub(super) const fn id(&self) -> &TransferId {
+        &self.id
+    }
+
+    pub(super) fn is_uploading(&self) -> bool {
+        self.uploads.load(Ordering::Relaxed) > 0
+    }
+
+    /// Creates the transfer or resumes it, if the quotas and the disk have room for all of it.
+    pub(crate) async fn upload(
+        self: &Arc<Self>,
+        request: UploadRequest,
+    ) -> Result<Upload, Rejection> {
+        self.change(move |this, locked| {
+            let files = &this.files;
+            if !files.clock.is_set() {
+                return Err(Rejection::Unavailable);
+            }
+            let now_ms = files.clock.now_ms();
+            this.remove_if_due(locked, now_ms)?;
+            let (record, is_new) = {
+                let mut ledger = files.ledger();
+                let record = ledger.admit(&request, now_ms, files.config.life_ms)?;
+                let is_new = ledger.get(&this.id).is_none();
+                // Reserves the quota against other uploads while the store is written.
+                ledger.insert(this.id, record.clone());
+                (record, is_new)
+            };
+            let prepared = this.prepare(&record, is_new);
+            if prepared.is_err() && is_new {
+                files.ledger().remove(&this.id);
+                let _ = files.store.remove(&this.id);
+            }
+            prepared?;
+            this.uploads.fetch_add(1, Ordering::Relaxed);
+            Ok(Upload {
+                transfer: Arc::clone(this),
+                epoch: this.revoke_upload(locked),
+                layout: record.layout,
+                first: record.chunks,
+            })
+        })
+        .await
+    }
+
+    fn prepare(&self, record: &Record, is_new: bool) -> Result<(), Rejection> {
+        let files = &self.files;
+        if record.missing_bytes() > 0 {
+            files.check_disk(record.missing_bytes() + files.promised_bytes(&self.id))?;
+        }
+        match is_new {
+            true => files.checked(files.store.create(&self.id, record)),
+            false => Ok(()),
+        }
+    }
+
+    /// The layout and the count of durable chunks.
+    pub(crate) fn progress(&self) -> Result<(Layout, u32), Rejection> {
+        let (ledger, now_ms) = (self.files.ledger(), self.files.clock.now_ms());
+        let record = ledger.current(&self.id, now_ms)?;
+        Ok((record.layout, record.stored()?))
+    }
+
+    /// Resolves when the relay has a record of the transfer.
+    pub(crate) async fn created(&self) {
+        let is_known = || self.progress() != Err(Rejection::TransferUnknown);
+        self.wait_for(|| is_known().then_some(())).await;
+    }
+
+    /// Waits until a chunk is durable, and returns it as a payload with its key.
+    pub(crate) async fn read(
+        self: &Arc<Self>,
+        index: u32,
+    ) -> Result<(PayloadKey, Buffer), Rejection> {
+        let length = self.wait_for(|| match self.progress() {
+            Ok((layout, chunks)) => match layout.chunk_bytes(index) {
+                Some(length) => (index < chunks).then_some(Ok(length)),
+                None => Some(Err(Rejection::Malformed)),
+            },
+            Err(rejection) => Some(Err(rejection)),
+        });
+        let length = length.await?;
+        let (mut chunk, this) = (self.files.buffer(length).await?, Arc::clone(self));
+        let job = move || {
+            let read = this.files.store.read_chunk(&this.id, index, &mut chunk);
+            // The transfer may have ended meanwhile, which is no failure of the store.
+            this.progress()?;
+            this.files.checked(read)?;
+            let key = PayloadKey::seal(&mut chunk, &mut OsRng);
+            Ok((key.map_err(|_| Rejection::Unavailable)?, chunk))
+        };
+        self.files.run(job).await
+    }
+
+    /// Notes that a recipient is done. The last one ends the transfer.
+    pub(crate) async fn release(self: &Arc<Self>, token: TokenHash) -> Result<(), Rejection> {
+        self.edit(move |record| record.release(token)).await
+    }
+
+    /// Ends the transfer for its sender.
+    pub(crate) async fn cancel(self: &Arc<Self>) -> Result<(), Rejection> {
+        self.edit(|record| {
+            record.end(State::Cancelled);
+            Ok(())
+        })
+        .await
+    }
+
+    /// Removes the transfer if it is still due.
+    pub(super) async fn expire(self: &Arc<Self>) -> Result<(), Rejection> {
+        self.change(|this, locked| this.remove_if_due(locked, this.files.clock.now_ms()))
+            .await
+    }
+
+    /// Changes the record. If that ends the transfer, its chunks are deleted in the background,
+    /// because deleting a large file takes seconds.
+    async fn edit(
+        self: &Arc<Self>,
+        edit: impl FnOnce(&mut Record) -> Result<(), Rejection> + Send + 'static,
+    ) -> Result<(), Rejection> {
+        // Made-up ids never queue for a thread.
+        self.record()?;
+        self.change(|this, locked| {
+            let before = this.record()?;
+            let mut record = before.clone();
+            edit(&mut record)?;
+            if record == before {
+                return Ok(());
+            }
+            let has_ended = !record.is_live();
+            this.save(locked, record)?;
+            if has_ended {
+                this.revoke_upload(locked);
+                tokio::spawn(Arc::clone(this).clean_up());
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Deletes the chunks of a new tombstone, and the tombstones that it displaces. What fails
+    /// is deleted when it expires.
+    async fn clean_up(self: Arc<Self>) {
+        let removing = self.change(|this, _| match this.is_tombstone() {
+            true => this.files.checked(this.files.store.remove_chunks(&this.id)),
+            false => Ok(()),
+        });
+        let _ = removing.await;
+        let surplus = self.files.ledger().surplus_tombstones();
+        for id in surplus {
+            let displaced = self.files.transfer(id);
+            let removing = displaced.change(|this, locked| match this.is_tombstone() {
+                true => this.remove(locked),
+                false => Ok(()),
+            });
+            let _ = removing.await;
+        }
+    }
+
+    fn is_tombstone(&self) -> bool {
+        let ledger = self.files.ledger();
+        ledger.get(&self.id).is_some_and(|record| !record.is_live())
+    }
+
+    fn record(&self) -> Result<Record, Rejection> {
+        let now_ms = self.files.clock.now_ms();
+        self.files.ledger().current(&self.id, now_ms).cloned()
+    }
+
+    /// Runs `job` on a blocking thread, under the record's lock.
+    async fn change<T: Send + 'static>(
+        self: &Arc<Self>,
+        job: impl FnOnce(&Arc<Self>, &Locked<'_>) -> Result<T, Rejection> + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let this = Arc::clone(self);
+        let locked = move || job(&this, &lock(&this.record_lock));
+        self.files.run(locked).await
+    }
+
+    fn save(&self, _: &Locked<'_>, record: Record) -> Result<(), Rejection> {
+        let files = &self.files;
+        files.checked(files.store.update(&self.id, &record))?;
+        files.ledger().insert(self.id, record);
+        self.epoch.send_modify(|_| ());
+        Ok(())
+    }
+
+    fn remove_if_due(&self, locked: &Locked<'_>, now_ms: u64) -> Result<(), Rejection> {
+        let record = self.files.ledger().get(&self.id).cloned();
+        if let Some(record) = record.filter(|record| record.is_due(now_ms)) {
+            self.remove(locked)?;
+            self.files.counters.expired.add(record.is_live().into());
+        }
+        Ok(())
+    }
+
+    fn remove(&self, locked: &Locked<'_>) -> Result<(), Rejection> {
+        self.revoke_upload(locked);
+        self.files.checked(self.files.store.remove(&self.id))?;
+        self.files.ledger().remove(&self.id);
+        Ok(())
+    }
+
+    /// Invalidates the present upload once its write has finished, and returns the next epoch.
+    fn revoke_upload(&self, _: &Locked<'_>) -> u64 {
+        let _chunk = lock(&self.chunk_lock);
+        self.epoch.send_modify(|epoch| *epoch += 1);
+        *self.epoch.borrow()
+    }
+
+    /// Calls `probe` now and after every change, until it has a result.
+    async fn wait_for<T>(&self, probe: impl Fn() -> Option<T>) -> T {
+        let mut changes = self.epoch.subscribe();
+        loop {
+            if let Some(result) = probe() {
+                return result;
+            }
+            // Can't fail, because `self` holds the sender.
+            let _ = changes.changed().await;
+        }
+    }
+
+    /// Checks that the upload with this epoch is the valid one.
+    fn check_epoch(&self, epoch: u64) -> Result<(), Rejection> {
+        let is_valid = *self.epoch.borrow() == epoch;
+        match is_valid {
+            true => Ok(()),
+            false => self.progress().and(Err(Rejection::Unavailable)),
+        }
+    }
+}
+
+impl Drop for Transfer {
+    fn drop(&mut self) {
+        let mut in_use = lock(&self.files.in_use);
+        // Somebody may have made a successor since the last reference went.
+        if in_use
+            .get(&self.id)
+            .is_some_and(|one| one.strong_count() == 0)
+        {
+            in_use.remove(&self.id);
+        }
+    }
+}
+
+impl Upload {
+    /// Decrypts the payload of the next chunk and writes the chunk, which
+    /// isn't durable before [`Self::commit`].
+    pub(crate) async fn write(
+        &self,
+        index: u32,
+        key: PayloadKey,
+        mut chunk: Buffer,
+    ) -> Result<(), Rejection> {
+        let (this, epoch) = (Arc::clone(&self.transfer), self.epoch);
+        let job = move || {
+            key.open(&mut chunk).map_err(|_| Rejection::Malformed)?;
+            let (files, _chunk) = (&this.files, lock(&this.chunk_lock));
+            this.check_epoch(epoch)?;
+            files.check_disk(chunk.len() as u64)?;
+            files.checked(files.store.write_chunk(&this.id, index, &chunk))?;
+            files.counters.received_bytes.add(chunk.len() as u64);
+            Ok(())
+        };
+        self.transfer.files.run(job).await
+    }
+
+    /// Makes the first `chunks` chunks durable, and then their count.
+    pub(crate) async fn commit(&self, chunks: u32) -> Result<(), Rejection> {
+        let (this, epoch) = (Arc::clone(&self.transfer), self.epoch);
+        let job = move || {
+            let synced = this.files.store.sync_chunks(&this.id);
+            let locked = lock(&this.record_lock);
+            this.check_epoch(epoch)?;
+            this.files.checked(synced)?;
+            let mut record = this.record()?;
+            (record.chunks, record.active_at_ms) = (chunks, this.files.clock.now_ms());
+            this.save(&locked, record)
+        };
+        self.transfer.files.run(job).await
+    }
+
+    /// Resolves with the reason when this upload may not continue.
+    pub(crate) async fn revoked(&self) -> Rejection {
+        let probe = || self.transfer.check_epoch(self.epoch).err();
+        self.transfer.wait_for(probe).await
+    }
+}
+
+impl Drop for Upload {
+    fn drop(&mut self) {
+        self.transfer.uploads.fetch_sub(1, Ordering::Relaxed);
+    }
+}
