@@ -17,10 +17,14 @@ const LINK_VECTORS: &str = include_str!("../vectors/paired-mailbox.json");
 /// The token vectors, which the pages show under `/tokens`.
 const TOKEN_VECTORS: &str = include_str!("../vectors/tokens.json");
 
+/// The vectors of file transfers, which the pages show under `/files`.
+const FILE_VECTORS: &str = include_str!("../vectors/files.json");
+
 fn vectors() -> Value {
     let mut vectors: Value = serde_json::from_str(VECTORS).unwrap();
     vectors["link"] = serde_json::from_str(LINK_VECTORS).unwrap();
     vectors["tokens"] = serde_json::from_str(TOKEN_VECTORS).unwrap();
+    vectors["files"] = serde_json::from_str(FILE_VECTORS).unwrap();
     vectors
 }
 
