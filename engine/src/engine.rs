@@ -23,6 +23,7 @@ pub use self::junk::{IssueSummary, RepeatedIssue};
 pub use crate::BoxFuture;
 pub use crate::actor::open::{OpenError, OpenOptions};
 use crate::actor::{self, ActorHandle, with_sending};
+use crate::clock::Clock;
 use crate::core::device::Device;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
@@ -37,6 +38,7 @@ use crate::subscription::Subscription;
 
 mod device_info;
 mod junk;
+mod offers;
 mod own_delivery;
 mod relay_access;
 mod relay_places;
@@ -86,6 +88,7 @@ redacted_debug!(LeavingWarning(..));
 #[derive(Clone)]
 pub struct Engine {
     actor: Arc<ActorHandle>,
+    clock: Arc<dyn Clock>,
 }
 
 impl Engine {
@@ -98,9 +101,11 @@ impl Engine {
     ///
     /// Any [`OpenError`].
     pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
+        let clock = Arc::clone(&options.clock);
         let actor = actor::start(options).await?;
         Ok(Self {
             actor: Arc::new(actor),
+            clock,
         })
     }
 
@@ -112,6 +117,10 @@ impl Engine {
 
     pub(crate) fn actor(&self) -> &ActorHandle {
         &self.actor
+    }
+
+    pub(crate) fn now_ms(&self) -> u64 {
+        self.clock.now_ms()
     }
 
     /// Where this device stands in its group.

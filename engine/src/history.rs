@@ -9,6 +9,7 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::transfer::FileOffer;
 
 use crate::core::issue::DeliveryIssue;
 use crate::core::issue::SendFailure;
@@ -71,10 +72,17 @@ pub enum Content {
 }
 
 impl Content {
-    /// Reads the body of a message.
+    /// Reads the body of a message. A file offer reads as its [summary](FileOffer::summary).
     #[must_use]
     pub fn of(body: &[u8]) -> Self {
-        AppMessage::decode(body).map_or(Self::Unknown, Self::from)
+        Self::of_decoded(body, AppMessage::decode(body).ok())
+    }
+
+    pub(crate) fn of_decoded(body: &[u8], message: Option<AppMessage>) -> Self {
+        match FileOffer::of_body(body) {
+            Some(offer) => Self::Text(offer.summary()),
+            None => message.map_or(Self::Unknown, Self::from),
+        }
     }
 
     /// The text, where it is one.

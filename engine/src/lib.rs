@@ -40,6 +40,7 @@ pub mod relay_test;
 mod session;
 mod store;
 pub mod subscription;
+pub mod transfer;
 pub mod utc;
 pub mod wormhole;
 

@@ -121,6 +121,9 @@ pub const TRANSFER_ID: &[u8] = b"sealpost transfer id v1\0";
 /// In front of the transfer and the recipient in a release token.
 pub const TRANSFER_RELEASE: &[u8] = b"sealpost transfer release token v1\0";
 
+/// In front of the content key, in the key of a device's own records of a transfer.
+pub const TRANSFER_RECORD: &[u8] = b"sealpost transfer record v1\0";
+
 /// In front of the salt in a chunk's key.
 pub const CHUNK_KEY: &[u8] = b"sealpost transfer chunk key v1\0";
 
@@ -170,6 +173,7 @@ mod tests {
             TRANSFER_SIGNER,
             TRANSFER_ID,
             TRANSFER_RELEASE,
+            TRANSFER_RECORD,
             CHUNK_KEY,
             CHUNK_SIGNATURE,
         ];

@@ -15,6 +15,7 @@
 //! | registration and delivery tokens | [`relay_access`] |
 //! | how long there was no relay | `absence` |
 //! | what the group is called | [`group_name`] |
+//! | uploading and downloading files | [`transfer`] |
 //! | what a phone is shown, and what it sends | [`phone_feed`] |
 //! | what each change means, in memory | [`rows`] |
 //! | a link with a phone or another computer | [`link`] |
@@ -56,5 +57,6 @@ mod simulation;
 pub mod status;
 pub mod step;
 pub mod timing;
+pub mod transfer;
 pub(crate) mod uplink;
 pub mod wormhole;

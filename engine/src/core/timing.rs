@@ -172,6 +172,27 @@ pub fn backoff_ms(failures: u32) -> u64 {
     doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)
 }
 
+/// The first delay before a transfer tries again.
+pub(crate) const TRANSFER_RETRY_FIRST_MS: u64 = 250;
+
+/// The delay doubles up to this.
+pub(crate) const TRANSFER_RETRY_MAX_MS: u64 = 10_000;
+
+/// After this many failed attempts, a transfer waits [`TRANSFER_RETRY_LATE_MS`] between them.
+pub(crate) const TRANSFER_QUICK_RETRIES: u32 = 60;
+
+/// The delay of a transfer that has been stuck for long.
+pub(crate) const TRANSFER_RETRY_LATE_MS: u64 = 120_000;
+
+/// How far those delays are moved at random, to either side.
+pub(crate) const TRANSFER_RETRY_JITTER_PERCENT: u64 = 20;
+
+/// The shortest time between two reports of a transfer's progress.
+pub(crate) const TRANSFER_PROGRESS_MS: u64 = 200;
+
+/// The time over which a transfer's speed is averaged.
+pub(crate) const TRANSFER_SPEED_WINDOW_MS: u64 = 5_000;
+
 /// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);

@@ -73,13 +73,22 @@ impl Engine {
     ///
     /// As [`Self::send`].
     pub async fn write_once(&self, body: AppMessage) -> Result<MessageId, EngineError> {
-        let (me, id) = (self.me().id, body.id);
+        self.write_body_once(body.id, body.encode()).await
+    }
+
+    /// Like [`Self::write_once`], for an encoded message with the id `id`.
+    pub(crate) async fn write_body_once(
+        &self,
+        id: AppMessageId,
+        body: Vec<u8>,
+    ) -> Result<MessageId, EngineError> {
+        let me = self.me().id;
         self.actor()
             .call_with(
                 move |store| store.message_of_app_id(&me, &id),
                 move |device, taken, now_ms| match taken {
                     Some(taken) => Ok(taken),
-                    None => device.handle_write(body.encode(), now_ms),
+                    None => device.handle_write(body, now_ms),
                 },
             )
             .await

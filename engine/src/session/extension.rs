@@ -19,6 +19,7 @@ pub(crate) struct ExtensionSession {
     open: Open<Reader, Writer>,
     opened_at: Instant,
     response_timeout: Duration,
+    silence_max: Duration,
 }
 
 impl ExtensionSession {
@@ -37,6 +38,7 @@ impl ExtensionSession {
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
+                silence_max: timing.silence_max,
             })),
             Err(HandshakeFault::Known(SessionFault::Unsupported { .. })) => Ok(None),
             Err(fault) => Err(fault.fault()),
@@ -53,20 +55,63 @@ impl ExtensionSession {
 
     /// Sends a request and waits for its response. After an error the session is unusable.
     pub(crate) async fn request(&mut self, request: &Request) -> Result<Response, SessionFault> {
-        let open = &mut self.open;
-        let Ok(record) = open.sealer.seal_bytes(&request.encode()) else {
+        let Ok(record) = self.open.sealer.seal_bytes(&request.encode()) else {
             // The envelope may still fit a plain push, so this must not be permanent.
             return Ok(Response::Rejected(Rejection::Unavailable));
         };
+        let response_timeout = self.response_timeout;
         let exchange = async {
-            let written = open.writer.write_all(&record).await;
-            written.map_err(|_| ConnectFailure::Lost)?;
-            let plain = open.opener.open(&open.records.next().await?);
-            let response = plain.ok().and_then(|plain| Response::decode(&plain));
-            response.ok_or(ConnectFailure::SomethingElse)
+            self.write(&record).await?;
+            self.response().await
         };
-        let response = timeout(self.response_timeout, exchange).await;
+        let response = timeout(response_timeout, exchange).await;
         Ok(response.unwrap_or(Err(ConnectFailure::NoAnswer))?)
+    }
+
+    /// Sends a request and its payload, if any, without waiting for a response.
+    pub(crate) async fn send(
+        &mut self,
+        request: &Request,
+        payload: &[u8],
+    ) -> Result<(), ConnectFailure> {
+        let record = self.open.sealer.seal_bytes(&request.encode());
+        self.write(&record.map_err(|_| ConnectFailure::Lost)?)
+            .await?;
+        self.write(payload).await
+    }
+
+    /// The next response. Loses nothing when it is cancelled.
+    pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
+        let record = timeout(self.silence_max, self.open.records.next()).await;
+        let plain = self
+            .open
+            .opener
+            .open(&record.map_err(|_| ConnectFailure::NoAnswer)??);
+        let response = plain.ok().and_then(|plain| Response::decode(&plain));
+        response.ok_or(ConnectFailure::SomethingElse)
+    }
+
+    /// Reads the payload that follows a response. A slow connection may take any time for it.
+    pub(crate) async fn read_payload(
+        &mut self,
+        mut payload: &mut [u8],
+    ) -> Result<(), ConnectFailure> {
+        while !payload.is_empty() {
+            let read = timeout(self.silence_max, self.open.records.read_raw(payload)).await;
+            payload = &mut payload[read.map_err(|_| ConnectFailure::NoAnswer)??..];
+        }
+        Ok(())
+    }
+
+    async fn write(&mut self, mut bytes: &[u8]) -> Result<(), ConnectFailure> {
+        while !bytes.is_empty() {
+            match timeout(self.silence_max, self.open.writer.write(bytes)).await {
+                Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
+                Ok(_) => return Err(ConnectFailure::Lost),
+                Err(_) => return Err(ConnectFailure::NoAnswer),
+            }
+        }
+        Ok(())
     }
 
     /// Sends a request that is answered with [`Response::Done`], and returns why it wasn't.

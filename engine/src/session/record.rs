@@ -49,6 +49,20 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
         }
     }
 
+    /// Reads some of the bytes that follow a message without being one. Returns how many.
+    pub(crate) async fn read_raw(&mut self, target: &mut [u8]) -> Result<usize, ReadFault> {
+        match self.buffer.take_into(target) {
+            0 => self
+                .reader
+                .read(target)
+                .await
+                .ok()
+                .filter(|count| *count > 0)
+                .ok_or(ReadFault::Lost),
+            count => Ok(count),
+        }
+    }
+
     /// The next message. Loses nothing when it is cancelled.
     pub(crate) async fn next(&mut self) -> Result<Vec<u8>, ReadFault> {
         loop {

@@ -23,6 +23,10 @@ pub(crate) const QUEUE_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// waits for it.
 pub(crate) const PROBE_MAX: Duration = Duration::from_secs(5);
 
+/// How long closing waits for the relay to learn that a transfer is released or withdrawn. Otherwise
+/// a command that saves a file would exit before the relay can free its space.
+pub(crate) const LAST_REQUEST_GRACE: Duration = Duration::from_secs(1);
+
 /// After how long a session looks for the first time whether the network has changed under it.
 /// Later it does so whenever the network monitor reports a change.
 pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);

@@ -161,7 +161,7 @@ impl Store {
         number(self.connection.value(sql, [])?)
     }
 
-    fn page(
+    pub(super) fn page(
         &self,
         sql: &str,
         position: i64,
@@ -202,7 +202,7 @@ pub(super) fn read_message(row: &Row<'_>) -> Result<StoredMessage, StorageFault>
         author_name: row.get(4).map_err(fault)?,
         app_id: read.as_ref().map(|message| message.id),
         via: via.map(|phone| phone.as_str().to_owned()),
-        content: read.map_or(Content::Unknown, Content::from),
+        content: Content::of_decoded(&body, read),
         sent_at_ms: number(row.get(6).map_err(fault)?)?,
         stored_at_ms: number(row.get(7).map_err(fault)?)?,
         deliveries: Vec::new(),
@@ -237,6 +237,6 @@ pub(super) fn delivery_state(
     }
 }
 
-fn member(text: String) -> Result<MemberId, StorageFault> {
+pub(super) fn member(text: String) -> Result<MemberId, StorageFault> {
     MemberId::parse(&text).ok_or(StorageFault::Damaged)
 }

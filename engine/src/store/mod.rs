@@ -20,6 +20,7 @@ mod fault;
 mod history;
 mod issues;
 mod membership;
+pub(crate) mod offers;
 mod query;
 mod reset;
 mod restore;

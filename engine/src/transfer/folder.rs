@@ -32,7 +32,6 @@ use super::file_name::UniqueNames;
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
     /// The folder that receives the top-level items. It is created if it is missing.
-    #[serde(with = "any_path")]
     pub folder: PathBuf,
     /// The user's name for the item, in place of the sender's. It must be one path component,
     /// and the transfer must have a single top-level item.
@@ -57,22 +56,6 @@ impl Destination {
             sync::folder(&Dir::open_ambient_dir(parent, ambient_authority())?)?;
         }
         self.open()
-    }
-}
-
-/// Stores a path as an `OsString`, because serde refuses a `Path` that isn't valid Unicode.
-mod any_path {
-    use std::ffi::OsString;
-    use std::path::{Path, PathBuf};
-
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    pub(super) fn serialize<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error> {
-        path.as_os_str().serialize(to)
-    }
-
-    pub(super) fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<PathBuf, D::Error> {
-        OsString::deserialize(from).map(PathBuf::from)
     }
 }
 

@@ -64,6 +64,12 @@ impl TransferAccess {
         &self.key
     }
 
+    /// The key that signs the chunks.
+    #[must_use]
+    pub const fn signer(&self) -> &SigningPublic {
+        &self.signer
+    }
+
     /// The size of the encoded listing.
     #[must_use]
     pub const fn listing_bytes(&self) -> u64 {

@@ -1,0 +1,234 @@
+//! What is still to be done for one transfer, and in which order.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Failure, State, Wait};
+
+/// The durable intent for one transfer. The default is an offer that nobody has asked for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Plan {
+    /// What this device, as the sender, still owes the relay.
+    pub upload: UploadState,
+    /// The chunks come from this device's phone.
+    pub is_from_phone: bool,
+    /// The chunks can be sealed from the sender's own files.
+    pub has_source: bool,
+    /// A copy is to be kept in the profile.
+    pub wants_copy: bool,
+    /// The files are to be saved in a folder.
+    pub wants_save: bool,
+    /// The files have been saved at least once.
+    pub is_saved: bool,
+    /// The relay knows that this recipient no longer needs the transfer.
+    pub is_released: bool,
+    /// The user has paused it.
+    pub is_paused: bool,
+    /// Why it has stopped.
+    pub failure: Option<Failure>,
+}
+
+/// The sender's business with the relay. The names of the variants are stored.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum UploadState {
+    /// Nothing is left to upload.
+    #[default]
+    Done,
+    /// The relay lacks chunks.
+    Pending,
+    /// The transfer is to be deleted on the relay.
+    Withdrawing,
+    /// It has been deleted there.
+    Withdrawn,
+}
+
+/// What this device has of a transfer.
+#[derive(Clone, Copy, Debug)]
+pub struct Holdings {
+    /// Whether it is the sender.
+    pub is_own: bool,
+    /// The number of chunks.
+    pub chunks: u32,
+    /// How many of them carry a part of the listing.
+    pub listing_chunks: u32,
+    /// How many are durable in the profile.
+    pub kept: u32,
+}
+
+impl Holdings {
+    /// Whether the profile has every chunk.
+    #[must_use]
+    pub const fn is_kept(self) -> bool {
+        self.kept >= self.chunks
+    }
+}
+
+/// One piece of work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Task {
+    /// Send the chunks that the relay lacks.
+    Upload,
+    /// Delete the transfer on the relay.
+    Withdraw,
+    /// Fetch chunks into the profile until it has this many.
+    Fetch(u32),
+    /// Write the files, from the chunks that are here and then from the relay.
+    Save,
+    /// Tell the relay that this recipient has the transfer.
+    Release,
+}
+
+impl Plan {
+    /// What to do now; `None` until the user or the phone does something.
+    #[must_use]
+    pub fn next_task(&self, held: Holdings) -> Option<Task> {
+        let may_receive = self.failure.is_none() && !self.is_readable(held);
+        if self.upload == UploadState::Withdrawing {
+            Some(Task::Withdraw)
+        } else if self.is_paused || self.awaits_phone(held) {
+            None
+        } else if may_receive && self.wants_copy {
+            Some(Task::Fetch(held.chunks))
+        } else if may_receive && self.wants_save && held.kept < held.listing_chunks {
+            // A save that continues after a crash reads the listing from the profile.
+            Some(Task::Fetch(held.listing_chunks))
+        } else if self.wants_save && self.failure.is_none() {
+            Some(Task::Save)
+        } else if self.upload == UploadState::Pending {
+            matches!(self.failure, None | Some(Failure::Destination)).then_some(Task::Upload)
+        } else {
+            let has_all = held.is_kept() || self.is_saved;
+            (has_all && !held.is_own && !self.is_released).then_some(Task::Release)
+        }
+    }
+
+    /// The state to show. `wait` is what the running task waits for.
+    #[must_use]
+    pub fn state(&self, held: Holdings, wait: Option<Wait>, is_expired: bool) -> State {
+        if let Some(failure) = self.failure {
+            return State::Failed(failure);
+        }
+        let is_readable = self.is_readable(held);
+        match (self.next_task(held), wait) {
+            (Some(Task::Upload | Task::Fetch(_) | Task::Save), Some(wait)) => State::Waiting(wait),
+            (Some(Task::Upload), _) => State::Uploading,
+            (Some(Task::Save), _) if is_readable => State::Saving,
+            (Some(Task::Fetch(_) | Task::Save), _) => State::Downloading,
+            _ if self.is_withdrawn() => State::Failed(Failure::Cancelled),
+            _ if self.is_paused => State::Paused,
+            _ if self.awaits_phone(held) && is_expired => State::Failed(Failure::Expired),
+            _ if self.awaits_phone(held) => State::Waiting(Wait::Phone),
+            _ if held.is_own || is_readable || self.is_saved => State::Done,
+            _ if is_expired => State::Failed(Failure::Expired),
+            _ => State::Offered,
+        }
+    }
+
+    /// Whether the contents can be read without the relay.
+    #[must_use]
+    pub const fn is_readable(&self, held: Holdings) -> bool {
+        self.has_source || held.is_kept()
+    }
+
+    /// Whether the phone still has chunks to hand over.
+    #[must_use]
+    pub const fn awaits_phone(&self, held: Holdings) -> bool {
+        self.is_from_phone && !held.is_kept()
+    }
+
+    /// Whether an upload or a save needs the chunks in the profile.
+    #[must_use]
+    pub fn needs_copy(&self, held: Holdings) -> bool {
+        self.wants_save || self.upload == UploadState::Pending || self.awaits_phone(held)
+    }
+
+    const fn is_withdrawn(&self) -> bool {
+        matches!(
+            self.upload,
+            UploadState::Withdrawing | UploadState::Withdrawn
+        )
+    }
+
+    /// `task` is complete.
+    pub const fn handle_done(&mut self, task: Task) {
+        match task {
+            Task::Upload => self.upload = UploadState::Done,
+            Task::Withdraw => self.upload = UploadState::Withdrawn,
+            Task::Fetch(_) => {}
+            Task::Save => (self.wants_save, self.is_saved) = (false, true),
+            Task::Release => self.is_released = true,
+        }
+    }
+
+    /// A task has failed. If an upload can't be completed, it is withdrawn, so that its
+    /// recipients stop waiting.
+    pub fn handle_failure(&mut self, failure: Failure) {
+        self.failure = Some(failure);
+        if failure.is_final() {
+            (self.wants_copy, self.wants_save, self.is_from_phone) = (false, false, false);
+            if self.upload == UploadState::Pending {
+                (self.upload, self.has_source) = (UploadState::Withdrawing, false);
+            }
+        }
+    }
+
+    /// The user asks for the files. With `keeps_copy`, they are also kept in the profile.
+    ///
+    /// # Errors
+    ///
+    /// The upload was withdrawn, and this device has no copy.
+    pub fn handle_save(&mut self, held: Holdings, keeps_copy: bool) -> Result<(), Failure> {
+        if self.is_withdrawn() && !self.is_readable(held) {
+            return Err(self.failure.unwrap_or(Failure::Cancelled));
+        }
+        (self.wants_save, self.is_paused, self.failure) = (true, false, None);
+        self.wants_copy |= keeps_copy;
+        Ok(())
+    }
+
+    /// The copy in the profile is gone, and isn't to be fetched again.
+    pub const fn handle_copy_removed(&mut self) {
+        (self.wants_copy, self.is_from_phone, self.is_paused) = (false, false, false);
+    }
+
+    /// The sender's files or the copy can't be read, so a save has to use the relay.
+    pub const fn handle_unreadable(&mut self) {
+        (self.has_source, self.is_from_phone) = (false, false);
+    }
+
+    /// Pauses what is being uploaded, fetched or saved, if anything is.
+    pub fn handle_pause(&mut self, held: Holdings) {
+        let task = self.next_task(held);
+        self.is_paused |= matches!(task, Some(Task::Upload | Task::Fetch(_) | Task::Save));
+    }
+
+    /// Continues after a pause, or tries again after a failure.
+    ///
+    /// # Errors
+    ///
+    /// The upload was withdrawn: the files have to be sent again.
+    pub fn handle_resume(&mut self, held: Holdings) -> Result<(), Failure> {
+        if self.is_withdrawn() {
+            return Err(self.failure.unwrap_or(Failure::Cancelled));
+        }
+        self.is_paused = false;
+        if self.failure.take().is_some() && self.next_task(held).is_none() {
+            self.wants_copy = true;
+        }
+        Ok(())
+    }
+
+    /// Gives up a running save or download. A sender that has neither withdraws the transfer.
+    pub fn handle_cancel(&mut self, held: Holdings) {
+        let is_receiving = self.wants_save || (self.wants_copy && !self.is_readable(held));
+        (self.wants_save, self.is_paused, self.failure) = (false, false, None);
+        self.wants_copy &= held.is_kept();
+        if held.is_own && !is_receiving {
+            self.upload = UploadState::Withdrawing;
+            self.handle_failure(Failure::Cancelled);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! What follows a failed attempt.
+
+use sealpost_protocol::extension::Rejection;
+
+use super::{Failure, Task, Wait};
+use crate::core::timing::{
+    TRANSFER_QUICK_RETRIES, TRANSFER_RETRY_FIRST_MS, TRANSFER_RETRY_JITTER_PERCENT,
+    TRANSFER_RETRY_LATE_MS, TRANSFER_RETRY_MAX_MS, doubled_ms, jittered_ms,
+};
+
+/// Why an attempt ended early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Fault {
+    /// The relay can't be reached, went silent or broke the protocol.
+    Connection,
+    /// The relay rejected a request.
+    Rejected(Rejection),
+    /// A disk of this device is full.
+    DiskFull,
+    /// Trying again by itself is of no use.
+    Failed(Failure),
+}
+
+impl From<Failure> for Fault {
+    fn from(failure: Failure) -> Self {
+        Self::Failed(failure)
+    }
+}
+
+/// What to do after a [`Fault`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// Wait for this many milliseconds, and try again.
+    Retry(Wait, u64),
+    /// Stop until the user tries again.
+    Fail(Failure),
+    /// The task has become unnecessary.
+    Done,
+}
+
+/// Counts the attempts that failed in a row.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Retries(u32);
+
+impl Retries {
+    /// Decides what follows `fault`. `random` moves the delay a little.
+    pub fn after(&mut self, task: Task, fault: Fault, is_expired: bool, random: u64) -> Next {
+        let wait = match cause(fault) {
+            Ok(Wait::Relay) if !is_expired => Wait::Relay,
+            // The relay frees the space anyway when the transfer expires.
+            _ if matches!(task, Task::Release | Task::Withdraw) => return Next::Done,
+            // The recipients were faster than the last acknowledgement.
+            Err(Failure::Released) if task == Task::Upload => return Next::Done,
+            Err(failure) => return Next::Fail(failure),
+            Ok(Wait::DiskFull) => Wait::DiskFull,
+            Ok(_) if is_expired => return Next::Fail(Failure::Expired),
+            Ok(Wait::Sender) if task == Task::Upload => Wait::Relay,
+            Ok(wait) => wait,
+        };
+        let delay_ms = if self.0 < TRANSFER_QUICK_RETRIES {
+            doubled_ms(TRANSFER_RETRY_FIRST_MS, self.0, TRANSFER_RETRY_MAX_MS)
+        } else {
+            TRANSFER_RETRY_LATE_MS
+        };
+        self.0 = self.0.saturating_add(1);
+        Next::Retry(
+            wait,
+            jittered_ms(delay_ms, TRANSFER_RETRY_JITTER_PERCENT, random),
+        )
+    }
+}
+
+const fn cause(fault: Fault) -> Result<Wait, Failure> {
+    match fault {
+        Fault::Connection => Ok(Wait::Relay),
+        Fault::DiskFull => Ok(Wait::DiskFull),
+        Fault::Failed(failure) => Err(failure),
+        Fault::Rejected(rejection) => match rejection {
+            Rejection::TransferUnknown => Ok(Wait::Sender),
+            Rejection::RelayFull | Rejection::ByteQuota => Ok(Wait::RelayFull),
+            Rejection::NotRegistered | Rejection::TokenUnknown => Ok(Wait::NotRegistered),
+            Rejection::Unsupported => Err(Failure::RelayTooOld),
+            Rejection::FilesDisabled => Err(Failure::FilesDisabled),
+            Rejection::TooLarge => Err(Failure::TooLarge),
+            Rejection::TransferCancelled => Err(Failure::Cancelled),
+            Rejection::TransferReleased => Err(Failure::Released),
+            Rejection::Malformed => Err(Failure::Damaged),
+            _ => Ok(Wait::Relay),
+        },
+    }
+}

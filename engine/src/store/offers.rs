@@ -1,0 +1,71 @@
+//! The messages that offer files.
+
+use rusqlite::{Row, params};
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::transfer::FileOffer;
+
+use super::fault::fault;
+use super::history::{COLUMNS, member};
+use super::{Queries as _, Store, integer, number};
+use crate::core::error::StorageFault;
+use crate::core::message::AppMessageId;
+use crate::history::{PAGE_ROWS_MAX, StoredMessage};
+
+/// The condition of the index `message_offers`, which a query must repeat to use it.
+const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
+
+/// What identifies an offer, without its body.
+pub(crate) struct OfferRow {
+    pub(crate) position: u64,
+    pub(crate) is_own: bool,
+    pub(crate) author: MemberId,
+    pub(crate) app_id: AppMessageId,
+    pub(crate) stored_at_ms: u64,
+}
+
+impl Store {
+    /// A page of the offers from `position` on, oldest first. Some may turn out malformed.
+    pub(crate) fn offer_rows(
+        &self,
+        position: u64,
+        limit: usize,
+    ) -> Result<Vec<OfferRow>, StorageFault> {
+        let sql = format!(
+            "SELECT position, own, author, app_id, stored_at_ms FROM message
+             WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL ORDER BY position LIMIT ?2"
+        );
+        let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
+        self.connection
+            .all(&sql, params![integer(position), limit], read_row)
+    }
+
+    /// The offer at `position`, if that message is one.
+    pub(crate) fn offer(&self, position: u64) -> Result<Option<FileOffer>, StorageFault> {
+        let sql = format!("SELECT body FROM message WHERE {IS_OFFER} AND position = ?1");
+        let body: Option<Vec<u8>> = self.connection.optional(&sql, [integer(position)])?;
+        Ok(body.and_then(|body| FileOffer::of_body(&body)))
+    }
+
+    /// Up to `limit` offers before `position`, or the newest, newest first.
+    pub(crate) fn offers_before(
+        &self,
+        position: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredMessage>, StorageFault> {
+        let sql = format!(
+            "SELECT {COLUMNS} FROM message
+             WHERE {IS_OFFER} AND position < ?1 ORDER BY position DESC LIMIT ?2"
+        );
+        self.page(&sql, position.map_or(i64::MAX, integer), limit)
+    }
+}
+
+fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
+    Ok(OfferRow {
+        position: number(row.get(0).map_err(fault)?)?,
+        is_own: row.get(1).map_err(fault)?,
+        author: member(row.get(2).map_err(fault)?)?,
+        app_id: row.get(3).map_err(fault)?,
+        stored_at_ms: number(row.get(4).map_err(fault)?)?,
+    })
+}

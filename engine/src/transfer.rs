@@ -1,0 +1,294 @@
+//! Sends and receives a group's files (`docs/wire/files.md`).
+//!
+//! A transfer is named by the position of its offer in the history. Its chunks travel on
+//! connections of their own and its state is in files of its own, so messages never wait for it.
+//! [`crate::core::transfer`] makes the decisions.
+//!
+//! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
+//! job works on a transfer.
+
+mod commands;
+mod download;
+mod error;
+mod file_name;
+mod folder;
+mod handle;
+mod job;
+mod reading;
+mod relay;
+mod sending;
+mod source;
+mod storage;
+mod upload;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
+
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
+use sealpost_protocol::transfer::TransferId;
+use tokio::sync::Semaphore;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+pub use self::error::TransferError;
+pub use self::folder::Destination;
+use self::handle::Transfer;
+pub use self::sending::{Outgoing, Sent};
+pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
+use crate::Engine;
+pub use crate::core::transfer::{Failure, State, Wait};
+use crate::history::PAGE_ROWS_MAX;
+use crate::mutex::lock;
+use crate::store::offers::OfferRow;
+
+/// A transfer up to this size is copied into the profile when it is sent, and never queues behind
+/// a larger one.
+const SMALL_BYTES_MAX: u64 = 25 << 20;
+
+/// How many small transfers move at once, and how many large ones.
+const RUNNING_MAX: usize = 4;
+
+/// How far one transfer is on this device.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Status {
+    /// Where it stands.
+    pub state: State,
+    /// Whether this device or its phone is the sender.
+    pub is_own: bool,
+    /// `false` for an own transfer that the relay lacks, wholly or in part.
+    pub is_uploaded: bool,
+    /// How much of the contents the current task has finished.
+    pub done_bytes: u64,
+    /// The size of the contents.
+    pub total_bytes: u64,
+    /// The recent speed, while chunks are moving.
+    pub bytes_per_second: Option<u64>,
+    /// Whether the profile has a complete copy.
+    pub is_kept: bool,
+    /// Whether the contents can be read without the relay.
+    pub is_readable: bool,
+    /// The top-level items as they were last saved: as many as the offer names.
+    pub saved: Vec<PathBuf>,
+    /// The folder of a save that isn't finished.
+    pub saving_to: Option<PathBuf>,
+}
+
+redacted_debug!(Status { state, done_bytes });
+
+/// The transfers of one group. Cheap to clone. Call [`Self::close`] before closing the engine.
+#[derive(Clone)]
+pub struct Transfers {
+    group: Arc<Group>,
+    loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
+    /// The first position that [`Self::refresh`] hasn't looked at.
+    unseen: Arc<AtomicU64>,
+}
+
+redacted_debug!(Transfers);
+
+/// What the transfers of a group share.
+struct Group {
+    engine: Engine,
+    folder: PathBuf,
+    on_change: Box<dyn Fn(u64) + Send + Sync>,
+    auto_fetch_bytes: AtomicU64,
+    small_slots: Semaphore,
+    large_slots: Semaphore,
+    /// A send holds it, because its files exist before its message and would look like orphans.
+    creating: tokio::sync::Mutex<()>,
+    /// Held while the history is searched for offers, so that no two searches overlap.
+    refreshing: tokio::sync::Mutex<()>,
+    closing: CancellationToken,
+    /// Sends, and last requests for deleted transfers.
+    background: TaskTracker,
+}
+
+impl Transfers {
+    /// Starts nothing by itself. `folder` belongs to this group alone, and is created when it is
+    /// needed. `on_change` gets the position of a transfer whose [`Status`] has changed, and must
+    /// not block.
+    pub fn new(
+        engine: Engine,
+        folder: PathBuf,
+        on_change: impl Fn(u64) + Send + Sync + 'static,
+    ) -> Self {
+        let group = Group {
+            engine,
+            folder,
+            on_change: Box::new(on_change),
+            auto_fetch_bytes: AtomicU64::new(0),
+            small_slots: Semaphore::new(RUNNING_MAX),
+            large_slots: Semaphore::new(RUNNING_MAX),
+            creating: tokio::sync::Mutex::default(),
+            refreshing: tokio::sync::Mutex::default(),
+            closing: CancellationToken::new(),
+            background: TaskTracker::new(),
+        };
+        Self {
+            group: Arc::new(group),
+            loaded: Arc::default(),
+            unseen: Arc::default(),
+        }
+    }
+
+    /// Makes [`Self::refresh`] fetch the offers of up to `bytes_max` that are still open; 0 for none.
+    pub fn set_auto_fetch(&self, bytes_max: u64) {
+        if self
+            .group
+            .auto_fetch_bytes
+            .swap(bytes_max, Ordering::Relaxed)
+            < bytes_max
+        {
+            self.unseen.store(0, Ordering::Relaxed);
+        }
+    }
+
+    /// Starts the work for the offers that have arrived. The first call also continues what an
+    /// earlier run left unfinished, and removes files that belong to no message.
+    pub async fn refresh(&self) {
+        let _only = self.group.refreshing.lock().await;
+        if let Err(error) = self.try_refresh().await {
+            tracing::debug!(%error, "transfers weren't refreshed");
+        }
+    }
+
+    async fn try_refresh(&self) -> Result<(), TransferError> {
+        let from = self.unseen.load(Ordering::Relaxed);
+        let creating = match from {
+            0 => Some(self.group.creating.lock().await),
+            _ => None,
+        };
+        let rows = self.rows_from(from).await?;
+        let mut saving = BTreeSet::new();
+        if let Some(_creating) = creating {
+            let (folder, labels) = (
+                self.group.folder.clone(),
+                rows.iter().map(label_of).collect(),
+            );
+            saving = blocking(move || storage::remove_orphans(&folder, &labels)).await;
+        }
+        let now_ms = self.group.engine.now_ms();
+        for row in &rows {
+            let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
+            if is_recent || saving.contains(&label_of(row)) {
+                match self.load(row.position).await {
+                    Ok(transfer) => transfer.start_by_itself().await,
+                    Err(TransferError::Unknown) => {}
+                    Err(error) => return Err(error),
+                }
+            }
+        }
+        // A higher limit meanwhile has reset it, and that must hold.
+        let next = rows.last().map_or(from.max(1), |row| row.position + 1);
+        let _ = self
+            .unseen
+            .compare_exchange(from, next, Ordering::Relaxed, Ordering::Relaxed);
+        Ok(())
+    }
+
+    /// Stops all work. What is unfinished continues after the next start.
+    pub async fn close(&self) {
+        let loaded: Vec<_> = lock(&self.loaded).values().cloned().collect();
+        let last_requests = loaded.iter().map(|transfer| transfer.finish_last_request());
+        self.group.background.close();
+        let grace = async {
+            futures_util::future::join_all(last_requests).await;
+            self.group.background.wait().await;
+        };
+        let _ = tokio::time::timeout(crate::session::timing::LAST_REQUEST_GRACE, grace).await;
+        self.group.closing.cancel();
+        self.group.background.wait().await;
+        let _no_refresh = self.group.refreshing.lock().await;
+        let loaded = std::mem::take(&mut *lock(&self.loaded));
+        for transfer in loaded.values() {
+            drop(transfer.stop().await);
+        }
+    }
+
+    /// How far the transfer at `position` is.
+    ///
+    /// # Errors
+    ///
+    /// That message is no offer, or the group is closed.
+    pub async fn status(&self, position: u64) -> Result<Status, TransferError> {
+        Ok(self.load(position).await?.status())
+    }
+
+    /// The position of the first offer with this id, among those that have been refreshed or
+    /// asked for since the start.
+    #[must_use]
+    pub fn position_of(&self, id: &TransferId) -> Option<u64> {
+        let loaded = lock(&self.loaded);
+        let found = loaded.values().find(|one| one.offer.access.id() == id);
+        found.map(|transfer| transfer.position)
+    }
+
+    async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
+        self.group.check_open()?;
+        if let Some(transfer) = lock(&self.loaded).get(&position) {
+            return Ok(Arc::clone(transfer));
+        }
+        let found = self.group.engine.actor().query(move |store, _| {
+            Ok(store
+                .offer_rows(position, 1)?
+                .pop()
+                .zip(store.offer(position)?))
+        });
+        let found = found.await?.filter(|(row, _)| row.position == position);
+        let (row, offer) = found.ok_or(TransferError::Unknown)?;
+        let group = Arc::clone(&self.group);
+        let transfer = blocking(move || Transfer::load(group, row, offer)).await?;
+        // Another call may have loaded and changed it meanwhile; that one counts.
+        let mut loaded = lock(&self.loaded);
+        Ok(Arc::clone(
+            loaded.entry(position).or_insert(Arc::new(transfer)),
+        ))
+    }
+
+    async fn rows_from(&self, position: u64) -> Result<Vec<OfferRow>, TransferError> {
+        self.group.check_open()?;
+        let mut rows: Vec<OfferRow> = Vec::new();
+        loop {
+            let next = rows.last().map_or(position, |row| row.position + 1);
+            let actor = self.group.engine.actor();
+            let page = actor
+                .query(move |store, _| store.offer_rows(next, PAGE_ROWS_MAX))
+                .await?;
+            let is_last = page.len() < PAGE_ROWS_MAX;
+            rows.extend(page);
+            if is_last {
+                return Ok(rows);
+            }
+        }
+    }
+}
+
+impl Group {
+    fn check_open(&self) -> Result<(), TransferError> {
+        if self.closing.is_cancelled() {
+            return Err(crate::core::error::EngineError::Closed.into());
+        }
+        Ok(())
+    }
+}
+
+fn label_of(row: &OfferRow) -> String {
+    storage::label(&row.author, &row.app_id)
+}
+
+/// Runs disk work off the runtime's threads.
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    joined(tokio::task::spawn_blocking(work)).await
+}
+
+/// A task is only ever cancelled with its runtime, which then drops the caller too.
+async fn joined<T>(task: tokio::task::JoinHandle<T>) -> T {
+    match task.await.map_err(tokio::task::JoinError::try_into_panic) {
+        Ok(value) => value,
+        Err(Ok(panic)) => std::panic::resume_unwind(panic),
+        Err(Err(_)) => std::future::pending().await,
+    }
+}

@@ -1,0 +1,210 @@
+//! What a user does with a transfer. Each command is durable on return, and its work then
+//! continues in the background.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+
+use tokio::time::timeout;
+
+use super::handle::Transfer;
+use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
+use crate::core::transfer::{Holdings, Plan, Task, UploadState};
+use crate::mutex::lock;
+use crate::session::timing::PROBE_MAX;
+
+impl Transfers {
+    /// Fetches a transfer into the profile, where it stays encrypted.
+    ///
+    /// # Errors
+    ///
+    /// The message is no offer, or the profile can't be written.
+    pub async fn fetch(&self, position: u64) -> Result<(), TransferError> {
+        let transfer = self.load(position).await?;
+        let (plan, held) = transfer.plan();
+        if plan.is_readable(held)
+            || plan.awaits_phone(held)
+            || (plan.wants_copy && is_active(&plan))
+        {
+            transfer.ensure_running().await;
+            return Ok(());
+        }
+        self.change_plan(position, |plan, held| {
+            plan.handle_resume(held)?;
+            plan.wants_copy = true;
+            Ok(())
+        })
+        .await
+    }
+
+    /// Saves a transfer's files, from the profile or else straight from the relay. A save to
+    /// the same destination continues, and one to another destination is given up.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`], or the destination can't be used.
+    pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
+        let transfer = self.load(position).await?;
+        let record = transfer.record();
+        if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
+            transfer.ensure_running().await;
+            return Ok(());
+        }
+        self.change(position, move |transfer| {
+            let has_one_item = transfer.offer.item_count == 1;
+            if destination.folder.to_str().is_none()
+                || (destination.name.is_some() && !has_one_item)
+            {
+                return Err(TransferError::Destination(ErrorKind::InvalidInput));
+            }
+            std::fs::create_dir_all(&destination.folder).map_err(TransferError::destination)?;
+            let ((mut plan, held), keeps_copy) = (transfer.plan(), transfer.is_fetched_by_itself());
+            plan.handle_save(held, keeps_copy)?;
+            transfer.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
+        })
+        .await
+    }
+
+    /// Pauses an upload, a download or a save, also across restarts.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn pause(&self, position: u64) -> Result<(), TransferError> {
+        self.change_plan(position, |plan, held| {
+            plan.handle_pause(held);
+            Ok(())
+        })
+        .await
+    }
+
+    /// Continues after a pause, or tries again at once after a failure or during a wait.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`], or the upload was withdrawn and has to be sent again.
+    pub async fn resume(&self, position: u64) -> Result<(), TransferError> {
+        self.change_plan(position, |plan, held| Ok(plan.handle_resume(held)?))
+            .await
+    }
+
+    /// Gives up a download or a save. Otherwise, an own transfer is deleted on the relay.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn cancel(&self, position: u64) -> Result<(), TransferError> {
+        self.change_plan(position, |plan, held| {
+            plan.handle_cancel(held);
+            Ok(())
+        })
+        .await
+    }
+
+    /// Removes the copy in the profile, unless an upload or a save needs it. It isn't fetched
+    /// again by itself.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn remove_copy(&self, position: u64) -> Result<(), TransferError> {
+        self.change(position, |transfer| {
+            let (plan, held) = transfer.plan();
+            if plan.needs_copy(held) {
+                return Ok(());
+            }
+            transfer.remove_chunks()?;
+            transfer.update(|record| record.plan.handle_copy_removed())
+        })
+        .await
+    }
+
+    /// Removes all that the profile has of a transfer, before its message is deleted. An
+    /// unfinished upload is withdrawn, and a recipient releases the transfer, if the relay answers.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn delete(&self, position: u64) -> Result<(), TransferError> {
+        let transfer = self.load(position).await?;
+        let _stopped = transfer.stop().await?;
+        let (plan, held) = transfer.plan();
+        let removed = transfer.on_disk(|transfer| {
+            transfer.remove_chunks()?;
+            transfer.update(|record| record.plan = Plan::default())?;
+            transfer
+                .storage
+                .remove_all()
+                .map_err(TransferError::storage)
+        });
+        removed.await?;
+        transfer.live().is_deleted = true;
+        lock(&self.loaded).remove(&position);
+        let task = match plan.upload {
+            UploadState::Pending | UploadState::Withdrawing => Task::Withdraw,
+            _ if !held.is_own && !plan.is_released => Task::Release,
+            _ => return Ok(()),
+        };
+        let (transfer, closing) = (std::sync::Arc::clone(&transfer), self.group.closing.clone());
+        self.group.background.spawn(async move {
+            closing
+                .run_until_cancelled(timeout(PROBE_MAX, transfer.attempt(task)))
+                .await
+        });
+        Ok(())
+    }
+
+    /// The bytes that the group's copies take in the profile.
+    pub async fn space_used(&self) -> u64 {
+        self.copies().await.values().sum()
+    }
+
+    /// Removes the complete copies that no upload or save needs. Returns the bytes freed.
+    pub async fn free_space(&self) -> u64 {
+        let (copies, mut freed) = (self.copies().await, 0);
+        for row in self.rows_from(0).await.unwrap_or_default() {
+            if let Some(bytes) = copies.get(&label_of(&row))
+                && let Ok(transfer) = self.load(row.position).await
+                && let (plan, held) = transfer.plan()
+                && held.is_kept()
+                && !plan.needs_copy(held)
+                && self.remove_copy(row.position).await.is_ok()
+            {
+                freed += bytes;
+            }
+        }
+        freed
+    }
+
+    async fn copies(&self) -> BTreeMap<String, u64> {
+        let folder = self.group.folder.clone();
+        blocking(move || storage::copies(&folder).collect()).await
+    }
+
+    /// Runs `change` on a thread that may block, while the transfer's job is stopped.
+    async fn change(
+        &self,
+        position: u64,
+        change: impl FnOnce(&Transfer) -> Result<(), TransferError> + Send + 'static,
+    ) -> Result<(), TransferError> {
+        let transfer = self.load(position).await?;
+        let _stopped = transfer.stop().await?;
+        transfer.on_disk(change).await
+    }
+
+    async fn change_plan(
+        &self,
+        position: u64,
+        change: impl FnOnce(&mut Plan, Holdings) -> Result<(), TransferError> + Send + 'static,
+    ) -> Result<(), TransferError> {
+        self.change(position, |transfer| {
+            let (mut plan, held) = transfer.plan();
+            change(&mut plan, held)?;
+            transfer.update(|record| record.plan = plan)
+        })
+        .await
+    }
+}
+
+const fn is_active(plan: &Plan) -> bool {
+    !plan.is_paused && plan.failure.is_none()
+}

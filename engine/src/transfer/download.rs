@@ -1,0 +1,292 @@
+//! One attempt to bring a transfer's chunks into the profile, or its files into a folder.
+
+use std::io::ErrorKind;
+use std::ops::Range;
+use std::sync::Arc;
+
+use futures_util::FutureExt as _;
+use futures_util::future::OptionFuture;
+use sealpost_protocol::extension::{Rejection, Request, Response};
+use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, TAG_BYTES};
+use sealpost_protocol::transfer::PayloadKey;
+use tokio::sync::SemaphorePermit;
+use tokio::task::JoinHandle;
+
+use super::folder::{self, FolderWriter};
+use super::handle::Transfer;
+use super::relay::unexpected;
+use super::storage::{self, Count};
+use super::{Destination, TransferError, joined};
+use crate::core::transfer::{Download, Failure, Fault, Wait};
+use crate::session::extension::ExtensionSession;
+
+const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
+
+/// Where chunks go, with the buffer that they pass through.
+struct Sink {
+    /// `None` for the copy in the profile.
+    folder: Option<FolderWriter>,
+    chunk: Vec<u8>,
+}
+
+/// A session that fetches chunks.
+struct Fetcher<'a> {
+    session: ExtensionSession,
+    /// Given up while the sender keeps it waiting, so that other transfers can move.
+    slot: Option<SemaphorePermit<'a>>,
+}
+
+impl Transfer {
+    /// Fetches chunks into the profile until it has `end`.
+    pub(super) async fn fetch(self: &Arc<Self>, end: u32) -> Result<(), Fault> {
+        let room = self.on_disk(move |transfer| transfer.storage.check_room(end));
+        room.await.map_err(TransferError::storage)?;
+        let start = self.live().held.kept;
+        let sink = Sink {
+            folder: None,
+            chunk: Vec::new(),
+        };
+        self.transfer(start..end, Some(self.fetcher().await?), sink)
+            .await
+            .map(drop)
+    }
+
+    /// Writes the files from what is here and then from the relay, and gives them their names.
+    pub(super) async fn save(self: &Arc<Self>) -> Result<(), Fault> {
+        let record = self.record();
+        let destination = record.destination.ok_or(Failure::Destination)?;
+        if record.names.is_empty() {
+            let written = self.write_files(destination.clone()).await;
+            if let Err(Fault::Failed(failure)) = written
+                && self
+                    .on_disk(move |transfer| transfer.forget_unreadable(failure))
+                    .await?
+            {
+                return Err(Fault::Connection);
+            }
+            written?;
+        }
+        Ok(self
+            .on_disk(move |transfer| transfer.publish(&destination))
+            .await?)
+    }
+
+    async fn write_files(self: &Arc<Self>, destination: Destination) -> Result<(), Fault> {
+        let writer = self
+            .on_disk(move |transfer| transfer.open_folder(&destination))
+            .await?;
+        let ((plan, held), start) = (self.plan(), self.live().saved);
+        let here = if plan.has_source {
+            held.chunks
+        } else {
+            held.kept.max(start)
+        };
+        let sink = Sink {
+            folder: Some(writer),
+            chunk: Vec::new(),
+        };
+        let sink = self.transfer(start..here, None, sink).await?;
+        if here < held.chunks {
+            self.transfer(here..held.chunks, Some(self.fetcher().await?), sink)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Gives up the sender's own files or a damaged copy after a save couldn't read them, since
+    /// the relay may still have the chunks. Returns whether the save is worth another attempt.
+    fn forget_unreadable(&self, failure: Failure) -> Result<bool, TransferError> {
+        let mut chunk = Vec::new();
+        let is_unreadable = match failure {
+            Failure::SourceChanged | Failure::SourceMissing => true,
+            Failure::Damaged => {
+                (0..self.plan().1.kept).any(|index| self.read_verified(index, &mut chunk).is_err())
+            }
+            _ => false,
+        };
+        if !is_unreadable || !self.status().is_uploaded {
+            return Ok(false);
+        }
+        self.remove_chunks()?;
+        self.update(|record| record.plan.handle_unreadable())?;
+        Ok(true)
+    }
+
+    async fn fetcher(&self) -> Result<Fetcher<'_>, Fault> {
+        let slot = Some(self.slot().await?);
+        let (session, _) = self.group.connect().await?;
+        Ok(Fetcher { session, slot })
+    }
+
+    /// Moves `chunks` into `sink`: from the relay, or without one from what this device has.
+    async fn transfer(
+        self: &Arc<Self>,
+        chunks: Range<u32>,
+        mut relay: Option<Fetcher<'_>>,
+        mut sink: Sink,
+    ) -> Result<Sink, Fault> {
+        let id = *self.offer.access.id();
+        let mut download = Download::new(chunks);
+        let mut syncing = None;
+        while !download.is_done() {
+            while let Some(index) = download.next_request() {
+                if let Some(relay) = &mut relay {
+                    relay
+                        .session
+                        .send(&Request::GetChunk { id, index }, &[])
+                        .await?;
+                }
+            }
+            if let Some(count) = download.next_sync() {
+                syncing = Some(joined(self.start_sync(&mut sink, count)?).boxed());
+            }
+            let expected = download.expected();
+            let header = async {
+                match &mut relay {
+                    Some(relay) => self.chunk_header(relay).await.map(Some),
+                    None => Ok(None),
+                }
+            };
+            let header = tokio::select! {
+                biased;
+                Some(synced) = OptionFuture::from(syncing.as_mut()) => {
+                    synced?;
+                    syncing = None;
+                    download.handle_synced();
+                    continue;
+                }
+                header = header, if expected.is_some() => header?,
+            };
+            if let (Some(relay), Some((_, bytes))) = (&mut relay, header) {
+                sink.chunk.resize(bytes + TAG_BYTES, 0);
+                relay.session.read_payload(&mut sink.chunk).await?;
+            }
+            let (index, key) = (
+                expected.ok_or(Fault::Connection)?,
+                header.map(|(key, _)| key),
+            );
+            sink = self
+                .on_disk(move |transfer| transfer.write(index, key, sink))
+                .await?;
+            download.handle_written();
+            self.set_wait(None);
+        }
+        Ok(sink)
+    }
+
+    /// The key and size of the next chunk. Loses nothing when it is cancelled.
+    async fn chunk_header(&self, relay: &mut Fetcher<'_>) -> Result<(PayloadKey, usize), Fault> {
+        loop {
+            match relay.session.response().await? {
+                Response::Chunk { key, bytes } => return Ok((key, bytes as usize)),
+                Response::Pending if self.is_expired() => return Err(Failure::Expired.into()),
+                Response::Pending => {
+                    relay.slot = None;
+                    self.set_wait(Some(Wait::Sender));
+                }
+                // Nobody else is going to upload an own transfer.
+                Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
+                    return Err(Failure::Released.into());
+                }
+                other => return Err(unexpected(other)),
+            }
+        }
+    }
+
+    /// Writes the payload in the sink's buffer or, without a key, the chunk that this device has.
+    fn write(&self, index: u32, key: Option<PayloadKey>, mut sink: Sink) -> Result<Sink, Fault> {
+        let (access, chunk) = (&self.offer.access, &mut sink.chunk);
+        match key {
+            Some(key) => key.open(chunk).map_err(|_| Fault::Connection)?,
+            None => self.read_sealed(index, chunk)?,
+        }
+        if let Some(writer) = &mut sink.folder {
+            let (_, content) = access.open(index, chunk).map_err(|_| Failure::Damaged)?;
+            writer.write(content).map_err(TransferError::destination)?;
+            if index + 1 == access.layout().chunks() {
+                writer.complete().map_err(TransferError::destination)?;
+            }
+        } else {
+            access.verify(index, chunk).map_err(|_| Failure::Damaged)?;
+            self.storage
+                .write_chunk(index, chunk)
+                .map_err(TransferError::storage)?;
+        }
+        Ok(sink)
+    }
+
+    /// Starts to make what the sink has written durable, and to record `count`.
+    fn start_sync(
+        self: &Arc<Self>,
+        sink: &mut Sink,
+        count: u32,
+    ) -> Result<JoinHandle<Result<(), TransferError>>, TransferError> {
+        let checkpoint = sink
+            .folder
+            .as_mut()
+            .map(FolderWriter::checkpoint)
+            .transpose();
+        let checkpoint = checkpoint.map_err(TransferError::destination)?;
+        Ok(self.spawn(move |transfer| {
+            let storage = &transfer.storage;
+            if let Some(checkpoint) = checkpoint {
+                checkpoint().map_err(TransferError::destination)?;
+                storage
+                    .set_count(Count::Saved, count)
+                    .map_err(TransferError::storage)?;
+                transfer.advance(|live| live.saved = count);
+            } else {
+                storage.keep(count).map_err(TransferError::storage)?;
+                transfer.advance(|live| live.held.kept = count);
+            }
+            Ok(())
+        }))
+    }
+
+    /// Continues the partial folder, or starts it again if what it held is gone.
+    fn open_folder(&self, destination: &Destination) -> Result<FolderWriter, TransferError> {
+        let (access, label) = (&self.offer.access, &self.storage.label);
+        let offset = access.parts(self.live().saved).content.start;
+        let resumed = (offset > 0).then(|| self.listing()).transpose()?;
+        let writer =
+            match resumed.map(|listing| FolderWriter::open(destination, label, listing, offset)) {
+                Some(Err(error)) if error.kind() == ErrorKind::NotFound => None,
+                opened => opened.transpose().map_err(TransferError::destination)?,
+            };
+        let (writer, offset) = match writer {
+            Some(writer) => (writer, offset),
+            None => {
+                self.storage
+                    .set_count(Count::Saved, 0)
+                    .map_err(TransferError::storage)?;
+                self.live().saved = 0;
+                let writer = FolderWriter::open(destination, label, self.listing()?, 0);
+                (writer.map_err(TransferError::destination)?, 0)
+            }
+        };
+        // What follows the last checkpoint may be on the disk already.
+        let missing = (access.content_bytes() - offset).saturating_sub(if offset > 0 {
+            IN_FLIGHT_BYTES
+        } else {
+            0
+        });
+        storage::check_room(&destination.folder, missing).map_err(TransferError::destination)?;
+        Ok(writer)
+    }
+
+    /// The names are recorded first, so that a crash between two renames is continued.
+    fn publish(&self, destination: &Destination) -> Result<(), TransferError> {
+        let mut names = self.record().names;
+        if names.is_empty() {
+            names = folder::choose_names(destination, &self.listing()?)
+                .map_err(TransferError::destination)?;
+            self.update(|record| record.names.clone_from(&names))?;
+        }
+        folder::publish(destination, &self.storage.label, &mut names)
+            .map_err(TransferError::destination)?;
+        if let Some(record) = &mut self.live().record {
+            record.names = names;
+        }
+        Ok(())
+    }
+}

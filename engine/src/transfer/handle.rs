@@ -1,0 +1,263 @@
+//! One transfer in memory: its offer, its record and its progress.
+
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
+use sealpost_protocol::transfer::{FileOffer, TransferSeed};
+use tokio::task::JoinHandle;
+use tokio_util::task::TaskTracker;
+
+use super::job::Job;
+use super::reading::Sealing;
+use super::storage::{Count, Record, Storage};
+use super::{Group, Status, TransferError, folder, joined, label_of};
+use crate::core::transfer::{Failure, Holdings, Plan, Speed, State, UploadState, Wait};
+use crate::mutex::lock;
+use crate::store::offers::OfferRow;
+
+pub(super) struct Transfer {
+    pub(super) group: Arc<Group>,
+    pub(super) position: u64,
+    pub(super) author: MemberId,
+    /// Without its caption and thumbnail.
+    pub(super) offer: FileOffer,
+    pub(super) storage: Storage,
+    /// Whoever holds it may change the transfer, once the job is stopped.
+    pub(super) job: tokio::sync::Mutex<Option<Job>>,
+    /// Disk work goes on when its job is stopped, so stopping waits for it.
+    pub(super) disk_work: TaskTracker,
+    pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
+    live: Mutex<Live>,
+}
+
+/// Never locked across disk work.
+pub(super) struct Live {
+    /// As it is on disk; `None` until the first decision.
+    pub(super) record: Option<Record>,
+    pub(super) held: Holdings,
+    /// How many chunks the running save has made durable.
+    pub(super) saved: u32,
+    /// How many chunks the relay is known to have.
+    pub(super) uploaded: u32,
+    pub(super) is_deleted: bool,
+    wait: Option<Wait>,
+    speed: Speed,
+}
+
+impl Live {
+    pub(super) fn plan(&self) -> Plan {
+        self.record
+            .as_ref()
+            .map(|record| record.plan)
+            .unwrap_or_default()
+    }
+
+    /// The chunks that the current task has finished.
+    fn done_chunks(&self) -> u32 {
+        match self.plan() {
+            plan if plan.awaits_phone(self.held) => self.held.kept,
+            plan if plan.wants_copy && !plan.is_readable(self.held) => self.held.kept,
+            plan if plan.wants_save => self.saved,
+            plan if plan.upload == UploadState::Pending => self.uploaded,
+            _ => self.held.kept,
+        }
+    }
+}
+
+impl Transfer {
+    /// Reads what the profile has of an offer. It blocks.
+    pub(super) fn load(
+        group: Arc<Group>,
+        row: OfferRow,
+        mut offer: FileOffer,
+    ) -> Result<Self, TransferError> {
+        (offer.caption, offer.thumbnail) = (String::new(), None);
+        let latest_ms = row.stored_at_ms.saturating_add(TRANSFER_LIFE_MS_MAX);
+        offer.expires_at_ms = offer.expires_at_ms.min(latest_ms);
+        let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
+        let record = storage.record().map_err(TransferError::storage)?;
+        let chunks = offer.access.layout().chunks();
+        let live = Live {
+            held: Holdings {
+                is_own: row.is_own,
+                chunks,
+                listing_chunks: chunks.min(offer.access.chunk_of(0) + 1),
+                kept: storage.count(Count::Kept),
+            },
+            saved: storage.count(Count::Saved),
+            uploaded: record.as_ref().map_or(0, |record| record.uploaded),
+            record,
+            is_deleted: false,
+            wait: None,
+            speed: Speed::default(),
+        };
+        let disk_work = TaskTracker::new();
+        disk_work.close();
+        Ok(Self {
+            group,
+            position: row.position,
+            author: row.author,
+            offer,
+            storage,
+            job: tokio::sync::Mutex::default(),
+            disk_work,
+            sealing: Mutex::default(),
+            live: Mutex::new(live),
+        })
+    }
+
+    pub(super) fn live(&self) -> MutexGuard<'_, Live> {
+        lock(&self.live)
+    }
+
+    pub(super) fn plan(&self) -> (Plan, Holdings) {
+        let live = self.live();
+        (live.plan(), live.held)
+    }
+
+    pub(super) fn record(&self) -> Record {
+        self.live().record.clone().unwrap_or_default()
+    }
+
+    pub(super) fn seed(&self) -> Result<TransferSeed, Failure> {
+        let seed = self.live().record.as_ref().and_then(|record| record.seed);
+        seed.map(TransferSeed::from_bytes).ok_or(Failure::Storage)
+    }
+
+    pub(super) fn is_expired(&self) -> bool {
+        self.group.engine.now_ms() >= self.offer.expires_at_ms
+    }
+
+    /// Whether it is new, and to be fetched without asking.
+    pub(super) fn is_fetched_by_itself(&self) -> bool {
+        let (live, bytes_max) = (
+            self.live(),
+            self.group.auto_fetch_bytes.load(Ordering::Relaxed),
+        );
+        let is_new = live.record.is_none() && !live.held.is_own && !self.is_expired();
+        // A listing alone can be large, and the sender chooses it.
+        let access = &self.offer.access;
+        is_new && access.content_bytes().max(access.listing_bytes()) <= bytes_max
+    }
+
+    pub(super) fn status(&self) -> Status {
+        let live = self.live();
+        let (plan, held, record) = (live.plan(), live.held, live.record.as_ref());
+        let state = plan.state(held, live.wait, self.is_expired());
+        let total_bytes = self.offer.access.content_bytes();
+        let is_moving = matches!(state, State::Uploading | State::Downloading | State::Saving);
+        let destination = record.and_then(|record| record.destination.as_ref());
+        Status {
+            state,
+            is_own: held.is_own,
+            is_uploaded: plan.upload == UploadState::Done && !plan.awaits_phone(held),
+            done_bytes: if state == State::Done {
+                total_bytes
+            } else {
+                self.done_bytes(&live)
+            },
+            total_bytes,
+            bytes_per_second: live.speed.bytes_per_second().filter(|_| is_moving),
+            is_kept: held.is_kept(),
+            is_readable: plan.is_readable(held),
+            saved: record
+                .map(|record| record.saved.clone())
+                .unwrap_or_default(),
+            saving_to: destination.map(|destination| destination.folder.clone()),
+        }
+    }
+
+    fn done_bytes(&self, live: &Live) -> u64 {
+        self.offer.access.parts(live.done_chunks()).content.start
+    }
+
+    pub(super) fn report(&self) {
+        (self.group.on_change)(self.position);
+    }
+
+    /// Applies progress, and reports it unless that was done a moment ago.
+    pub(super) fn advance(&self, change: impl FnOnce(&mut Live)) {
+        let mut live = self.live();
+        change(&mut live);
+        let bytes = self.done_bytes(&live);
+        let is_due = live
+            .speed
+            .handle_progress(self.group.engine.now_ms(), bytes);
+        drop(live);
+        if is_due {
+            self.report();
+        }
+    }
+
+    pub(super) fn set_wait(&self, wait: Option<Wait>) {
+        let mut live = self.live();
+        if live.wait != wait {
+            (live.wait, live.speed) = (wait, Speed::default());
+            drop(live);
+            self.report();
+        }
+    }
+
+    /// Starts disk work that stopping the job waits for.
+    pub(super) fn spawn<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> JoinHandle<T> {
+        let transfer = Arc::clone(self);
+        self.disk_work.spawn_blocking(move || work(&transfer))
+    }
+
+    pub(super) async fn on_disk<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> T {
+        joined(self.spawn(work)).await
+    }
+
+    /// Changes the record durably, and removes what it no longer needs. It blocks.
+    pub(super) fn update(&self, change: impl FnOnce(&mut Record)) -> Result<(), TransferError> {
+        let (before, held) = (self.record(), self.live().held);
+        let mut record = before.clone();
+        change(&mut record);
+        record.uploaded = self.live().uploaded;
+        if !record.plan.wants_save {
+            record.destination = None;
+        }
+        // Removing comes first, because it makes room for the record on a full disk.
+        if record.destination != before.destination {
+            record.names.clear();
+            self.storage
+                .remove_count(Count::Saved)
+                .map_err(TransferError::storage)?;
+            self.live().saved = 0;
+            if let Some(destination) = &before.destination {
+                drop(folder::discard(destination, &self.storage.label));
+            }
+        }
+        let plan = record.plan;
+        if !held.is_kept() && !plan.wants_copy && !plan.needs_copy(held) {
+            self.remove_chunks()?;
+        }
+        self.storage
+            .set_record(&record)
+            .map_err(TransferError::storage)?;
+        self.show(record);
+        Ok(())
+    }
+
+    /// Takes `record` as the current one.
+    pub(super) fn show(&self, record: Record) {
+        let mut live = self.live();
+        (live.record, live.wait, live.speed) = (Some(record), None, Speed::default());
+        drop(live);
+        self.report();
+    }
+
+    /// It blocks.
+    pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
+        self.live().held.kept = 0;
+        self.storage.remove_chunks().map_err(TransferError::storage)
+    }
+}

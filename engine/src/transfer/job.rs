@@ -1,0 +1,185 @@
+//! Works through a transfer's tasks, and waits between failed attempts.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use rand_core::{OsRng, RngCore as _};
+use tokio::sync::{MutexGuard, SemaphorePermit};
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+
+use super::handle::Transfer;
+use super::{SMALL_BYTES_MAX, TransferError, joined};
+use crate::core::error::EngineError;
+use crate::core::transfer::{Failure, Fault, Next, Retries, Task};
+use crate::mutex::lock;
+
+/// The running job of a transfer.
+pub(super) struct Job {
+    task: JoinHandle<()>,
+    /// Cancelled to stop the job, and by the job when it ends.
+    end: CancellationToken,
+}
+
+/// The right to change a transfer. Its job starts again when this is dropped.
+pub(super) struct Stopped<'a> {
+    transfer: &'a Arc<Transfer>,
+    job: MutexGuard<'a, Option<Job>>,
+}
+
+impl Drop for Stopped<'_> {
+    fn drop(&mut self) {
+        self.transfer.start(&mut self.job);
+    }
+}
+
+impl Transfer {
+    /// Stops the job and waits for its disk work.
+    pub(super) async fn stop(self: &Arc<Self>) -> Result<Stopped<'_>, TransferError> {
+        let mut job = self.job.lock().await;
+        if let Some(running) = job.take() {
+            running.end.cancel();
+            joined(running.task).await;
+        }
+        self.disk_work.wait().await;
+        self.group.check_open()?;
+        if self.live().is_deleted {
+            return Err(TransferError::Unknown);
+        }
+        Ok(Stopped {
+            transfer: self,
+            job,
+        })
+    }
+
+    /// Starts the job if there is work, unless it runs.
+    pub(super) async fn ensure_running(self: &Arc<Self>) {
+        self.start(&mut *self.job.lock().await);
+    }
+
+    /// Continues unfinished work, or fetches a new offer that is small enough.
+    pub(super) async fn start_by_itself(self: &Arc<Self>) {
+        if !self.is_fetched_by_itself() {
+            return self.ensure_running().await;
+        }
+        // The record is written with the first task's result; until then a restart decides the same.
+        if let Ok(_stopped) = self.stop().await
+            && self.is_fetched_by_itself()
+        {
+            let mut record = self.record();
+            record.plan.wants_copy = true;
+            self.show(record);
+        }
+    }
+
+    /// Returns once the job has ended, if all that it has left is one short request.
+    pub(super) async fn finish_last_request(&self) {
+        let end = self.job.lock().await.as_ref().map(|job| job.end.clone());
+        if let (Some(end), Some(Task::Release | Task::Withdraw)) = (end, self.next_task()) {
+            end.cancelled().await;
+        }
+    }
+
+    fn start(self: &Arc<Self>, job: &mut Option<Job>) {
+        let is_running = job.as_ref().is_some_and(|job| !job.end.is_cancelled());
+        if is_running || self.next_task().is_none() || self.group.closing.is_cancelled() {
+            return;
+        }
+        let (transfer, end) = (Arc::clone(self), self.group.closing.child_token());
+        let ended = end.clone();
+        let task = tokio::spawn(async move {
+            // Disk work may be left from a call that was dropped.
+            transfer.disk_work.wait().await;
+            ended.run_until_cancelled(transfer.run()).await;
+            *lock(&transfer.sealing) = None;
+            ended.cancel();
+        });
+        *job = Some(Job { task, end });
+    }
+
+    fn next_task(&self) -> Option<Task> {
+        let live = self.live();
+        live.plan()
+            .next_task(live.held)
+            .filter(|_| !live.is_deleted)
+    }
+
+    async fn run(self: &Arc<Self>) {
+        let mut retries = Retries::default();
+        while let Some(task) = self.next_task() {
+            let before = self.progress();
+            let result = self.attempt(task).await;
+            self.disk_work.wait().await;
+            if self.progress() != before {
+                retries = Retries::default();
+            }
+            let mut after = |fault| retries.after(task, fault, self.is_expired(), OsRng.next_u64());
+            let outcome = match result.map_err(&mut after) {
+                Ok(()) | Err(Next::Done) => Ok(()),
+                Err(Next::Fail(failure)) => Err(failure),
+                Err(Next::Retry(wait, delay_ms)) => {
+                    self.set_wait(Some(wait));
+                    self.sleep(delay_ms).await;
+                    continue;
+                }
+            };
+            self.on_disk(move |transfer| transfer.conclude(task, outcome))
+                .await;
+        }
+    }
+
+    pub(super) async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
+        match task {
+            Task::Upload => self.upload().await,
+            Task::Withdraw => self.withdraw().await,
+            Task::Fetch(chunks) => self.fetch(chunks).await,
+            Task::Save => self.save().await,
+            Task::Release => self.release().await,
+        }
+    }
+
+    /// Records how a task ended. If that can't be written, the next run repeats the task.
+    fn conclude(&self, task: Task, outcome: Result<(), Failure>) {
+        let mut record = self.record();
+        match outcome {
+            Ok(()) => record.plan.handle_done(task),
+            Err(failure) => {
+                tracing::debug!(%failure, "a transfer stopped");
+                record.plan.handle_failure(failure);
+            }
+        }
+        if let (Task::Save, Ok(()), Some(destination)) = (task, outcome, &record.destination) {
+            let names = record.names.iter().take(self.offer.items.len());
+            record.saved = names.map(|name| destination.folder.join(name)).collect();
+        }
+        if self.update(|stored| stored.clone_from(&record)).is_err() {
+            record.destination = record.destination.filter(|_| record.plan.wants_save);
+            self.show(record);
+        }
+    }
+
+    fn progress(&self) -> [u32; 3] {
+        let live = self.live();
+        [live.held.kept, live.saved, live.uploaded]
+    }
+
+    /// Ends early when the group connects to its relay again, or gets another one.
+    async fn sleep(&self, delay_ms: u64) {
+        let mut routes = self.group.engine.actor().routes();
+        let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+    }
+
+    /// Waits for this transfer's turn to move chunks.
+    pub(super) async fn slot(&self) -> Result<SemaphorePermit<'_>, TransferError> {
+        let slots = if self.offer.access.content_bytes() <= SMALL_BYTES_MAX {
+            &self.group.small_slots
+        } else {
+            &self.group.large_slots
+        };
+        slots
+            .acquire()
+            .await
+            .map_err(|_| EngineError::Closed.into())
+    }
+}

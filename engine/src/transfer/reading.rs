@@ -1,0 +1,147 @@
+//! Reads what this device has of a transfer: the copy in the profile, or the sender's own files.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use rand_core::OsRng;
+use sealpost_protocol::transfer::{ChunkSealer, Listing, TransferSeed};
+
+use super::handle::Transfer;
+use super::source::Source;
+use super::{TransferError, Transfers, blocking};
+use crate::core::transfer::Failure;
+use crate::mutex::lock;
+
+/// Makes chunks from the sender's files.
+pub(super) struct Sealing {
+    pub(super) source: Source,
+    pub(super) sealer: ChunkSealer,
+}
+
+impl Sealing {
+    pub(super) fn new(seed: &TransferSeed, source: Source) -> Result<Self, Failure> {
+        let listing = source.listing();
+        let sealer = ChunkSealer::new(seed, listing.encode(), listing.content_bytes());
+        Ok(Self {
+            sealer: sealer.ok_or(Failure::TooLarge)?,
+            source,
+        })
+    }
+
+    pub(super) fn seal(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
+        let read = |offset, content: &mut [u8]| Ok(self.source.read_at(offset, content)?);
+        self.sealer.seal(index, chunk, &mut OsRng, read)
+    }
+}
+
+impl Transfers {
+    /// The files and folders of a transfer.
+    ///
+    /// # Errors
+    ///
+    /// [`TransferError::NotHere`] before it is fetched, or it is damaged.
+    pub async fn listing(&self, position: u64) -> Result<Listing, TransferError> {
+        let transfer = self.load(position).await?;
+        blocking(move || transfer.listing()).await
+    }
+
+    /// The part of `range` that lies within the contents, decrypted.
+    ///
+    /// # Errors
+    ///
+    /// [`TransferError::NotHere`] before it is fetched, or it can't be read.
+    pub async fn read(&self, position: u64, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
+        let transfer = self.load(position).await?;
+        blocking(move || transfer.read_content(range)).await
+    }
+
+    /// A sealed chunk, for a phone; `None` if it isn't here.
+    ///
+    /// # Errors
+    ///
+    /// It can't be read.
+    pub async fn chunk(&self, position: u64, index: u32) -> Result<Option<Vec<u8>>, TransferError> {
+        let (transfer, mut chunk) = (self.load(position).await?, Vec::new());
+        match blocking(move || transfer.read_sealed(index, &mut chunk).map(|()| chunk)).await {
+            Err(TransferError::NotHere) => Ok(None),
+            chunk => chunk.map(Some),
+        }
+    }
+}
+
+// All of these block.
+impl Transfer {
+    pub(super) fn read_sealed(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
+        let (plan, held) = self.plan();
+        if index < held.kept {
+            self.storage
+                .read_chunk(index, chunk)
+                .map_err(|_| Failure::Damaged.into())
+        } else if plan.has_source && index < held.chunks {
+            self.sealing()?.seal(index, chunk)
+        } else {
+            Err(TransferError::NotHere)
+        }
+    }
+
+    /// Like [`Self::read_sealed`], and checks a chunk that was on the disk.
+    pub(super) fn read_verified(
+        &self,
+        index: u32,
+        chunk: &mut Vec<u8>,
+    ) -> Result<(), TransferError> {
+        self.read_sealed(index, chunk)?;
+        if index < self.live().held.kept {
+            self.offer.access.verify(index, chunk)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn listing(&self) -> Result<Listing, TransferError> {
+        let (plan, held) = self.plan();
+        if plan.has_source {
+            return Ok(self.sealing()?.source.listing().clone());
+        }
+        let (mut encoded, mut chunk) = (Vec::new(), Vec::new());
+        for index in 0..held.listing_chunks {
+            self.read_sealed(index, &mut chunk)?;
+            encoded.extend_from_slice(self.offer.access.open(index, &mut chunk)?.0);
+        }
+        let listing = Listing::decode(&encoded).ok();
+        Ok(listing
+            .filter(|listing| self.offer.describes(listing))
+            .ok_or(Failure::Damaged)?)
+    }
+
+    fn read_content(&self, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
+        let access = &self.offer.access;
+        let (mut offset, end) = (range.start, range.end.min(access.content_bytes()));
+        let (mut bytes, mut chunk) = (Vec::new(), Vec::new());
+        while offset < end {
+            let index = access.chunk_of(offset);
+            self.read_sealed(index, &mut chunk)?;
+            let (held, (_, content)) =
+                (access.parts(index).content, access.open(index, &mut chunk)?);
+            let next = held.end.min(end);
+            bytes.extend_from_slice(
+                &content[(offset - held.start) as usize..(next - held.start) as usize],
+            );
+            offset = next;
+        }
+        Ok(bytes)
+    }
+
+    fn sealing(&self) -> Result<Arc<Sealing>, TransferError> {
+        if let Some(sealing) = lock(&self.sealing).clone() {
+            return Ok(sealing);
+        }
+        let stored = self.storage.source().map_err(TransferError::storage)?;
+        let source = stored.and_then(|bytes| Source::decode(&bytes));
+        let sealing = Arc::new(Sealing::new(
+            &self.seed()?,
+            source.ok_or(Failure::SourceMissing)?,
+        )?);
+        *lock(&self.sealing) = Some(Arc::clone(&sealing));
+        Ok(sealing)
+    }
+}

@@ -1,0 +1,113 @@
+//! Connecting to the relay for a transfer, and the requests that move no chunks.
+
+use sealpost_protocol::access::InboxProof;
+use sealpost_protocol::extension::{RelayInfo, Request, Response};
+use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::transfer::ReleaseToken;
+
+use super::handle::Transfer;
+use super::{Group, TransferError};
+use crate::core::transfer::{Failure, Fault};
+use crate::session::dial::Dialler;
+use crate::session::extension::ExtensionSession;
+use crate::session::timing::Timing;
+
+impl Group {
+    /// Opens a session, and returns it with the relay's key.
+    pub(super) async fn connect(&self) -> Result<(ExtensionSession, NoisePublic), Fault> {
+        let places = self.engine.relay_places().ok_or(Fault::Connection)?;
+        let relay = places.current();
+        let session = ExtensionSession::open(&Dialler::Network, &Timing::default(), relay).await?;
+        Ok((session.ok_or(Failure::RelayTooOld)?, *relay.public_key()))
+    }
+
+    async fn device_secret(&self) -> Result<NoiseSecret, TransferError> {
+        let actor = self.engine.actor();
+        Ok(actor
+            .query(|_, device| Ok(device.secrets().noise.clone()))
+            .await?)
+    }
+}
+
+/// The relay's limits.
+pub(super) async fn info(session: &mut ExtensionSession) -> Result<RelayInfo, Fault> {
+    match session.request(&Request::Info { token: None }).await? {
+        Response::Info(info) => Ok(info),
+        other => Err(unexpected(other)),
+    }
+}
+
+/// The fault that an answer other than the expected one stands for.
+pub(super) const fn unexpected(response: Response) -> Fault {
+    match response {
+        Response::Rejected(rejection) => Fault::Rejected(rejection),
+        _ => Fault::Connection,
+    }
+}
+
+impl Transfer {
+    /// Creates the transfer on the relay unless it is there. Returns how many chunks it has.
+    pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
+        let (mut session, relay) = self.group.connect().await?;
+        let (device, access) = (self.group.device_secret().await?, &self.offer.access);
+        let proof = match info(&mut session).await?.is_private {
+            true => InboxProof::new(&device, &relay, session.handshake_hash()),
+            false => None,
+        };
+        let recipients = self.recipients().await?;
+        let tokens = recipients
+            .iter()
+            .filter_map(|key| ReleaseToken::for_recipient(&device, key, access.id()));
+        let request = Request::Upload {
+            secret: self.seed()?.upload_secret(),
+            sealed_bytes: access.layout().sealed_bytes(),
+            recipients: tokens.map(|token| token.hash()).collect(),
+            sender: proof.map(|proof| (device.public(), proof)),
+        };
+        match session.request(&request).await? {
+            Response::Stored { chunks } => Ok((session, chunks)),
+            other => Err(unexpected(other)),
+        }
+    }
+
+    /// The members that the offer was sent to.
+    async fn recipients(&self) -> Result<Vec<NoisePublic>, TransferError> {
+        let engine = &self.group.engine;
+        let message = engine.messages_after(self.position - 1, 1).await?.pop();
+        let deliveries = message
+            .map(|message| message.deliveries)
+            .unwrap_or_default();
+        let mut members = engine.members();
+        members.retain(|member| deliveries.iter().any(|copy| copy.member == member.id));
+        Ok(members.iter().map(|member| member.keys.noise).collect())
+    }
+
+    pub(super) async fn withdraw(&self) -> Result<(), Fault> {
+        // The relay tells recipients only about the deletion of a transfer that it knew.
+        let mut session = match self.open_upload().await {
+            Ok((session, _)) => session,
+            Err(_) => self.group.connect().await?.0,
+        };
+        let secret = self.seed()?.upload_secret();
+        command(&mut session, &Request::Delete { secret }).await
+    }
+
+    /// A transfer whose sender has left the group can't be released, and expires instead.
+    pub(super) async fn release(&self) -> Result<(), Fault> {
+        let (device, id) = (self.group.device_secret().await?, *self.offer.access.id());
+        let members = self.group.engine.members();
+        let sender = members.iter().find(|member| member.id == self.author);
+        let token =
+            sender.and_then(|sender| ReleaseToken::from_sender(&device, &sender.keys.noise, &id));
+        let Some(token) = token else {
+            return Ok(());
+        };
+        let (mut session, _) = self.group.connect().await?;
+        command(&mut session, &Request::Release { id, token }).await
+    }
+}
+
+async fn command(session: &mut ExtensionSession, request: &Request) -> Result<(), Fault> {
+    let rejection = session.command(request).await?;
+    rejection.map_or(Ok(()), |rejection| Err(Fault::Rejected(rejection)))
+}

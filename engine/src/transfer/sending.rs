@@ -1,0 +1,350 @@
+//! Starts a transfer: of this device's files, or for its phone.
+//!
+//! The transfer's files are durable before its message is, so an offer never lacks them.
+
+use std::sync::Arc;
+
+use rand_core::OsRng;
+use sealpost_protocol::extension::RelayInfo;
+use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_LIFE_MS};
+use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::name::DeviceName;
+use sealpost_protocol::transfer::{FileOffer, Thumbnail, TransferAccess, TransferSeed};
+use tokio::time::timeout;
+
+use super::reading::Sealing;
+use super::source::Source;
+use super::storage::{self, Record, Storage};
+use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined, relay};
+use crate::core::error::EngineError;
+use crate::core::message::AppMessageId;
+use crate::core::status::Status;
+use crate::core::transfer::{Failure, Fault, UploadState};
+use crate::session::timing::PROBE_MAX;
+
+/// Files to send.
+pub struct Outgoing {
+    /// The id of the message. Sending it again has no further effect.
+    pub id: AppMessageId,
+    /// The top-level items.
+    pub items: Vec<Item>,
+    /// A text of at most [`CAPTION_BYTES_MAX`], or an empty one.
+    pub caption: String,
+    /// A picture of the first item. One above [`THUMBNAIL_BYTES_MAX`] is left out.
+    pub thumbnail: Option<Thumbnail>,
+}
+
+redacted_debug!(Outgoing(..));
+
+/// An offer that is on disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sent {
+    /// Its place in the history.
+    pub position: u64,
+    /// Its Message ID.
+    pub id: MessageId,
+    /// How many links and special files were left out; 0 for a repeated call.
+    pub skipped: u64,
+}
+
+impl Transfers {
+    /// Checks that the group's relay takes files. One that can't be reached passes, since the
+    /// transfer would wait for it as a text does.
+    ///
+    /// # Errors
+    ///
+    /// [`Failure::RelayTooOld`] or [`Failure::FilesDisabled`].
+    pub async fn check_relay(&self) -> Result<(), TransferError> {
+        self.group.relay_limits().await.map(drop)
+    }
+
+    /// Offers files to the group and starts their upload. Durable on return.
+    ///
+    /// Large files are read where they are, and must stay unchanged until the upload ends. Small
+    /// ones, and any transfer with a spool or a patch, are first sealed into the profile.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::check_relay`], before any file is read. An item can't be sent, a limit is
+    /// exceeded, the disk is full, or the group refuses the message.
+    pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
+        let Outgoing {
+            id,
+            items,
+            caption,
+            thumbnail,
+        } = outgoing;
+        self.create(id, None, move |group, label| async move {
+            if caption.len() > CAPTION_BYTES_MAX {
+                return Err(TransferError::CaptionTooLong);
+            }
+            let limits = group.relay_limits().await?;
+            let mut prepared = blocking(move || group.prepare(label, items, limits)).await?;
+            prepared.offer.caption = caption;
+            prepared.offer.thumbnail =
+                thumbnail.filter(|one| one.jpeg.len() <= THUMBNAIL_BYTES_MAX);
+            Ok(prepared)
+        })
+        .await
+    }
+
+    /// Offers what `phone` has sealed under `seed`. Its chunks follow by [`Self::put_chunk`].
+    /// Durable on return; repeating it with the same `id` has no further effect.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send`]. [`Failure::Damaged`] if `offer` doesn't belong to `seed`.
+    pub async fn relay_for_phone(
+        &self,
+        id: AppMessageId,
+        phone: &str,
+        seed: TransferSeed,
+        mut offer: FileOffer,
+    ) -> Result<Sent, TransferError> {
+        let via = DeviceName::of_phone(phone);
+        self.create(id, via, move |group, label| async move {
+            let access = &offer.access;
+            let own = TransferAccess::new(&seed, access.listing_bytes(), access.content_bytes());
+            if own.as_ref() != Some(access) {
+                return Err(Failure::Damaged.into());
+            }
+            if offer.caption.len() > CAPTION_BYTES_MAX {
+                return Err(TransferError::CaptionTooLong);
+            }
+            let expires_at_ms = group.expiry(access, group.relay_limits().await?)?;
+            let storage = Storage::new(&group.folder, label, access);
+            let (room, chunks) = (storage.clone(), access.layout().chunks());
+            blocking(move || room.check_room(chunks))
+                .await
+                .map_err(TransferError::storage)?;
+            let mut record = group.record(&seed);
+            (record.plan.is_from_phone, offer.expires_at_ms) = (true, expires_at_ms);
+            Ok(Prepared {
+                offer,
+                storage,
+                record,
+                skipped: 0,
+            })
+        })
+        .await
+    }
+
+    /// Takes the next sealed chunk from the phone, and ignores any other. Returns how many are
+    /// durable.
+    ///
+    /// # Errors
+    ///
+    /// The chunk isn't the phone's, the disk is full, or the transfer has failed.
+    pub async fn put_chunk(
+        &self,
+        position: u64,
+        index: u32,
+        sealed: Vec<u8>,
+    ) -> Result<u32, TransferError> {
+        let transfer = self.load(position).await?;
+        let is_next = || {
+            let (plan, held) = transfer.plan();
+            plan.awaits_phone(held) && index == held.kept
+        };
+        if is_next()
+            && let _stopped = transfer.stop().await?
+            && is_next()
+        {
+            let store = transfer.on_disk(move |transfer| {
+                transfer.offer.access.verify(index, &sealed)?;
+                let written = transfer.storage.write_chunk(index, &sealed);
+                written
+                    .and_then(|()| transfer.storage.keep(index + 1))
+                    .map_err(TransferError::storage)?;
+                transfer.advance(|live| live.held.kept = index + 1);
+                Ok::<(), TransferError>(())
+            });
+            store.await?;
+            if transfer.plan().1.is_kept() {
+                transfer.report();
+            }
+        }
+        match transfer.plan() {
+            (plan, held) if plan.awaits_phone(held) || held.is_kept() => Ok(held.kept),
+            (plan, held) => plan
+                .failure
+                .map_or(Ok(held.chunks), |failure| Err(failure.into())),
+        }
+    }
+
+    /// Runs to its end even if the caller is dropped, so that a repeated call finds its result.
+    async fn create<F: Future<Output = Result<Prepared, TransferError>> + Send>(
+        &self,
+        id: AppMessageId,
+        via: Option<DeviceName>,
+        prepare: impl FnOnce(Arc<Group>, String) -> F + Send + 'static,
+    ) -> Result<Sent, TransferError> {
+        let this = self.clone();
+        joined(self.group.background.spawn(async move {
+            let (group, mut skipped) = (&this.group, 0);
+            let _creating = group.creating.lock().await;
+            group.check_open()?;
+            if group.find(id).await?.is_none() {
+                let status = group.engine.status();
+                if status != Status::Member && !group.engine.is_group_of_one() {
+                    return Err(EngineError::NotMember { status }.into());
+                }
+                let label = storage::label(&group.engine.me().id, &id);
+                let prepared = prepare(Arc::clone(group), label).await?;
+                skipped = prepared.skipped;
+                group.commit(id, via, prepared).await?;
+            }
+            let (position, id) = group.find(id).await?.ok_or(TransferError::Unknown)?;
+            this.load(position).await?.ensure_running().await;
+            Ok(Sent {
+                position,
+                id,
+                skipped,
+            })
+        }))
+        .await
+    }
+}
+
+/// A transfer that lacks only its record and its message.
+struct Prepared {
+    offer: FileOffer,
+    storage: Storage,
+    record: Record,
+    skipped: u64,
+}
+
+impl Group {
+    /// `None` if the relay isn't needed or can't be reached.
+    async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
+        if self.engine.members().is_empty() {
+            return Ok(None);
+        }
+        let ask = async { relay::info(&mut self.connect().await?.0).await };
+        match timeout(PROBE_MAX, ask).await {
+            Ok(Ok(info)) if info.features & RelayInfo::FILES != 0 => Ok(Some(info)),
+            // Only a relay that knows files states their lifetime.
+            Ok(Ok(info)) if info.transfer_lifetime_s > 0 => Err(Failure::FilesDisabled.into()),
+            Ok(Ok(_) | Err(Fault::Failed(_))) => Err(Failure::RelayTooOld.into()),
+            Ok(Err(_)) | Err(_) => Ok(None),
+        }
+    }
+
+    /// When the relay will delete a transfer that starts now.
+    fn expiry(&self, access: &TransferAccess, limits: Option<RelayInfo>) -> Result<u64, Failure> {
+        if limits.is_some_and(|info| access.layout().sealed_bytes() > info.transfer_bytes_max) {
+            return Err(Failure::TooLarge);
+        }
+        let life_ms = limits.map_or(TRANSFER_LIFE_MS, |info| {
+            u64::from(info.transfer_lifetime_s) * 1_000
+        });
+        Ok(self.engine.now_ms().saturating_add(life_ms))
+    }
+
+    fn record(&self, seed: &TransferSeed) -> Record {
+        let mut record = Record {
+            seed: Some(*seed.as_bytes()),
+            ..Record::default()
+        };
+        if !self.engine.members().is_empty() {
+            record.plan.upload = UploadState::Pending;
+        }
+        record
+    }
+
+    /// Scans the items, and stores their chunks or where to read them. It blocks.
+    fn prepare(
+        &self,
+        label: String,
+        items: Vec<Item>,
+        limits: Option<RelayInfo>,
+    ) -> Result<Prepared, TransferError> {
+        let seed = TransferSeed::generate(&mut OsRng);
+        let sealing = Sealing::new(&seed, Source::scan(items)?)?;
+        let (source, access) = (&sealing.source, sealing.sealer.access());
+        let offer = FileOffer::new(
+            access.clone(),
+            source.listing(),
+            self.expiry(access, limits)?,
+        );
+        let (storage, mut record) = (
+            Storage::new(&self.folder, label, access),
+            self.record(&seed),
+        );
+        // An earlier attempt with this id may have left files, sealed under another seed.
+        storage.remove_all().map_err(TransferError::storage)?;
+        let in_place = (access.content_bytes() > SMALL_BYTES_MAX).then(|| source.encode());
+        if let Some(encoded) = in_place.flatten() {
+            storage
+                .set_source(&encoded)
+                .map_err(TransferError::storage)?;
+            record.plan.has_source = true;
+        } else if let Err(error) = self.copy(&sealing, &storage) {
+            drop(storage.remove_all());
+            return Err(error);
+        }
+        Ok(Prepared {
+            offer,
+            storage,
+            record,
+            skipped: source.skipped(),
+        })
+    }
+
+    fn copy(&self, sealing: &Sealing, storage: &Storage) -> Result<(), TransferError> {
+        let (chunks, mut chunk) = (sealing.sealer.access().layout().chunks(), Vec::new());
+        storage.check_room(chunks).map_err(TransferError::storage)?;
+        for index in 0..chunks {
+            self.check_open()?;
+            sealing.seal(index, &mut chunk)?;
+            storage
+                .write_chunk(index, &chunk)
+                .map_err(TransferError::storage)?;
+        }
+        storage.keep(chunks).map_err(TransferError::storage)
+    }
+
+    async fn commit(
+        &self,
+        id: AppMessageId,
+        via: Option<DeviceName>,
+        prepared: Prepared,
+    ) -> Result<(), TransferError> {
+        let Prepared {
+            offer,
+            storage,
+            record,
+            ..
+        } = prepared;
+        let files = storage.clone();
+        let written = async {
+            blocking(move || files.set_record(&record))
+                .await
+                .map_err(TransferError::storage)?;
+            Ok(self
+                .engine
+                .write_body_once(id, offer.to_body(id, via))
+                .await?)
+        };
+        let written = written.await;
+        // After an error of the store, the message may be there all the same.
+        if written.is_err() && matches!(self.find(id).await, Ok(None)) {
+            drop(blocking(move || storage.remove_all()).await);
+        }
+        written.map(drop)
+    }
+
+    /// The position and Message ID of this device's message with `id`.
+    async fn find(&self, id: AppMessageId) -> Result<Option<(u64, MessageId)>, EngineError> {
+        let me = self.engine.me().id;
+        let found =
+            self.engine
+                .actor()
+                .query(move |store, _| match store.message_of_app_id(&me, &id)? {
+                    Some(id) => store.message(&id),
+                    None => Ok(None),
+                });
+        Ok(found.await?.map(|message| (message.position, message.id)))
+    }
+}

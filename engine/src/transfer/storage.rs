@@ -1,0 +1,281 @@
+//! A transfer's files in the profile. All of it blocks.
+//!
+//! | File | Holds |
+//! |---|---|
+//! | `LABEL.record` | the [`Record`], sealed |
+//! | `LABEL.source` | where the sender's files are, sealed |
+//! | `LABEL.chunks` | sealed chunks, end to end |
+//! | `LABEL.kept` | how many of them are durable |
+//! | `LABEL.saved` | how many chunks a running save has made durable |
+//!
+//! Every key is derived from the offer, so deleting the message makes them all unreadable.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
+use std::path::{Path, PathBuf};
+
+use chacha20poly1305::aead::Aead as _;
+use chacha20poly1305::{AeadCore as _, KeyInit as _, XChaCha20Poly1305};
+use rand_core::OsRng;
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::label::TRANSFER_RECORD;
+use sealpost_protocol::limit::KEY_BYTES;
+use sealpost_protocol::transfer::{Layout, TransferAccess};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+use super::Destination;
+use crate::core::message::AppMessageId;
+use crate::core::transfer::Plan;
+use crate::durable_file;
+
+const RECORD: &str = "record";
+const SOURCE: &str = "source";
+const CHUNKS: &str = "chunks";
+const NONCE_BYTES: usize = 24;
+
+/// What a copy leaves free on the profile's disk, so that messages can still be stored.
+const RESERVED_BYTES: u64 = 64 << 20;
+
+/// What this device has decided about a transfer, stored as JSON. Missing fields take their default.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Record {
+    pub(super) plan: Plan,
+    /// The sender's [`sealpost_protocol::transfer::TransferSeed`].
+    pub(super) seed: Option<[u8; KEY_BYTES]>,
+    /// How many chunks the relay had when the upload was paused or failed. Only for display.
+    pub(super) uploaded: u32,
+    /// Where the running save goes.
+    pub(super) destination: Option<Destination>,
+    /// The names of its top-level items, once all is written and they are being renamed.
+    pub(super) names: Vec<String>,
+    /// The first items of the last save that finished.
+    pub(super) saved: Vec<PathBuf>,
+}
+
+/// A count of durable chunks. Its file is overwritten in place, which is atomic for four bytes.
+#[derive(Clone, Copy)]
+pub(super) enum Count {
+    Kept,
+    Saved,
+}
+
+impl Count {
+    const fn extension(self) -> &'static str {
+        match self {
+            Self::Kept => "kept",
+            Self::Saved => "saved",
+        }
+    }
+}
+
+/// Names a transfer's files. A member chooses the id of its transfer, so that can't be used.
+pub(super) fn label(author: &MemberId, id: &AppMessageId) -> String {
+    let hash = Sha256::new().chain_update(author.as_str()).chain_update(id);
+    hex::encode(&hash.finalize()[..12])
+}
+
+/// The files of one transfer.
+#[derive(Clone)]
+pub(super) struct Storage {
+    folder: PathBuf,
+    pub(super) label: String,
+    cipher: XChaCha20Poly1305,
+    layout: Layout,
+}
+
+impl Storage {
+    pub(super) fn new(folder: &Path, label: String, access: &TransferAccess) -> Self {
+        let key = Sha256::new()
+            .chain_update(TRANSFER_RECORD)
+            .chain_update(access.key().as_bytes());
+        Self {
+            folder: folder.to_owned(),
+            label,
+            cipher: XChaCha20Poly1305::new(&key.finalize()),
+            layout: access.layout(),
+        }
+    }
+
+    /// `None` if there is none, or it is damaged.
+    pub(super) fn record(&self) -> io::Result<Option<Record>> {
+        let json = self.read_sealed(RECORD)?;
+        Ok(json.and_then(|json| serde_json::from_slice(&json).ok()))
+    }
+
+    pub(super) fn set_record(&self, record: &Record) -> io::Result<()> {
+        self.write_sealed(RECORD, &serde_json::to_vec(record)?)
+    }
+
+    pub(super) fn source(&self) -> io::Result<Option<Vec<u8>>> {
+        self.read_sealed(SOURCE)
+    }
+
+    pub(super) fn set_source(&self, source: &[u8]) -> io::Result<()> {
+        self.write_sealed(SOURCE, source)
+    }
+
+    /// 0 if it is missing or damaged. Chunks that are gone from the profile don't count.
+    pub(super) fn count(&self, count: Count) -> u32 {
+        let bytes = fs::read(self.path(count.extension())).unwrap_or_default();
+        let value = bytes.try_into().map_or(0, u32::from_be_bytes);
+        let is_there = match count {
+            Count::Kept => {
+                self.chunk_bytes() >= Layout::offset(value).min(self.layout.sealed_bytes())
+            }
+            Count::Saved => true,
+        };
+        if is_there && value <= self.layout.chunks() {
+            value
+        } else {
+            0
+        }
+    }
+
+    pub(super) fn set_count(&self, count: Count, value: u32) -> io::Result<()> {
+        let mut file = self.open_for_writing(count.extension())?;
+        let is_new = file.metadata()?.len() == 0;
+        file.write_all(&value.to_be_bytes())?;
+        file.sync_data()?;
+        if is_new {
+            durable_file::sync_directory(&self.folder)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn read_chunk(&self, index: u32, chunk: &mut Vec<u8>) -> io::Result<()> {
+        chunk.resize(self.layout.chunk_bytes(index).unwrap_or(0), 0);
+        let mut file = File::open(self.path(CHUNKS))?;
+        file.seek(SeekFrom::Start(Layout::offset(index)))?;
+        file.read_exact(chunk)
+    }
+
+    pub(super) fn write_chunk(&self, index: u32, chunk: &[u8]) -> io::Result<()> {
+        let mut file = self.open_for_writing(CHUNKS)?;
+        file.seek(SeekFrom::Start(Layout::offset(index)))?;
+        file.write_all(chunk)
+    }
+
+    /// Makes the first `chunks` durable, and records that.
+    pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
+        durable_file::sync(&self.path(CHUNKS))?;
+        self.set_count(Count::Kept, chunks)
+    }
+
+    /// Fails with `StorageFull` unless the first `chunks` fit the profile's disk.
+    pub(super) fn check_room(&self, chunks: u32) -> io::Result<()> {
+        self.create_folder()?;
+        let needed = Layout::offset(chunks).min(self.layout.sealed_bytes());
+        check_room(
+            &self.folder,
+            needed.saturating_sub(self.chunk_bytes()) + RESERVED_BYTES,
+        )
+    }
+
+    /// The size of the copy, complete or not.
+    pub(super) fn chunk_bytes(&self) -> u64 {
+        fs::metadata(self.path(CHUNKS)).map_or(0, |metadata| metadata.len())
+    }
+
+    pub(super) fn remove_count(&self, count: Count) -> io::Result<()> {
+        let path = self.path(count.extension());
+        if path.exists() {
+            durable_file::remove(&path)
+        } else {
+            Ok(())
+        }
+    }
+
+    pub(super) fn remove_chunks(&self) -> io::Result<()> {
+        self.remove_count(Count::Kept)?;
+        durable_file::remove_unsynced(&self.path(CHUNKS))
+    }
+
+    pub(super) fn remove_all(&self) -> io::Result<()> {
+        self.remove_chunks()?;
+        self.remove_count(Count::Saved)?;
+        durable_file::remove_unsynced(&self.path(SOURCE))?;
+        durable_file::remove_unsynced(&self.path(RECORD))
+    }
+
+    fn path(&self, extension: &str) -> PathBuf {
+        self.folder.join(&self.label).with_extension(extension)
+    }
+
+    fn create_folder(&self) -> io::Result<()> {
+        let missing = self.folder.ancestors().take_while(|path| !path.exists());
+        let parents: Vec<&Path> = missing.filter_map(Path::parent).collect();
+        durable_file::create_private_directory(&self.folder)?;
+        let mut parents = parents.into_iter().filter(|parent| parent.is_dir());
+        parents.try_for_each(durable_file::sync_directory)
+    }
+
+    fn open_for_writing(&self, extension: &str) -> io::Result<File> {
+        self.create_folder()?;
+        let mut options = durable_file::private();
+        options
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .open(self.path(extension))
+    }
+
+    fn read_sealed(&self, extension: &str) -> io::Result<Option<Vec<u8>>> {
+        let bytes = match fs::read(self.path(extension)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            bytes => bytes?,
+        };
+        let parts = bytes.split_first_chunk::<NONCE_BYTES>();
+        Ok(parts.and_then(|(nonce, sealed)| self.cipher.decrypt(nonce.into(), sealed).ok()))
+    }
+
+    fn write_sealed(&self, extension: &str, plain: &[u8]) -> io::Result<()> {
+        self.create_folder()?;
+        let nonce = XChaCha20Poly1305::generate_nonce(&mut OsRng);
+        let sealed = self
+            .cipher
+            .encrypt(&nonce, plain)
+            .map_err(|_| io::ErrorKind::InvalidInput)?;
+        durable_file::replace(&self.path(extension), &[&nonce[..], &sealed].concat())
+    }
+}
+
+/// Fails with `StorageFull` if the disk of `folder` is known to have less than `bytes` free.
+pub(super) fn check_room(folder: &Path, bytes: u64) -> io::Result<()> {
+    match fs4::available_space(folder) {
+        Ok(free) if free < bytes => Err(io::ErrorKind::StorageFull.into()),
+        _ => Ok(()),
+    }
+}
+
+/// Removes the files whose label isn't in `labels`. Returns the labels with a running save.
+pub(super) fn remove_orphans(folder: &Path, labels: &BTreeSet<String>) -> BTreeSet<String> {
+    let mut saving = BTreeSet::new();
+    for (label, extension, entry) in files(folder) {
+        if !labels.contains(&label) {
+            drop(fs::remove_file(entry.path()));
+        } else if extension == Count::Saved.extension() {
+            saving.insert(label);
+        }
+    }
+    saving
+}
+
+/// The label and size of every copy in `folder`.
+pub(super) fn copies(folder: &Path) -> impl Iterator<Item = (String, u64)> {
+    let copies = files(folder).filter(|(_, extension, _)| extension == CHUNKS);
+    copies.filter_map(|(label, _, entry)| Some((label, entry.metadata().ok()?.len())))
+}
+
+fn files(folder: &Path) -> impl Iterator<Item = (String, String, fs::DirEntry)> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter_map(|entry| {
+        let name = entry.file_name().into_string().ok()?;
+        let (label, extension) = name
+            .split_once('.')
+            .filter(|(label, _)| !label.is_empty())?;
+        Some((label.to_owned(), extension.to_owned(), entry))
+    })
+}
