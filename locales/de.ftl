@@ -383,7 +383,7 @@ composer-label = Nachricht schreiben
 composer-unsent = Dein Entwurf wird nicht aufbewahrt.
 composer-unsent-copy = Entwurf kopieren
 composer-left = Noch etwa { $left } Zeichen
-composer-too-long = { $over } Zeichen zu lang. Kürze die Nachricht oder teile sie auf.
+composer-too-long = { $over } Zeichen zu lang. Kürze die Nachricht oder sende sie als Datei.
 send = Senden
 composer-draft-too-long = Nach einem Neustart bleibt von einem so langen Entwurf nur der Anfang.
 message-failed-spoken = Nicht zugestellt: { $text }
@@ -459,6 +459,139 @@ detail-written = Geschrieben am { $moment }
 detail-nobody = Als du das geschrieben hast, war sonst niemand in der Gruppe. Es bleibt auf diesem Computer und seinen Handys; Geräte, die später dazukamen, haben es nicht.
 detail-kept = Geräte holen sie, wenn sie online sind. Das Relay bewahrt sie höchstens bis { $date } auf.
 detail-no-receipt = „Auf dem Relay“ ist alles, was Sealpost wissen kann. Ob eine Nachricht geholt oder gelesen wurde, sagt kein Gerät.
+
+## Sending and receiving files
+
+notification-files =
+    { $files ->
+        [0] Ein Ordner von { $author }
+        [one] Eine Datei von { $author }
+       *[other] { $files } Dateien von { $author }
+    }
+file-name-text = Text.txt
+file-name-image = Eingefügtes Bild.png
+file-dialog-files = Dateien zum Senden auswählen
+file-dialog-folders = Ordner zum Senden auswählen
+file-dialog-save = Speichern unter
+file-dialog-save-folder = Ordner zum Speichern auswählen
+attach = Dateien anhängen
+attach-files = Dateien …
+attach-folder = Ordner …
+attach-text = Als Datei senden …
+attach-pasted-text = Den Text als Datei senden …
+attach-drop = Zum Senden hier ablegen
+attach-drop-group = Hier ablegen, um an { $group } zu senden
+attach-drop-about = Du siehst zuerst eine Vorschau.
+attach-title = An { $group } senden
+attach-group = An die Gruppe
+attach-caption = Begleittext hinzufügen
+attach-remove = Entfernen
+attach-measuring = Wird geprüft …
+attach-preparing = Wird vorbereitet …
+attach-skipped = { $count ->
+    [one] Eine Verknüpfung oder Spezialdatei wird ausgelassen.
+   *[other] { $count } Verknüpfungen oder Spezialdateien werden ausgelassen.
+}
+attach-keep-location = Das Original mit Aufnahmeort senden
+attach-location-removed = { $count ->
+    [one] Ein Foto enthält seinen Aufnahmeort. Sealpost entfernt ihn; deine Datei bleibt unverändert.
+   *[other] { $count } Fotos enthalten ihren Aufnahmeort. Sealpost entfernt ihn; deine Dateien bleiben unverändert.
+}
+attach-location-shared = { $count ->
+    [one] Alle in der Gruppe können herausfinden, wo das Foto aufgenommen wurde.
+   *[other] Alle in der Gruppe können herausfinden, wo { $count } Fotos aufgenommen wurden.
+}
+attach-location-kept = Die Datei kann ihren Aufnahmeort enthalten. Sealpost kann ihn daraus nicht entfernen.
+attach-location-folder = Fotos in einem Ordner behalten ihren Aufnahmeort.
+attach-outdated = { $count ->
+    [one] { $names } hat vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
+   *[other] { $names } haben vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
+}
+files-title = Dateien
+files-items = { $count ->
+    [one] 1 Element
+   *[other] { $count } Elemente
+}
+files-count = { $count ->
+    [one] 1 Datei
+   *[other] { $count } Dateien
+}
+files-more = und { $count } mehr
+files-empty = Noch keine Dateien
+    .about = Hier stehen die Dateien, Fotos und Ordner aus den Nachrichten dieser Gruppe.
+files-fetch-all = Alles herunterladen
+    .about = Dateien dieser Gruppe auf diesem Computer behalten, egal wie groß sie sind.
+files-show-message = In der Unterhaltung zeigen
+files-remove = Kopie entfernen
+files-remove-title = Diese Kopie entfernen?
+files-remove-does = Sealpost löscht seine Kopie auf diesem Computer. Die Nachricht bleibt.
+spoken-image = Bild { $name }, { $size }.
+spoken-folder = Ordner { $name }, { $size }.
+spoken-file = { $count ->
+    [one] Datei { $name }, { $size }.
+   *[other] { $name }, { $size }.
+}
+transfer-action-of = { $action }: { $name }
+transfer-download = Herunterladen
+transfer-save = In Downloads speichern
+transfer-save-as = Speichern unter …
+transfer-show = Im Ordner zeigen
+transfer-pause = Anhalten
+transfer-resume = Fortsetzen
+transfer-uploading = Wird hochgeladen
+transfer-downloading = Wird geladen
+transfer-saving = Wird gespeichert
+transfer-amount = { $done } von { $total }
+transfer-speed = { $size }/s
+transfer-left = noch { $time }
+transfer-until = Läuft ab: { $when }
+transfer-paused = Angehalten
+transfer-saved = Gespeichert in { $folder }
+transfer-no-copy = Sealpost hat auf diesem Computer keine Kopie.
+transfer-cancelled = Du hast diese Übertragung abgebrochen.
+transfer-wait-relay = Wartet auf das Relay
+    .about = Es geht weiter, sobald das Relay erreichbar ist.
+transfer-wait-sender = Wartet auf das sendende Gerät
+    .about = Es geht weiter, sobald es den Rest hochlädt.
+transfer-wait-phone = Wartet auf das Handy
+    .about = Öffne die Sealpost-Seite auf dem Handy, damit es weitergeht.
+transfer-wait-relay-full = Das Relay ist voll
+    .about = Es geht weiter, sobald dort wieder Platz ist.
+transfer-wait-disk-full = Der Datenträger ist voll
+    .about = Schaffe Platz auf diesem Computer, dann geht es weiter.
+transfer-wait-not-registered = Das Relay kennt dieses Gerät nicht
+    .about = Es ist privat. Gib ein Zugangstoken dafür ein, dann geht es weiter.
+transfer-cancel-title = Diese Übertragung abbrechen?
+transfer-cancel-does = Das Hochladen endet, und die Dateien werden vom Relay gelöscht. Es lässt sich nicht fortsetzen.
+transfer-cancel-not = Die anderen sehen weiterhin die Nachricht mit Namen, Begleittext und Vorschau.
+transfer-cancel-go = Übertragung abbrechen
+viewer-open = { $name } ansehen
+viewer-previous = Vorheriges Bild
+viewer-next = Nächstes Bild
+viewer-zoom = Volle Größe
+delivery-upload = Hochladen abgebrochen
+    .action = In der Nachricht selbst steht, warum und was du tun kannst.
+detail-files-kept = Das Relay bewahrt die Dateien auf, bis jedes Gerät sie heruntergeladen hat, längstens bis { $moment }.
+message-delete-files = Auch Sealposts Kopie der Dateien wird gelöscht, und eine laufende Übertragung wird abgebrochen.
+auto-fetch = Dateien automatisch herunterladen
+    .about = Sealpost bewahrt sie verschlüsselt auf diesem Computer auf. Um alle Dateien einer Gruppe zu laden, öffne dort „Dateien“.
+auto-fetch-never = Nie
+auto-fetch-up-to = Bis { $size }
+space-used = Sealposts Kopien von Dateien belegen { $size }.
+space-free = Platz schaffen …
+space-free-title = Sealposts Kopien von Dateien löschen?
+space-free-warning = Dateien lassen sich meist kein zweites Mal herunterladen: Das Relay löscht sie, wenn sie ablaufen oder jedes Gerät sie hat. Speichere zuerst, was du behalten willst.
+space-free-does = Die Kopien aller Gruppen werden von diesem Computer gelöscht. Nachrichten, Namen und Vorschaubilder bleiben.
+space-free-not = Deine Originale und die Dateien, die du in einem Ordner gespeichert hast, bleiben unberührt.
+space-free-not-running = Was eine laufende Übertragung braucht, bleibt erhalten.
+space-free-go = Kopien löschen
+space-freed = { $size } freigegeben.
+backup-no-files = Die Namen von Dateien und Fotos sind enthalten, ihr Inhalt nicht.
+backup-files-left-out = { $count ->
+    [one] Eine Nachricht hat Dateien. Deren Inhalt ist nicht enthalten; speichere die, die du brauchst.
+   *[other] { $count } Nachrichten haben Dateien. Deren Inhalt ist nicht enthalten; speichere die, die du brauchst.
+}
+shortcut-attach = Dateien anhängen
 
 ## Members
 
@@ -1077,7 +1210,7 @@ passphrase-removed = Die Schlüssel liegen jetzt im Schlüsselbund.
 search-title = Suchen
 search-label = Wörter, Namen, Teile von Wörtern
 search-begin = Wonach suchst du?
-search-about = Durchsucht die Nachrichten aller Gruppen auf diesem Gerät und die Namen der Gruppen. Nichts verlässt diesen Computer.
+search-about = Durchsucht die Nachrichten und Dateinamen aller Gruppen auf diesem Gerät und die Namen der Gruppen. Nichts verlässt diesen Computer.
 search-busy = Wird gesucht …
 search-nothing = Nichts gefunden zu „{ $text }“
 search-nothing-about = Versuche es mit weniger Buchstaben. Nachrichten aus der Zeit, bevor dieses Gerät einer Gruppe beitrat, sind nicht hier.
@@ -1275,6 +1408,8 @@ tray-status-waiting = Keine Verbindung; Nachrichten warten
 tray-status-closed = Noch nicht geöffnet
 tray-status-no-group = Noch keine Gruppe
 tray-status-partly = { $connected } von { $groups } Gruppen verbunden
+tray-send-clipboard = Zwischenablage senden
+tray-send-file = Datei senden …
 
 ## Errors: groups and pairing
 
@@ -1363,14 +1498,14 @@ error-clipboard-unavailable = Der Text konnte nicht kopiert werden
     .why = Die Zwischenablage des Systems hat ihn nicht angenommen.
     .action = Markiere den Text und kopiere ihn selbst.
 error-clipboard-empty = Es gibt nichts einzufügen
-    .why = In der Zwischenablage ist weder Text noch ein Bild.
-    .action = Kopiere den Link oder seinen QR-Code noch einmal.
+    .why = Die Zwischenablage enthält keinen Text, kein Bild und keine Datei.
+    .action = Kopiere es noch einmal.
 error-input-refused = Das ist zu viel Text
     .why = Der Text hat { $count } Zeichen, mehr als hier hineinpassen.
     .action = Füge einen kürzeren Teil ein. Was schon dastand, ist unverändert.
-error-input-refused-file = Sealpost kann noch keine Dateien senden
-    .why = Diese Version sendet nur Text.
-    .action = Ist es der QR-Code einer Einladung, lege ihn auf der Seite „Gruppe beitreten“ ab.
+error-input-refused-file = Es gibt keine Gruppe, an die Dateien gehen könnten
+    .why = Sealpost ist gesperrt, oder dieses Gerät ist in keiner Gruppe.
+    .action = Entsperre es, oder gründe eine Gruppe oder tritt einer bei. Der QR-Code einer Einladung gehört auf die Seite „Gruppe beitreten“.
 
 ## Errors: the code that was entered
 
@@ -1599,6 +1734,90 @@ error-message-empty = Es gibt nichts zu senden
 error-message-too-large = Diese Nachricht ist zu lang
     .why = Sie hat { $size } Bytes, und { $max } sind erlaubt.
     .action = Kürze sie oder mache zwei Nachrichten daraus. Abgeschnitten wurde nichts.
+error-caption-too-long = Der Begleittext ist zu lang
+    .why = Er muss zusammen mit den Dateinamen in eine Nachricht passen.
+    .action = Kürze ihn oder sende ihn als eigene Nachricht.
+error-file-unknown = Diese Dateien sind nicht mehr da
+    .why = Ihre Nachricht wurde gelöscht oder enthält keine Dateien.
+    .action = Wähle eine andere Nachricht.
+error-file-not-saved = Die Dateien lassen sich dort nicht speichern
+    .why = Der Ordner fehlt, ist schreibgeschützt oder gehört jemand anderem, oder der Name ist unzulässig oder von einem Ordner belegt.
+    .action = Wähle einen anderen Ordner oder Namen.
+error-file-source-unusable = Die Datei lässt sich nicht lesen
+    .why = Vielleicht gehört sie jemand anderem, oder ihr Laufwerk ist ausgefallen.
+    .action = Prüfe, ob du sie öffnen kannst, und versuche es erneut.
+error-file-source-unusable-missing = Die Datei ist nicht da
+    .why = Sie wurde verschoben oder gelöscht, oder ihr Laufwerk ist getrennt.
+    .action = Lege sie zurück und versuche es erneut, oder sende sie von ihrem neuen Ort.
+error-file-source-unusable-changed = Die Datei hat sich geändert
+    .why = Sie wurde geändert, während Sealpost sie las. Die Kopie wäre eine Mischung aus zwei Fassungen.
+    .action = Sende sie erneut, sobald sie sich nicht mehr ändert.
+error-file-source-unusable-name-not-unicode = Ein Dateiname lässt sich nicht lesen
+    .why = Er ist kein gültiges Unicode; andere Geräte könnten ihn nicht anzeigen.
+    .action = Benenne die Datei um und versuche es erneut.
+error-file-source-unusable-not-a-file = Das ist weder eine Datei noch ein Ordner
+    .why = Gerätedateien, Pipes und Sockets haben keinen festen Inhalt.
+    .action = Kopiere den Inhalt in eine Datei und sende diese.
+error-file-source-unusable-too-many = Es sind zu viele Dateien
+    .why = Eine Nachricht fasst bis zu { $max } Dateien und Ordner.
+    .action = Sende sie in Teilen oder als Archiv.
+error-file-source-unusable-too-large = Die Dateien sind zu groß
+    .why = Eine Nachricht fasst bis zu { $maxGib } GiB.
+    .action = Sende sie in Teilen.
+error-file-source-unusable-too-deep = Die Ordner sind zu tief verschachtelt
+    .why = Andere Geräte könnten so viele Ebenen nicht anlegen.
+    .action = Sende einen inneren Ordner oder ein Archiv.
+error-file-source-unusable-empty = Es gibt nichts zu senden
+    .why = Es wurde keine Datei und kein Ordner gewählt.
+    .action = Wähle mindestens eine Datei oder einen Ordner.
+error-file-source-unusable-spool-lost = Die Eingabe ist verloren gegangen
+    .why = Das Programm, das sie hielt, wurde beendet, oder ein Teil fehlt.
+    .action = Sende sie erneut.
+error-file-refused = Das Relay nimmt keine Dateien an
+    .why = Wer es betreibt, hat das Speichern von Dateien nicht eingeschaltet.
+    .action = Bitte darum, es einzuschalten, oder wechsle mit der Gruppe zu einem anderen Relay.
+error-file-refused-relay-too-old = Das Relay ist zu alt für Dateien
+    .why = Seine Version überträgt nur Text.
+    .action = Bitte darum, es zu aktualisieren, oder wechsle mit der Gruppe zu einem anderen Relay.
+error-file-refused-too-large = Die Dateien sind zu groß für dieses Relay
+    .why = Wer es betreibt, hat die Größe einer Übertragung begrenzt.
+    .action = Sende sie in Teilen oder bitte um eine höhere Grenze.
+error-file-refused-relay-full = Das Relay hat keinen Platz für die Dateien
+    .why = Sein Platz für Dateien oder der Anteil dieser Gruppe ist aufgebraucht.
+    .action = Versuche es erneut, wenn die anderen frühere Dateien heruntergeladen haben, oder bitte um mehr Platz.
+error-file-refused-not-registered = Das Relay nimmt von diesem Gerät keine Dateien an
+    .why = Es ist privat, und dieses Gerät ist dort nicht registriert.
+    .action = Gib ein Zugangstoken für das Relay ein und versuche es erneut.
+error-file-unavailable = Die Dateien sind nicht auf diesem Gerät
+    .why = Sie wurden nicht vollständig heruntergeladen, oder die Kopie wurde entfernt.
+    .action = Lade sie zuerst herunter.
+error-file-unavailable-damaged = Die Dateien sind beschädigt
+    .why = Ein Teil entspricht nicht dem, was das sendende Gerät signiert hat, und wurde verworfen.
+    .action = Versuche es erneut. Scheitert auch das, bitte darum, sie noch einmal zu senden.
+error-file-unavailable-expired = Die Dateien sind abgelaufen
+    .why = Ein Relay bewahrt Dateien nur begrenzte Zeit auf.
+    .action = Das sendende Gerät muss sie noch einmal senden.
+error-file-unavailable-cancelled = Die Übertragung wurde abgebrochen
+    .why = Das sendende Gerät hat sie beendet und die Dateien vom Relay entfernt.
+    .action = Werden sie noch gebraucht, muss es sie noch einmal senden.
+error-file-unavailable-released = Die Dateien sind nicht mehr auf dem Relay
+    .why = Es löscht sie, sobald jedes Gerät sie heruntergeladen hat.
+    .action = Bitte jemanden, der sie hat, sie noch einmal zu senden.
+error-attachment-unknown = Dieser Anhang ist nicht mehr da
+    .why = Anhänge werden entfernt, wenn Sealpost gesperrt wird.
+    .action = Hänge ihn noch einmal an.
+error-attachments-too-many = Das sind zu viele Anhänge
+    .why = Höchstens { $max } Dateien und Ordner lassen sich auf einmal anhängen.
+    .action = Lege sie in einen Ordner und hänge den Ordner an.
+error-image-not-viewable = Dieses Bild lässt sich nicht anzeigen
+    .why = Es ist kein JPEG-, PNG-, GIF- oder WebP-Bild, oder es ist beschädigt oder zu groß.
+    .action = Speichere es und öffne es mit einem anderen Programm.
+error-saved-file-missing = Die gespeicherte Datei ist nicht mehr da
+    .why = Sie wurde verschoben, umbenannt oder gelöscht.
+    .action = Speichere sie noch einmal.
+error-file-manager-unavailable = Der Ordner lässt sich nicht anzeigen
+    .why = Auf diesem Computer wurde kein Dateimanager gefunden.
+    .action = Öffne den Ordner selbst.
 
 ## Errors: data, keychain, passphrase
 
@@ -1928,3 +2147,59 @@ page-unpair = Dieses Handy entkoppeln
 page-unpair-title = Dieses Handy von { $desktop } entkoppeln?
 page-unpair-does = Der Schlüssel, die Nachrichten und alles, was hier noch wartet, werden von diesem Handy gelöscht, und der Computer erfährt es.
 page-unpair-not = Am Computer wird nichts gelöscht, und was geschrieben wurde, bleibt in den Gruppen.
+page-attach = Anhängen
+page-attach-camera = Foto aufnehmen
+page-attach-gallery = Fotos und Videos
+page-attach-files = Dateien
+page-attach-title = Dateien senden
+page-attach-caption = Beschreibung hinzufügen
+page-attach-remove = { $name } entfernen
+page-attach-preparing = Wird vorbereitet…
+page-attach-unreadable = { $name } lässt sich nicht lesen.
+page-attach-too-many = Wähle höchstens { $count } Dateien auf einmal.
+page-attach-too-large = Wähle höchstens { $size } auf einmal.
+page-attach-caption-long = Die Beschreibung ist zu lang.
+page-attach-location-removed = Standortdaten werden aus Fotos entfernt.
+page-attach-location-unknown = Aus Videos und manchen Bildformaten lassen sich Standortdaten nicht entfernen.
+page-attach-may-have-location = kann einen Standort enthalten
+page-attach-keep-location = Original mit Standort senden
+page-file-total = { $count ->
+    [one] 1 Datei, { $size }
+   *[other] { $count } Dateien, { $size }
+}
+page-file-and-more = und { $count } weitere
+page-file-open = Ansehen
+page-file-save = Speichern
+page-file-browse = Dateien zeigen
+page-file-more = Mehr zeigen
+page-file-empty-folder = Dieser Ordner ist leer.
+page-file-pick-again = Erneut wählen
+page-file-progress = { $done } von { $total }
+page-file-progress-label = Fortschritt
+page-file-keep-open = Lass diese Seite offen. Nach dem Neuladen musst du die Datei erneut wählen.
+page-file-needs-file = Der Browser hat die Datei nicht mehr. Wähle sie erneut, dann geht es an derselben Stelle weiter.
+page-file-wrong-file = Das ist nicht dieselbe Datei. Wähle das Original, oder brich ab und beginne neu.
+page-file-checking = Die Datei wird geprüft…
+page-file-offline = Keine Verbindung zu { $desktop }. Es geht von selbst weiter.
+page-file-fetching = { $desktop } lädt sie noch herunter…
+page-file-passing-on = { $desktop } lädt sie auf das Relay hoch…
+page-file-waiting-phone = Wartet auf den Rest vom Handy
+page-file-waiting-sender = Wartet, bis der Absender den Rest hochlädt
+page-file-waiting-relay = { $desktop } wartet auf das Relay der Gruppe
+page-file-disk-full = Der Speicher von { $desktop } ist voll. Schaffe dort Platz, dann geht es weiter.
+page-file-paused = Auf { $desktop } angehalten
+page-file-expired = Abgelaufen. Bitte den Absender, sie erneut zu senden.
+page-file-cancelled = Abgebrochen
+page-file-gone = { $desktop } hat keine Kopie mehr zum Teilen. Wurde sie dort gespeichert, öffne sie dort.
+page-file-unknown = { $desktop } teilt diese Datei nicht mehr mit diesem Handy.
+page-file-damaged = Die Datei ist beschädigt oder wurde verändert.
+page-file-failed = Die Übertragung ist fehlgeschlagen. Näheres steht auf { $desktop }.
+page-file-no-room = Dieser Browser hat keinen Platz für die Datei. Schaffe Platz und versuche es erneut.
+page-file-no-image = Diese Datei lässt sich nicht als Bild zeigen. Du kannst sie trotzdem speichern.
+page-file-large = Diese Datei ist vielleicht zu groß
+    .about = Sie hat { $size }. Auf iPhone und iPad kann der Browser die Seite schließen, wenn mehr als etwa 200 MB gespeichert werden. Deine Nachrichten bleiben erhalten.
+page-file-large-go = Trotzdem laden
+page-refused-files-disabled = das Relay der Gruppe speichert keine Dateien
+page-refused-files-large = zu groß für das Relay der Gruppe
+page-refused-relay-old = das Relay der Gruppe braucht für Dateien ein Update
+page-refused-disk-full = { $desktop } hat keinen Platz dafür

@@ -388,7 +388,7 @@ composer-left = { $left ->
 composer-too-long = { $over ->
     [one] 1 character too long.
    *[other] { $over } characters too long.
-} Shorten the message or split it up.
+} Shorten the message, or send it as a file.
 send = Send
 composer-draft-too-long = Only the beginning of a draft this long is kept after a restart.
 message-failed-spoken = Not delivered: { $text }
@@ -455,6 +455,139 @@ detail-written = Written { $moment }
 detail-nobody = No other computer was in the group when you wrote this, so it’s only on this computer and its phones.
 detail-kept = Devices download it when they’re online. The relay keeps it until { $date } at the latest.
 detail-no-receipt = Devices don’t report whether they have received or read a message, so “On relay” is the last status.
+
+## Sending and receiving files
+
+notification-files =
+    { $files ->
+        [0] A folder from { $author }
+        [one] A file from { $author }
+       *[other] { $files } files from { $author }
+    }
+file-name-text = Text.txt
+file-name-image = Pasted image.png
+file-dialog-files = Choose files to send
+file-dialog-folders = Choose a folder to send
+file-dialog-save = Save as
+file-dialog-save-folder = Choose a folder to save in
+attach = Attach files
+attach-files = Files…
+attach-folder = Folder…
+attach-text = Send as a file…
+attach-pasted-text = Send the text as a file…
+attach-drop = Drop to send
+attach-drop-group = Drop to send to { $group }
+attach-drop-about = You’ll see a preview first.
+attach-title = Send to { $group }
+attach-group = To the group
+attach-caption = Add a caption
+attach-remove = Remove
+attach-measuring = Checking…
+attach-preparing = Preparing…
+attach-skipped = { $count ->
+    [one] 1 link or special file is left out.
+   *[other] { $count } links or special files are left out.
+}
+attach-keep-location = Send the original, with its location
+attach-location-removed = { $count ->
+    [one] A photo records where it was taken. Sealpost removes that; your file doesn’t change.
+   *[other] { $count } photos record where they were taken. Sealpost removes that; your files don’t change.
+}
+attach-location-shared = { $count ->
+    [one] Everyone in the group can find out where the photo was taken.
+   *[other] Everyone in the group can find out where { $count } photos were taken.
+}
+attach-location-kept = It may record where it was taken. Sealpost can’t remove that from this file.
+attach-location-folder = Photos in a folder keep their location data.
+attach-outdated = { $count ->
+    [one] { $names } may have an older version of Sealpost, which shows only the names of files.
+   *[other] { $names } may have an older version of Sealpost, which shows only the names of files.
+}
+files-title = Files
+files-items = { $count ->
+    [one] 1 item
+   *[other] { $count } items
+}
+files-count = { $count ->
+    [one] 1 file
+   *[other] { $count } files
+}
+files-more = and { $count } more
+files-empty = No files yet
+    .about = Files, photos and folders in this group’s messages are listed here.
+files-fetch-all = Download everything
+    .about = Keep this group’s files on this computer, whatever their size.
+files-show-message = Show in the conversation
+files-remove = Remove copy
+files-remove-title = Remove this copy?
+files-remove-does = Sealpost deletes its copy on this computer. The message stays.
+spoken-image = Image { $name }, { $size }.
+spoken-folder = Folder { $name }, { $size }.
+spoken-file = { $count ->
+    [one] File { $name }, { $size }.
+   *[other] { $name }, { $size }.
+}
+transfer-action-of = { $action }: { $name }
+transfer-download = Download
+transfer-save = Save to Downloads
+transfer-save-as = Save as…
+transfer-show = Show in folder
+transfer-pause = Pause
+transfer-resume = Resume
+transfer-uploading = Uploading
+transfer-downloading = Downloading
+transfer-saving = Saving
+transfer-amount = { $done } of { $total }
+transfer-speed = { $size }/s
+transfer-left = { $time } left
+transfer-until = Expires { $when }
+transfer-paused = Paused
+transfer-saved = Saved in { $folder }
+transfer-no-copy = Sealpost has no copy on this computer.
+transfer-cancelled = You cancelled this transfer.
+transfer-wait-relay = Waiting for the relay
+    .about = It continues when the relay can be reached.
+transfer-wait-sender = Waiting for the sender
+    .about = It continues when their device uploads the rest.
+transfer-wait-phone = Waiting for the phone
+    .about = Open the Sealpost page on the phone to continue.
+transfer-wait-relay-full = The relay is full
+    .about = It continues when the relay has room again.
+transfer-wait-disk-full = The disk is full
+    .about = Free some space on this computer, and it continues.
+transfer-wait-not-registered = The relay doesn’t know this device
+    .about = It’s private. Enter an access token for it, and the upload continues.
+transfer-cancel-title = Cancel this transfer?
+transfer-cancel-does = The upload stops, and the files are deleted from the relay. It can’t be resumed.
+transfer-cancel-not = The others still see the message, with its names, caption and preview.
+transfer-cancel-go = Cancel transfer
+viewer-open = View { $name }
+viewer-previous = Previous image
+viewer-next = Next image
+viewer-zoom = Full size
+delivery-upload = upload stopped
+    .action = The message itself says why, and what you can do.
+detail-files-kept = The relay keeps the files until every device has downloaded them, or until { $moment } at the latest.
+message-delete-files = Sealpost’s copy of its files is deleted too, and an unfinished transfer is cancelled.
+auto-fetch = Download files automatically
+    .about = Sealpost keeps them encrypted on this computer. To download all of a group’s files, open Files in that group.
+auto-fetch-never = Never
+auto-fetch-up-to = Up to { $size }
+space-used = Sealpost’s copies of files take up { $size }.
+space-free = Free up space…
+space-free-title = Delete Sealpost’s copies of files?
+space-free-warning = You usually can’t download files a second time: the relay deletes them when they expire or every device has them. Save what you want to keep first.
+space-free-does = The copies are deleted from this computer, in all groups. Messages, names and previews stay.
+space-free-not = Your originals and the files that you saved to a folder aren’t touched.
+space-free-not-running = What an unfinished transfer needs is kept.
+space-free-go = Delete copies
+space-freed = Freed { $size }.
+backup-no-files = The names of files and photos are included, but their contents aren’t.
+backup-files-left-out = { $count ->
+    [one] 1 message has files. Their contents aren’t included, so save the ones that you need.
+   *[other] { $count } messages have files. Their contents aren’t included, so save the ones that you need.
+}
+shortcut-attach = Attach files
 
 ## Members
 
@@ -1072,7 +1205,7 @@ passphrase-removed = The keys are in the keychain now.
 search-title = Search
 search-label = Search messages, senders and groups
 search-begin = What are you looking for?
-search-about = Search all groups on this device by text, sender or group name. Nothing leaves this computer.
+search-about = Search all groups on this device by text, file name, sender or group name. Nothing leaves this computer.
 search-busy = Searching…
 search-nothing = No results for “{ $text }”
 search-nothing-about = Try a shorter search. Messages from before this device joined a group aren’t included.
@@ -1267,6 +1400,8 @@ tray-status-waiting = No connection
 tray-status-closed = Starting…
 tray-status-no-group = No groups yet
 tray-status-partly = { $connected } of { $groups } groups connected
+tray-send-clipboard = Send clipboard
+tray-send-file = Send file…
 
 ## Errors: groups and pairing
 
@@ -1355,14 +1490,14 @@ error-clipboard-unavailable = The text couldn’t be copied
     .why = The system clipboard isn’t available.
     .action = Select the text and copy it manually.
 error-clipboard-empty = There’s nothing to paste
-    .why = The clipboard contains neither text nor an image.
-    .action = Copy the link or its QR code again.
+    .why = The clipboard holds no text, image or file.
+    .action = Copy it again.
 error-input-refused = That’s too much text
     .why = The text has { $count } characters, which is more than fits here.
     .action = Paste a shorter part. What was already there is unchanged.
-error-input-refused-file = Sealpost can’t send files yet
-    .why = This version sends only text.
-    .action = If it’s an invitation’s QR code, drop it on the “Join a group” page.
+error-input-refused-file = There’s no group to send files to
+    .why = Sealpost is locked, or this device isn’t in a group.
+    .action = Unlock it, or start or join a group. An invitation’s QR code goes on the “Join a group” page.
 
 ## Errors: the code that was entered
 
@@ -1591,6 +1726,90 @@ error-message-empty = There is nothing to send
 error-message-too-large = This message is too long
     .why = It is { $size } bytes; the limit is { $max }.
     .action = Shorten it or split it in two. Nothing was cut off.
+error-caption-too-long = The caption is too long
+    .why = It has to fit into one message, together with the names of the files.
+    .action = Shorten it, or send it as a message of its own.
+error-file-unknown = These files are no longer here
+    .why = Their message was deleted, or it holds no files.
+    .action = Choose another message.
+error-file-not-saved = The files can’t be saved there
+    .why = The folder may be gone, read-only or someone else’s, or the name is not allowed or is taken by a folder.
+    .action = Choose another folder or name.
+error-file-source-unusable = The file can’t be read
+    .why = It may belong to someone else, or its drive has failed.
+    .action = Check that you can open it, then try again.
+error-file-source-unusable-missing = The file isn’t there
+    .why = It was moved or deleted, or its drive is disconnected.
+    .action = Put it back and try again, or send it from its new place.
+error-file-source-unusable-changed = The file has changed
+    .why = It was modified while Sealpost was reading it, so the copy would be a mix of two versions.
+    .action = Send it again once it has stopped changing.
+error-file-source-unusable-name-not-unicode = A file name can’t be read
+    .why = It isn’t valid Unicode, so other devices couldn’t show it.
+    .action = Rename the file, then try again.
+error-file-source-unusable-not-a-file = This isn’t a file or a folder
+    .why = Devices, pipes and sockets have no fixed contents.
+    .action = Copy its contents into a file, and send that.
+error-file-source-unusable-too-many = There are too many files
+    .why = One message holds up to { $max } files and folders.
+    .action = Send them in parts, or as an archive.
+error-file-source-unusable-too-large = The files are too large
+    .why = One message holds up to { $maxGib } GiB.
+    .action = Send them in parts.
+error-file-source-unusable-too-deep = The folders are nested too deeply
+    .why = Other devices couldn’t create that many levels.
+    .action = Send an inner folder, or an archive.
+error-file-source-unusable-empty = There is nothing to send
+    .why = No file or folder was chosen.
+    .action = Choose at least one.
+error-file-source-unusable-spool-lost = The input was lost
+    .why = The program that held it has stopped, or a part of it is missing.
+    .action = Send it again.
+error-file-refused = The relay doesn’t take files
+    .why = Its operator hasn’t switched on file storage.
+    .action = Ask the operator to switch it on, or move the group to another relay.
+error-file-refused-relay-too-old = The relay is too old for files
+    .why = It runs a version that carries only text.
+    .action = Ask its operator to update it, or move the group to another relay.
+error-file-refused-too-large = The files are too large for this relay
+    .why = Its operator has limited the size of a transfer.
+    .action = Send them in parts, or ask the operator to raise the limit.
+error-file-refused-relay-full = The relay has no room for the files
+    .why = Its space for files, or this group’s share of it, is used up.
+    .action = Try again when the others have downloaded earlier files, or ask its operator for more space.
+error-file-refused-not-registered = The relay doesn’t take files from this device
+    .why = It is private, and this device isn’t registered there.
+    .action = Enter an access token for the relay, then try again.
+error-file-unavailable = The files aren’t on this device
+    .why = They haven’t been downloaded completely, or the copy was removed.
+    .action = Download them first.
+error-file-unavailable-damaged = The files are damaged
+    .why = A part of them isn’t what the sender signed, so it was discarded.
+    .action = Try again. If that fails too, ask the sender to send them again.
+error-file-unavailable-expired = The files have expired
+    .why = A relay keeps files only for a limited time.
+    .action = The sender has to send them again.
+error-file-unavailable-cancelled = The transfer was cancelled
+    .why = The sender stopped it and removed the files from the relay.
+    .action = If they are still needed, the sender has to send them again.
+error-file-unavailable-released = The files are no longer on the relay
+    .why = It deletes them once every device has downloaded them.
+    .action = Ask someone who has them to send them again.
+error-attachment-unknown = This attachment is gone
+    .why = Attachments are cleared when Sealpost locks.
+    .action = Attach it again.
+error-attachments-too-many = That’s too many attachments
+    .why = At most { $max } files and folders can be attached at once.
+    .action = Put them in a folder and attach the folder.
+error-image-not-viewable = This image can’t be shown
+    .why = It isn’t a JPEG, PNG, GIF or WebP image, or it’s damaged or too large.
+    .action = Save it and open it with another program.
+error-saved-file-missing = The saved file isn’t there any more
+    .why = It was moved, renamed or deleted.
+    .action = Save it again.
+error-file-manager-unavailable = The folder can’t be shown
+    .why = No file manager was found on this computer.
+    .action = Open the folder yourself.
 
 ## Errors: data, keychain, passphrase
 
@@ -1920,3 +2139,59 @@ page-unpair = Unpair this phone
 page-unpair-title = Unpair this phone from { $desktop }?
 page-unpair-does = The key, the messages and anything still waiting here are deleted from this phone, and the computer is told.
 page-unpair-not = Nothing is deleted on the computer, and what was written stays in the groups.
+page-attach = Attach
+page-attach-camera = Take a photo
+page-attach-gallery = Photos and videos
+page-attach-files = Files
+page-attach-title = Send files
+page-attach-caption = Add a caption
+page-attach-remove = Remove { $name }
+page-attach-preparing = Preparing…
+page-attach-unreadable = { $name } can’t be read.
+page-attach-too-many = Choose up to { $count } files at a time.
+page-attach-too-large = Choose up to { $size } at a time.
+page-attach-caption-long = The caption is too long.
+page-attach-location-removed = Location data will be removed from photos.
+page-attach-location-unknown = Location data can’t be removed from videos and some image formats.
+page-attach-may-have-location = may include a location
+page-attach-keep-location = Send the original, with its location
+page-file-total = { $count ->
+    [one] 1 file, { $size }
+   *[other] { $count } files, { $size }
+}
+page-file-and-more = and { $count } more
+page-file-open = View
+page-file-save = Save
+page-file-browse = Show files
+page-file-more = Show more
+page-file-empty-folder = This folder is empty.
+page-file-pick-again = Choose again
+page-file-progress = { $done } of { $total }
+page-file-progress-label = Progress
+page-file-keep-open = Keep this page open. After a reload, you’ll have to choose the file again.
+page-file-needs-file = The browser no longer has the file. Choose it again to continue where it stopped.
+page-file-wrong-file = That isn’t the same file. Choose the original, or cancel and start over.
+page-file-checking = Checking the file…
+page-file-offline = No connection to { $desktop }. This will continue by itself.
+page-file-fetching = { $desktop } is still downloading it…
+page-file-passing-on = { $desktop } is uploading it to the relay…
+page-file-waiting-phone = Waiting for the rest from the phone
+page-file-waiting-sender = Waiting for the sender to upload the rest
+page-file-waiting-relay = { $desktop } is waiting for the group’s relay
+page-file-disk-full = The disk of { $desktop } is full. Free some space there to continue.
+page-file-paused = Paused on { $desktop }
+page-file-expired = Expired. Ask the sender to send it again.
+page-file-cancelled = Cancelled
+page-file-gone = { $desktop } no longer has a copy to share. If it was saved there, open it there.
+page-file-unknown = { $desktop } no longer shares this file with this phone.
+page-file-damaged = The file is damaged or was tampered with.
+page-file-failed = The transfer failed. See the details on { $desktop }.
+page-file-no-room = This browser has no room for the file. Free some space, then retry.
+page-file-no-image = This file can’t be shown as an image. You can still save it.
+page-file-large = This file may be too large
+    .about = It is { $size }. On an iPhone or iPad, the browser may close the page while saving more than about 200 MB. Your messages won’t be affected.
+page-file-large-go = Download anyway
+page-refused-files-disabled = the group’s relay doesn’t store files
+page-refused-files-large = it is too large for the group’s relay
+page-refused-relay-old = the group’s relay needs an update to carry files
+page-refused-disk-full = { $desktop } has no room for it

@@ -46,6 +46,7 @@ import type { SupportBundle } from "./bindings/SupportBundle";
 import type { TakeCode } from "./bindings/TakeCode";
 import type { TakenInvitation } from "./bindings/TakenInvitation";
 import type { TestRelay } from "./bindings/TestRelay";
+import { type FilesApi, makeFilesApi } from "./files/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
 export interface Channel {
@@ -54,6 +55,7 @@ export interface Channel {
 }
 
 export interface Api {
+  files: FilesApi;
   view(): Promise<AppView>;
   onView(handler: (view: AppView) => void): Promise<void>;
   onMessages(handler: (change: MessagesChanged) => void): Promise<void>;
@@ -164,6 +166,7 @@ export function makeApi(channel: Channel): Api {
   const listen = <Payload>(event: EventName, handler: (payload: Payload) => void): Promise<void> =>
     channel.listen(event, (payload) => handler(payload as Payload));
   return {
+    files: makeFilesApi(call, listen),
     view: () => call("view"),
     onView: (handler) => listen("view", handler),
     onMessages: (handler) => listen("messages", handler),

@@ -2,12 +2,14 @@
 // message's kind, both exhaustively, so a new kind is a type error in exactly these two files.
 
 import type { MessageView } from "./bindings/MessageView";
-import { t } from "./text";
+import { offerTitle, onlyItem } from "./files/offer";
+import { formatBytes, t } from "./text";
 
 /** The text that can be copied or searched; null if the message has none. */
 export function plainText(message: MessageView): string | null {
   switch (message.kind) {
     case "text":
+    case "files":
       return message.text;
     case "unknown":
       return null;
@@ -19,6 +21,12 @@ export function spokenText(message: MessageView): string {
   switch (message.kind) {
     case "text":
       return message.text;
+    case "files": {
+      const key =
+        message.thumbnail !== null ? "spoken-image" : onlyItem(message)?.isFolder ? "spoken-folder" : "spoken-file";
+      const files = t(key, { name: offerTitle(message), size: formatBytes(message.bytes), count: message.itemCount });
+      return `${files} ${message.caption}`.trim();
+    }
     case "unknown":
       return t("message-unknown");
   }

@@ -15,8 +15,18 @@ class ContextMenu {
   /** Shows `items` at the pointer, in place of the web view's own menu. */
   open(event: MouseEvent, items: MenuItem[]): void {
     event.preventDefault();
+    this.#show(event.clientX, event.clientY, items);
+  }
+
+  /** Shows `items` at the button that opens them, which a key may have pressed. */
+  openAt(button: HTMLElement, items: MenuItem[]): void {
+    const { left, top } = button.getBoundingClientRect();
+    this.#show(left, top, items);
+  }
+
+  #show(x: number, y: number, items: MenuItem[]): void {
     if (this.shown === null) this.#opener = document.activeElement;
-    this.shown = items.length === 0 ? null : { x: event.clientX, y: event.clientY, items };
+    this.shown = items.length === 0 ? null : { x, y, items };
   }
 
   /** Closes the menu and gives the focus back. */

@@ -20,6 +20,7 @@ const reasonKeys: Record<FailureReason, string> = {
   expired: "delivery-expired",
   malformed: "delivery-malformed",
   tooLarge: "delivery-too-large",
+  upload: "delivery-upload",
 };
 
 /** The state of a message in one short line. */

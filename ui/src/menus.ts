@@ -4,6 +4,9 @@ import type { GroupView } from "./bindings/GroupView";
 import type { MessageView } from "./bindings/MessageView";
 import { plainText } from "./content";
 import type { MenuItem } from "./context_menu.svelte";
+import { controls } from "./files/actions";
+import { type FileMessage, isFileMessage } from "./files/offer";
+import { actionsOf } from "./files/status";
 import { canPair, canRejoin } from "./groups";
 import { isJoining } from "./joining";
 import { attempt, type Desk } from "./state.svelte";
@@ -17,6 +20,7 @@ export function textMenu(desk: Desk, target: EventTarget | null): MenuItem[] {
 
 export function messageMenu(
   desk: Desk,
+  group: string,
   message: MessageView,
   target: EventTarget | null,
   show: (dialog: "details" | "delete") => void,
@@ -26,6 +30,7 @@ export function messageMenu(
   return [
     text ? copyItem(desk, "copy", t("copy"), text) : null,
     link ? copyItem(desk, "copy-link", t("code-copy"), link) : null,
+    ...(isFileMessage(message) ? fileItems(desk, group, message) : []),
     message.delivery && {
       id: "details",
       label: t("detail-title"),
@@ -82,6 +87,24 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   ].filter((item) => item !== false);
 }
 
+/** What the attach button offers. */
+export function attachMenu({ api, files }: Desk): MenuItem[] {
+  return [
+    { id: "attach-files", label: t("attach-files"), run: () => void files.attach(api.files.attachFiles) },
+    { id: "attach-folder", label: t("attach-folder"), run: () => void files.attach(api.files.attachFolder) },
+  ];
+}
+
+/** The actions of the message's card, except Cancel, which may have to ask first. */
+function fileItems(desk: Desk, group: string, message: FileMessage): MenuItem[] {
+  const actions = actionsOf(message, desk.files.statuses.of(group, message)).filter((action) => action !== "cancel");
+  return actions.map((action) => {
+    const { testid, label, run } = controls[action];
+    const work = (): Promise<unknown> => run(desk.api.files, { group, position: message.position });
+    return { id: testid, label: t(label), run: command(desk, work) };
+  });
+}
+
 function copyableText(target: EventTarget | null): string {
   if (target instanceof HTMLTextAreaElement || (target instanceof HTMLInputElement && target.type === "text"))
     return target.value;
@@ -97,6 +120,6 @@ function copyItem(desk: Desk, id: string, label: string, text: string): MenuItem
   return { id, label, run: command(desk, copy) };
 }
 
-function command(desk: Desk, work: () => Promise<void>): () => void {
+function command(desk: Desk, work: () => Promise<unknown>): () => void {
   return () => void attempt(work).then((failure) => (desk.trouble = failure));
 }

@@ -6,7 +6,7 @@ export const TIGHT = "max-width: 66rem";
 export const NARROW = "max-width: 44rem";
 
 export type PairTab = "phone" | "computer";
-export type Panel = "members" | "relay";
+export type Panel = "files" | "members" | "relay";
 
 export type Place =
   | { at: "start" }
@@ -23,3 +23,7 @@ export type Place =
   | { at: "texts" }
   | { at: "settings" }
   | { at: "about" };
+
+export function showsCodeOf(place: Place, group: string | null): boolean {
+  return place.at === "pair" && place.group === group;
+}

@@ -12,10 +12,11 @@ import type { FileDrag } from "./bindings/FileDrag";
 import type { GroupView } from "./bindings/GroupView";
 import type { RelayTestView } from "./bindings/RelayTestView";
 import { Drafts } from "./drafts";
+import { Files } from "./files/files.svelte";
 import { Issues } from "./issues.svelte";
 import { hasJustPaired } from "./joining";
 import { GroupMessages } from "./messages.svelte";
-import { type PairTab, type Panel, type Place, TIGHT } from "./place";
+import { type PairTab, type Panel, type Place, showsCodeOf, TIGHT } from "./place";
 import { Presence } from "./presence";
 import { Reception } from "./reception.svelte";
 import { MessageSearch } from "./search.svelte";
@@ -47,7 +48,7 @@ export class Desk {
   trouble = $state.raw<AppError | null>(null);
   /** A confirmation that is shown above the composer until it is closed or its page is left. */
   notice = $state<string | null>(null);
-  /** Files over the window; "dropped" lasts until the join form has read them. */
+  /** Files over the start or join page; "dropped" lasts until the join form has read them. */
   fileDrag = $state<FileDrag>("left");
   /** What a group's context menu asked its members panel to begin. */
   groupAction = $state<"rename" | "end" | null>(null);
@@ -59,6 +60,7 @@ export class Desk {
   /** How often something outside has led to a group, which may be the open one. */
   landings = $state(0);
 
+  readonly files: Files;
   readonly issues: Issues;
   readonly search: MessageSearch;
   readonly drafts: Drafts;
@@ -72,6 +74,7 @@ export class Desk {
   constructor(api: Api, isTight: () => boolean = () => matchMedia(`(${TIGHT})`).matches) {
     this.api = api;
     this.#isTight = isTight;
+    this.files = new Files(this);
     this.issues = new Issues(api);
     this.search = new MessageSearch(api);
     this.drafts = new Drafts(api);
@@ -83,9 +86,11 @@ export class Desk {
     await this.api.onView((view) => this.handleView(view));
     await this.api.onMessages(({ group, from }) => {
       void this.#messages.get(group)?.handleChanged(from);
+      this.files.handleMessages({ group, from });
     });
+    await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));
-    await this.api.onFileDrag((drag) => this.#handleFileDrag(drag));
+    await this.api.onFileDrag((drag) => this.files.handleDrag(drag));
     try {
       const first = await this.api.view();
       // What the app has told meanwhile is newer.
@@ -143,14 +148,6 @@ export class Desk {
   /** Opens the join form, and stays with the group that is being joined again. */
   #enterInvitation(invitation: string): void {
     this.go({ at: "join", group: this.place.at === "join" ? this.place.group : null, invitation });
-  }
-
-  #handleFileDrag(drag: FileDrag): void {
-    const { at } = this.place;
-    const takesImage = (at === "join" || at === "start") && ["ready", "firstStart"].includes(this.view?.screen ?? "");
-    if (drag === "dropped" && !takesImage) this.trouble = { code: "input-refused", args: { kind: "file" } };
-    else if (drag === "dropped" && at === "start") this.#enterInvitation("");
-    this.fileDrag = takesImage ? drag : "left";
   }
 
   /** Whoever goes somewhere sees where: a panel in its stead closes. */
@@ -238,6 +235,7 @@ export class Desk {
       this.reception.forget();
       if (before?.screen !== view.screen) this.spoken = "";
     }
+    if (view.screen !== "ready") this.files.close();
     if (this.search.hits.some((hit) => this.group(hit.group) === null)) this.search.type("");
     if (view.destination !== null && view.screen !== "starting") this.#arrive(view.destination);
   }
@@ -247,6 +245,7 @@ export class Desk {
     if (this.arrivedAt === id) return;
     this.arrivedAt = id;
     this.isSheetShown = false;
+    this.files.close();
     if (place === "group" && group !== null) {
       this.landings += 1;
       this.openGroup(group);
@@ -254,6 +253,7 @@ export class Desk {
     else if (place === "pair") this.go({ at: "pair", group, tab: "phone" });
     else if (place === "join") this.#enterInvitation(invitation ?? "");
     else if (place === "relay") this.showRelay();
+    else if (place === "sendClipboard" || place === "sendFile") void this.files.handleTray(place, group);
     void this.api.arrived(id).catch(() => undefined);
   }
 
@@ -293,8 +293,4 @@ export async function attempt(work: () => Promise<unknown>): Promise<AppError | 
   } catch (thrown) {
     return asAppError(thrown);
   }
-}
-
-function showsCodeOf(place: Place, group: string | null): boolean {
-  return place.at === "pair" && place.group === group;
 }

@@ -141,6 +141,11 @@ export function formatNumber(number: number): string {
   return new Intl.NumberFormat(regional).format(number);
 }
 
+/** Names as in "a, b and c". Each keeps its own direction. */
+export function formatList(names: string[]): string {
+  return new Intl.ListFormat(regional).format(names.map((name) => `\u2068${name}\u2069`));
+}
+
 export function formatMoment(ms: number): string {
   return dateFormat({ dateStyle: "long", timeStyle: "short" }).format(inCalendar(ms));
 }

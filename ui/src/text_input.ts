@@ -5,6 +5,9 @@ import type { AppError } from "./bindings/AppError";
 /** The limit for fields that hold a name, a code, an address or a passphrase. */
 export const FIELD_BYTES_MAX = 8192;
 
+/** The `keyCode` of a key that an input method has taken. */
+const COMPOSING = 229;
+
 type TextField = HTMLInputElement | HTMLTextAreaElement;
 
 export function isTextField(target: EventTarget | null): target is TextField {
@@ -22,6 +25,11 @@ export function isStrayTyping(event: KeyboardEvent): boolean {
   return /^.$/u.test(key) || ["Backspace", "Dead", "Process"].includes(key);
 }
 
+/** Whether a key sends: Enter, unless it breaks the line or ends an input method's composition. */
+export function isSendKey(event: KeyboardEvent): boolean {
+  return event.key === "Enter" && !event.shiftKey && !event.altKey && !event.isComposing && event.keyCode !== COMPOSING;
+}
+
 /** Whether a key would select the whole window, labels and buttons included. */
 export function isStraySelectAll(event: KeyboardEvent): boolean {
   return (
@@ -37,13 +45,18 @@ export function refuseLongText(event: ClipboardEvent | DragEvent): AppError | nu
   const field = event.target;
   if (event.defaultPrevented || !isTextField(field)) return null;
   const isPaste = "clipboardData" in event;
-  const text = (isPaste ? event.clipboardData : event.dataTransfer)?.getData("text/plain") ?? "";
+  const text = incomingText(event);
   const { value, selectionStart, selectionEnd } = field;
   const kept = isPaste ? value.slice(0, selectionStart ?? 0) + value.slice(selectionEnd ?? 0) : value;
   const max = Number(field.dataset["maxBytes"] ?? FIELD_BYTES_MAX);
   if (text.length <= max && charactersOver(kept + text, max) === 0) return null;
   event.preventDefault();
   return { code: "input-refused", args: { count: text.length } };
+}
+
+/** The text that a paste or drop carries. */
+export function incomingText(event: ClipboardEvent | DragEvent): string {
+  return ("clipboardData" in event ? event.clipboardData : event.dataTransfer)?.getData("text/plain") ?? "";
 }
 
 /** How many characters must go from the end of `text` for it to fit in `maxBytes` of UTF-8. */

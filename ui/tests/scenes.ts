@@ -5,8 +5,9 @@ import { accessScenes } from "./scenes_access";
 import { appScenes } from "./scenes_app";
 import { backupScenes } from "./scenes_backup";
 import { codeScenes } from "./scenes_codes";
+import { fileScenes } from "./scenes_files";
 import { groupScenes } from "./scenes_group";
 import { phoneScenes } from "./scenes_phones";
 import { startScenes } from "./scenes_start";
 
-export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };
+export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...fileScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };

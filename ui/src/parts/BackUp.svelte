@@ -25,8 +25,8 @@
 
 <DataDialog title={t("backup-title")} kind="backup" working={t("backup-working")} {onclose} testid="backup-dialog">
   {#if outcome !== null && outcome.file !== null}
-    {@const { file, groups, messages, leftOut } = outcome}
-    <WrittenFile text={t("backup-done")} {file} {groups} {messages} {onclose} testid="backup">
+    {@const { file, groups, messages, fileMessages, leftOut } = outcome}
+    <WrittenFile text={t("backup-done")} {file} {groups} {messages} {fileMessages} {onclose} testid="backup">
       {#if leftOut > 0}
         <p class="problem" role="alert" data-testid="backup-left-out">{t("backup-left-out", { count: leftOut })}</p>
         <div><button type="button" class="button" onclick={onexport} data-testid="backup-export">{t("export")}</button></div>
@@ -34,6 +34,7 @@
     </WrittenFile>
   {:else}
     <p>{t("backup-holds")}</p>
+    <p>{t("backup-no-files")}</p>
     <p>{t("backup-passphrase")}</p>
     {#if outcome !== null}<p class="notice" role="status" data-testid="backup-cancelled">{t("backup-cancelled")}</p>{/if}
     <PassphraseForm isNew action={t("backup-choose-place")} onsubmit={backUp} />

@@ -1,14 +1,16 @@
 <!-- Where a message is written. Enter sends, Shift+Enter breaks, and neither does while an
-     input method is composing. Nothing is ever cut: what is too long stays and says so. -->
+     input method is composing. Nothing is ever cut: what is too long stays, and is offered as a file. -->
 <script lang="ts">
   import { onMount } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { GroupView } from "../bindings/GroupView";
+  import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
   import { DRAFT_BYTES_MAX } from "../drafts";
+  import { attachMenu } from "../menus";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
-  import { charactersOver, refuseLongText } from "../text_input";
+  import { charactersOver, incomingText, isSendKey, refuseLongText } from "../text_input";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
@@ -19,12 +21,13 @@
   const { group, onsent }: Props = $props();
 
   const COUNTER_FROM = 0.85;
-  const COMPOSING = 229;
   const desk = useDesk();
   const encoder = new TextEncoder();
   const text = $derived(desk.drafts.text(group.id, group.draft));
   let field: HTMLTextAreaElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
+  /** The text of the paste or drop that `failure` refused. */
+  let refusedText = $state("");
   let width = $state(0);
   let isOpen = true;
 
@@ -64,7 +67,27 @@
 
   function limitText(event: ClipboardEvent | DragEvent): void {
     failure = refuseLongText(event);
+    refusedText = failure === null ? "" : incomingText(event);
     event.stopPropagation();
+  }
+
+  function attachRefused(): void {
+    const long = refusedText;
+    failure = null;
+    refusedText = "";
+    field?.focus();
+    void desk.files.attach(() => desk.api.files.attachText(long));
+  }
+
+  function attachDraft(): void {
+    field?.focus();
+    void desk.files.attachDraft(text);
+  }
+
+  /** The menu and the preview give the focus back to where it was, which should be the field. */
+  function showAttachMenu(button: HTMLElement): void {
+    field?.focus();
+    contextMenu.openAt(button, attachMenu(desk));
   }
 
   function handleInput(now: string): void {
@@ -73,8 +96,7 @@
   }
 
   function handleKey(event: KeyboardEvent): void {
-    if (event.key !== "Enter" || event.shiftKey || event.altKey) return;
-    if (event.isComposing || event.keyCode === COMPOSING) return;
+    if (!isSendKey(event)) return;
     event.preventDefault();
     void send();
   }
@@ -98,15 +120,23 @@
 
 <form class="in-column" onsubmit={(event) => { event.preventDefault(); void send(); }}>
   {#if failure}<ErrorText error={failure} onclose={() => (failure = null)} />{/if}
+  {#if failure?.code === "input-refused"}
+    <div><button type="button" class="button small" onclick={attachRefused} data-testid="paste-as-file"><Icon name="attach" size="small" />{t("attach-pasted-text")}</button></div>
+  {/if}
   {#if bytes > max * COUNTER_FROM}
     <p class="counter" class:over={isTooLong} role="status" data-testid="byte-counter">
       {isTooLong ? t("composer-too-long", { over: charactersOver(text, max) }) : t("composer-left", { left: max - bytes })}
       {#if isDraftTooLong}{t("composer-draft-too-long")}{/if}
     </p>
   {/if}
+  {#if isTooLong}
+    <div><button type="button" class="button small" onclick={attachDraft} data-testid="send-as-file"><Icon name="attach" size="small" />{t("attach-text")}</button></div>
+  {/if}
   <div class="line" bind:clientWidth={width}>
+    <button type="button" class="icon-button" aria-label={t("attach")} title={t("attach")} aria-haspopup="menu" onclick={(event) => showAttachMenu(event.currentTarget)}
+      data-testid="attach"><Icon name="attach" /></button>
     <textarea class="input" id="composer" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, handleInput} onkeydown={handleKey}
-      onpaste={limitText} ondrop={limitText} data-max-bytes={DRAFT_BYTES_MAX} aria-label={t("composer-label")}
+      onpaste={(event) => { desk.files.handlePaste(event); limitText(event); }} ondrop={limitText} data-max-bytes={DRAFT_BYTES_MAX} aria-label={t("composer-label")}
       placeholder={t("composer-label")} aria-invalid={isTooLong} data-testid="composer"></textarea>
     <button type="submit" class="button primary" disabled={!canSend} aria-label={t("send")} title={t("send")} data-testid="send"><Icon name="send" /></button>
   </div>
@@ -135,7 +165,8 @@
     overflow: auto;
   }
 
-  .button {
+  .line > button {
+    flex: none;
     width: 2.75rem;
     height: 2.75rem;
     padding: 0;

@@ -27,6 +27,8 @@
         title={t("members-title", { count: deviceCount(group) })} onclick={() => desk.toggle("members")} data-testid="show-members">
         <Icon name="people" /><span class="count" data-count={deviceCount(group)}></span>
       </button>
+      <button type="button" class="icon-button" id="open-files" aria-pressed={desk.panel === "files"} aria-label={t("files-title")} title={t("files-title")}
+        onclick={() => desk.toggle("files")} data-testid="show-files"><Icon name="folder" /></button>
       <button type="button" class="icon-button" id="open-relay" aria-pressed={desk.panel === "relay"} aria-label={t("relay-title")} title={t("relay-title")}
         onclick={() => desk.toggle("relay")} data-testid="show-relay"><Icon name="relay" /></button>
       {#if canPair(group) && memberCount(group) < MEMBERS_MAX}
@@ -144,6 +146,28 @@
     .tools .button {
       padding-inline: 0.5rem;
       min-width: 2.5rem;
+    }
+  }
+
+  /* Beside the buttons, the sentence would get one word a line. */
+  @container (max-width: 28rem) {
+    .inner {
+      flex-wrap: wrap;
+      gap: 0 0.25rem;
+    }
+
+    .words {
+      display: contents;
+    }
+
+    h1 {
+      flex: 1 1 0;
+    }
+
+    p {
+      order: 1;
+      width: 100%;
+      padding-inline: 0.75rem;
     }
   }
 </style>

@@ -1,23 +1,26 @@
 <!-- Asks before a message is deleted on this device. -->
 <script lang="ts">
+  import type { MessageView } from "../bindings/MessageView";
   import { useDesk } from "../desk";
+  import { isFileMessage } from "../files/offer";
   import { t } from "../text";
   import ConfirmDialog from "./ConfirmDialog.svelte";
 
   interface Props {
     group: string;
-    position: number;
+    message: MessageView;
     onclose: () => void;
     ondeleted?: (() => void) | undefined;
   }
-  const { group, position, onclose, ondeleted }: Props = $props();
+  const { group, message, onclose, ondeleted }: Props = $props();
 
   const desk = useDesk();
+  const hasFiles = $derived(isFileMessage(message));
 
   async function remove(): Promise<void> {
     // This dialog may be gone with its message before the app answers.
     const done = ondeleted;
-    await desk.api.deleteMessage(group, position);
+    await desk.api.deleteMessage(group, message.position);
     desk.say(t("message-deleted"));
     done?.();
   }
@@ -25,8 +28,8 @@
 
 <ConfirmDialog
   title={t("message-delete-title")}
-  does={[t("message-delete-does")]}
-  doesNot={[t("message-delete-not")]}
+  does={[t("message-delete-does"), ...(hasFiles ? [t("message-delete-files")] : [])]}
+  doesNot={[t("message-delete-not"), ...(hasFiles ? [t("space-free-not")] : [])]}
   confirm={t("message-delete")}
   run={remove}
   {onclose}

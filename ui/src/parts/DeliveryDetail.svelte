@@ -3,6 +3,7 @@
   import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
   import { failureAction, recipientSummary, rejectionActions, stateOrder } from "../delivery";
+  import { isFileMessage } from "../files/offer";
   import { cleanName } from "../names";
   import { formatDate, formatMoment, t } from "../text";
   import CopyButton from "./CopyButton.svelte";
@@ -42,11 +43,13 @@
     <p class="action">{failureAction(delivery.reason)}</p>
   {/if}
   {#each delivery === null ? [] : rejectionActions(delivery) as action (action)}<p>{action}</p>{/each}
-  {#if delivery?.keptUntilMs}
+  {#if delivery?.keptUntilMs && isFileMessage(message)}
+    <p>{t("detail-files-kept", { moment: formatMoment(message.expiresAtMs) })}</p>
+  {:else if delivery?.keptUntilMs}
     <p>{t("detail-kept", { date: formatDate(delivery.keptUntilMs) })}</p>
   {/if}
   <p class="hint">{t("detail-no-receipt")}</p>
-  {#if delivery?.state === "failed"}
+  {#if delivery?.state === "failed" && delivery.reason !== "upload"}
     <FailedActions {group} {message} ondeleted={onclose} />
   {:else if text !== null}
     <div><CopyButton {text} label={t("message-copy")} small /></div>

@@ -11,11 +11,13 @@
     testid?: string;
     /** Whether it holds more than a few lines. */
     isWide?: boolean;
+    /** Whether it takes the whole window. */
+    isFull?: boolean;
     /** Whether a click beside it leaves it open, because its content can't be shown again. */
     isKept?: boolean;
     children: Snippet;
   }
-  const { title, onclose, testid, isWide = false, isKept = false, children }: Props = $props();
+  const { title, onclose, testid, isWide = false, isFull = false, isKept = false, children }: Props = $props();
 
   const id = $props.id();
   const desk = useDesk();
@@ -54,7 +56,7 @@
 <!-- Svelte removes this wrapper, which stays where the dialog was declared. -->
 <div hidden>
   <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
-  <dialog bind:this={dialog} class:wide={isWide} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
+  <dialog bind:this={dialog} class:wide={isWide} class:full={isFull} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
     <div class="inner">
       <header>
         <h2 id="{id}-title">{title}</h2>
@@ -85,6 +87,15 @@
 
   .wide {
     width: min(46rem, calc(100vw - 2rem));
+  }
+
+  .full {
+    width: calc(100vw - 2rem);
+    max-width: none;
+  }
+
+  .full .inner {
+    min-height: calc(100vh - 2rem - 2px);
   }
 
   dialog::backdrop {

@@ -1,6 +1,7 @@
 <!-- What went wrong, in three parts and with its code in small print. -->
 <script lang="ts">
   import type { AppError } from "../bindings/AppError";
+  import { cleanName } from "../names";
   import { errorText, t } from "../text";
   import Icon from "./Icon.svelte";
 
@@ -28,6 +29,7 @@
   <Icon name="failed" />
   <div class="words">
     <p class="what">{words.what}</p>
+    {#if error.path}<p class="mono"><bdi>{cleanName(error.path, Infinity)}</bdi></p>{/if}
     {#if words.why}<p>{words.why}</p>{/if}
     {#if words.action}<p>{words.action}</p>{/if}
     <p class="code">{t("error-code", { code })}</p>

@@ -31,12 +31,13 @@
 
 <DataDialog title={t("export-title")} kind="export" working={t("export-working")} {onclose} testid="export-dialog">
   {#if outcome !== null && outcome.file !== null}
-    {@const { file, groups, messages, damaged } = outcome}
-    <WrittenFile text={t("export-done")} {file} {groups} {messages} {onclose} testid="export">
+    {@const { file, groups, messages, fileMessages, damaged } = outcome}
+    <WrittenFile text={t("export-done")} {file} {groups} {messages} {fileMessages} {onclose} testid="export">
       {#if damaged > 0}<p class="problem" role="alert" data-testid="export-damaged">{t("export-damaged", { count: damaged })}</p>{/if}
     </WrittenFile>
   {:else}
     <p>{t("export-does")}</p>
+    <p>{t("backup-no-files")}</p>
     <p>{t("export-clear")}</p>
     {#if failure}<ErrorText error={failure} />{/if}
     {#if outcome !== null}<p class="notice" role="status" data-testid="export-cancelled">{t("export-cancelled")}</p>{/if}

@@ -44,7 +44,7 @@
   <button type="button" class="button small" onclick={() => (deleting = true)} aria-label={t("message-delete-of", { text })} data-testid="delete-message"><Icon name="trash" size="small" />{t("message-delete")}</button>
 </div>
 {#if failure}<ErrorText error={failure} />{/if}
-{#if deleting}<DeleteMessage {group} position={message.position} {ondeleted} onclose={() => (deleting = false)} />{/if}
+{#if deleting}<DeleteMessage {group} {message} {ondeleted} onclose={() => (deleting = false)} />{/if}
 
 <style>
   .row {

@@ -2,12 +2,14 @@
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
   import { t } from "../text";
+  import FileBody from "./files/FileBody.svelte";
   import MessageText from "./MessageText.svelte";
 
   interface Props {
+    group: string;
     message: MessageView;
   }
-  const { message }: Props = $props();
+  const { group, message }: Props = $props();
 
   /** The exhaustiveness check: a kind without a branch reaches this call and fails to type-check. */
   function placeholder(_kind: "unknown"): string {
@@ -17,6 +19,8 @@
 
 {#if message.kind === "text"}
   <MessageText text={message.text} />
+{:else if message.kind === "files"}
+  <FileBody {group} {message} />
 {:else}
   <p class="unknown">{placeholder(message.kind)}</p>
 {/if}

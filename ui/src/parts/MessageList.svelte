@@ -5,6 +5,7 @@
   import { tick, untrack } from "svelte";
   import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
+  import { isFileMessage, thumbnailSize } from "../files/offer";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
   import type { Row } from "../list/rows";
   import { t } from "../text";
@@ -90,9 +91,11 @@
   }
 
   function guessHeight(row: Row): number {
-    const text = plainText(row.message) ?? "";
+    const { message } = row;
+    const text = isFileMessage(message) ? message.caption : (plainText(message) ?? "");
+    const files = !isFileMessage(message) ? 0 : message.thumbnail === null ? 96 : 56 + thumbnailSize(message.thumbnail).height;
     const lines = Math.min(24, Math.ceil(text.length / 60) + text.split("\n", 24).length - 1);
-    return 46 + lines * 24 + (row.isFirstOfRun ? 24 : 0) + (row.dayMs === null ? 0 : 56);
+    return 46 + files + lines * 24 + (row.isFirstOfRun ? 24 : 0) + (row.dayMs === null ? 0 : 56);
   }
 
   $effect(() => {

@@ -52,7 +52,7 @@
     {:else}
       <header class="visually-hidden">{message.own ? t("message-mine") : name}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
-    <MessageBody {message} />
+    <MessageBody {group} {message} />
     <footer>
       <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
       {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
@@ -60,7 +60,8 @@
         <DeliveryState delivery={message.delivery} onclick={() => ondetail(message.id)} />
       {/if}
     </footer>
-    {#if message.own && message.delivery?.state === "failed"}<FailedActions {group} {message} />{/if}
+    <!-- A failed upload has its actions on the file's card. -->
+    {#if message.own && message.delivery?.state === "failed" && message.delivery.reason !== "upload"}<FailedActions {group} {message} />{/if}
   </article>
 </li>
 

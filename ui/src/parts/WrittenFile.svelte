@@ -9,17 +9,20 @@
     file: string;
     groups: number;
     messages: number;
+    /** How many of the messages have files, whose contents are left out. */
+    fileMessages: number;
     /** Begins the names of its parts. */
     testid: string;
     onclose: () => void;
     /** What is missing. */
     children: Snippet;
   }
-  const { text, file, groups, messages, testid, onclose, children }: Props = $props();
+  const { text, file, groups, messages, fileMessages, testid, onclose, children }: Props = $props();
 </script>
 
 <p role="status" data-testid="{testid}-done"><strong>{text}</strong>
   {t("backup-counts", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) })}</p>
+{#if fileMessages > 0}<p data-testid="{testid}-without-files">{t("backup-files-left-out", { count: fileMessages })}</p>{/if}
 {@render children()}
 <div class="field">
   <span>{t("backup-done-where")}</span>

@@ -11,6 +11,7 @@ import type { EventName } from "../bindings/names";
 import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
+import { everydayFiles, filesInEveryState } from "./files";
 import { sampleIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages } from "./messages";
 import { member, otherWords, sceneView } from "./view";
@@ -46,6 +47,8 @@ export class SampleState {
   readonly #size: number;
   /** Whether something was written in the group that has no other device yet. */
   readonly #hasKept: boolean;
+  /** Whether two of the groups hold files in place of texts. */
+  readonly #hasFiles: boolean;
   readonly #handlers = new Map<string, (payload: unknown) => void>();
 
   /** `size`: how many messages the largest group has. */
@@ -53,6 +56,7 @@ export class SampleState {
     this.view = sceneView(scene, language);
     this.#size = size;
     this.#hasKept = scene === "notes";
+    this.#hasFiles = scene === "files";
     this.#fillMessages();
   }
 
@@ -150,6 +154,8 @@ export class SampleState {
 
   #sampleRows(one: GroupView, count: number, nowMs: number): MessageView[] {
     const me = { id: "me", name: "Laptop" };
+    if (one.id === "devices" && this.#hasFiles) return everydayFiles(one, nowMs);
+    if (one.id === "states" && this.#hasFiles) return filesInEveryState(one, nowMs);
     if (one.id === "states") return messagesInEveryState(me, one.members, nowMs);
     if (one.id === "alone" && this.#hasKept) return keptMessages(me, nowMs);
     return sampleMessages(count, me, one.members, nowMs);

@@ -12,6 +12,7 @@ import { foundRelays, group, relayOff, relayOn, sceneView } from "./view";
 const STEP_MS = 30;
 /** How many messages a backup has. */
 const MESSAGES = 12_840;
+const FILE_MESSAGES = 37;
 const PASSPHRASE_SIGNS_MIN = 8;
 let runs = 0;
 
@@ -67,11 +68,11 @@ export function appCommands(app: SampleState) {
     back_up: async ({ passphrase }: Args) => {
       checkLength(passphrase);
       const done = await work(app, "backup");
-      return { file: done ? "/home/anna/Documents/sealpost.sealpost-backup" : null, groups: app.view.groups.length, messages: MESSAGES, leftOut: app.leftOut };
+      return { file: done ? "/home/anna/Documents/sealpost.sealpost-backup" : null, groups: app.view.groups.length, messages: MESSAGES, fileMessages: FILE_MESSAGES, leftOut: app.leftOut };
     },
     export_messages: async () => {
       const done = await work(app, "export");
-      return { file: done ? "/home/anna/Documents/sealpost-messages.txt" : null, groups: 2, messages: MESSAGES, damaged: app.damaged };
+      return { file: done ? "/home/anna/Documents/sealpost-messages.txt" : null, groups: 2, messages: MESSAGES, fileMessages: FILE_MESSAGES, damaged: app.damaged };
     },
     choose_backup: () => ({ name: app.backupName }),
     restore_backup: async ({ passphrase }: Args) => {

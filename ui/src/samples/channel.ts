@@ -8,6 +8,7 @@ import { accessCommands } from "./access_commands";
 import { type Args, SampleState } from "./app";
 import { appCommands } from "./app_commands";
 import { codeCommands } from "./code_commands";
+import { SampleFiles } from "./file_commands";
 import { groupCommands } from "./group_commands";
 import { messageCommands } from "./message_commands";
 import { LINK, pairingCommands } from "./pairing_commands";
@@ -30,11 +31,12 @@ export class SampleApp extends SampleState implements Channel {
   /** What the sample code says, for those who read it off a screenshot. */
   readonly codeText = LINK;
   readonly codeModules = CODE_MODULES;
+  readonly files = new SampleFiles(this);
   readonly #commands: Record<CommandName, (args: Args) => unknown>;
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...appCommands(this) };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...appCommands(this), ...this.files.commands() };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

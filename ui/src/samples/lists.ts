@@ -8,6 +8,7 @@ import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
 import type { SearchHit } from "../bindings/SearchHit";
 import { plainText } from "../content";
+import { isFileMessage } from "../files/offer";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -107,5 +108,6 @@ function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHit[] 
     snippet,
     matches: [{ start: at - from, end: at - from + wanted.length }],
     atMs: row.storedAtMs,
+    files: isFileMessage(row) ? row : null,
   }];
 }

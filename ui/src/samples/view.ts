@@ -42,12 +42,13 @@ export const settings: SettingsView = {
   dataDirectory: "/home/anna/.local/share/app.sealpost.desktop/default",
   profile: "default",
   trayPresent: true,
+  autoFetchBytes: 25 * 1024 * 1024,
 };
 
 export function member(id: string, name: string, isMe = false): MemberView {
   const addedAtMs = Date.now() - 20 * DAY_MS - id.length * DAY_MS;
   const fingerprint = `${id.padEnd(4, "x").slice(0, 4)} 7Q2M 9KDA`.toUpperCase();
-  return { id, name, fingerprint, relayKey: key, isMe, phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
+  return { id, name, fingerprint, relayKey: key, isMe, receivesFiles: id !== "jonas", phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
 }
 
 export function group(id: string, name: string, others: MemberView[]): GroupView {
@@ -79,6 +80,7 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     cohesion: "whole",
     rejection: null,
     waiting: [],
+    fetchesAllFiles: false,
   };
 }
 

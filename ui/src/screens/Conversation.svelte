@@ -39,7 +39,7 @@
   let list: MessageList | undefined = $state();
   let composer: Composer | undefined = $state();
   let detailOf = $state<string | null>(null);
-  let deleting = $state<number | null>(null);
+  let deleting = $state.raw<MessageView | null>(null);
   /** The newest position that this window has shown; a phone may have read further. */
   let shownUpTo = $state(untrack(() => group.lastPosition));
   let start = $state<string | null>(null);
@@ -145,12 +145,19 @@
     void showEnd();
   }
 
+  let { sentCount } = desk.files;
+  $effect(() => {
+    if (desk.files.sentCount === sentCount) return;
+    ({ sentCount } = desk.files);
+    untrack(handleSent);
+  });
+
   function handleMenu(event: MouseEvent, message: MessageView): void {
     const show = (dialog: "details" | "delete"): void => {
       if (dialog === "details") detailOf = message.id;
-      else deleting = message.position;
+      else deleting = message;
     };
-    contextMenu.open(event, messageMenu(desk, message, event.target, show));
+    contextMenu.open(event, messageMenu(desk, group.id, message, event.target, show));
   }
 
   /** Wherever the focus is, typing goes to the composer and the page keys to the messages. */
@@ -194,7 +201,7 @@
   </div>
 </main>
 {#if detail?.delivery}<DeliveryDetail group={group.id} message={detail} onclose={() => (detailOf = null)} />{/if}
-{#if deleting !== null}<DeleteMessage group={group.id} position={deleting} onclose={() => (deleting = null)} />{/if}
+{#if deleting !== null}<DeleteMessage group={group.id} message={deleting} onclose={() => (deleting = null)} />{/if}
 
 <style>
   main {

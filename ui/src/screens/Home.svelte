@@ -12,6 +12,10 @@
   import RelayPanel from "../parts/RelayPanel.svelte";
   import RetireGroup from "../parts/RetireGroup.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
+  import DropOverlay from "../parts/files/DropOverlay.svelte";
+  import FilesPanel from "../parts/files/FilesPanel.svelte";
+  import ImageViewer from "../parts/files/ImageViewer.svelte";
+  import SendPreview from "../parts/files/SendPreview.svelte";
   import About from "./About.svelte";
   import AddDevice from "./AddDevice.svelte";
   import Conversation from "./Conversation.svelte";
@@ -33,7 +37,7 @@
   let hidden = $state<string | null>(null);
   let placeElement: HTMLElement | undefined = $state();
   const group = $derived("group" in place ? desk.group(place.group) : null);
-  const isPanelShown = $derived(desk.panel === "relay" || (desk.panel === "members" && place.at === "group" && group !== null));
+  const isPanelShown = $derived(desk.panel === "relay" || (desk.panel !== null && place.at === "group" && group !== null));
 
   const isListAlone = $derived(desk.isListShown && isNarrow.current);
   const isCovered = $derived((isPanelShown && isTight.current) || isListAlone);
@@ -46,7 +50,7 @@
 
   // Escape would otherwise close a panel that nobody sees.
   $effect(() => {
-    if (desk.panel === "members" && !isPanelShown) desk.panel = null;
+    if (!isPanelShown) desk.panel = null;
   });
 
   // What something outside leads to is not to wait behind a question about something else.
@@ -98,11 +102,23 @@
       {#if isTight.current}<h1 class="visually-hidden">{group === null ? t("relay-title") : groupName(group)}</h1>{/if}
       <!-- What was begun for one group, a question or a name, is not for another one. -->
       {#key group?.id}
-        {#if desk.panel === "members" && group !== null}<MembersPanel {group} />{:else}<RelayPanel {group} />{/if}
+        {#if desk.panel === "members" && group !== null}
+          <MembersPanel {group} />
+        {:else if desk.panel === "files" && group !== null}
+          <FilesPanel {group} />
+        {:else}
+          <RelayPanel {group} />
+        {/if}
       {/key}
     </div>
   {/if}
 </div>
+{#if desk.files.viewing !== null}{#key desk.files.viewing}<ImageViewer viewing={desk.files.viewing} />{/key}{/if}
+{#if desk.files.outgoing !== null}
+  {#key desk.files.outgoing}<SendPreview outgoing={desk.files.outgoing} />{/key}
+{:else if desk.files.isDraggedOver}
+  <DropOverlay />
+{/if}
 
 <style>
   .home {

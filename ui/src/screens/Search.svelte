@@ -3,12 +3,14 @@
   import { onMount } from "svelte";
   import { useDesk } from "../desk";
   import { excerptPieces } from "../excerpt";
+  import { thumbnailUrl } from "../files/offer";
   import { groupName } from "../groups";
   import { cleanName } from "../names";
   import { formatShort, t } from "../text";
   import Avatar from "../parts/Avatar.svelte";
   import Empty from "../parts/Empty.svelte";
   import ErrorText from "../parts/ErrorText.svelte";
+  import FileIcon from "../parts/files/FileIcon.svelte";
   import PageHead from "../parts/PageHead.svelte";
   import Waiting from "../parts/Waiting.svelte";
 
@@ -87,7 +89,10 @@
             <li>
               <button type="button" class="bare hit" data-hit onclick={() => desk.openGroup(hit.group, hit.position)} data-testid="search-hit">
                 <span class="hint"><bdi>{cleanName(hit.groupName) || t("group-unnamed")}</bdi> · <bdi>{hit.own ? t("message-mine") : cleanName(hit.authorName)}</bdi> · {formatShort(hit.atMs)}</span>
-                <span class="snippet" dir="auto">{#each excerptPieces(hit.snippet, hit.matches) as piece, index (index)}{#if piece.isMatch}<mark>{piece.text}</mark>{:else}{piece.text}{/if}{/each}</span>
+                <span class="found">
+                  {#if hit.files}<FileIcon icon={hit.files.items[0]?.isFolder ? "folder" : "file"} src={hit.files.thumbnail && thumbnailUrl(hit.files.thumbnail)} />{/if}
+                  <span class="snippet" dir="auto">{#each excerptPieces(hit.snippet, hit.matches) as piece, index (index)}{#if piece.isMatch}<mark>{piece.text}</mark>{:else}{piece.text}{/if}{/each}</span>
+                </span>
               </button>
             </li>
           {/each}
@@ -123,7 +128,14 @@
     border-top: 1px solid var(--line);
   }
 
+  .found {
+    display: flex;
+    align-items: center;
+    gap: 0.75rem;
+  }
+
   .snippet {
+    flex: 1;
     display: -webkit-box;
     overflow: hidden;
     -webkit-box-orient: vertical;

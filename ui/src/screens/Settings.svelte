@@ -4,6 +4,7 @@
   import { t } from "../text";
   import PageHead from "../parts/PageHead.svelte";
   import Data from "../parts/settings/Data.svelte";
+  import Files from "../parts/settings/Files.svelte";
   import Keys from "../parts/settings/Keys.svelte";
   import Notifications from "../parts/settings/Notifications.svelte";
   import Startup from "../parts/settings/Startup.svelte";
@@ -17,6 +18,7 @@
   {#if settings !== null}
     <Notifications {settings} />
     <Startup {settings} />
+    <Files {settings} />
     <Keys {settings} />
     <Data {settings} />
   {/if}

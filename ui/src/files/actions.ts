@@ -1,0 +1,30 @@
+// The label, icon and command of each thing that can be done with a transfer.
+
+import type { MessageIn } from "../bindings/MessageIn";
+import type { FilesApi } from "./api";
+import type { Action } from "./status";
+
+interface Control {
+  /** The key of its label. */
+  label: string;
+  icon: "download" | "folder" | "pause" | "play" | "retry" | "close" | "saveAs";
+  testid: string;
+  run: (api: FilesApi, at: MessageIn) => Promise<unknown>;
+}
+
+export const controls: Record<Action, Control> = {
+  fetch: { label: "transfer-download", icon: "download", testid: "file-download", run: (api, at) => api.fetch(at) },
+  download: {
+    label: "transfer-download",
+    icon: "download",
+    testid: "file-download",
+    run: (api, at) => api.saveToDownloads(at),
+  },
+  save: { label: "transfer-save", icon: "download", testid: "file-save", run: (api, at) => api.saveToDownloads(at) },
+  saveAs: { label: "transfer-save-as", icon: "saveAs", testid: "file-save-as", run: (api, at) => api.saveAs(at) },
+  show: { label: "transfer-show", icon: "folder", testid: "file-show", run: (api, at) => api.showInFolder(at) },
+  pause: { label: "transfer-pause", icon: "pause", testid: "file-pause", run: (api, at) => api.pause(at) },
+  resume: { label: "transfer-resume", icon: "play", testid: "file-resume", run: (api, at) => api.resume(at) },
+  retry: { label: "message-retry", icon: "retry", testid: "file-retry", run: (api, at) => api.resume(at) },
+  cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancel(at) },
+};

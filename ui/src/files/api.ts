@@ -1,0 +1,51 @@
+// The commands and the event of files. The page never holds a path that it could use: the app
+// keeps what was attached and names it by number.
+
+import type { Attached } from "../bindings/Attached";
+import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { FileSpace } from "../bindings/FileSpace";
+import type { ImageView } from "../bindings/ImageView";
+import type { MessageIn } from "../bindings/MessageIn";
+import type { MessagePage } from "../bindings/MessagePage";
+import type { CommandName, EventName } from "../bindings/names";
+import type { ReadMessages } from "../bindings/ReadMessages";
+import type { SavedFile } from "../bindings/SavedFile";
+import type { SendAttachments } from "../bindings/SendAttachments";
+import type { SentAttachments } from "../bindings/SentAttachments";
+import type { TransferChanged } from "../bindings/TransferChanged";
+import type { TransferView } from "../bindings/TransferView";
+
+type Call = <Answer>(command: CommandName, args?: object) => Promise<Answer>;
+type Listen = <Payload>(event: EventName, handler: (payload: Payload) => void) => Promise<void>;
+
+export type FilesApi = ReturnType<typeof makeFilesApi>;
+
+export function makeFilesApi(call: Call, listen: Listen) {
+  return {
+    onTransfer: (handler: (change: TransferChanged) => void) => listen("transfer", handler),
+    attachFiles: (): Promise<Attached> => call("attach_files"),
+    attachFolder: (): Promise<Attached> => call("attach_folder"),
+    attachDropped: (): Promise<Attached> => call("attach_dropped"),
+    attachClipboard: (): Promise<Attached> => call("attach_clipboard"),
+    attachText: (text: string): Promise<Attached> => call("attach_text", { text }),
+    preview: (id: number): Promise<AttachmentPreview> => call("preview_attachment", { id }),
+    detach: (ids: number[]): Promise<void> => call("remove_attachments", { ids }),
+    checkRelay: (group: string): Promise<void> => call("check_files", { group }),
+    send: (args: SendAttachments): Promise<SentAttachments> => call("send_attachments", args),
+    list: (args: ReadMessages): Promise<MessagePage> => call("files", args),
+    status: (at: MessageIn): Promise<TransferView> => call("file_status", at),
+    image: (at: MessageIn): Promise<ImageView> => call("view_image", at),
+    fetch: (at: MessageIn): Promise<void> => call("fetch_file", at),
+    saveToDownloads: (at: MessageIn): Promise<void> => call("save_to_downloads", at),
+    saveAs: (at: MessageIn): Promise<SavedFile> => call("save_as", at),
+    showInFolder: (at: MessageIn): Promise<void> => call("show_in_folder", at),
+    pause: (at: MessageIn): Promise<void> => call("pause_file", at),
+    resume: (at: MessageIn): Promise<void> => call("resume_file", at),
+    cancel: (at: MessageIn): Promise<void> => call("cancel_file", at),
+    removeCopy: (at: MessageIn): Promise<void> => call("remove_file_copy", at),
+    space: (): Promise<FileSpace> => call("file_space"),
+    freeSpace: (): Promise<FileSpace> => call("free_file_space"),
+    setAutoFetch: (bytes: number): Promise<void> => call("set_auto_fetch", { bytes }),
+    setFetchAll: (group: string, on: boolean): Promise<void> => call("set_fetch_all", { group, on }),
+  };
+}

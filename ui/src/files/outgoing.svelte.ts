@@ -1,0 +1,81 @@
+// What the preview holds until it is sent: attachments, a caption and the group that gets them.
+
+import { asAppError } from "../api";
+import type { AppError } from "../bindings/AppError";
+import type { Attachment } from "../bindings/Attachment";
+import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { FilesApi } from "./api";
+
+export interface Row extends Attachment {
+  /** Null until the app has measured it. */
+  preview: AttachmentPreview | null;
+  failure: AppError | null;
+}
+
+export class Outgoing {
+  rows = $state<Row[]>([]);
+  group = $state("");
+  caption = $state("");
+  keepLocation = $state(false);
+  isSending = $state(false);
+  failure = $state.raw<AppError | null>(null);
+
+  /** Whether the user chooses the group, because the files didn't come through a conversation. */
+  readonly hasChoice: boolean;
+  /** Whether the caption is the group's draft, so that cancelling leaves it in the composer. */
+  isCaptionDraft = false;
+  /** The attachment that holds the group's draft, which was too long for a message. */
+  draftAttachment: number | null = null;
+
+  readonly #api: FilesApi;
+  readonly #measuring = new WeakMap<Row, Promise<unknown>>();
+
+  constructor(api: FilesApi, group: string, hasChoice: boolean) {
+    this.#api = api;
+    this.group = group;
+    this.hasChoice = hasChoice;
+  }
+
+  add(attachments: Attachment[]): void {
+    this.failure = null;
+    const first = this.rows.length;
+    this.rows.push(...attachments.map((attachment) => ({ ...attachment, preview: null, failure: null })));
+    for (const row of this.rows.slice(first)) {
+      const measured = this.#api.preview(row.id).then(
+        (preview) => (row.preview = preview),
+        (thrown: unknown) => (row.failure = asAppError(thrown)),
+      );
+      this.#measuring.set(row, measured);
+    }
+  }
+
+  remove(ids: number[]): void {
+    this.failure = null;
+    this.#forget(ids);
+    // The app forgets all attachments when it locks, which is also when this can fail.
+    if (ids.length > 0) void this.#api.detach(ids).catch(() => undefined);
+  }
+
+  /**
+   * Sends the attachments and returns the ids of those that went out. The rest stay, with `failure` set.
+   * Nothing goes out if a location that can't be removed turns up only now: the user has to see that first.
+   */
+  async send(): Promise<number[]> {
+    const ids = this.rows.map(({ id }) => id);
+    const unmeasured = this.rows.filter(({ preview }) => preview === null);
+    await Promise.all(unmeasured.map((row) => this.#measuring.get(row)));
+    if (unmeasured.some(({ preview }) => preview === null || preview.location === "kept")) return [];
+    const { group, caption, keepLocation } = this;
+    const { sent, error } = await this.#api
+      .send({ group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation })
+      .catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
+    this.#forget(sent);
+    this.failure = error;
+    if (sent.length > 0) this.caption = "";
+    return sent;
+  }
+
+  #forget(ids: number[]): void {
+    this.rows = this.rows.filter(({ id }) => !ids.includes(id));
+  }
+}

@@ -1,0 +1,62 @@
+import { describe, expect, it } from "vitest";
+import type { TransferView } from "../bindings/TransferView";
+import { fileMessage, item, kept } from "../samples/files";
+import { group } from "../samples/view";
+import { actionsOf, sentenceOf, withExpiry } from "./status";
+
+function message(transfer: Partial<TransferView>, own = false) {
+  return fileMessage(group("a", "A", []), 1, 0, { items: [item("a.bin", 1_000_000_000)], own, transfer });
+}
+
+function failed(kind: string): Partial<TransferView> {
+  return { state: "failed", failure: { code: "file-unavailable", args: { kind } } };
+}
+
+function sentence(transfer: Partial<TransferView>, own = false): string | undefined {
+  const made = message(transfer, own);
+  return sentenceOf(made, made.transfer)?.text.replace(/[\u2068\u2069]/g, "");
+}
+
+describe("the actions of a transfer", () => {
+  it.each<[Partial<TransferView>, string[]]>([
+    [{ state: "offered" }, ["download", "saveAs"]],
+    [{ state: "downloading" }, ["pause", "cancel"]],
+    [{ state: "waiting", wait: "sender" }, ["pause", "cancel"]],
+    [{ state: "waiting", wait: "phone" }, ["cancel"]],
+    [{ state: "paused" }, ["resume", "cancel"]],
+    [kept, ["save", "saveAs"]],
+    [{ ...kept, saved: ["/a/b"] }, ["show", "saveAs"]],
+    [{ state: "done", saved: ["/a/b"] }, ["show"]],
+    [failed("damaged"), ["retry", "cancel"]],
+    [failed("expired"), []],
+    [{ ...failed("released"), saved: ["/a/b"] }, ["show"]],
+    [{ state: "failed", failure: { code: "file-not-saved", args: {} } }, ["retry", "saveAs", "cancel"]],
+  ])("in %j are %j", (transfer, actions) => {
+    const made = message(transfer);
+    expect(actionsOf(made, made.transfer)).toEqual(actions);
+  });
+
+  it("end when an offer expires, unless the files are here", () => {
+    const [offered, here] = [message({}), message(kept)];
+    expect(actionsOf(offered, withExpiry(offered.transfer, true))).toEqual([]);
+    expect(withExpiry(here.transfer, true)).toEqual(here.transfer);
+  });
+});
+
+describe("the sentence of a transfer", () => {
+  it("gives the speed and the time left once there is a speed", () => {
+    const running = { state: "downloading", doneBytes: 400_000_000 } as const;
+    expect(sentence({ ...running, bytesPerSecond: 5_000_000 })).toBe("Downloading · 5 MB/s · 2 minutes left");
+    expect(sentence({ ...running, bytesPerSecond: 0 })).toBe("Downloading");
+  });
+
+  it("names the folder on any system", () => {
+    expect(sentence({ state: "done", saved: ["/home/anna/Downloads/a.bin"] })).toBe("Saved in Downloads");
+    expect(sentence({ state: "done", saved: ["C:\\Users\\Anna\\Desktop\\a.bin"] })).toBe("Saved in Desktop");
+  });
+
+  it("says who cancelled", () => {
+    expect(sentence(failed("cancelled"), true)).toBe("You cancelled this transfer.");
+    expect(sentence(failed("cancelled"))).toBe("The transfer was cancelled");
+  });
+});

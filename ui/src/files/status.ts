@@ -1,0 +1,107 @@
+// What a transfer's status means to the user: one sentence, and what can be done now. Pure.
+
+import type { TransferView } from "../bindings/TransferView";
+import type { TransferWait } from "../bindings/TransferWait";
+import { errorText, formatBytes, formatShort, formatSpan, t } from "../text";
+import { type FileMessage, joinFacts } from "./offer";
+
+export type Action = "fetch" | "download" | "save" | "saveAs" | "show" | "pause" | "resume" | "retry" | "cancel";
+
+export interface Sentence {
+  text: string;
+  /** Why, and what to do. */
+  detail: string | null;
+}
+
+const runningKeys = { uploading: "transfer-uploading", downloading: "transfer-downloading", saving: "transfer-saving" };
+
+const waitKeys: Record<TransferWait, string> = {
+  relay: "transfer-wait-relay",
+  sender: "transfer-wait-sender",
+  phone: "transfer-wait-phone",
+  relayFull: "transfer-wait-relay-full",
+  diskFull: "transfer-wait-disk-full",
+  notRegistered: "transfer-wait-not-registered",
+};
+
+/** The kinds of failure that only sending the files again can fix. */
+const FINAL = ["expired", "cancelled", "released", "changed"];
+
+export function isRunning({ state }: TransferView): boolean {
+  return state in runningKeys;
+}
+
+/** Whether it has begun and will or can go on. */
+export function isUnfinished(transfer: TransferView): boolean {
+  return isRunning(transfer) || transfer.state === "waiting" || transfer.state === "paused";
+}
+
+/** An offer that nobody asked for expires without an event, so the clock decides. */
+export function withExpiry(transfer: TransferView, isExpired: boolean): TransferView {
+  if (!isExpired || transfer.state !== "offered") return transfer;
+  return { ...transfer, state: "failed", failure: { code: "file-unavailable", args: { kind: "expired" } } };
+}
+
+export function actionsOf(message: FileMessage, transfer: TransferView): Action[] {
+  const { state, isReadable, saved, failure } = transfer;
+  const shown: Action[] = saved.length > 0 ? ["show"] : [];
+  // Only the phone decides when its part arrives.
+  if (transfer.wait === "phone") return ["cancel"];
+  if (isUnfinished(transfer)) return [state === "paused" ? "resume" : "pause", "cancel"];
+  // An image goes into the profile, where the viewer reads it. Anything else is wanted as a file.
+  if (state === "offered") return [...shown, message.thumbnail === null ? "download" : "fetch", "saveAs"];
+  if (failure?.code === "file-not-saved") return ["retry", "saveAs", "cancel"];
+  if (state === "failed" && !FINAL.includes(String(failure?.args["kind"]))) return ["retry", "cancel"];
+  if (!isReadable) return shown;
+  return saved.length > 0 || message.own ? [...shown, "saveAs"] : ["save", "saveAs"];
+}
+
+export function sentenceOf(message: FileMessage, transfer: TransferView): Sentence | null {
+  const until = (): string => t("transfer-until", { when: formatShort(message.expiresAtMs) });
+  switch (transfer.state) {
+    case "offered":
+      return { text: until(), detail: null };
+    case "uploading":
+    case "downloading":
+    case "saving":
+      return { text: joinFacts([t(runningKeys[transfer.state]), ...pace(transfer)]), detail: null };
+    case "waiting": {
+      const key = waitKeys[transfer.wait ?? "relay"];
+      return { text: t(key), detail: t(`${key}.about`) };
+    }
+    case "paused":
+      return { text: t("transfer-paused"), detail: transfer.isKept && !message.own ? null : until() };
+    case "done":
+      return doneSentence(transfer);
+    case "failed":
+      return failedSentence(message, transfer);
+  }
+}
+
+export function amountOf({ doneBytes, totalBytes }: TransferView): string {
+  return t("transfer-amount", { done: formatBytes(doneBytes), total: formatBytes(totalBytes) });
+}
+
+/** The speed and the time left, once they are known. */
+function pace({ bytesPerSecond, doneBytes, totalBytes }: TransferView): string[] {
+  if (!bytesPerSecond) return [];
+  const leftMs = Math.max(1000, ((totalBytes - doneBytes) / bytesPerSecond) * 1000);
+  return [t("transfer-speed", { size: formatBytes(bytesPerSecond) }), t("transfer-left", { time: formatSpan(leftMs) })];
+}
+
+function doneSentence({ saved, isReadable }: TransferView): Sentence | null {
+  const [first] = saved;
+  if (first !== undefined) return { text: t("transfer-saved", { folder: folderName(first) }), detail: null };
+  return isReadable ? null : { text: t("transfer-no-copy"), detail: null };
+}
+
+function failedSentence(message: FileMessage, { failure }: TransferView): Sentence {
+  if (message.own && failure?.args["kind"] === "cancelled") return { text: t("transfer-cancelled"), detail: null };
+  const { what, why, action } = errorText(failure ?? { code: "internal", args: {} });
+  return { text: what, detail: [why, action].filter((part) => part !== null).join(" ") };
+}
+
+/** The name of the folder that holds `path`, on any system. */
+function folderName(path: string): string {
+  return path.split(/[\\/]/).at(-2) || "/";
+}

@@ -1,0 +1,241 @@
+<!-- The files of one message: names, size, how far the transfer is, and what can be done now. It reads
+     the status itself, so that progress redraws nothing else. -->
+<script lang="ts">
+  import type { Snippet } from "svelte";
+  import type { AppError } from "../../bindings/AppError";
+  import { clock } from "../../clock.svelte";
+  import { useDesk } from "../../desk";
+  import { controls } from "../../files/actions";
+  import { type FileMessage, offerSize, offerTitle, onlyItem } from "../../files/offer";
+  import {
+    type Action,
+    actionsOf,
+    amountOf,
+    isRunning,
+    isUnfinished,
+    sentenceOf,
+    withExpiry,
+  } from "../../files/status";
+  import { attempt } from "../../state.svelte";
+  import { t } from "../../text";
+  import ConfirmDialog from "../ConfirmDialog.svelte";
+  import ErrorText from "../ErrorText.svelte";
+  import Icon from "../Icon.svelte";
+  import FileIcon from "./FileIcon.svelte";
+  import FileItems from "./FileItems.svelte";
+  import FileName from "./FileName.svelte";
+
+  interface Props {
+    group: string;
+    message: FileMessage;
+    /** Under an image or in a list: icons instead of labels, and the same height while all goes well. */
+    isCompact?: boolean;
+    /** Replaces the icon before the name. */
+    lead?: Snippet;
+  }
+  const { group, message, isCompact = false, lead }: Props = $props();
+
+  /** Up to this size, an image arrives before anybody has read its speed. */
+  const QUICK_BYTES = 25 * 1024 * 1024;
+  const desk = useDesk();
+  let card: HTMLElement | undefined = $state();
+  let failure = $state.raw<AppError | null>(null);
+  let isCancelling = $state(false);
+  let hadFocus = false;
+
+  const at = $derived({ group, position: message.position });
+  const isExpired = $derived(clock.nowMs >= message.expiresAtMs);
+  const transfer = $derived(withExpiry(desk.files.statuses.of(group, message), isExpired));
+  const phase = $derived(transfer.state);
+  const item = $derived(onlyItem(message));
+  const name = $derived(offerTitle(message));
+  const actions = $derived(actionsOf(message, transfer));
+  const hasIcons = $derived(isUnfinished(transfer) || (isCompact && phase !== "failed"));
+  const isQuiet = $derived(isCompact && isRunning(transfer) && message.bytes <= QUICK_BYTES);
+  const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer));
+
+  // A new state replaces the button that led to it; the focus stays in the card.
+  $effect.pre(() => {
+    void phase;
+    failure = null;
+    hadFocus = card?.contains(document.activeElement) ?? false;
+  });
+  $effect(() => {
+    void phase;
+    if (!hadFocus || document.activeElement !== document.body) return;
+    (card?.querySelector<HTMLElement>("[data-action]") ?? card)?.focus({ preventScroll: true });
+  });
+
+  async function run(action: Action): Promise<void> {
+    if (action === "cancel" && message.own && transfer.savingTo === null) isCancelling = true;
+    else failure = await attempt(() => controls[action].run(desk.api.files, at));
+  }
+</script>
+
+{#snippet buttons()}
+  {#each actions as action (action)}
+    {@const { label, icon, testid } = controls[action]}
+    <button
+      type="button"
+      class={hasIcons ? "icon-button" : "button small"}
+      title={hasIcons ? t(label) : undefined}
+      aria-label={t("transfer-action-of", { action: t(label), name })}
+      onclick={() => run(action)}
+      data-action
+      data-testid={testid}
+    >
+      <Icon name={icon} size={hasIcons ? "normal" : "small"} />{#if !hasIcons}{t(label)}{/if}
+    </button>
+  {/each}
+{/snippet}
+
+<div class="file" bind:this={card} tabindex="-1" data-testid="file-card" data-state={phase}>
+  <div class="head">
+    {#if lead}
+      {@render lead()}
+    {:else if message.thumbnail === null}
+      <FileIcon icon={item === null ? "copy" : item.isFolder ? "folder" : "file"} />
+    {/if}
+    <div class="words">
+      <span class="title">
+        {#if item === null}{name}{:else}<FileName name={item.name} isFolder={item.isFolder} />{/if}
+      </span>
+      <span class="fact" data-testid="file-size">
+        {isUnfinished(transfer) ? amountOf(transfer) : offerSize(message)}
+      </span>
+    </div>
+    {#if hasIcons}<div class="icons">{@render buttons()}</div>{/if}
+    {#if isUnfinished(transfer)}
+      <progress
+        class:held={!isRunning(transfer)}
+        aria-label={name}
+        max={Math.max(1, transfer.totalBytes)}
+        value={transfer.doneBytes}
+      ></progress>
+    {/if}
+  </div>
+  {#if item === null}<FileItems items={message.items} count={message.itemCount} />{/if}
+  {#if sentence !== null}
+    <p class="fact {phase}" title={transfer.saved[0]} data-testid="file-state">
+      <span class="state">{sentence.text}</span>
+      {#if sentence.detail !== null}<span class="detail">{sentence.detail}</span>{/if}
+    </p>
+  {/if}
+  {#if !hasIcons && actions.length > 0}<div class="labelled">{@render buttons()}</div>{/if}
+  {#if failure}<ErrorText error={failure} onclose={() => (failure = null)} />{/if}
+</div>
+{#if isCancelling}
+  <ConfirmDialog
+    title={t("transfer-cancel-title")}
+    does={[t("transfer-cancel-does")]}
+    doesNot={[t("transfer-cancel-not")]}
+    confirm={t("transfer-cancel-go")}
+    run={() => desk.api.files.cancel(at)}
+    onclose={() => (isCancelling = false)}
+  />
+{/if}
+
+<style>
+  .file {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 0.375rem;
+  }
+
+  .head {
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: 0.625rem;
+    padding-bottom: 0.625rem;
+  }
+
+  .head + :global(*) {
+    margin-top: -0.1875rem;
+  }
+
+  .words {
+    display: grid;
+    flex: 1;
+    grid-template-columns: minmax(0, 1fr);
+    min-width: 0;
+    line-height: 1.35;
+  }
+
+  .title {
+    font-weight: 600;
+  }
+
+  .fact {
+    color: var(--ink-soft);
+    font-size: 0.8125rem;
+    font-variant-numeric: tabular-nums;
+    line-height: 1.35;
+  }
+
+  .detail {
+    display: block;
+  }
+
+  .waiting .state,
+  .paused .state {
+    color: var(--caution);
+    font-weight: 600;
+  }
+
+  .failed .state {
+    color: var(--bad);
+    font-weight: 650;
+  }
+
+  .icons {
+    display: flex;
+    margin-inline: -0.25rem -0.375rem;
+  }
+
+  .icon-button {
+    min-width: 2rem;
+    min-height: 2rem;
+  }
+
+  .labelled {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.375rem;
+    margin-bottom: 0.25rem;
+  }
+
+  progress {
+    position: absolute;
+    inset: auto 0 0;
+    width: 100%;
+    height: 0.25rem;
+    overflow: hidden;
+    border: 0;
+    border-radius: 0.125rem;
+    background: var(--accent-line);
+    color: var(--accent);
+    appearance: none;
+  }
+
+  progress.held {
+    color: var(--edge);
+  }
+
+  progress::-webkit-progress-bar {
+    background: none;
+  }
+
+  progress::-webkit-progress-value {
+    background: currentColor;
+  }
+
+  @media (forced-colors: active) {
+    progress {
+      outline: 1px solid CanvasText;
+      background: Canvas;
+      color: Highlight;
+      forced-color-adjust: none;
+    }
+  }
+</style>

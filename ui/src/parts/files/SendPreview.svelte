@@ -1,0 +1,215 @@
+<!-- What is about to be sent, and to whom. Nothing leaves before Send, or Enter in the caption. -->
+<script lang="ts">
+  import { tick, untrack } from "svelte";
+  import type { AppError } from "../../bindings/AppError";
+  import { useDesk } from "../../desk";
+  import { DRAFT_BYTES_MAX } from "../../drafts";
+  import { sizeLine } from "../../files/offer";
+  import type { Outgoing } from "../../files/outgoing.svelte";
+  import { groupName } from "../../groups";
+  import { cleanName } from "../../names";
+  import { attempt } from "../../state.svelte";
+  import { formatList, t } from "../../text";
+  import { isSendKey, refuseLongText } from "../../text_input";
+  import Dialog from "../Dialog.svelte";
+  import ErrorText from "../ErrorText.svelte";
+  import Icon from "../Icon.svelte";
+  import Choice from "../settings/Choice.svelte";
+  import AttachmentRow from "./AttachmentRow.svelte";
+
+  interface Props {
+    outgoing: Outgoing;
+  }
+  const props: Props = $props();
+
+  const desk = useDesk();
+  const { files } = desk;
+  const outgoing = untrack(() => props.outgoing);
+  let field: HTMLTextAreaElement | undefined = $state();
+  /** Why the group's relay takes no files. */
+  let refusal = $state.raw<AppError | null>(null);
+
+  const { rows, isSending } = $derived(outgoing);
+  const hasRows = $derived(rows.length > 0);
+  const group = $derived(files.groups.find(({ id }) => id === outgoing.group));
+  const outdated = $derived(group?.members.filter((member) => !member.receivesFiles) ?? []);
+  const located = $derived(rows.filter(({ preview }) => preview?.location === "removable").length);
+  const total = $derived.by(() => {
+    if (rows.length < 2 || rows.some(({ preview }) => preview === null)) return null;
+    const sum = (key: "bytes" | "files"): number => rows.reduce((all, { preview }) => all + (preview?.[key] ?? 0), 0);
+    return sizeLine(sum("bytes"), sum("files"));
+  });
+  const isComplete = $derived(
+    hasRows ? refusal === null && rows.every((row) => row.failure === null) : outgoing.caption.trim() !== "",
+  );
+  const failure = $derived(refusal ?? outgoing.failure);
+  const canSend = $derived(isComplete && !isSending);
+
+  // The group may end while this is open.
+  $effect(() => {
+    if (group === undefined) untrack(() => files.close());
+  });
+
+  $effect(() => {
+    const asked = outgoing.group;
+    refusal = null;
+    if (!hasRows) return;
+    void attempt(() => desk.api.files.checkRelay(asked)).then((error) => {
+      if (asked === outgoing.group && error?.code === "file-refused") refusal = error;
+    });
+  });
+
+  // After the dialog has opened, which gives the focus to its first button.
+  $effect(() => {
+    void rows.length;
+    void tick().then(() => field?.focus());
+  });
+
+  function remove(id: number): void {
+    outgoing.remove([id]);
+    if (outgoing.rows.length === 0) files.close();
+  }
+
+  function send(event: Event): void {
+    event.preventDefault();
+    if (canSend) void files.send();
+  }
+
+  function handlePaste(event: ClipboardEvent & { currentTarget: HTMLTextAreaElement }): void {
+    files.handlePaste(event);
+    outgoing.failure = refuseLongText(event);
+  }
+</script>
+
+<Dialog
+  title={outgoing.hasChoice || group === undefined ? t("send") : t("attach-title", { group: groupName(group) })}
+  onclose={() => files.close()}
+  testid="attachments"
+  isKept
+>
+  {#if outgoing.hasChoice}
+    <fieldset disabled={isSending}>
+      <Choice
+        label={t("attach-group")}
+        value={outgoing.group}
+        options={files.groups.map((one) => ({ value: one.id, label: groupName(one) }))}
+        onchange={(id) => (outgoing.group = id)}
+        testid="attach-group"
+      />
+    </fieldset>
+  {/if}
+  {#if hasRows}
+    <ul>
+      {#each rows as row (row.id)}
+        <AttachmentRow {row} isAlone={rows.length === 1} disabled={isSending} onremove={() => remove(row.id)} />
+      {/each}
+    </ul>
+    <div class="row more" class:over={files.isDraggedOver}>
+      <button
+        type="button"
+        class="button small"
+        disabled={isSending}
+        onclick={() => files.attach(desk.api.files.attachFiles)}
+        data-testid="attach-more-files"
+      >
+        <Icon name="plus" size="small" />{t("attach-files")}
+      </button>
+      <button
+        type="button"
+        class="button small"
+        disabled={isSending}
+        onclick={() => files.attach(desk.api.files.attachFolder)}
+        data-testid="attach-more-folder"
+      >
+        <Icon name="plus" size="small" />{t("attach-folder")}
+      </button>
+      {#if total !== null}<span class="hint total" data-testid="attachments-total">{total}</span>{/if}
+    </div>
+  {/if}
+  {#if located > 0}
+    <label class="check">
+      <input type="checkbox" bind:checked={outgoing.keepLocation} disabled={isSending} data-testid="keep-location" />
+      <span>
+        {t("attach-keep-location")}
+        <span class="hint">
+          {t(outgoing.keepLocation ? "attach-location-shared" : "attach-location-removed", { count: located })}
+        </span>
+      </span>
+    </label>
+  {/if}
+  {#if hasRows && refusal === null && outdated.length > 0}
+    {@const names = formatList(outdated.map(({ name }) => cleanName(name)))}
+    <div class="caution" data-testid="attach-outdated">
+      <Icon name="info" />
+      <p>{t("attach-outdated", { names, count: outdated.length })}</p>
+    </div>
+  {/if}
+  <form class="actions" onsubmit={send}>
+    {#if failure !== null}<div class="failure"><ErrorText error={failure} /></div>{/if}
+    <textarea
+      class="input"
+      rows={hasRows ? 2 : 6}
+      dir={outgoing.caption === "" ? undefined : "auto"}
+      bind:this={field}
+      bind:value={() => outgoing.caption, (caption) => files.setCaption(caption)}
+      readonly={isSending}
+      aria-label={t(hasRows ? "attach-caption" : "composer-label")}
+      placeholder={t(hasRows ? "attach-caption" : "composer-label")}
+      onkeydown={(event) => isSendKey(event) && send(event)}
+      onpaste={handlePaste}
+      data-max-bytes={DRAFT_BYTES_MAX}
+      data-testid="caption"></textarea>
+    <button type="button" class="button" disabled={isSending} onclick={() => files.close()} data-testid="attach-cancel">
+      {t("cancel")}
+    </button>
+    <button type="submit" class="button primary" disabled={!canSend} data-testid="attach-send">
+      {isSending ? t("attach-preparing") : t("send")}
+    </button>
+  </form>
+</Dialog>
+
+<style>
+  /* A long list scrolls by itself, so that the choices and hints below it stay in sight. */
+  ul {
+    position: relative;
+    max-height: max(17rem, 38vh);
+    margin: -0.375rem;
+    padding: 0.375rem;
+    overflow: auto;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 0.625rem;
+  }
+
+  .more {
+    border-radius: var(--radius-small);
+  }
+
+  .over {
+    outline: 0.125rem dashed var(--accent);
+    outline-offset: 0.25rem;
+  }
+
+  .failure {
+    width: 100%;
+  }
+
+  .total {
+    margin-inline-start: auto;
+  }
+
+  .check .hint {
+    display: block;
+  }
+
+  textarea {
+    resize: none;
+  }
+
+  /* In a low window, the caption and the buttons would cover everything else. */
+  @media (max-height: 30rem) {
+    form.actions {
+      position: static;
+    }
+  }
+</style>

@@ -1,0 +1,165 @@
+// The sample app's commands of files. A transfer moves only when a test or the console moves it.
+
+import type { Attached } from "../bindings/Attached";
+import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { MessagePage } from "../bindings/MessagePage";
+import type { SentAttachments } from "../bindings/SentAttachments";
+import type { TransferView } from "../bindings/TransferView";
+import { type FileMessage, isFileMessage } from "../files/offer";
+import { type Args, refusal, type SampleState } from "./app";
+import { drawImage, fileMessage, item, kept } from "./files";
+
+const DOWNLOADS = "/home/anna/Downloads";
+const IMAGE = /\.(jpg|png)$/;
+const IMAGE_SIZE: [number, number] = [4000, 3000];
+const FILE_BYTES = 2_400_000;
+
+export class SampleFiles {
+  /** What the file dialog or a drop gives. "Missing" can't be read, and a JPEG has a location. */
+  chosen = ["IMG_2050.jpg", "Tickets.pdf"];
+  /** A text, the names of copied files, or nothing. */
+  clipboard: string | string[] | null = ["Screenshot.png"];
+  /** How many attachments go out before sending fails. */
+  sendsMax = Infinity;
+  /** The names of the attachments that the app holds. */
+  readonly attached = new Map<number, string>();
+  readonly attachedTexts: string[] = [];
+  readonly sends: Args[] = [];
+  /** The positions that were shown in their folder. */
+  readonly shown: unknown[] = [];
+
+  readonly #app: SampleState;
+  #lastId = 0;
+
+  constructor(app: SampleState) {
+    this.#app = app;
+  }
+
+  commands() {
+    const app = this.#app;
+    const change = (to: Partial<TransferView>) => (args: Args) =>
+      this.move(String(args["group"]), Number(args["position"]), to);
+    return {
+      attach_files: () => this.#attach(this.chosen),
+      attach_dropped: () => this.#attach(this.chosen),
+      attach_folder: () => this.#attach(["Holiday photos/"]),
+      attach_clipboard: () => this.#attachClipboard(),
+      attach_text: ({ text }: Args) => {
+        this.attachedTexts.push(String(text));
+        return this.#attach(["Text.txt"]);
+      },
+      preview_attachment: ({ id }: Args) => preview(this.attached.get(Number(id)) ?? "Missing"),
+      remove_attachments: ({ ids }: Args) => (ids as number[]).forEach((id) => this.attached.delete(id)),
+      check_files: () => undefined,
+      send_attachments: (args: Args) => this.#send(args),
+      files: (args: Args) => this.#page(args),
+      file_status: (args: Args) => this.#message(args).transfer,
+      view_image: (args: Args) => {
+        const { width = 1, height = 1 } = this.#message(args).thumbnail ?? {};
+        return { src: drawImage(width, height, 4096), width, height };
+      },
+      fetch_file: change({ state: "downloading", doneBytes: 0 }),
+      save_to_downloads: (args: Args) => this.#save(args, DOWNLOADS),
+      save_as: (args: Args) => this.#save(args, "/home/anna/Documents"),
+      show_in_folder: ({ position }: Args) => void this.shown.push(position),
+      pause_file: change({ state: "paused" }),
+      resume_file: change({ state: "downloading", failure: null }),
+      cancel_file: (args: Args) => {
+        const failure = refusal("file-unavailable", { kind: "cancelled" });
+        change(this.#message(args).own ? { state: "failed", failure } : { state: "offered", savingTo: null })(args);
+      },
+      remove_file_copy: change({ isKept: false, isReadable: false }),
+      file_space: () => ({ usedBytes: this.#keptBytes(), freedBytes: 0 }),
+      free_file_space: () => {
+        const freedBytes = this.#keptBytes();
+        for (const { id } of app.view.groups)
+          for (const { position } of this.#rows(id)) this.move(id, position, { isKept: false, isReadable: false });
+        return { usedBytes: 0, freedBytes };
+      },
+      set_auto_fetch: ({ bytes }: Args) =>
+        app.set({ settings: { ...app.view.settings, autoFetchBytes: Number(bytes) } }),
+      set_fetch_all: ({ group, on }: Args) => app.change(String(group), { fetchesAllFiles: on === true }),
+    };
+  }
+
+  /** Changes a transfer's status and reports it. */
+  move(group: string, position: number, change: Partial<TransferView>): void {
+    const message = this.#message({ group, position });
+    message.transfer = { ...message.transfer, ...change };
+    this.#app.emit("transfer", { group, position, transfer: message.transfer });
+  }
+
+  #rows(group: unknown): FileMessage[] {
+    return this.#app.rows(group).filter(isFileMessage);
+  }
+
+  #message({ group, position }: Args): FileMessage {
+    const found = this.#rows(group).find((row) => row.position === position);
+    if (found === undefined) throw refusal("file-unknown");
+    return found;
+  }
+
+  #page({ group, before, limit }: Args): MessagePage {
+    const older = this.#rows(group).filter(({ position }) => typeof before !== "number" || position < before);
+    return { messages: older.reverse().slice(0, Number(limit)), more: older.length > Number(limit) };
+  }
+
+  #keptBytes(): number {
+    const rows = this.#app.view.groups.flatMap(({ id }) => this.#rows(id));
+    return rows.reduce((sum, { bytes, transfer }) => sum + (transfer.isKept ? bytes : 0), 0);
+  }
+
+  #attach(names: string[]): Attached {
+    const attachments = names.map((name) => {
+      this.attached.set((this.#lastId += 1), name);
+      const { name: shown, isFolder } = item(name, 0);
+      return { id: this.#lastId, name: shown, isFolder };
+    });
+    return { attachments, text: null };
+  }
+
+  #attachClipboard(): Attached {
+    const { clipboard } = this;
+    if (clipboard === null) throw refusal("clipboard-empty");
+    return typeof clipboard === "string" ? { attachments: [], text: clipboard } : this.#attach(clipboard);
+  }
+
+  #send(args: Args): SentAttachments {
+    const group = this.#app.group(args["group"]);
+    const ids = args["ids"] as number[];
+    const sent = ids.slice(0, this.sendsMax);
+    this.sends.push(args);
+    for (const id of sent) {
+      const name = this.attached.get(id) ?? "";
+      const rows = this.#app.rows(group.id);
+      const position = (rows.at(-1)?.position ?? 0) + 1;
+      const message = fileMessage(group, position, Date.now(), {
+        items: [item(name, FILE_BYTES)],
+        own: true,
+        caption: id === sent[0] ? String(args["caption"]) : "",
+        transfer: kept,
+        ...(IMAGE.test(name) ? { image: IMAGE_SIZE } : {}),
+      });
+      this.attached.delete(id);
+      this.#app.messages.set(group.id, [...rows, message]);
+      this.#app.emit("messages", { group: group.id, from: position });
+    }
+    return { sent, error: sent.length < ids.length ? refusal("storage", { kind: "full" }) : null };
+  }
+
+  #save(args: Args, folder: string): { saved: true } {
+    const { position, transfer, items } = this.#message(args);
+    const change: Partial<TransferView> = transfer.isReadable
+      ? { state: "done", saved: items.map(({ name }) => `${folder}/${name}`) }
+      : { state: "downloading", failure: null, doneBytes: 0, savingTo: folder };
+    this.move(String(args["group"]), position, change);
+    return { saved: true };
+  }
+}
+
+function preview(name: string): AttachmentPreview {
+  if (name.startsWith("Missing")) throw refusal("file-source-unusable", { kind: "missing" });
+  if (name.endsWith("/")) return { bytes: 880_000_000, files: 214, skipped: 2, thumbnail: null, location: "kept" };
+  const thumbnail = IMAGE.test(name) ? drawImage(...IMAGE_SIZE, 320) : null;
+  return { bytes: FILE_BYTES, files: 1, skipped: 0, thumbnail, location: name.endsWith(".jpg") ? "removable" : "none" };
+}

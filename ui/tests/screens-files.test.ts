@@ -1,0 +1,4 @@
+import { holdInEveryLook } from "./looks";
+import { fileScenes } from "./scenes_files";
+
+holdInEveryLook(fileScenes);
