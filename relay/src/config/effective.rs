@@ -339,26 +339,20 @@ mod tests {
         }
     }
 
-    /// The configuration page lists every key with its variable and its default.
+    /// The configuration page lists every key with its default, and the rule for their variables.
     #[test]
     fn the_page_names_every_setting_and_its_default() {
         let page = include_str!("../../../docs/relay/configuration.md");
         let mut file = BTreeMap::new();
-        for row in page
-            .lines()
-            .filter(|line| line.contains("| `TRUESEAL_RELAY_"))
-        {
+        for row in page.lines().filter(|line| line.starts_with("| `")) {
             let cells: Vec<&str> = row
                 .split('|')
                 .map(|cell| cell.trim().trim_matches('`'))
                 .collect();
             let (section, name) = cells[1].split_once('.').unwrap();
-            assert!(
-                names().any(|names| names == (Some(cells[1]), cells[2])),
-                "{row}"
-            );
-            if cells[3] != "in the data folder" {
-                let line = format!("{name} = \"{}\"\n", cells[3]);
+            assert!(names().any(|(key, _)| key == Some(cells[1])), "{row}");
+            if cells[2] != "in the data folder" {
+                let line = format!("{name} = \"{}\"\n", cells[2]);
                 file.entry(section).or_insert_with(Vec::new).push(line);
             }
         }
@@ -370,11 +364,13 @@ mod tests {
         assert_eq!(settings.config, Config::default());
         assert_eq!(settings.options, Options::default());
         for (key, variable) in names() {
-            assert!(page.contains(&format!("`{variable}`")), "{variable}");
-            assert!(
-                key.is_none_or(|key| page.contains(&format!("| `{key}` |"))),
-                "{key:?}"
-            );
+            let Some(key) = key else {
+                assert!(page.contains(&format!("`{variable}`")), "{variable}");
+                continue;
+            };
+            assert!(page.contains(&format!("| `{key}` |")), "{key}");
+            let name = key.trim_start_matches("relay.").replace('.', "_");
+            assert_eq!(variable, format!("TRUESEAL_RELAY_{}", name.to_uppercase()));
         }
     }
 }
