@@ -4,6 +4,7 @@
 //! file dialogs, the clipboard, the automatic lock) to a [`Session`]. It knows nothing of Tauri: the
 //! app implements [`Window`] on a real window, and the tests on a record of what happened.
 
+mod attachments;
 mod attention;
 mod auto_lock;
 mod commands;
@@ -12,9 +13,11 @@ mod files;
 mod images;
 mod links;
 mod preferences;
+mod received;
 mod session;
+pub mod view;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use image::RgbaImage;
 
@@ -22,7 +25,7 @@ use crate::error::Error;
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::texts::Language;
-use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme};
+use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme, TransferChanged};
 
 pub use self::commands::WINDOW_METHODS;
 pub(crate) use self::preferences::settings_view;
@@ -41,6 +44,9 @@ pub trait Window: Send + Sync + 'static {
 
     /// Tells the window about files that are dragged over it.
     fn emit_file_drag(&self, drag: FileDrag);
+
+    /// Hands the window a transfer's new status.
+    fn emit_transfer(&self, change: &TransferChanged);
 
     /// Brings the tray's menu up to date.
     fn update_tray(&self, tray: TrayView);
@@ -95,6 +101,26 @@ pub trait Window: Send + Sync + 'static {
     /// Asks the person for a file of the kind of the proposal. Takes as long as the person does.
     fn choose_file(&self, proposal: &FileProposal) -> Option<PathBuf>;
 
+    /// Asks the user for files or folders to send. Takes as long as the user does.
+    fn pick(&self, pick: Pick) -> Vec<PathBuf>;
+
+    /// Asks where to save a received file, starting in the downloads folder, and whether to replace
+    /// a file that is there. Takes as long as the user does.
+    fn choose_save_file(&self, name: &str) -> Option<PathBuf>;
+
+    /// Asks for a folder to save received files in, likewise.
+    fn choose_save_folder(&self) -> Option<PathBuf>;
+
+    /// The user's downloads folder, which exists on return. May take a while.
+    fn downloads_folder(&self) -> Option<PathBuf>;
+
+    /// Shows a file or folder in the file manager, without opening it. May take a while.
+    ///
+    /// # Errors
+    ///
+    /// `file-manager-unavailable`.
+    fn show_in_folder(&self, path: &Path) -> Result<(), Error>;
+
     /// Puts a text on the clipboard.
     ///
     /// # Errors
@@ -105,11 +131,26 @@ pub trait Window: Send + Sync + 'static {
     /// The image on the clipboard, if there is one. May take a while.
     fn clipboard_image(&self) -> Option<RgbaImage>;
 
+    /// The text on the clipboard, if there is one. May take a while.
+    fn clipboard_text(&self) -> Option<String>;
+
+    /// The files and folders that were copied in a file manager. May take a while.
+    fn clipboard_files(&self) -> Vec<PathBuf>;
+
     /// Whether a tray shows the app's icon, so that a hidden window can be found again.
     fn has_tray(&self) -> bool;
 
     /// Ends the program. Everything is closed already.
     fn exit(&self);
+}
+
+/// What a dialog lets the user pick. Only macOS has one for both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pick {
+    /// Any number of files.
+    Files,
+    /// Any number of folders.
+    Folders,
 }
 
 /// What closing the window did.
@@ -156,7 +197,7 @@ pub struct TrayView {
     pub unread: u64,
     /// How many delivery issues there are, in all groups.
     pub issues: u64,
-    /// Whether there is a group that devices can be admitted to.
+    /// Whether there is a group that devices can be admitted to and files sent to.
     pub may_pair: bool,
     /// Whether notifications are shown at the moment.
     pub muted: bool,

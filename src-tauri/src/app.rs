@@ -285,6 +285,8 @@ fn choose(session: Arc<WindowSession>, choice: TrayChoice) {
     tauri::async_runtime::spawn(async move {
         match choice {
             TrayChoice::Show => session.show(),
+            TrayChoice::SendClipboard => session.lead_to_sending(Place::SendClipboard).await,
+            TrayChoice::SendFile => session.lead_to_sending(Place::SendFile).await,
             TrayChoice::Pair => session.lead_to_pairing().await,
             TrayChoice::Issues => session.lead_to(Place::Issues, None),
             TrayChoice::Quit => session.quit().await,

@@ -11,7 +11,7 @@ use ts_rs::{Config, TS};
 
 use sealpost_client::api::METHODS;
 use sealpost_client::view;
-use sealpost_client::window::WINDOW_METHODS;
+use sealpost_client::window::{self, WINDOW_METHODS};
 
 /// The commands that the page may call.
 fn allowed_commands() -> BTreeSet<&'static str> {
@@ -120,6 +120,28 @@ fn export_code_types(directory: &Path) {
     );
 }
 
+/// The same for files.
+fn export_file_types(directory: &Path) {
+    let config = config(directory);
+    export!(config;
+        view::EntryPage,
+        view::FileSpace,
+        view::FilesView,
+        view::ReadEntries,
+        view::SetAutoFetch,
+        view::SetFetchAll,
+        view::TransferChanged,
+        window::view::AttachText,
+        window::view::Attached,
+        window::view::AttachmentId,
+        window::view::AttachmentIds,
+        window::view::AttachmentPreview,
+        window::view::ImageView,
+        window::view::SendAttachments,
+        window::view::SentAttachments,
+    );
+}
+
 /// Writes the names of the commands and events, which ts-rs knows nothing of.
 fn export_names(directory: &Path) {
     let sorted: BTreeSet<&str> = allowed_commands();
@@ -129,12 +151,13 @@ fn export_names(directory: &Path) {
          /**\n * The commands of the app.\n */\n\
          export type CommandName = {};\n\n\
          /**\n * The events of the app.\n */\n\
-         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
+         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
         commands.join(" | "),
         view::VIEW_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
         view::FILE_DRAG_EVENT,
+        view::TRANSFER_EVENT,
     );
     fs::write(directory.join("names.ts"), text).expect("a file can be written");
 }
@@ -179,6 +202,7 @@ fn bindings_are_those_of_the_view() {
     let fresh = tempfile::tempdir().expect("a temporary directory");
     export_types(fresh.path());
     export_code_types(fresh.path());
+    export_file_types(fresh.path());
     export_names(fresh.path());
     export_index(fresh.path());
     let fresh = read_all(fresh.path());
@@ -206,13 +230,15 @@ fn quoted_after<'a>(text: &'a str, opening: &str) -> BTreeSet<&'a str> {
 
 #[test]
 fn the_window_calls_every_command_and_no_other() {
-    let api = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src/api.ts");
-    let api = fs::read_to_string(api).expect("the file can be read");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src");
+    let read = |path| fs::read_to_string(folder.join(path)).expect("the file can be read");
+    let api = read("api.ts") + &read("files/api.ts");
     assert_eq!(quoted_after(&api, "call(\""), allowed_commands());
     let events = BTreeSet::from([
         view::FILE_DRAG_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
+        view::TRANSFER_EVENT,
         view::VIEW_EVENT,
     ]);
     assert_eq!(quoted_after(&api, "listen(\""), events);
@@ -235,6 +261,14 @@ fn the_window_is_allowed_every_command_and_no_other() {
         "window-commands"
     ]);
     assert_eq!(capability["permissions"], may, "nothing else is needed");
+}
+
+#[test]
+fn the_window_may_not_name_a_path() {
+    for command in ["read_backup", "save_file", "send_files", "write_backup"] {
+        assert!(METHODS.contains(&command), "{command} was renamed");
+        assert!(!allowed_commands().contains(command), "{command}");
+    }
 }
 
 /// Every code and every word that the sentences of an error are chosen by.

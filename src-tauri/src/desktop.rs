@@ -2,7 +2,7 @@
 //!
 //! Owns the Tauri handles. It decides nothing; the controller does.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use image::RgbaImage;
@@ -15,7 +15,6 @@ use tauri_plugin_clipboard_manager::ClipboardExt as _;
 use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 use tokio::sync::Notify;
 
-use crate::browser;
 use crate::notification::board::{Answer, Board};
 use crate::notification::server;
 use crate::options::PRODUCT_NAME;
@@ -23,14 +22,15 @@ use crate::start_at_login::LoginEntry;
 use crate::tray::{self, Tray, TrayChoice};
 use crate::web_process;
 use crate::window_frame::{self, Frame, FrameFile};
+use crate::{browser, file_manager};
 use sealpost_client::notification::Subject;
 use sealpost_client::notification::words::Words;
 use sealpost_client::texts::CurrentCatalogue;
 use sealpost_client::view::{
     AppView, FILE_DRAG_EVENT, FileDrag, MESSAGES_EVENT, MessagesChanged, RELAY_TEST_EVENT,
-    RelayTestView, Theme, VIEW_EVENT,
+    RelayTestView, TRANSFER_EVENT, Theme, TransferChanged, VIEW_EVENT,
 };
-use sealpost_client::window::{Closing, FileProposal, LoginStart, TrayView, Window};
+use sealpost_client::window::{Closing, FileProposal, LoginStart, Pick, TrayView, Window};
 use sealpost_client::{Error, ErrorCode};
 
 /// The label of the only window, which the capabilities name.
@@ -195,8 +195,21 @@ impl Desktop {
     }
 
     fn dialog(&self, proposal: &FileProposal) -> FileDialogBuilder<tauri::Wry> {
+        let dialog = self.file_dialog();
+        dialog.add_filter(&proposal.kind, &[proposal.extension])
+    }
+
+    fn save_dialog(&self, title: &'static str) -> FileDialogBuilder<tauri::Wry> {
+        let dialog = self.file_dialog();
+        let dialog = dialog.set_title(self.catalogue.get().text(title));
+        match self.downloads_folder() {
+            Some(folder) => dialog.set_directory(folder),
+            None => dialog,
+        }
+    }
+
+    fn file_dialog(&self) -> FileDialogBuilder<tauri::Wry> {
         let dialog = self.app.dialog().file();
-        let dialog = dialog.add_filter(&proposal.kind, &[proposal.extension]);
         match self.window() {
             Some(window) => dialog.set_parent(&window),
             None => dialog,
@@ -256,6 +269,10 @@ impl Window for Desktop {
 
     fn emit_file_drag(&self, drag: FileDrag) {
         let _ = self.app.emit_to(WINDOW_LABEL, FILE_DRAG_EVENT, drag);
+    }
+
+    fn emit_transfer(&self, change: &TransferChanged) {
+        let _ = self.app.emit_to(WINDOW_LABEL, TRANSFER_EVENT, change);
     }
 
     fn update_tray(&self, view: TrayView) {
@@ -359,6 +376,43 @@ impl Window for Desktop {
         dialog.blocking_pick_file()?.into_path().ok()
     }
 
+    fn pick(&self, pick: Pick) -> Vec<PathBuf> {
+        let dialog = |title| {
+            self.file_dialog()
+                .set_title(self.catalogue.get().text(title))
+        };
+        let picked = match pick {
+            Pick::Files => dialog("file-dialog-files").blocking_pick_files(),
+            Pick::Folders => dialog("file-dialog-folders").blocking_pick_folders(),
+        };
+        let paths = picked.into_iter().flatten();
+        paths.filter_map(|path| path.into_path().ok()).collect()
+    }
+
+    fn choose_save_file(&self, name: &str) -> Option<PathBuf> {
+        let dialog = self.save_dialog("file-dialog-save").set_file_name(name);
+        dialog.blocking_save_file()?.into_path().ok()
+    }
+
+    fn choose_save_folder(&self) -> Option<PathBuf> {
+        let dialog = self.save_dialog("file-dialog-save-folder");
+        dialog.blocking_pick_folder()?.into_path().ok()
+    }
+
+    fn downloads_folder(&self) -> Option<PathBuf> {
+        let user = directories::UserDirs::new()?;
+        // The home folder stands for "none" in `user-dirs.dirs`. A received `.profile` there would run.
+        let folder = match user.download_dir() {
+            Some(folder) if folder != user.home_dir() => folder.to_owned(),
+            _ => user.home_dir().join("Downloads"),
+        };
+        std::fs::create_dir_all(&folder).ok().map(|()| folder)
+    }
+
+    fn show_in_folder(&self, path: &Path) -> Result<(), Error> {
+        file_manager::show(path).map_err(|_| ErrorCode::FileManagerUnavailable.into())
+    }
+
     fn copy_text(&self, text: &str) -> Result<(), Error> {
         self.app
             .clipboard()
@@ -369,6 +423,16 @@ impl Window for Desktop {
     fn clipboard_image(&self) -> Option<RgbaImage> {
         let image = self.app.clipboard().read_image().ok()?;
         RgbaImage::from_raw(image.width(), image.height(), image.rgba().to_vec())
+    }
+
+    fn clipboard_text(&self) -> Option<String> {
+        self.app.clipboard().read_text().ok()
+    }
+
+    fn clipboard_files(&self) -> Vec<PathBuf> {
+        // The plugin doesn't expose this part of the library that it wraps.
+        let files = arboard::Clipboard::new().and_then(|mut clipboard| clipboard.get().file_list());
+        files.unwrap_or_default()
     }
 
     fn has_tray(&self) -> bool {

@@ -13,7 +13,7 @@ use std::panic::{self, AssertUnwindSafe, catch_unwind};
 use std::sync::{Mutex, PoisonError};
 
 use fluent_bundle::FluentArgs;
-use tauri::menu::{CheckMenuItem, IsMenuItem, Menu, MenuEvent, MenuItem, PredefinedMenuItem};
+use tauri::menu::{CheckMenuItem, Menu, MenuEvent, MenuItem, PredefinedMenuItem};
 use tauri::tray::{TrayIcon, TrayIconBuilder};
 use tauri::{AppHandle, Wry};
 
@@ -30,6 +30,10 @@ const ICON_ID: &str = "main";
 pub enum TrayChoice {
     /// Show the window.
     Show,
+    /// Show what is on the clipboard, ready to be sent.
+    SendClipboard,
+    /// Pick files, and show them ready to be sent.
+    SendFile,
     /// Switch the relay on this computer.
     SwitchRelay,
     /// Show the pairing code of a group.
@@ -43,8 +47,10 @@ pub enum TrayChoice {
 }
 
 impl TrayChoice {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 8] = [
         Self::Show,
+        Self::SendClipboard,
+        Self::SendFile,
         Self::SwitchRelay,
         Self::Pair,
         Self::Issues,
@@ -56,6 +62,8 @@ impl TrayChoice {
     const fn key(self) -> &'static str {
         match self {
             Self::Show => "tray-show",
+            Self::SendClipboard => "tray-send-clipboard",
+            Self::SendFile => "tray-send-file",
             Self::SwitchRelay => "tray-relay",
             Self::Pair => "tray-pair",
             Self::Issues => "tray-issues",
@@ -76,6 +84,8 @@ pub struct Tray {
     shown: Mutex<IconState>,
     status: MenuItem<Wry>,
     show: MenuItem<Wry>,
+    send_clipboard: MenuItem<Wry>,
+    send_file: MenuItem<Wry>,
     relay: CheckMenuItem<Wry>,
     pair: MenuItem<Wry>,
     issues: MenuItem<Wry>,
@@ -124,20 +134,14 @@ impl Tray {
             check(TrayChoice::SwitchRelay)?,
             check(TrayChoice::SwitchMute)?,
         );
+        let send_clipboard = item(TrayChoice::SendClipboard, false)?;
+        let send_file = item(TrayChoice::SendFile, false)?;
         let pair = item(TrayChoice::Pair, false)?;
-        let issues = MenuItem::with_id(
-            app,
-            TrayChoice::Issues.key(),
-            issues_text(catalogue, 0),
-            false,
-            None::<&str>,
-        )?;
+        let (key, text) = (TrayChoice::Issues.key(), issues_text(catalogue, 0));
+        let issues = MenuItem::with_id(app, key, text, false, None::<&str>)?;
         let line = || PredefinedMenuItem::separator(app);
-        let (first, second) = (line()?, line()?);
-        let items: [&dyn IsMenuItem<Wry>; 9] = [
-            &status, &show, &first, &relay, &pair, &issues, &mute, &second, &quit,
-        ];
-        let menu = Menu::with_items(app, &items)?;
+        let menu = Menu::with_items(app, &[&status, &show, &send_clipboard, &send_file])?;
+        menu.append_items(&[&line()?, &relay, &pair, &issues, &mute, &line()?, &quit])?;
         let builder = TrayIconBuilder::with_id(ICON_ID)
             .icon(IconState::default().draw())
             .menu(&menu)
@@ -153,6 +157,8 @@ impl Tray {
             shown: Mutex::default(),
             status,
             show,
+            send_clipboard,
+            send_file,
             relay,
             pair,
             issues,
@@ -169,13 +175,17 @@ impl Tray {
         }
         for (item, choice) in [
             (&self.show, TrayChoice::Show),
+            (&self.send_clipboard, TrayChoice::SendClipboard),
+            (&self.send_file, TrayChoice::SendFile),
             (&self.pair, TrayChoice::Pair),
             (&self.quit, TrayChoice::Quit),
         ] {
             set_text(item, catalogue.text(choice.key()));
         }
         set_text(&self.issues, issues_text(catalogue, view.issues));
-        set_enabled(&self.pair, view.may_pair);
+        for item in [&self.send_clipboard, &self.send_file, &self.pair] {
+            set_enabled(item, view.may_pair);
+        }
         set_enabled(&self.issues, view.relay_ready);
         let relay = catalogue.text(TrayChoice::SwitchRelay.key());
         set_check(&self.relay, relay, view.relay_on, view.relay_ready);

@@ -80,6 +80,7 @@ impl WindowSession {
     /// issues.
     pub(super) fn note_shown(&self, args: Showing) {
         let mut state = self.state();
+        state.last_group = args.group.clone().or(state.last_group.take());
         (state.shown_group, state.shows_issues) = (args.group, args.issues);
         self.note_look(state);
     }
@@ -186,18 +187,24 @@ impl WindowSession {
         let stored = engine
             .messages_after(from.saturating_sub(1), NEW_MESSAGES_MAX)
             .await;
-        let mut state = self.state();
-        // The app may have been locked while they were read.
-        for row in stored
+        let rows: Vec<_> = stored
             .into_iter()
             .flatten()
-            .filter(|row| !row.own && self.context.is_unlocked())
-        {
+            .filter(|row| !row.own)
+            .collect();
+        let offers = engine.file_offers(rows.iter().map(|row| row.position).collect());
+        let offers = offers.await.unwrap_or_default();
+        let mut state = self.state();
+        // The app may have been locked while they were read.
+        for row in rows.into_iter().filter(|_| self.context.is_unlocked()) {
             let text = Content::from(row.content).plain_text().map(str::to_owned);
             let message = NewMessage {
                 group: group.to_owned(),
                 position: row.position,
                 text,
+                files: offers
+                    .get(&row.position)
+                    .map(|offer| offer.file_count.into()),
                 author: row.author_name,
             };
             state

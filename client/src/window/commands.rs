@@ -2,21 +2,26 @@
 
 use serde_json::Value;
 
+use super::Pick;
 use super::session::WindowSession;
+use super::view::*;
 use crate::api::methods;
 use crate::error::Error;
 use crate::qr_code;
 use crate::session::Session;
 use crate::view::*;
 
-/// The commands of the API that count as using the app, for the automatic lock. What the window
+/// The commands that count as using the app, for the automatic lock. What the window
 /// does by itself when a message arrives doesn't count.
-const USES: [&str; 5] = [
+const USES: [&str; 8] = [
+    "attach_dropped",
     "delete_message",
     "retry_message",
     "save_draft",
     "search",
+    "send_attachments",
     "send_message",
+    "view_image",
 ];
 
 impl WindowSession {
@@ -82,6 +87,31 @@ methods! {
     read_dropped_invitation() -> InvitationText = this.read_dropped().await;
     /// Reads the QR code in the clipboard's image.
     read_pasted_invitation() -> InvitationText = this.read_pasted().await;
+
+    /// Attaches the files and folders that were dropped last.
+    attach_dropped() -> Attached = this.take_dropped().await;
+    /// Attaches files that the user picks.
+    attach_files() -> Attached = this.take_picked(Pick::Files).await;
+    /// Attaches folders that the user picks.
+    attach_folder() -> Attached = this.take_picked(Pick::Folders).await;
+    /// Attaches the clipboard's files or image, or returns its text.
+    attach_clipboard() -> Attached = this.take_clipboard().await;
+    /// Attaches a text as a file.
+    attach_text(args: AttachText) -> Attached = this.take_text(args.text).await;
+    /// An attachment's size, thumbnail and location data.
+    preview_attachment(args: AttachmentId) -> AttachmentPreview = this.preview(args.id).await;
+    /// Forgets attachments.
+    remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
+    /// Sends attachments to a group.
+    send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args).await;
+    /// A message's image, for the viewer.
+    view_image(args: MessageIn) -> ImageView = this.render_image(&args).await;
+    /// Starts to save a message's files where the user chooses.
+    save_as(args: MessageIn) -> SavedFile = this.save_where_chosen(&args).await;
+    /// Starts to save a message's files in the downloads folder, under free names.
+    save_to_downloads(args: MessageIn) -> () = this.save_in_downloads(&args).await;
+    /// Shows a message's saved files in the file manager.
+    show_in_folder(args: MessageIn) -> () = this.show_saved(&args).await;
 
     /// Writes a backup where the user chooses.
     back_up(args: Passphrase) -> BackedUp = this.save_backup(&args.passphrase).await;

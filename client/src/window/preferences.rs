@@ -136,6 +136,7 @@ fn changed(before: Preferences, args: &SetSettings) -> Preferences {
         find_relays: args.find_relays.unwrap_or(before.find_relays),
         auto_lock: args.auto_lock.unwrap_or(before.auto_lock),
         auto_lock_minutes: minutes.clamp(*AUTO_LOCK_MINUTES.start(), *AUTO_LOCK_MINUTES.end()),
+        auto_fetch_bytes: before.auto_fetch_bytes,
     }
 }
 
@@ -174,6 +175,7 @@ pub(crate) fn settings_view(context: &Context) -> SettingsView {
         find_relays: chosen.find_relays,
         auto_lock: chosen.auto_lock,
         auto_lock_minutes: chosen.auto_lock_minutes,
+        auto_fetch_bytes: chosen.auto_fetch_bytes,
         tells_screen_lock: cfg!(target_os = "linux"),
         key_store: KeyStoreChoice::of(profile.as_deref()),
         data_directory: profile

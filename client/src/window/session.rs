@@ -10,6 +10,7 @@ use sealpost_engine::profile::Profile;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
+use super::attachments::{Attachments, PreviewQueue};
 use super::attention::Destinations;
 use super::emission::ChangedRows;
 use super::{Closing, TrayStatus, Window};
@@ -32,6 +33,9 @@ pub struct WindowSession {
     state: Mutex<State>,
     /// Wakes the task that shows notifications.
     pub(super) notifications_due: Arc<Notify>,
+    pub(super) previews: PreviewQueue,
+    /// Held while attachments are sent.
+    pub(super) sending: tokio::sync::Mutex<()>,
 }
 
 #[derive(Default)]
@@ -44,12 +48,15 @@ pub(super) struct State {
     pub(super) used_at_ms: u64,
     /// The group whose newest messages the window shows.
     pub(super) shown_group: Option<String>,
+    /// The group that it showed last.
+    pub(super) last_group: Option<String>,
     pub(super) shows_issues: bool,
     pub(super) changed_rows: BTreeMap<String, ChangedRows>,
     pub(super) notifications: Notifications,
     pub(super) destinations: Destinations,
     /// The files that were last dropped on the window, until the page asks for them.
     pub(super) dropped: Vec<PathBuf>,
+    pub(super) attachments: Attachments,
     /// The backup that was chosen to be restored.
     pub(super) chosen_backup: Option<PathBuf>,
 }
@@ -65,6 +72,8 @@ impl WindowSession {
             notice_timeout,
             state: Mutex::default(),
             notifications_due: Arc::default(),
+            previews: PreviewQueue::default(),
+            sending: tokio::sync::Mutex::default(),
         });
         tokio::spawn(super::attention::run(
             Arc::downgrade(&this),
@@ -217,7 +226,11 @@ impl Listener for WindowSession {
         match event {
             Event::RelayTest(test) => self.window.emit_relay_test(test),
             Event::SettingsChanged => self.apply_preferences(),
+            Event::Transfer(change) if self.context.is_unlocked() => {
+                self.window.emit_transfer(change);
+            }
             Event::Unlocked => self.note_use(),
+            Event::Locked => self.state().attachments.clear(),
             _ => {}
         }
     }

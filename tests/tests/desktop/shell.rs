@@ -78,6 +78,8 @@ fn check_first_menu(tray: &TrayHost) -> anyhow::Result<()> {
     let all = [
         "No groups yet",
         "Show Sealpost",
+        "Send clipboard",
+        "Send file…",
         "Relay on this computer",
         "Add a device…",
         "Delivery issues",

@@ -12,4 +12,8 @@ code: AppErrorCode,
 /**
  * The numbers and fixed words that the sentences need.
  */
-args: Record<string, string | number>, };
+args: Record<string, string | number>, 
+/**
+ * The local file that can't be sent, for display.
+ */
+path?: string, };

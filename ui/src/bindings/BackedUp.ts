@@ -19,4 +19,8 @@ messages: number,
 /**
  * How many groups can't be opened and are not in it.
  */
-leftOut: number, };
+leftOut: number, 
+/**
+ * How many of the messages offer files. Their names are included, their contents are not.
+ */
+fileMessages: number, };

@@ -19,4 +19,8 @@ messages: number,
 /**
  * Of how many groups a part, or all, can't be read any more.
  */
-damaged: number, };
+damaged: number, 
+/**
+ * How many of the messages offer files. Their names are included, their contents are not.
+ */
+fileMessages: number, };

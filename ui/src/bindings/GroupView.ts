@@ -125,4 +125,8 @@ draft: string,
  * By how much this computer's clock is ahead of everybody else's, where it is off by so
  * much that it matters.
  */
-clockOffMs: number | null, };
+clockOffMs: number | null, 
+/**
+ * Whether its files are fetched automatically whatever their size.
+ */
+fetchesAllFiles: boolean, };

@@ -39,4 +39,8 @@ addedAtMs: number | null,
 /**
  * When its last message was stored here.
  */
-lastMessageAtMs: number | null, };
+lastMessageAtMs: number | null, 
+/**
+ * Whether it has announced that it receives files. If not, it sees a text in their place.
+ */
+receivesFiles: boolean, };

@@ -3,4 +3,4 @@
 /**
  * The places that something outside of the window leads to.
  */
-export type Place = "group" | "issues" | "pair" | "join" | "relay";
+export type Place = "group" | "issues" | "pair" | "join" | "relay" | "sendClipboard" | "sendFile";

@@ -62,6 +62,10 @@ autoLock: AutoLock,
  */
 autoLockMinutes: number, 
 /**
+ * The largest transfer that is fetched without being requested; see `set_auto_fetch`.
+ */
+autoFetchBytes: number, 
+/**
  * Whether this system tells the app that the screen was locked.
  */
 tellsScreenLock: boolean, 

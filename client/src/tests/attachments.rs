@@ -1,0 +1,247 @@
+//! The window's attachments, viewer and saving, between two real clients.
+
+use std::fs;
+
+use serde_json::json;
+
+use super::*;
+use crate::photo::tests::{LOCATED_JPEG, reveals_location};
+use crate::timeline::Content;
+use crate::window::view::*;
+
+impl App {
+    async fn drop_files(&self, paths: &[&Path]) -> Vec<u32> {
+        let paths = paths.iter().map(|path| path.to_path_buf());
+        self.controller.handle_drop(paths.collect());
+        let attached = self.controller.attach_dropped().await.unwrap();
+        attached.attachments.iter().map(|one| one.id).collect()
+    }
+
+    async fn preview_of(&self, id: u32) -> Result<AttachmentPreview, Error> {
+        let args = AttachmentId { id };
+        self.controller.preview_attachment(args).await
+    }
+
+    async fn until_transfer(&self, message: &MessageIn, is_so: impl Fn(&TransferView) -> bool) {
+        let mut changes = self.window.transfer.subscribe();
+        within("the transfer", async {
+            while !is_so(&self.controller.file_status(message.clone()).await.unwrap()) {
+                changes.changed().await.unwrap();
+            }
+        })
+        .await;
+    }
+
+    /// Saves a message where the user chooses `path`.
+    async fn save_as(&self, message: &MessageIn, path: &Path) {
+        *self.window.file.lock().unwrap() = Some(path.to_owned());
+        let answer = self.controller.save_as(message.clone()).await.unwrap();
+        assert!(answer.saved);
+        self.until_transfer(message, |transfer| {
+            let is_there = |saved: &String| Path::new(saved).starts_with(path);
+            transfer.saving_to.is_none() && transfer.saved.iter().any(is_there)
+        })
+        .await;
+    }
+}
+
+impl Pair {
+    async fn send_attached(&self, ids: &[u32], keep_location: bool) -> SentAttachments {
+        let args = SendAttachments {
+            group: self.laptop_group.clone(),
+            ids: ids.to_vec(),
+            caption: "Holiday".to_owned(),
+            keep_location,
+        };
+        self.laptop.controller.send_attachments(args).await.unwrap()
+    }
+
+    /// Waits until the second app has fetched so many file messages.
+    async fn fetched(&self, count: usize) -> Vec<(MessageIn, Box<FilesView>)> {
+        let (app, group) = (&self.phone, &self.phone_group);
+        let rows = app.until_messages(group, "the offers", |rows| rows.len() == count);
+        let mut fetched = Vec::new();
+        for row in rows.await {
+            let Content::Files(files) = row.content else {
+                panic!("not a file message");
+            };
+            let (group, position) = (group.clone(), row.position);
+            let message = MessageIn { group, position };
+            app.until_transfer(&message, |it| it.is_readable).await;
+            fetched.push((message, files));
+        }
+        fetched
+    }
+}
+
+fn file_in(folder: &Path, name: &str, bytes: &[u8]) -> PathBuf {
+    let path = folder.join(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(&path, bytes).unwrap();
+    path
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn image_goes_alone_with_the_caption_and_the_rest_as_one_transfer() {
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let folder = folder.path();
+    let fake = file_in(folder, "fake.png", b"<svg/>");
+    let photo = file_in(folder, "photo.jpg", LOCATED_JPEG);
+    file_in(folder, "album/inner.jpg", LOCATED_JPEG);
+    let dropped: [&Path; 3] = [&fake, &photo, &folder.join("album")];
+    let ids = pair.laptop.drop_files(&dropped).await;
+    let expected = [
+        (6, false, PhotoLocation::None),
+        (LOCATED_JPEG.len(), true, PhotoLocation::Removable),
+        (LOCATED_JPEG.len(), false, PhotoLocation::Kept),
+    ];
+    for (id, expected) in ids.iter().zip(expected) {
+        let preview = pair.laptop.preview_of(*id).await.unwrap();
+        let (bytes, has_thumbnail) = (preview.bytes as usize, preview.thumbnail.is_some());
+        assert_eq!((bytes, has_thumbnail, preview.location), expected);
+    }
+
+    let outcome = pair.send_attached(&ids, false).await;
+    assert_eq!(outcome.sent, [ids[1], ids[0], ids[2]]);
+    let gone = pair.laptop.preview_of(ids[1]).await.err();
+    assert_eq!(gone, Some(ErrorCode::AttachmentUnknown.into()));
+    let fetched = pair.fetched(2).await;
+    let summary = |(_, files): &(_, Box<FilesView>)| {
+        json!([files.item_count, files.caption, files.thumbnail.is_some()])
+    };
+    assert_eq!(summary(&fetched[0]), json!([1, "Holiday", true]));
+    assert_eq!(summary(&fetched[1]), json!([2, "", false]));
+
+    let (receiver, image, rest) = (&pair.phone, &fetched[0].0, &fetched[1].0);
+    let shown = receiver.controller.view_image(image.clone()).await.unwrap();
+    assert_eq!((shown.width, shown.height), (32, 48));
+    let refused = receiver.controller.view_image(rest.clone()).await.err();
+    assert_eq!(refused, Some(ErrorCode::ImageNotViewable.into()));
+
+    let target = file_in(folder, "saved/renamed.jpg", b"to be replaced");
+    receiver.save_as(image, &target).await;
+    let saved = fs::read(&target).unwrap();
+    assert!(saved.len() == LOCATED_JPEG.len() && !reveals_location(&saved));
+    assert_eq!(fs::read(photo).unwrap(), LOCATED_JPEG, "the original");
+    receiver.save_as(rest, &folder.join("saved")).await;
+    assert_eq!(fs::read(folder.join("saved/fake.png")).unwrap(), b"<svg/>");
+
+    let show = || receiver.controller.show_in_folder(image.clone());
+    show().await.unwrap();
+    fs::remove_file(&target).unwrap();
+    assert_eq!(show().await, Err(ErrorCode::SavedFileMissing.into()));
+    assert_eq!(*receiver.window.shown_in_folder.lock().unwrap(), [target]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn many_images_go_as_one_transfer_and_keep_their_location_on_request() {
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let photo = |number| file_in(folder.path(), &format!("{number}.jpg"), LOCATED_JPEG);
+    let photos: Vec<PathBuf> = (0..11).map(photo).collect();
+    let paths: Vec<&Path> = photos.iter().map(PathBuf::as_path).collect();
+    let ids = pair.laptop.drop_files(&paths).await;
+    assert_eq!(pair.send_attached(&ids, true).await.sent, ids);
+    let (message, files) = pair.fetched(1).await.remove(0);
+    assert_eq!(files.file_count, 11);
+    let saved = tempfile::tempdir().unwrap();
+    pair.phone.save_as(&message, saved.path()).await;
+    assert_eq!(fs::read(saved.path().join("10.jpg")).unwrap(), LOCATED_JPEG);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn attachment_that_fails_stays_attached_and_the_sent_ones_are_reported() {
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let photo = file_in(folder.path(), "photo.jpg", LOCATED_JPEG);
+    let late = folder.path().join("late.txt");
+    let ids = pair.laptop.drop_files(&[&photo, &late]).await;
+    let outcome = pair.send_attached(&ids, false).await;
+    assert_eq!(outcome.sent, ids[..1]);
+    let error = outcome.error.unwrap();
+    assert_eq!(error.code, ErrorCode::FileSourceUnusable);
+    assert_eq!(error.reason, "missing");
+    fs::write(late, "here now").unwrap();
+    assert_eq!(pair.send_attached(&ids[1..], false).await.sent, ids[1..]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn clipboard_gives_files_before_text_before_an_image() {
+    let pair = Pair::new().await;
+    let (window, mut ids) = (&pair.laptop.window, Vec::new());
+    let empty = pair.laptop.controller.attach_clipboard().await.err();
+    assert_eq!(empty, Some(ErrorCode::ClipboardEmpty.into()));
+    let mut paste = async || {
+        let attached = pair.laptop.controller.attach_clipboard().await.unwrap();
+        ids.extend(attached.attachments.iter().map(|one| one.id));
+        json!([
+            attached.attachments.first().map(|one| &one.name),
+            attached.text
+        ])
+    };
+    *window.copied_image.lock().unwrap() = Some(image::RgbaImage::new(30, 20));
+    assert_eq!(paste().await, json!(["Pasted image.png", null]));
+    *window.copied_text.lock().unwrap() = Some("short".to_owned());
+    assert_eq!(paste().await, json!([null, "short"]));
+    let long = "ä".repeat(200_000);
+    *window.copied_text.lock().unwrap() = Some(long.clone());
+    assert_eq!(paste().await, json!(["Text.txt", null]));
+    *window.copied_files.lock().unwrap() = vec!["/notes/copied.pdf".into()];
+    assert_eq!(paste().await, json!(["copied.pdf", null]));
+
+    assert_eq!(pair.send_attached(&ids[..2], false).await.error, None);
+    let (fetched, folder) = (pair.fetched(2).await, tempfile::tempdir().unwrap());
+    let shown = pair.phone.controller.view_image(fetched[0].0.clone()).await;
+    assert_eq!(shown.map(|image| (image.width, image.height)), Ok((30, 20)));
+    let target = folder.path().join("text");
+    pair.phone.save_as(&fetched[1].0, &target).await;
+    assert!(fs::read_to_string(target).unwrap() == long);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn too_many_attachments_are_refused_as_a_whole() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let ids = app.drop_files(&[data.path(); 999]).await;
+    app.controller.handle_drop(vec![data.path().into(); 2]);
+    let refused = app.controller.attach_dropped().await.err().unwrap();
+    assert_eq!(refused.code, ErrorCode::AttachmentsTooMany);
+    assert_eq!(app.drop_files(&[data.path()]).await.len(), 1);
+    let removed = app.controller.remove_attachments(AttachmentIds { ids });
+    removed.await.unwrap();
+    assert_eq!(app.drop_files(&[data.path(); 2]).await.len(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn tray_leads_to_the_last_group_and_locking_forgets_attachments() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let choose = async || {
+        app.controller.lead_to_sending(Place::SendFile).await;
+        let destination = app.controller.view().await.destination?;
+        let arrived = Arrived { id: destination.id };
+        app.controller.arrived(arrived).await.unwrap();
+        destination.group
+    };
+    assert_eq!(choose().await, None);
+    assert_eq!(app.window.shown.load(Ordering::SeqCst), 1);
+    let (first, second) = (app.start_group().await, app.start_group().await);
+    assert_eq!(choose().await, Some(first));
+    for group in [json!(second), json!(null)] {
+        let shown = json!({ "group": group, "issues": false });
+        app.controller.call("showing", shown).await.unwrap();
+    }
+    assert_eq!(choose().await, Some(second));
+
+    let passphrase = json!({ "passphrase": "a long enough passphrase" });
+    let change = json!({ "current": "", "passphrase": passphrase["passphrase"] });
+    let changed = app.controller.call("change_passphrase", change);
+    changed.await.unwrap();
+    let ids = app.drop_files(&[data.path()]).await;
+    app.controller.lock().await.unwrap();
+    assert_eq!(choose().await, None);
+    *app.window.copied_text.lock().unwrap() = Some("private".to_owned());
+    let refused = app.controller.attach_clipboard().await.err();
+    assert_eq!(refused, Some(ErrorCode::Closed.into()));
+    app.controller.call("unlock", passphrase).await.unwrap();
+    let gone = app.preview_of(ids[0]).await.err();
+    assert_eq!(gone, Some(ErrorCode::AttachmentUnknown.into()));
+}

@@ -1,0 +1,191 @@
+//! What was dropped, picked or pasted, until it is sent.
+//!
+//! The page never names a path. It can only attach what the user has just chosen outside of the
+//! page, and from then on refers to it by an id.
+
+mod preview;
+mod sending;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use sealpost_protocol::transfer::safe_name;
+
+use super::session::WindowSession;
+use super::view::{Attached, Attachment};
+use super::{Pick, Window};
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode};
+use crate::photo;
+use crate::texts::Catalogue;
+use crate::view::Place;
+
+pub(super) use self::preview::PreviewQueue;
+
+/// How many attachments are held at once. More files can be sent as a folder.
+const ATTACHMENTS_MAX: usize = 1_000;
+
+/// A longer text on the clipboard is attached as a file, because it would slow the page down.
+const CLIPBOARD_TEXT_BYTES_MAX: usize = 256 * 1024;
+
+/// Where an attachment's bytes are.
+#[derive(Clone)]
+enum Source {
+    Path(PathBuf),
+    /// A pasted image or a long text, which never touches the disk unencrypted.
+    Memory {
+        name: String,
+        bytes: Arc<[u8]>,
+    },
+}
+
+impl Source {
+    fn text(text: String, catalogue: &Catalogue) -> Self {
+        Self::Memory {
+            name: catalogue.text("file-name-text"),
+            bytes: text.into_bytes().into(),
+        }
+    }
+
+    /// Its name and whether it is a folder. Blocks.
+    fn describe(&self) -> (String, bool) {
+        match self {
+            Self::Path(path) => {
+                let name = path.file_name().unwrap_or(path.as_os_str());
+                (safe_name(&name.to_string_lossy()), path.is_dir())
+            }
+            Self::Memory { name, .. } => (name.clone(), false),
+        }
+    }
+}
+
+/// The attachments by id. An id is never used twice.
+#[derive(Default)]
+pub(super) struct Attachments {
+    held: BTreeMap<u32, Source>,
+    last_id: u32,
+}
+
+impl Attachments {
+    pub(super) fn remove(&mut self, ids: &[u32]) {
+        for id in ids {
+            self.held.remove(id);
+        }
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.held.clear();
+    }
+
+    fn add(&mut self, source: Source) -> u32 {
+        self.last_id = self.last_id.wrapping_add(1);
+        self.held.insert(self.last_id, source);
+        self.last_id
+    }
+
+    fn get(&self, id: u32) -> Result<Source, Error> {
+        let source = self.held.get(&id).cloned();
+        source.ok_or_else(|| ErrorCode::AttachmentUnknown.into())
+    }
+}
+
+enum Clipboard {
+    Attachable(Vec<Source>),
+    Text(String),
+}
+
+impl WindowSession {
+    /// Shows the window at [`Place::SendClipboard`] or [`Place::SendFile`], with the group that was
+    /// open last. While locked or without a group to write to, it only shows the window.
+    pub async fn lead_to_sending(&self, place: Place) {
+        let view = self.view().await;
+        let last = self.state().last_group.clone();
+        let groups = view.groups.into_iter().filter(|group| group.admits());
+        match groups.min_by_key(|group| Some(&group.id) != last.as_ref()) {
+            Some(group) => self.lead_to(place, Some(group.id)),
+            None => self.show(),
+        }
+    }
+
+    pub(super) async fn take_dropped(&self) -> Result<Attached, Error> {
+        let paths = std::mem::take(&mut self.state().dropped);
+        self.attach(paths.into_iter().map(Source::Path).collect())
+            .await
+    }
+
+    pub(super) async fn take_picked(&self, pick: Pick) -> Result<Attached, Error> {
+        self.context.opened()?;
+        let paths = self.on_desktop(move |window| window.pick(pick)).await?;
+        self.attach(paths.into_iter().map(Source::Path).collect())
+            .await
+    }
+
+    /// # Errors
+    ///
+    /// `clipboard-empty`, or as [`Self::attach`].
+    pub(super) async fn take_clipboard(&self) -> Result<Attached, Error> {
+        self.context.opened()?;
+        let catalogue = self.context.setup.catalogue.get();
+        let content = self.on_desktop(|window| read_clipboard(window, catalogue));
+        match content.await?.ok_or(ErrorCode::ClipboardEmpty)? {
+            Clipboard::Attachable(sources) => self.attach(sources).await,
+            Clipboard::Text(text) => Ok(Attached {
+                attachments: Vec::new(),
+                text: Some(text),
+            }),
+        }
+    }
+
+    pub(super) async fn take_text(&self, text: String) -> Result<Attached, Error> {
+        let source = Source::text(text, self.context.setup.catalogue.get());
+        self.attach(vec![source]).await
+    }
+
+    /// Attaches all of `sources` or none.
+    ///
+    /// # Errors
+    ///
+    /// `attachments-too-many`; `closed` while the app is locked.
+    async fn attach(&self, sources: Vec<Source>) -> Result<Attached, Error> {
+        if self.state().attachments.held.len() + sources.len() > ATTACHMENTS_MAX {
+            let error = Error::new(ErrorCode::AttachmentsTooMany);
+            return Err(error.with_number("max", ATTACHMENTS_MAX));
+        }
+        let describe = |source: Source| (source.describe(), source);
+        let described = blocking(move || Vec::from_iter(sources.into_iter().map(describe))).await?;
+        let mut state = self.state();
+        // Checked under the lock, so that nothing is added after locking has cleared the list.
+        self.context.opened()?;
+        let attachments = described
+            .into_iter()
+            .map(|((name, is_folder), source)| Attachment {
+                id: state.attachments.add(source),
+                name,
+                is_folder,
+            });
+        Ok(Attached {
+            attachments: attachments.collect(),
+            text: None,
+        })
+    }
+}
+
+/// File managers also offer copied files as text, and office programs copied text as an image, so
+/// the order matters.
+fn read_clipboard(window: &dyn Window, catalogue: &Catalogue) -> Option<Clipboard> {
+    let files = window.clipboard_files();
+    if !files.is_empty() {
+        let sources = files.into_iter().map(Source::Path);
+        return Some(Clipboard::Attachable(sources.collect()));
+    }
+    let source = match window.clipboard_text().filter(|text| !text.is_empty()) {
+        Some(text) if text.len() <= CLIPBOARD_TEXT_BYTES_MAX => return Some(Clipboard::Text(text)),
+        Some(text) => Source::text(text, catalogue),
+        None => Source::Memory {
+            name: catalogue.text("file-name-image"),
+            bytes: photo::encode_png(&window.clipboard_image()?.into())?.into(),
+        },
+    };
+    Some(Clipboard::Attachable(vec![source]))
+}

@@ -1,0 +1,130 @@
+//! Turns attachments into messages.
+
+use std::io;
+use std::sync::Arc;
+
+use rand_core::{OsRng, RngCore as _};
+use sealpost_engine::transfer::{Item, Outgoing, SourceError};
+
+use super::Source;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode, write_error};
+use crate::groups::Groups;
+use crate::photo;
+use crate::window::WindowSession;
+use crate::window::view::{SendAttachments, SentAttachments};
+
+/// More images than this would flood the conversation, and go with the other files instead.
+const SEPARATE_IMAGES_MAX: usize = 10;
+
+/// The attachments of one message, with their ids.
+type Batch = Vec<(u32, Source)>;
+
+impl WindowSession {
+    /// Sends each image as a message of its own, then everything else as one.
+    ///
+    /// # Errors
+    ///
+    /// `attachment-unknown`, `message-empty`. The errors of sending are in the answer.
+    pub(in crate::window) async fn send_held(
+        &self,
+        args: SendAttachments,
+    ) -> Result<SentAttachments, Error> {
+        // A second click waits here, and then finds its attachments gone.
+        let _sending = self.sending.lock().await;
+        let held = |id: &u32| Ok((*id, self.state().attachments.get(*id)?));
+        let sources: Batch = args.ids.iter().map(held).collect::<Result<_, Error>>()?;
+        if sources.is_empty() {
+            return Err(ErrorCode::MessageEmpty.into());
+        }
+        let mut outcome = SentAttachments::default();
+        for batch in blocking(move || batches(sources)).await? {
+            let (ids, sources): (Vec<u32>, Vec<Source>) = batch.into_iter().unzip();
+            let is_first = outcome.sent.is_empty();
+            outcome.error = self.send_batch(&args, sources, is_first).await.err();
+            if outcome.error.is_some() {
+                break;
+            }
+            self.state().attachments.remove(&ids);
+            outcome.sent.extend(ids);
+        }
+        Ok(outcome)
+    }
+
+    async fn send_batch(
+        &self,
+        args: &SendAttachments,
+        sources: Vec<Source>,
+        has_caption: bool,
+    ) -> Result<(), Error> {
+        let (client, keep_location) = (Arc::clone(&self.client), args.keep_location);
+        let (thumbnail, items) = blocking(move || {
+            // Not the preview's thumbnail: the user may have edited the image since.
+            let thumbnail = match sources.as_slice() {
+                [only] => only.thumbnail(),
+                _ => None,
+            };
+            let item = |source: Source| source.into_item(&client.groups, keep_location);
+            let items: Result<Vec<Item>, Error> = sources.into_iter().map(item).collect();
+            (thumbnail, items)
+        })
+        .await?;
+        let mut id = [0; 16];
+        OsRng.fill_bytes(&mut id);
+        let outgoing = Outgoing {
+            id,
+            items: items?,
+            caption: String::from(if has_caption { &args.caption } else { "" }),
+            thumbnail,
+        };
+        let sent = self.client.groups.send_outgoing(&args.group, outgoing);
+        sent.await.map(drop)
+    }
+}
+
+impl Source {
+    fn is_image(&self) -> bool {
+        match self {
+            Self::Path(path) => photo::is_image_file(path),
+            Self::Memory { bytes, .. } => photo::is_image(bytes),
+        }
+    }
+
+    fn into_item(self, groups: &Groups, keep_location: bool) -> Result<Item, Error> {
+        match self {
+            Self::Path(path) if keep_location => Ok(Item::Path {
+                path,
+                patches: Vec::new(),
+            }),
+            Self::Path(path) => {
+                let patches =
+                    photo::location_patches(&path).or_else(|error| match error.kind() {
+                        // The preview says that its location is kept.
+                        io::ErrorKind::FileTooLarge => Ok(Vec::new()),
+                        io::ErrorKind::NotFound => Err(SourceError::Missing(path.clone())),
+                        kind => Err(SourceError::Unreadable(path.clone(), kind)),
+                    })?;
+                Ok(Item::Path { path, patches })
+            }
+            Self::Memory { name, bytes } => {
+                let mut spool = groups.new_spool()?;
+                spool.append(&bytes).map_err(write_error)?;
+                Ok(Item::Spooled { name, spool })
+            }
+        }
+    }
+}
+
+fn batches(sources: Batch) -> Vec<Batch> {
+    let (images, mut others): (Batch, Batch) = sources
+        .into_iter()
+        .partition(|(_, source)| source.is_image());
+    let mut batches = Vec::new();
+    if images.len() <= SEPARATE_IMAGES_MAX {
+        batches.extend(images.into_iter().map(|image| vec![image]));
+    } else {
+        others.extend(images);
+    }
+    batches.extend((!others.is_empty()).then_some(others));
+    batches
+}

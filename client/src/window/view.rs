@@ -1,0 +1,109 @@
+//! The arguments and results of the window's commands for files. None of them holds a path.
+
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+use crate::error::Error;
+
+/// A file or folder that waits in the window to be sent.
+#[derive(Clone, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct Attachment {
+    /// Names it in other commands.
+    pub id: u32,
+    /// Its name, safe to display.
+    pub name: String,
+    /// Whether it is a folder.
+    pub is_folder: bool,
+}
+
+/// The answer of the commands that attach something.
+#[derive(Clone, Default, Serialize, TS)]
+pub struct Attached {
+    /// Empty if the user chose nothing, or the clipboard holds a text.
+    pub attachments: Vec<Attachment>,
+    /// The clipboard's text, unless it is so long that it was attached as a file.
+    pub text: Option<String>,
+}
+
+/// What sending an attachment would send.
+#[derive(Clone, Serialize, TS)]
+pub struct AttachmentPreview {
+    /// Its size; for a folder, that of its contents.
+    pub bytes: u64,
+    /// How many files it has.
+    pub files: u64,
+    /// How many links and special files inside a folder are left out.
+    pub skipped: u64,
+    /// The `data:` URL of a small JPEG, for an image.
+    pub thumbnail: Option<String>,
+    /// Whether it reveals where a photo was taken.
+    pub location: PhotoLocation,
+}
+
+/// What happens to the location data of an attachment's photos.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum PhotoLocation {
+    /// None was found.
+    None,
+    /// It is removed, unless the user keeps it.
+    Removable,
+    /// There is or may be some, and it stays: in a folder, or in a photo too large to search.
+    Kept,
+}
+
+/// The arguments of `preview_attachment`.
+#[derive(Clone, Copy, Deserialize, TS)]
+pub struct AttachmentId {
+    /// The attachment.
+    pub id: u32,
+}
+
+/// The arguments of `remove_attachments`.
+#[derive(Clone, Deserialize, TS)]
+pub struct AttachmentIds {
+    /// The attachments.
+    pub ids: Vec<u32>,
+}
+
+/// The arguments of `attach_text`.
+#[derive(Clone, Deserialize, TS)]
+pub struct AttachText {
+    /// The contents of the file.
+    pub text: String,
+}
+
+/// The arguments of `send_attachments`.
+#[derive(Clone, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct SendAttachments {
+    /// The group.
+    pub group: String,
+    /// The attachments, in order.
+    pub ids: Vec<u32>,
+    /// A text for the first message; may be empty.
+    pub caption: String,
+    /// Whether photos are sent with their location data.
+    pub keep_location: bool,
+}
+
+/// The answer of `send_attachments`, which may take several messages and stop between two.
+#[derive(Clone, Default, Serialize, TS)]
+pub struct SentAttachments {
+    /// The attachments that were sent, and are forgotten. If there are any, so was the caption.
+    pub sent: Vec<u32>,
+    /// Why the others weren't. They stay attached.
+    pub error: Option<Error>,
+}
+
+/// The answer of `view_image`.
+#[derive(Clone, Serialize, TS)]
+pub struct ImageView {
+    /// The `data:` URL of an upright PNG or JPEG that was encoded on this device.
+    pub src: String,
+    /// Its width in pixels.
+    pub width: u32,
+    /// Its height in pixels.
+    pub height: u32,
+}
