@@ -52,6 +52,10 @@ impl Retries {
             _ if matches!(task, Task::Release | Task::Withdraw) => return Next::Done,
             // The recipients were faster than the last acknowledgement.
             Err(Failure::Released) if task == Task::Upload => return Next::Done,
+            // A payload was changed on its way to the relay.
+            _ if task == Task::Upload && fault == Fault::Rejected(Rejection::Malformed) => {
+                Wait::Relay
+            }
             Err(failure) => return Next::Fail(failure),
             Ok(Wait::DiskFull) => Wait::DiskFull,
             Ok(_) if is_expired => return Next::Fail(Failure::Expired),

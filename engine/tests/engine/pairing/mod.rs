@@ -5,6 +5,7 @@ mod copies;
 mod devices;
 mod ending;
 mod failures;
+mod files;
 mod history;
 mod log_canary;
 mod phone;

@@ -1,0 +1,368 @@
+//! Transfers between engines when a relay, a disk or a sender misbehaves.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use rand_core::{OsRng, RngCore as _};
+use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
+use sealpost_engine::transfer::{
+    Destination, Failure, Item, Outgoing, State, Status, TransferError, Transfers, Wait,
+};
+use sealpost_protocol::limit::{CHUNK_BYTES, TRANSFER_LIFE_MS};
+use sealpost_protocol::transfer::{
+    ChunkError, ChunkSealer, Entry, FileOffer, Listing, TransferSeed,
+};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::wait::{until, until_some};
+use tempfile::TempDir;
+
+use super::devices::{Device, Home, pair};
+
+struct Member {
+    device: Device,
+    transfers: Transfers,
+    folder: TempDir,
+    _home: Home,
+}
+
+impl Member {
+    async fn start(home: Home, relay: &TestRelay) -> Self {
+        let (device, folder) = (
+            home.start(Some(relay.address())).await,
+            tempfile::tempdir().unwrap(),
+        );
+        let transfers = Transfers::new(device.engine.clone(), folder.path().join("files"), |_| {});
+        Self {
+            device,
+            transfers,
+            folder,
+            _home: home,
+        }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    async fn restart(&mut self) {
+        self.transfers.close().await;
+        self.transfers = Transfers::new(self.device.engine.clone(), self.path("files"), |_| {});
+        self.transfers.refresh().await;
+    }
+
+    async fn try_send(&self, content: &[u8]) -> Result<u64, TransferError> {
+        let (path, mut id) = (self.path("secret plan.bin"), [0; 16]);
+        fs::write(&path, content).unwrap();
+        OsRng.fill_bytes(&mut id);
+        let items = vec![Item::Path {
+            path,
+            patches: Vec::new(),
+        }];
+        let outgoing = Outgoing {
+            id,
+            items,
+            caption: String::new(),
+            thumbnail: None,
+        };
+        Ok(self.transfers.send(outgoing).await?.position)
+    }
+
+    async fn upload(&self, content: &[u8]) -> u64 {
+        let position = self.try_send(content).await.unwrap();
+        self.until(position, State::Done).await;
+        position
+    }
+
+    /// The position of the newest of `count` offers.
+    async fn arrival(&self, count: usize) -> u64 {
+        until_some("the offer arrives", async || {
+            let offers = self.device.engine.file_messages(None, 9).await.unwrap();
+            (offers.len() == count).then(|| offers[0].position)
+        })
+        .await
+    }
+
+    async fn save(&self, position: u64) {
+        let destination = Destination {
+            folder: self.path("out"),
+            name: None,
+            replace: false,
+        };
+        self.transfers.save(position, destination).await.unwrap();
+    }
+
+    async fn until(&self, position: u64, state: State) -> Status {
+        until_some(&format!("{state:?}"), async || {
+            Some(self.transfers.status(position).await.unwrap())
+                .filter(|status| status.state == state)
+        })
+        .await
+    }
+
+    async fn assert_saved(&self, position: u64, content: &[u8]) {
+        let status = self.until(position, State::Done).await;
+        assert!(fs::read(&status.saved[0]).unwrap() == content);
+        assert_eq!(entries(&self.path("out")), status.saved);
+    }
+}
+
+async fn two(relay: &TestRelay) -> (Member, Member) {
+    let (a, b) = (
+        Member::start(Home::new("A"), relay).await,
+        Member::start(Home::new("B"), relay).await,
+    );
+    pair(&a.device, &b.device).await;
+    (a, b)
+}
+
+fn content(chunks: usize) -> Vec<u8> {
+    let mut bytes = vec![0; chunks * CHUNK_BYTES];
+    OsRng.fill_bytes(&mut bytes);
+    bytes
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    fs::read_dir(folder)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect()
+}
+
+fn chunk_file(folder: &Path) -> PathBuf {
+    let is_chunks = |path: &PathBuf| path.extension().is_some_and(|one| one == "chunks");
+    entries(folder).into_iter().find(is_chunks).unwrap()
+}
+
+fn relay_folder(relay: &TestRelay) -> PathBuf {
+    relay.store_path().with_extension("files")
+}
+
+/// Changes a file, and returns what it held.
+fn edit(path: &Path, change: impl FnOnce(&mut [u8])) -> Vec<u8> {
+    let before = fs::read(path).unwrap();
+    let mut bytes = before.clone();
+    change(&mut bytes);
+    fs::write(path, bytes).unwrap();
+    before
+}
+
+async fn until_relay_holds(relay: &TestRelay, transfers: u64) {
+    until("the relay's count of transfers", || {
+        relay.running().file_stats().transfers == transfers
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_upload_serves_all_recipients_and_the_last_one_frees_the_relay() {
+    let relay = TestRelay::start().await;
+    let ((a, b), c) = (
+        two(&relay).await,
+        Member::start(Home::new("C"), &relay).await,
+    );
+    pair(&a.device, &c.device).await;
+    let bytes = content(2);
+    a.upload(&bytes).await;
+    for (member, left) in [(&b, 1), (&c, 0)] {
+        let position = member.arrival(1).await;
+        member.save(position).await;
+        member.assert_saved(position, &bytes).await;
+        member.transfers.close().await;
+        until_relay_holds(&relay, left).await;
+    }
+    let stats = relay.running().file_stats();
+    assert_eq!(stats.sent_bytes, 2 * stats.received_bytes);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn neither_profile_nor_relay_holds_a_name_or_contents_in_the_clear() {
+    let relay = TestRelay::start().await;
+    let (a, b) = two(&relay).await;
+    let is_sealed = |folder: PathBuf| {
+        let files = entries(&folder)
+            .into_iter()
+            .map(|path| fs::read(path).unwrap());
+        let all = files.collect::<Vec<_>>().concat();
+        all.len() > 4_096 && !all.windows(11).any(|part| part == b"secret plan")
+    };
+    a.upload(b"the secret plan").await;
+    assert!(is_sealed(a.path("files")) && is_sealed(relay_folder(&relay)));
+    let position = b.arrival(1).await;
+    b.transfers.set_auto_fetch(100);
+    b.save(position).await;
+    b.assert_saved(position, b"the secret plan").await;
+    assert!(is_sealed(b.path("files")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_or_swapped_chunk_stops_a_save_until_the_relay_is_repaired() {
+    let damages: [fn(&mut [u8]); 2] = [
+        |bytes| bytes[2 * CHUNK_BYTES + 99] ^= 1,
+        |bytes| bytes[CHUNK_BYTES..3 * CHUNK_BYTES].rotate_left(CHUNK_BYTES),
+    ];
+    for damage in damages {
+        let relay = TestRelay::start().await;
+        let ((a, b), bytes) = (two(&relay).await, content(3));
+        a.upload(&bytes).await;
+        let stored = chunk_file(&relay_folder(&relay));
+        let (intact, position) = (edit(&stored, damage), b.arrival(1).await);
+        b.save(position).await;
+        b.until(position, State::Failed(Failure::Damaged)).await;
+        assert!(!b.path("out/secret plan.bin").exists());
+        fs::write(stored, intact).unwrap();
+        b.transfers.resume(position).await.unwrap();
+        b.assert_saved(position, &bytes).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_copy_in_the_profile_is_replaced_from_the_relay() {
+    let relay = TestRelay::start().await;
+    let ((a, _b), bytes) = (two(&relay).await, content(2));
+    let position = a.upload(&bytes).await;
+    edit(&chunk_file(&a.path("files")), |bytes| {
+        bytes[CHUNK_BYTES + 99] ^= 1
+    });
+    a.save(position).await;
+    a.assert_saved(position, &bytes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_save_whose_partial_folder_was_deleted_starts_again() {
+    let relay = TestRelay::start().await;
+    let ((a, mut b), bytes) = (two(&relay).await, content(16));
+    a.upload(&bytes).await;
+    let stored = chunk_file(&relay_folder(&relay));
+    let intact = edit(&stored, |bytes| bytes[15 * CHUNK_BYTES] ^= 1);
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    let stopped = b.until(position, State::Failed(Failure::Damaged)).await;
+    assert!(stopped.done_bytes > 0);
+    fs::write(stored, intact).unwrap();
+    fs::remove_dir_all(b.path("out")).unwrap();
+    b.restart().await;
+    b.transfers.resume(position).await.unwrap();
+    b.assert_saved(position, &bytes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upload_waits_for_room_on_the_relay_and_one_that_can_never_fit_is_refused() {
+    let quota = 3 * CHUNK_BYTES as u64;
+    let relay = TestRelay::builder()
+        .files(|files| files.bytes_max = Some(quota))
+        .start()
+        .await;
+    let ((a, b), bytes) = (two(&relay).await, content(2));
+    assert_eq!(a.try_send(&content(3)).await, Err(Failure::TooLarge.into()));
+    a.upload(&bytes).await;
+    let first = b.arrival(1).await;
+    let waiting = a.try_send(&bytes).await.unwrap();
+    a.until(waiting, State::Waiting(Wait::RelayFull)).await;
+    let second = b.arrival(2).await;
+    b.save(second).await;
+    b.until(second, State::Waiting(Wait::Sender)).await;
+    b.transfers.fetch(first).await.unwrap();
+    b.assert_saved(second, &bytes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transfer_sent_while_the_relay_is_off_waits_like_a_text() {
+    let mut relay = TestRelay::start().await;
+    let (mut a, b) = two(&relay).await;
+    relay.stop().await;
+    let sent = a.try_send(b"").await.unwrap();
+    a.restart().await;
+    assert!(!a.until(sent, State::Waiting(Wait::Relay)).await.is_uploaded);
+    relay.resume().await;
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    b.assert_saved(position, b"").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_private_relay_takes_the_files_of_a_member_without_the_token() {
+    let mut relay = TestRelay::start().await;
+    let token = relay.make_private("family");
+    relay.restart().await;
+    let (a, b) = (
+        Member::start(Home::new("A"), &relay).await,
+        Member::start(Home::new("B"), &relay).await,
+    );
+    let key = *relay.address().public_key();
+    a.device.engine.set_access_token(key, token).await.unwrap();
+    pair(&a.device, &b.device).await;
+    b.upload(b"hello").await;
+    let position = a.arrival(1).await;
+    a.save(position).await;
+    a.assert_saved(position, b"hello").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transfer_that_the_relay_no_longer_has_expires_and_leaves_nothing() {
+    let mut relay = TestRelay::start().await;
+    let (clock, mut home) = (
+        Arc::new(SteppedClock::new(SystemClock.now_ms())),
+        Home::new("B"),
+    );
+    home.clock = Arc::<SteppedClock>::clone(&clock);
+    let (a, b) = (
+        Member::start(Home::new("A"), &relay).await,
+        Member::start(home, &relay).await,
+    );
+    pair(&a.device, &b.device).await;
+    a.upload(b"hello").await;
+    let position = b.arrival(1).await;
+    relay.stop().await;
+    fs::remove_dir_all(relay_folder(&relay)).unwrap();
+    relay.resume().await;
+    b.save(position).await;
+    b.until(position, State::Waiting(Wait::Sender)).await;
+    clock.advance(TRANSFER_LIFE_MS + 3_600_000);
+    let status = b.until(position, State::Failed(Failure::Expired)).await;
+    assert!(status.saving_to.is_none() && entries(&b.path("out")).is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sender_that_offers_one_name_and_lists_another_gets_nothing_saved() {
+    let relay = TestRelay::start().await;
+    let (a, b) = two(&relay).await;
+    let listing = |name: &str| {
+        let entry = Entry {
+            parent: None,
+            name: name.into(),
+            size: Some(0),
+            modified_s: 0,
+        };
+        Listing::new(vec![entry]).unwrap()
+    };
+    let seed = TransferSeed::generate(&mut OsRng);
+    let sealer = ChunkSealer::new(&seed, listing("photo.exe").encode(), 0).unwrap();
+    let offer = FileOffer::new(sealer.access().clone(), &listing("photo.jpg"), 0);
+    let sent = a
+        .transfers
+        .relay_for_phone([1; 16], "Phone", seed, offer)
+        .await
+        .unwrap();
+    let mut chunk = Vec::new();
+    sealer
+        .seal(0, &mut chunk, &mut OsRng, |_, _| Ok::<(), ChunkError>(()))
+        .unwrap();
+    assert_eq!(a.transfers.put_chunk(sent.position, 0, chunk).await, Ok(1));
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    b.until(position, State::Failed(Failure::Damaged)).await;
+    assert!(entries(&b.path("out")).is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn files_without_a_message_are_removed_at_the_next_start() {
+    let relay = TestRelay::start().await;
+    let (mut a, _b) = two(&relay).await;
+    let (kept, lost) = (a.upload(b"kept").await, a.upload(b"lost").await);
+    let used = a.transfers.space_used().await;
+    a.device.engine.delete_message(lost).await.unwrap();
+    a.restart().await;
+    assert_eq!(a.transfers.space_used().await, used / 2);
+    assert_eq!(a.transfers.read(kept, 1..99).await.unwrap(), b"ept");
+}
