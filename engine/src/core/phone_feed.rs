@@ -10,6 +10,7 @@
 //! | the pages: which messages, and how large | `page` |
 //! | what waits to go, and whether there is room | `states` |
 //! | what comes from the phone | `request` |
+//! | what comes from the phone about files | `files` |
 //! | which groups a phone sees | `sharing` |
 //!
 //! Invariants:
@@ -19,6 +20,9 @@
 //! - of a group that isn't shared nothing goes out, and nothing of the phone goes in;
 //! - a message of the phone that is handled twice does what it does once.
 
+mod files;
+#[cfg(test)]
+mod files_tests;
 mod page;
 mod request;
 mod sharing;
@@ -26,7 +30,10 @@ mod states;
 #[cfg(test)]
 mod tests;
 
-pub use page::{TAIL_MESSAGES_MAX, changed, history, message, tail};
+pub use files::{FileAction, read_files};
+pub use page::{
+    TAIL_MESSAGES_MAX, changed, history, history_with_files, message, tail, tail_with_files,
+};
 pub use request::{Action, Refusal, Standing, read};
 pub use sharing::Sharing;
 pub use states::{Outgoing, PhoneFeed, WaitingRow};

@@ -13,6 +13,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::actor::{self, ActorHandle};
@@ -108,6 +109,12 @@ impl Links {
     pub fn info(&self, name: &LinkName) -> Option<LinkInfo> {
         let view = self.actor.view();
         view.links.iter().find(|link| link.name == *name).cloned()
+    }
+
+    /// The paired link that has `mailbox` on the in-process relay.
+    #[must_use]
+    pub fn of_mailbox(&self, mailbox: &MailboxId) -> Option<LinkInfo> {
+        self.info(self.actor.view().names.get(mailbox)?)
     }
 
     /// The mailboxes that links have on the in-process relay. All of them must be claimed before

@@ -234,6 +234,14 @@ macro_rules! body {
     };
 }
 
+// Declared here because it uses the macro above.
+mod files;
+
+pub use files::{
+    FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, WithFiles,
+    parse_transfer_id,
+};
+
 body!(FromDesktop);
 body!(FromPhone);
 redacted_debug!(Group);

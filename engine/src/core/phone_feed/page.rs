@@ -1,7 +1,7 @@
 //! Messages as a phone gets them: as many of the newest as fit.
 
 use sealpost_protocol::link::feed::{
-    Delivery as FeedDelivery, DeliveryState as FeedState, FromDesktop, Message,
+    Delivery as FeedDelivery, DeliveryState as FeedState, Files, FromDesktop, Message, WithFiles,
 };
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -15,64 +15,95 @@ pub const TAIL_MESSAGES_MAX: usize = 20;
 /// What the JSON around the messages of a body takes at most: names of fields, a group, an id.
 const FRAME_BYTES: usize = 512;
 
+/// A message, and the details of the files that it offers.
+pub(super) type Item = (Message, Option<Files>);
+
 /// The newest messages of a group. `rows` are its newest ones, oldest first, one more than
 /// [`TAIL_MESSAGES_MAX`] where there are so many.
 #[must_use]
 pub fn tail(group: &str, rows: &[StoredMessage]) -> FromDesktop {
-    let (messages, before) = newest(rows, TAIL_MESSAGES_MAX);
-    FromDesktop::Tail {
+    tail_with_files(group, rows, &[]).body
+}
+
+/// As [`tail`], with those of `files` that belong to the messages that fit.
+#[must_use]
+pub fn tail_with_files(group: &str, rows: &[StoredMessage], files: &[Files]) -> WithFiles {
+    let (messages, files) = newest(items(rows, files), TAIL_MESSAGES_MAX);
+    let before = rows.iter().nth_back(messages.len());
+    let body = FromDesktop::Tail {
         group: group.to_owned(),
         from: before.map(|row| row.position),
         messages,
-    }
+    };
+    WithFiles::new(body, files)
 }
 
 /// The answer to a request for older messages. `rows` are those before the place that the
 /// phone named, oldest first, one more than [`HISTORY_MESSAGES_MAX`] where there are so many.
 #[must_use]
 pub fn history(group: &str, request: &str, rows: &[StoredMessage]) -> FromDesktop {
-    let (messages, before) = newest(rows, HISTORY_MESSAGES_MAX);
-    FromDesktop::Page {
+    history_with_files(group, request, rows, &[]).body
+}
+
+/// As [`history`], with those of `files` that belong to the messages that fit.
+#[must_use]
+pub fn history_with_files(
+    group: &str,
+    request: &str,
+    rows: &[StoredMessage],
+    files: &[Files],
+) -> WithFiles {
+    let (messages, files) = newest(items(rows, files), HISTORY_MESSAGES_MAX);
+    let body = FromDesktop::Page {
         group: group.to_owned(),
         request: request.to_owned(),
+        more: messages.len() < rows.len(),
         messages,
-        more: before.is_some(),
-    }
+    };
+    WithFiles::new(body, files)
 }
 
 /// Older messages that moved on, oldest first: as many of the newest as fit.
 #[must_use]
 pub fn changed(group: &str, messages: &[Message]) -> FromDesktop {
-    let mut room = BODY_BYTES_MAX - FRAME_BYTES;
-    let fitting = messages.iter().rev().map_while(|message| {
-        room = room.checked_sub(size(message))?;
-        Some(message.clone())
-    });
-    let mut messages: Vec<_> = fitting.collect();
-    messages.reverse();
-    FromDesktop::Changed {
-        group: group.to_owned(),
-        messages,
-    }
+    let items = messages.iter().map(|message| (message.clone(), None));
+    changed_items(group, items).body
 }
 
-/// The newest messages that fit, oldest first, and the one before them.
-fn newest(rows: &[StoredMessage], most: usize) -> (Vec<Message>, Option<&StoredMessage>) {
+pub(super) fn changed_items(
+    group: &str,
+    items: impl DoubleEndedIterator<Item = Item>,
+) -> WithFiles {
+    let (messages, files) = newest(items, usize::MAX);
+    let group = group.to_owned();
+    WithFiles::new(FromDesktop::Changed { group, messages }, files)
+}
+
+fn items(rows: &[StoredMessage], files: &[Files]) -> impl DoubleEndedIterator<Item = Item> {
+    rows.iter().map(|row| item(message(row), files))
+}
+
+/// Pairs a message with its entry in `files`, whose caption is cut like a text.
+pub(super) fn item(message: Message, files: &[Files]) -> Item {
+    let files = files.iter().find(|one| one.position == message.position);
+    let files = files.cloned().map(|mut files| {
+        files.caption.truncate(begin(&files.caption).0.len());
+        files
+    });
+    (message, files)
+}
+
+/// The newest items that fit a body, oldest first.
+fn newest(items: impl DoubleEndedIterator<Item = Item>, most: usize) -> (Vec<Message>, Vec<Files>) {
     let mut room = BODY_BYTES_MAX - FRAME_BYTES;
-    let mut messages = Vec::new();
-    let mut before = None;
-    for row in rows.iter().rev() {
-        let message = message(row);
-        let left = room.checked_sub(size(&message));
-        let Some(left) = left.filter(|_| messages.len() < most) else {
-            before = Some(row);
-            break;
-        };
-        room = left;
-        messages.push(message);
-    }
-    messages.reverse();
-    (messages, before)
+    let fitting = items.rev().take(most).map_while(|(message, files)| {
+        room = room.checked_sub(size(&message))?;
+        room = room.checked_sub(files.as_ref().map_or(0, size))?;
+        Some((message, files))
+    });
+    let fitting: Vec<Item> = fitting.collect();
+    let (messages, files): (_, Vec<_>) = fitting.into_iter().rev().unzip();
+    (messages, files.into_iter().flatten().collect())
 }
 
 /// A message as a phone gets it.
@@ -148,7 +179,7 @@ const fn json_bytes(character: char) -> usize {
     }
 }
 
-/// What a message takes in a body, its comma included.
-fn size(message: &Message) -> usize {
-    serde_json::to_vec(message).map_or(usize::MAX, |bytes| bytes.len().saturating_add(1))
+/// What an element of a list takes in a body, its comma included.
+fn size(element: &impl serde::Serialize) -> usize {
+    serde_json::to_vec(element).map_or(usize::MAX, |bytes| bytes.len().saturating_add(1))
 }

@@ -5,10 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_protocol::link::feed::{FromDesktop, GROUPS_KEY, Message, changed_key, tail_key};
+use sealpost_protocol::link::feed::{
+    Files, FromDesktop, GROUPS_KEY, Message, WithFiles, changed_key, tail_key,
+};
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
 
+use super::page::{Item, changed_items, item};
 use super::{ROWS_MAX, ROWS_OF_A_KEY_MAX, changed};
 
 /// A row of the link's outbox, as far as the feed cares: all that the phone hasn't said that
@@ -50,9 +53,9 @@ pub struct PhoneFeed {
 /// that the phone never saw, so it holds all that the phone hasn't said that it has.
 #[derive(Default)]
 struct Changed {
-    messages: BTreeMap<u64, Message>,
+    messages: BTreeMap<u64, Item>,
     /// What went last, and what it held.
-    handed: Option<(PayloadId, BTreeMap<u64, Message>)>,
+    handed: Option<(PayloadId, BTreeMap<u64, Item>)>,
 }
 
 impl PhoneFeed {
@@ -68,7 +71,7 @@ impl PhoneFeed {
             let Some((_, held)) = changed.handed.take_if(|(id, _)| !waits(id)) else {
                 continue;
             };
-            let is_news = |at: &u64, message: &mut Message| held.get(at) != Some(&*message);
+            let is_news = |at: &u64, message: &mut Item| held.get(at) != Some(&*message);
             changed.messages.retain(is_news);
         }
         self.changed
@@ -94,10 +97,15 @@ impl PhoneFeed {
 
     /// Offers the newest messages of a group that is shared.
     pub fn offer_tail(&mut self, group: &str, tail: &FromDesktop) {
+        self.offer_tail_with_files(group, &WithFiles::new(tail.clone(), Vec::new()));
+    }
+
+    /// As [`Self::offer_tail`], with the details of the messages' files.
+    pub fn offer_tail_with_files(&mut self, group: &str, tail: &WithFiles) {
         self.told.insert(group.to_owned());
         self.offer(tail_key(group), tail.encode());
         // What stands in the tail needn't be told beside it.
-        if let FromDesktop::Tail { messages, .. } = tail
+        if let FromDesktop::Tail { messages, .. } = &tail.body
             && let (Some(first), Some(changed)) = (messages.first(), self.changed.get_mut(group))
         {
             changed.messages.retain(|at, _| *at < first.position);
@@ -106,9 +114,16 @@ impl PhoneFeed {
 
     /// Takes note of an older message of a shared group that moved on.
     pub fn note_changed(&mut self, group: &str, message: Message) {
+        self.note_changed_with_files(group, message, &[]);
+    }
+
+    /// As [`Self::note_changed`], with the message's entry in `files` if it has one.
+    pub fn note_changed_with_files(&mut self, group: &str, message: Message, files: &[Files]) {
         self.told.insert(group.to_owned());
         let changed = self.changed.entry(group.to_owned()).or_default();
-        changed.messages.insert(message.position, message);
+        changed
+            .messages
+            .insert(message.position, item(message, files));
     }
 
     /// A group isn't shared any more: what hasn't left this device is replaced by nothing.
@@ -163,9 +178,10 @@ impl PhoneFeed {
         }
         let is_it = |(group, _): &(&String, &mut Changed)| changed_key(group) == *key;
         if let Some((_, changed)) = self.changed.iter_mut().find(is_it) {
-            let held = FromDesktop::decode(body);
-            if let Some(FromDesktop::Changed { messages, .. }) = held {
-                let held = messages.into_iter().map(|one| (one.position, one));
+            let held = WithFiles::decode(body).map(|held| (held.body, held.files));
+            if let Some((FromDesktop::Changed { messages, .. }, files)) = held {
+                let held = messages.into_iter();
+                let held = held.map(|one| (one.position, item(one, &files)));
                 changed.handed = Some((id, held.collect()));
             }
         }
@@ -198,15 +214,12 @@ impl PhoneFeed {
     fn next_changed(&self) -> Option<Outgoing> {
         self.changed.iter().find_map(|(group, state)| {
             let key = changed_key(group);
-            let messages: Vec<_> = state.messages.values().cloned().collect();
             let held = state.handed.as_ref().map(|(_, held)| held);
-            let is_news = |message: &Message| {
-                held.is_none_or(|held| held.get(&message.position) != Some(message))
-            };
-            if !messages.iter().any(is_news) || !self.has_room(&key) {
+            let is_news = |(at, item)| held.is_none_or(|held| held.get(at) != Some(item));
+            if !state.messages.iter().any(is_news) || !self.has_room(&key) {
                 return None;
             }
-            let body = changed(group, &messages).encode();
+            let body = changed_items(group, state.messages.values().cloned()).encode();
             // What doesn't fit beside the rest goes when that has been collected.
             let is_handed = self.handed.get(&key) == Some(&digest(&body)) && held.is_some();
             (!is_handed).then_some(Outgoing { key, body })

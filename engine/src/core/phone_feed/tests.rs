@@ -15,7 +15,7 @@ use crate::core::message::DeliveryState;
 use crate::core::status::Status;
 use crate::history::{Content, Delivery, StoredMessage};
 
-fn row(position: u64, text: &str) -> StoredMessage {
+pub(super) fn row(position: u64, text: &str) -> StoredMessage {
     let bytes = [u8::try_from(position % 256).unwrap(); 32];
     StoredMessage {
         position,

@@ -1,8 +1,10 @@
 //! The channel from the handle to the thread, and what both of them hold.
 
+use std::collections::BTreeMap;
 use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
 
+use sealpost_protocol::link::key::MailboxId;
 use tokio::sync::oneshot;
 
 use super::Actor;
@@ -11,6 +13,7 @@ use crate::core::link::{Answer, RequestId, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;
+use crate::link::name::LinkName;
 use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
 use crate::mutex::lock;
 use crate::network_monitor::Notice;
@@ -51,6 +54,8 @@ pub(super) enum Input {
 pub(in crate::link) struct View {
     pub(in crate::link) links: Vec<LinkInfo>,
     pub(in crate::link) here: Vec<LinkAddress>,
+    /// The paired links among `here`.
+    pub(in crate::link) names: BTreeMap<MailboxId, LinkName>,
     pub(in crate::link) erasing: usize,
 }
 
