@@ -80,7 +80,7 @@ type Place = (MailboxAccess, Direction);
 
 /// The token that a request shows. Browsers can't set the header for a watch, and offer it as
 /// a subprotocol.
-fn bearer(headers: &HeaderMap, is_watch: bool) -> Option<LinkToken> {
+pub(super) fn bearer(headers: &HeaderMap, is_watch: bool) -> Option<LinkToken> {
     let texts = |name| {
         let values = headers.get_all(name).into_iter();
         values.filter_map(|value| value.to_str().ok())

@@ -1,9 +1,9 @@
 //! The web endpoint: one port for phones and browsers, HTTP or HTTPS.
 //!
 //! Owns the connections and their timeouts, the checks that every request passes first (host,
-//! origin, rate), and routing: `/v1/…` goes to the link endpoint, `/p` to the page for phones, and
-//! exactly `/` and `/v1` to the wormhole endpoint. Addresses, paths and headers are never logged or
-//! stored.
+//! origin, rate), and routing: `/v1/transfers/…` goes to [`files`], the rest of `/v1/…` to the link
+//! endpoint, `/p` to the page for phones, and exactly `/` and `/v1` to the wormhole endpoint.
+//! Addresses, paths and headers are never logged or stored.
 //!
 //! Invariants:
 //! - a connection that says nothing, says it slowly or doesn't read ends in time, and holds
@@ -12,6 +12,7 @@
 
 mod addresses;
 mod body;
+mod files;
 mod host;
 mod stream;
 mod tls;
@@ -56,6 +57,7 @@ use crate::listener::{Acceptor, Port, listen, number_of};
 use crate::metrics::WebMetrics;
 use crate::start_error::StartError;
 
+pub use files::{ChunkAnswer, ChunkRequest, PhoneFiles};
 pub use host::Authority;
 pub use tls::{CertificateError, check_certificate};
 
@@ -78,6 +80,7 @@ pub(crate) struct WebEndpoint {
     clock: Arc<dyn Clock>,
     config: WebConfig,
     serves_links: bool,
+    files: Option<Arc<dyn PhoneFiles>>,
     names: Names,
     addresses: Addresses,
     tls: Option<Tls>,
@@ -105,6 +108,7 @@ pub(crate) struct WebPort {
     tls: Option<Tls>,
     config: WebConfig,
     serves_links: bool,
+    files: Option<Arc<dyn PhoneFiles>>,
 }
 
 impl WebPort {
@@ -120,7 +124,13 @@ impl WebPort {
             tls,
             config,
             serves_links: true,
+            files: None,
         })
+    }
+
+    /// Makes the port pass the chunk requests of phones to `files`.
+    pub(crate) fn with_files(self, files: Option<Arc<dyn PhoneFiles>>) -> Self {
+        Self { files, ..self }
     }
 
     /// Opens a port that serves wormholes, but neither links nor the phone page.
@@ -159,6 +169,7 @@ impl OpenEndpoint {
             addresses: Addresses::new(port.config.limits, rates.unwrap_or_default()),
             config: port.config,
             serves_links: port.serves_links,
+            files: port.files,
             tls: port.tls,
             metrics,
             stopping: CancellationToken::new(),
@@ -412,9 +423,21 @@ impl WebEndpoint {
         parts: Parts,
         body: RequestBody,
     ) -> Result<Response<Body>, Problem> {
-        let taken = self.addresses.take_request(asked.address, asked.at_ms);
+        let (path, addresses) = (parts.uri.path(), &self.addresses);
+        if let Some(files) = &self.files
+            && path.starts_with(files::BASE)
+        {
+            // A phone's chunks would use up the rate that its link needs.
+            let request = files::Authorized::check(&self.mailboxes, &parts);
+            let taken = match request {
+                Ok(_) => addresses.check_pause(asked.address, asked.at_ms),
+                Err(_) => addresses.take_request(asked.address, asked.at_ms),
+            };
+            taken.map_err(Problem::RateLimited)?;
+            return request?.answer(files.as_ref(), body).await;
+        }
+        let taken = addresses.take_request(asked.address, asked.at_ms);
         taken.map_err(Problem::RateLimited)?;
-        let path = parts.uri.path();
         if self.serves_links && path.starts_with(link::BASE) {
             let is_elsewhere = matches!(from, From::Elsewhere(_));
             if is_elsewhere && parts.method == Method::OPTIONS {

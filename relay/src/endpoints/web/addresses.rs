@@ -70,6 +70,12 @@ impl Addresses {
 
     /// Counts a request; how long to wait if it is one too many.
     pub(crate) fn take_request(&self, address: IpAddr, now_ms: u64) -> Result<(), Duration> {
+        self.check_pause(address, now_ms)?;
+        take(&mut self.lock().requests, address.into(), now_ms)
+    }
+
+    /// How long to wait if the address has had too many failures.
+    pub(crate) fn check_pause(&self, address: IpAddr, now_ms: u64) -> Result<(), Duration> {
         let key = AddressKey::from(address);
         let mut used = self.lock();
         if let Some(until) = used.paused.get(&key).copied() {
@@ -81,7 +87,7 @@ impl Addresses {
             }
             used.paused.remove(&key);
         }
-        take(&mut used.requests, key, now_ms)
+        Ok(())
     }
 
     /// Counts an answer that somebody who guesses would get.

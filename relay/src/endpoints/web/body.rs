@@ -27,9 +27,14 @@ impl RequestBody {
     }
 
     /// Reads it whole; no further than the largest one, however long it is.
-    pub(in crate::endpoints) async fn read(mut self) -> Result<Bytes, BodyError> {
+    pub(in crate::endpoints) async fn read(self) -> Result<Bytes, BodyError> {
+        self.read_up_to(LINK_ENVELOPE_BYTES_MAX).await
+    }
+
+    /// Reads it whole, unless it has more than `bytes_max`.
+    pub(super) async fn read_up_to(mut self, bytes_max: usize) -> Result<Bytes, BodyError> {
         match self.0.take() {
-            Some(body) => read(body).await,
+            Some(body) => read(body, bytes_max).await,
             None => Ok(Bytes::new()),
         }
     }
@@ -45,19 +50,19 @@ impl Drop for RequestBody {
     }
 }
 
-fn is_too_large(body: &Incoming) -> bool {
-    body.size_hint().lower() > LINK_ENVELOPE_BYTES_MAX as u64
+fn is_too_large(body: &Incoming, bytes_max: usize) -> bool {
+    body.size_hint().lower() > bytes_max as u64
 }
 
-async fn read(mut body: Incoming) -> Result<Bytes, BodyError> {
-    if is_too_large(&body) {
+async fn read(mut body: Incoming, bytes_max: usize) -> Result<Bytes, BodyError> {
+    if is_too_large(&body, bytes_max) {
         return Err(BodyError::TooLarge);
     }
     let mut read = BytesMut::new();
     while let Some(frame) = body.frame().await {
         let frame = frame.map_err(|_| BodyError::Cut)?;
         if let Some(data) = frame.data_ref() {
-            if read.len().saturating_add(data.len()) > LINK_ENVELOPE_BYTES_MAX {
+            if read.len().saturating_add(data.len()) > bytes_max {
                 return Err(BodyError::TooLarge);
             }
             read.extend_from_slice(data);
@@ -67,7 +72,7 @@ async fn read(mut body: Incoming) -> Result<Bytes, BodyError> {
 }
 
 async fn discard(mut body: Incoming) {
-    if is_too_large(&body) {
+    if is_too_large(&body, LINK_ENVELOPE_BYTES_MAX) {
         return;
     }
     let mut bytes = 0_usize;

@@ -7,6 +7,7 @@ pub(crate) mod client;
 mod clock;
 pub(crate) mod door;
 mod envelopes;
+mod files;
 mod limits;
 mod order;
 mod page;

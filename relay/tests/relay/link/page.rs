@@ -21,7 +21,7 @@ async fn the_page_may_load_nothing_from_elsewhere_and_tell_nobody_where_it_was()
             "default-src 'none'",
             "script-src 'self'",
             "style-src 'self'",
-            "img-src 'self' data:",
+            "img-src 'self' data: blob:",
             "connect-src 'self'",
             "base-uri 'none'",
             "form-action 'none'",

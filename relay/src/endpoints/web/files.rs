@@ -1,0 +1,146 @@
+//! The routes that carry file chunks between a phone and its computer (`docs/wire/link.md`).
+//!
+//! The relay stores none of these chunks. It checks the token of the phone's mailbox, and passes
+//! the request to the program that embeds it.
+
+use std::pin::Pin;
+
+use axum::body::Body;
+use axum::http::header::{CONTENT_TYPE, HeaderName, X_CONTENT_TYPE_OPTIONS};
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, Response, StatusCode};
+use sealpost_protocol::limit::CHUNK_BYTES;
+use sealpost_protocol::link::feed::{FileState, parse_transfer_id};
+use sealpost_protocol::link::key::{Direction, MailboxId};
+use sealpost_protocol::transfer::TransferId;
+
+use super::RequestBody;
+use crate::endpoints::link::{Problem, bearer, empty};
+use crate::in_process::Mailboxes;
+use crate::mailbox::MailboxAccess;
+
+/// The first part of every path of these routes.
+pub(super) const BASE: &str = "/v1/transfers/";
+
+const CHUNKS: HeaderName = HeaderName::from_static("x-transfer-chunks");
+const STATE: HeaderName = HeaderName::from_static("x-transfer-state");
+
+/// Answers the chunk requests of phones; see [`crate::Relay::open_web_with_files`].
+pub trait PhoneFiles: Send + Sync {
+    /// Answers a request of the phone that holds the token of `mailbox`. The future is dropped if
+    /// the connection ends first.
+    fn answer(
+        &self,
+        mailbox: MailboxId,
+        transfer: TransferId,
+        request: ChunkRequest,
+    ) -> Pin<Box<dyn Future<Output = ChunkAnswer> + Send>>;
+}
+
+/// What a phone asks about a transfer.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ChunkRequest {
+    /// How many chunks of its upload are stored.
+    Count,
+    /// Download the transfer from the group's relay, so that the phone can get it.
+    Fetch,
+    /// The sealed chunk at an index.
+    Get(u32),
+    /// Store a sealed chunk at an index. Only its maximum size has been checked.
+    Put(u32, Vec<u8>),
+}
+
+/// The answer to a [`ChunkRequest`].
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ChunkAnswer {
+    /// This many leading chunks are durable.
+    Stored(u32),
+    /// The download was started, or isn't needed.
+    Fetching,
+    /// A sealed chunk.
+    Chunk(Vec<u8>),
+    /// The transfer's state prevents it.
+    Blocked(FileState),
+    /// The chunk isn't the sender's, or there is no such index.
+    Invalid,
+    /// No group that the phone sees has this transfer.
+    Unknown,
+    /// The groups can't be read at the moment.
+    Unavailable,
+}
+
+/// A request whose route is valid and whose token is that of its mailbox.
+pub(super) struct Authorized {
+    mailbox: MailboxId,
+    transfer: TransferId,
+    /// The body of a `Put` is still to be read.
+    request: ChunkRequest,
+}
+
+impl Authorized {
+    pub(super) fn check(mailboxes: &Mailboxes, parts: &Parts) -> Result<Self, Problem> {
+        let path = parts.uri.path().strip_prefix(BASE);
+        let segments: Vec<&str> = path.unwrap_or_default().split('/').take(4).collect();
+        let index = |text: &str| text.parse().map_err(|_| Problem::BadRequest);
+        let request = match (segments.as_slice(), parts.method.as_str()) {
+            ([_, _], "GET") => ChunkRequest::Count,
+            ([_, _], "POST") => ChunkRequest::Fetch,
+            ([_, _], _) => return Err(Problem::MethodNotAllowed("GET, POST")),
+            ([_, _, text], "GET") => ChunkRequest::Get(index(text)?),
+            ([_, _, text], "PUT") => ChunkRequest::Put(index(text)?, Vec::new()),
+            ([_, _, _], _) => return Err(Problem::MethodNotAllowed("GET, PUT")),
+            _ => return Err(Problem::NotFound),
+        };
+        let mailbox = segments.first().and_then(|text| MailboxId::parse(text));
+        let transfer = segments.get(1).and_then(|text| parse_transfer_id(text));
+        let (mailbox, transfer) = mailbox.zip(transfer).ok_or(Problem::BadRequest)?;
+        let token = bearer(&parts.headers, false).ok_or(Problem::Unauthorized)?;
+        mailboxes.head_as(&MailboxAccess::new(&mailbox, &token), Direction::AToB)?;
+        Ok(Self {
+            mailbox,
+            transfer,
+            request,
+        })
+    }
+
+    pub(super) async fn answer(
+        mut self,
+        files: &dyn PhoneFiles,
+        body: RequestBody,
+    ) -> Result<Response<Body>, Problem> {
+        if let ChunkRequest::Put(_, chunk) = &mut self.request {
+            *chunk = body.read_up_to(CHUNK_BYTES).await?.into();
+        }
+        let answer = files.answer(self.mailbox, self.transfer, self.request);
+        Ok(response(answer.await))
+    }
+}
+
+fn response(answer: ChunkAnswer) -> Response<Body> {
+    let with_header = |status, name, value| {
+        let mut response = empty(status);
+        response.headers_mut().insert(name, value);
+        response
+    };
+    match answer {
+        ChunkAnswer::Stored(count) => with_header(StatusCode::NO_CONTENT, CHUNKS, count.into()),
+        ChunkAnswer::Fetching => empty(StatusCode::ACCEPTED),
+        ChunkAnswer::Chunk(chunk) => {
+            let kind = HeaderValue::from_static("application/octet-stream");
+            let mut response = with_header(StatusCode::OK, CONTENT_TYPE, kind);
+            let headers = response.headers_mut();
+            headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+            response.map(|_| Body::from(chunk))
+        }
+        ChunkAnswer::Blocked(state) => match HeaderValue::try_from(state.code()) {
+            Ok(code) => with_header(StatusCode::CONFLICT, STATE, code),
+            Err(_) => empty(StatusCode::CONFLICT),
+        },
+        ChunkAnswer::Invalid => empty(StatusCode::UNPROCESSABLE_ENTITY),
+        // Not 404, which counts as a guess and would soon lock the phone out.
+        ChunkAnswer::Unknown => empty(StatusCode::GONE),
+        ChunkAnswer::Unavailable => empty(StatusCode::SERVICE_UNAVAILABLE),
+    }
+}

@@ -1,0 +1,127 @@
+//! The chunk routes, which a relay passes to the program that embeds it.
+
+use std::pin::Pin;
+use std::sync::{Arc, Mutex};
+
+use sealpost_protocol::limit::CHUNK_BYTES;
+use sealpost_protocol::link::feed::FileState;
+use sealpost_protocol::link::key::MailboxId;
+use sealpost_protocol::transfer::TransferId;
+use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles, WebConfig};
+
+use super::client::{Answer, Request};
+use super::door::{Door, MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, mailbox, token};
+
+/// Records each request. Only chunk 0 is there, and the later ones have one obstacle each.
+#[derive(Default)]
+struct Host(Mutex<Vec<ChunkRequest>>);
+
+impl PhoneFiles for Host {
+    fn answer(
+        &self,
+        asked: MailboxId,
+        transfer: TransferId,
+        request: ChunkRequest,
+    ) -> Pin<Box<dyn Future<Output = ChunkAnswer> + Send>> {
+        assert_eq!((asked, transfer.as_bytes()), (mailbox(), &[0; 32]));
+        let answer = match request {
+            ChunkRequest::Fetch => ChunkAnswer::Fetching,
+            ChunkRequest::Get(0) => ChunkAnswer::Chunk(b"sealed".to_vec()),
+            ChunkRequest::Get(1) => ChunkAnswer::Blocked(FileState::WaitingForSender),
+            ChunkRequest::Get(2) => ChunkAnswer::Invalid,
+            ChunkRequest::Get(3) => ChunkAnswer::Unavailable,
+            ChunkRequest::Get(_) => ChunkAnswer::Unknown,
+            _ => ChunkAnswer::Stored(7),
+        };
+        self.0.lock().unwrap().push(request);
+        Box::pin(async { answer })
+    }
+}
+
+/// A port with the default rates and a frozen clock, so that no bucket refills.
+async fn open() -> (Door, Arc<Host>) {
+    let (mut door, host) = (Door::open().await, Arc::<Host>::default());
+    let relay = door.relay.running();
+    relay.close_web().await;
+    relay.mailboxes().claim(&mailbox(), &token()).await.unwrap();
+    let config = WebConfig::server("127.0.0.1:0".parse().unwrap());
+    let files: Arc<dyn PhoneFiles> = Arc::<Host>::clone(&host);
+    door.port = relay.open_web_with_files(config, Some(files)).unwrap();
+    (door, host)
+}
+
+fn path(mailbox: &str, rest: &str) -> String {
+    format!("/v1/transfers/{mailbox}/{}{rest}", "A".repeat(43))
+}
+
+fn request(method: &str, rest: &str) -> Request {
+    Request::new(method, &path(MAILBOX, rest)).bearer(TOKEN)
+}
+
+#[tokio::test]
+async fn requests_reach_the_host_and_its_answers_the_phone() {
+    let (door, host) = open().await;
+    let send = async |request: Request| -> Answer { request.send(door.port).await };
+    let chunk = vec![5; CHUNK_BYTES];
+    for stored in [request("GET", ""), request("PUT", "/6").body(&chunk)] {
+        let answer = send(stored).await;
+        let count = answer.number("x-transfer-chunks");
+        assert_eq!((answer.status, count), (204, Some(7)));
+    }
+    assert!(*host.0.lock().unwrap() == [ChunkRequest::Count, ChunkRequest::Put(6, chunk)]);
+    assert_eq!(send(request("POST", "")).await.status, 202);
+    let found = send(request("GET", "/0")).await;
+    assert_eq!(found.body, b"sealed");
+    assert_eq!(found.header("x-content-type-options"), Some("nosniff"));
+    let blocked = send(request("GET", "/1")).await;
+    assert_eq!(blocked.header("x-transfer-state"), Some("waitingForSender"));
+    for (index, status) in [("/1", 409), ("/2", 422), ("/3", 503), ("/4", 410)] {
+        assert_eq!(send(request("GET", index)).await.status, status);
+    }
+}
+
+#[tokio::test]
+async fn malformed_or_unauthorized_request_never_reaches_the_host() {
+    let (door, host) = open().await;
+    let get = |mailbox| Request::new("GET", &path(mailbox, "/0"));
+    for (request, status) in [
+        (get(MAILBOX), 401),
+        (get(MAILBOX).bearer(OTHER_TOKEN), 403),
+        (get(OTHER_MAILBOX).bearer(TOKEN), 404),
+        (request("GET", "A/0"), 400),
+        (request("GET", "/4294967296"), 400),
+        (request("GET", "/0/0"), 404),
+        (request("DELETE", ""), 405),
+        (request("PUT", "/0").body(&vec![0; CHUNK_BYTES + 1]), 413),
+    ] {
+        assert_eq!(
+            request.send(door.port).await.status,
+            status,
+            "{}",
+            request.head()
+        );
+    }
+    assert!(host.0.lock().unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn chunk_requests_are_exempt_from_the_rate_but_not_from_a_lockout() {
+    let (door, _) = open().await;
+    let limits = WebConfig::server("127.0.0.1:0".parse().unwrap()).limits;
+    for _ in 0..=limits.request_rate.burst {
+        assert_eq!(request("GET", "/4").send(door.port).await.status, 410);
+    }
+    assert_eq!(door.head("a2b").await.status, 200);
+    for _ in 0..=limits.failure_rate.burst {
+        let guess = Request::new("GET", &path(MAILBOX, "")).bearer(OTHER_TOKEN);
+        assert_eq!(guess.send(door.port).await.status, 403);
+    }
+    assert_eq!(request("GET", "/0").send(door.port).await.status, 429);
+}
+
+#[tokio::test]
+async fn relay_without_a_host_has_no_chunk_routes() {
+    let door = Door::claimed().await;
+    let answer = request("GET", "/0").send(door.port).await;
+    assert_eq!(answer.said(), (404, "not_found"));
+}
