@@ -1818,6 +1818,9 @@ error-saved-file-missing = Die gespeicherte Datei ist nicht mehr da
 error-file-manager-unavailable = Der Ordner lässt sich nicht anzeigen
     .why = Auf diesem Computer wurde kein Dateimanager gefunden.
     .action = Öffne den Ordner selbst.
+error-file-unavailable-no-relay = Die Dateien lassen sich noch nicht herunterladen
+    .why = Diese Gruppe stammt aus einer Sicherung, die weder den Inhalt von Dateien noch die Adresse des Relays enthält.
+    .action = Tritt der Gruppe erneut bei. Dann kannst du herunterladen, was ihr Relay noch hat.
 
 ## Errors: data, keychain, passphrase
 

@@ -1810,6 +1810,9 @@ error-saved-file-missing = The saved file isn’t there any more
 error-file-manager-unavailable = The folder can’t be shown
     .why = No file manager was found on this computer.
     .action = Open the folder yourself.
+error-file-unavailable-no-relay = The files can’t be downloaded yet
+    .why = This group came from a backup, which holds neither the contents of files nor the relay’s address.
+    .action = Join the group again. You can then download what its relay still has.
 
 ## Errors: data, keychain, passphrase
 

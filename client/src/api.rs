@@ -113,6 +113,8 @@ api! {
         group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await;
         /// Fetches messages from the relay. The app and the daemon always do.
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
+        /// As `receive`, and waits a few seconds at most until the relay has nothing more. Returns whether it hasn't.
+        catch_up(args: InGroup) -> bool = this.client.groups.catch_up(&args.group).await;
         /// Renames a group for every member.
         rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
         /// Takes this device's part of a group to another relay.
@@ -146,6 +148,41 @@ api! {
         delivery_issues(args: ReadIssues) -> IssuePage = this.client.groups.delivery_issues(args).await;
         /// Dismisses all delivery issues of a group.
         dismiss_all_issues(args: InGroup) -> () = this.client.groups.dismiss_issues(&args.group, None).await.map(drop);
+
+        /// Fails if a group's relay is known to take no files.
+        check_files(args: InGroup) -> () = this.client.groups.check_files(&args.group).await;
+        /// Appends bytes to a spool of this session, for `send_files`.
+        spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
+        /// Queues files and folders for the other members. Repeatable with an `id`.
+        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, this.spools.clone()).await;
+        /// The file messages before a position, newest first.
+        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await;
+        /// How far a message's transfer is.
+        file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
+        /// The files and folders of a readable transfer.
+        file_entries(args: ReadEntries) -> EntryPage = this.client.groups.file_entries(args).await;
+        /// A piece of a readable transfer's contents.
+        read_file(args: ReadFile) -> FilePiece = this.client.groups.read_file(args).await;
+        /// Starts downloading a transfer into the profile, where it stays encrypted.
+        fetch_file(args: MessageIn) -> () = this.client.groups.fetch_file(args).await;
+        /// Starts writing a transfer to a folder, from the kept copy or from the relay.
+        save_file(args: SaveFile) -> () = this.client.groups.save_file(args).await;
+        /// Pauses a transfer until `resume_file`.
+        pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
+        /// Continues a paused transfer, or retries a failed one.
+        resume_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.resume(args.position).await?);
+        /// Gives up a download or a save. An own transfer is deleted on the relay.
+        cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
+        /// Removes a transfer's copy from the profile. The message stays.
+        remove_file_copy(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.remove_copy(args.position).await?);
+        /// The space that files take in the profile.
+        file_space() -> FileSpace = this.client.groups.file_space(false).await;
+        /// Removes all complete copies that no upload or save needs.
+        free_file_space() -> FileSpace = this.client.groups.file_space(true).await;
+        /// Sets the size up to which files are fetched automatically.
+        set_auto_fetch(args: SetAutoFetch) -> () = this.client.groups.set_auto_fetch(args.bytes).await;
+        /// Sets whether a group's files are fetched whatever their size.
+        set_fetch_all(args: SetFetchAll) -> () = this.client.groups.set_fetch_all(args).await;
 
         /// Who came and went, newest first.
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;

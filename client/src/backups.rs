@@ -11,7 +11,7 @@ use rand_core::OsRng;
 use sealpost_engine::backup::{self, BackupError, Contents, Progress, portable_settings};
 use sealpost_engine::engine::Engine;
 use sealpost_engine::export::{Export, Scratch, write_text};
-use sealpost_engine::history::{PAGE_ROWS_MAX, StoredMessage};
+use sealpost_engine::history::PAGE_ROWS_MAX;
 use sealpost_engine::namespace::Namespace;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
@@ -19,10 +19,13 @@ use zeroize::Zeroizing;
 
 use crate::context::{Context, blocking, lock};
 use crate::error::{Error, ErrorCode};
-use crate::groups::Groups;
+use crate::groups::{Groups, count_file_messages};
 use crate::passphrase;
 use crate::settings::{PREFERENCES, stored_groups};
-use crate::view::{BackedUp, DataWork, DataWorkView, ExportView, Exported, RestoredBackup};
+use crate::timeline::message_view;
+use crate::view::{
+    BackedUp, DataWork, DataWorkView, ExportView, Exported, MessageView, RestoredBackup,
+};
 
 /// How often subscribers see a job's progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
@@ -44,17 +47,24 @@ struct Job<'a> {
 #[derive(Clone)]
 pub(crate) enum OpenedExport {
     /// An open group. Reading its file would release SQLite's locks, and could see half a checkpoint.
-    Live(Engine),
+    Live(Arc<Groups>, String),
     /// A readable copy of a group's database, which is deleted when this is dropped.
     Copy(Arc<Mutex<(Export, Scratch)>>),
 }
 
 impl OpenedExport {
-    pub(crate) async fn messages_after(&self, position: u64) -> Result<Vec<StoredMessage>, Error> {
-        Ok(match self {
-            Self::Live(engine) => engine.messages_after(position, PAGE_ROWS_MAX).await?,
-            Self::Copy(copy) => lock(copy).0.messages_after(position)?,
-        })
+    pub(crate) async fn messages_after(&self, position: u64) -> Result<Vec<MessageView>, Error> {
+        match self {
+            Self::Live(groups, group) => {
+                let engine = groups.engine(group)?;
+                let rows = engine.messages_after(position, PAGE_ROWS_MAX).await?;
+                groups.message_views(group, rows).await
+            }
+            Self::Copy(copy) => {
+                let rows = lock(copy).0.messages_after(position)?;
+                Ok(rows.into_iter().map(message_view).collect())
+            }
+        }
     }
 }
 
@@ -74,13 +84,9 @@ impl Backups {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
         self.groups.load_all().await?;
-        let groups: Vec<_> = self
-            .groups
-            .engines()
-            .into_iter()
-            .map(|(_, engine)| engine)
-            .collect();
+        let groups = self.open_engines();
         let left_out = stored_groups(&profile)?.len().saturating_sub(groups.len());
+        let file_messages = count_file_messages(&groups).await;
         let contents = Contents {
             groups,
             left_out,
@@ -106,6 +112,7 @@ impl Backups {
                 groups: counts.groups,
                 messages: counts.messages,
                 left_out: left_out as u64,
+                file_messages,
             }))
     }
 
@@ -155,6 +162,7 @@ impl Backups {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, keys) = self.context.opened_data()?;
         let (groups, now_ms) = (stored_groups(&profile)?, self.context.now_ms());
+        let file_messages = count_file_messages(&self.open_engines()).await;
         let file = path.display().to_string();
         let written =
             job.run(move |progress| write_text(&profile, &*keys, &groups, &path, progress, now_ms));
@@ -165,6 +173,7 @@ impl Backups {
                 groups: read.groups,
                 messages: read.messages,
                 damaged: read.damaged,
+                file_messages,
             }))
     }
 
@@ -179,8 +188,10 @@ impl Backups {
                 name: engine.group_name(),
                 messages: engine.message_count().await?,
                 complete: true,
+                file_messages: count_file_messages(&[engine]).await,
             };
-            return Ok((view, OpenedExport::Live(engine)));
+            let live = OpenedExport::Live(Arc::clone(&self.groups), group.to_owned());
+            return Ok((view, live));
         }
         let (profile, keys) = self.context.opened_data()?;
         let namespace = Namespace::parse(group).map_err(|_| ErrorCode::GroupUnknown)?;
@@ -196,6 +207,7 @@ impl Backups {
                 name: export.name.clone(),
                 messages: export.messages,
                 complete: !export.is_damaged,
+                file_messages: 0,
             };
             Ok((
                 view,
@@ -219,6 +231,11 @@ impl Backups {
             done,
             total,
         })
+    }
+
+    fn open_engines(&self) -> Vec<Engine> {
+        let engines = self.groups.engines().into_iter();
+        engines.map(|(_, engine)| engine).collect()
     }
 
     fn begin(&self, kind: DataWork) -> Job<'_> {

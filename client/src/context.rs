@@ -233,11 +233,16 @@ impl Context {
 
     /// Calls every listener. Implies [`Self::changed`].
     pub(crate) fn publish(&self, event: &Event) {
+        self.notify(event);
+        self.changed();
+    }
+
+    /// Calls every listener, for an event that changes no view.
+    pub(crate) fn notify(&self, event: &Event) {
         let listeners = lock(&self.listeners).clone();
         for listener in listeners.iter().filter_map(Weak::upgrade) {
             listener.handle(event);
         }
-        self.changed();
     }
 
     /// Marks every subscriber's view as stale.

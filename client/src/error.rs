@@ -1,8 +1,10 @@
 //! The one error type of all front ends: a code and arguments, never sentences.
 //!
 //! Each code has three sentences (what happened, why, what to do) in `locales/*.ftl` under
-//! `error-<code>`. An error never carries a key, a name, an address, a path or a text.
+//! `error-<code>`. An error never carries a key, a name, an address or a text, and a path only in
+//! [`Error::path`], which is never logged.
 
+mod files;
 mod groups;
 mod links;
 mod profile;
@@ -14,8 +16,10 @@ use sealpost_engine::core::status::{ConnectFailure, Connection};
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+pub(crate) use self::files::{no_relay, spool_lost, write_error};
+
 /// Why a command failed, or what keeps something from working.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[ts(rename = "AppError")]
 pub struct Error {
     /// What happened.
@@ -27,6 +31,10 @@ pub struct Error {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[ts(skip)]
     pub reason: String,
+    /// The local file that can't be sent, for display.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub path: Option<String>,
 }
 
 /// A number or a fixed word in an error's sentences.
@@ -54,6 +62,10 @@ pub enum ErrorCode {
     AlreadyInGroup,
     /// The local API can't be served, or the connection to it is unusable.
     ApiUnavailable,
+    /// The window holds no such attachment any more.
+    AttachmentUnknown,
+    /// The window holds no more than `max` attachments.
+    AttachmentsTooMany,
     /// The backup isn't what was written; `kind` says how.
     BackupDamaged,
     /// The file is no backup.
@@ -72,6 +84,8 @@ pub enum ErrorCode {
     BackupTooManyGroups,
     /// A file is in the place of a backup in which groups would be missing.
     BackupWouldReplace,
+    /// The caption of files is longer than `max` bytes, or doesn't fit into the message.
+    CaptionTooLong,
     /// The clipboard holds neither text nor an image.
     ClipboardEmpty,
     /// The text could not be put on the clipboard.
@@ -108,10 +122,22 @@ pub enum ErrorCode {
     CodeUnusable,
     /// The two codes were not the same.
     CodeWrong,
+    /// Received files can't be written to the chosen folder.
+    FileNotSaved,
+    /// The relay doesn't take the files; `kind` says why.
+    FileRefused,
+    /// What was to be sent can't be read, or exceeds a limit; `kind` says how.
+    FileSourceUnusable,
+    /// The contents of a transfer can't be had; `kind` says why.
+    FileUnavailable,
+    /// The group has no file message at that position.
+    FileUnknown,
     /// The file can't be read; `kind` says why.
     FileUnreadable,
     /// The file can't be written; `kind` says why.
     FileUnwritable,
+    /// The system has no program that shows folders.
+    FileManagerUnavailable,
     /// More than one group could be meant.
     GroupAmbiguous,
     /// This group is full; `max` members.
@@ -126,6 +152,8 @@ pub enum ErrorCode {
     GroupWornOut,
     /// The picture holds no pairing code.
     ImageHoldsNoCode,
+    /// The file is no image that the viewer decodes, or exceeds its limits.
+    ImageNotViewable,
     /// The file is not a picture that can be read.
     ImageUnreadable,
     /// A fault of the program itself.
@@ -228,6 +256,8 @@ pub enum ErrorCode {
     RemovedBefore,
     /// The device that asked is no longer waiting.
     RequestUnknown,
+    /// What was saved is no longer in its place.
+    SavedFileMissing,
     /// The entry that starts the app at login can't be written; `kind` says why.
     StartAtLoginUnavailable,
     /// The group's data can't be read or written; `kind` says why.
@@ -253,6 +283,7 @@ impl Error {
             code,
             args: BTreeMap::new(),
             reason: String::new(),
+            path: None,
         }
     }
 
@@ -321,6 +352,17 @@ pub(crate) fn connection_error(connection: Connection) -> Option<Error> {
 impl From<ErrorCode> for Error {
     fn from(code: ErrorCode) -> Self {
         Self::new(code)
+    }
+}
+
+impl fmt::Debug for Error {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter
+            .debug_struct("Error")
+            .field("code", &self.code)
+            .field("args", &self.args)
+            .field("reason", &self.reason)
+            .finish_non_exhaustive()
     }
 }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::error::Error;
 use crate::view::{
     ConnectionView, DroppedAdmissionView, GroupStatus, RelayTestView, StaleRequestView,
-    StatusReason,
+    StatusReason, TransferChanged,
 };
 
 /// Something that happened. On the socket, each is a JSON-RPC notification.
@@ -24,6 +24,8 @@ pub enum Event {
     MessageChanged { group: String, id: String },
     /// A message was deleted on this device.
     MessageDeleted { group: String, position: u64 },
+    /// A transfer advanced or changed its state. No [`Event::Changed`] follows.
+    Transfer(TransferChanged),
     /// Everything up to a position was read.
     Read { group: String, position: u64 },
     /// A delivery issue was raised. Junk is reported once, until it is dismissed.
@@ -86,6 +88,7 @@ impl Event {
             Self::Message { group, .. }
             | Self::MessageChanged { group, .. }
             | Self::MessageDeleted { group, .. }
+            | Self::Transfer(TransferChanged { group, .. })
             | Self::Read { group, .. }
             | Self::Issue { group, .. }
             | Self::Status { group, .. }

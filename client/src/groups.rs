@@ -7,6 +7,7 @@ mod access;
 mod deletion;
 mod device_info;
 mod events;
+mod files;
 mod issues;
 mod joining;
 mod membership;
@@ -27,6 +28,7 @@ use sealpost_engine::core::diagnosis::ClockWitnesses;
 use sealpost_engine::discovery::Finder;
 use sealpost_engine::engine::{Engine, OpenError};
 use sealpost_engine::namespace::Namespace;
+use sealpost_engine::transfer::Transfers;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::DeviceInfo;
 use sealpost_protocol::invitation::extract_link;
@@ -41,6 +43,7 @@ use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{DroppedAdmissionView, PairingClosed, StaleRequestView, StatusReason};
 
 pub(crate) use self::access::Grant;
+pub(crate) use self::files::count_file_messages;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;
 
@@ -73,7 +76,16 @@ struct State {
 
 struct Group {
     engine: Engine,
+    transfers: Transfers,
     state: GroupState,
+}
+
+impl Group {
+    /// Stops the group; all that it holds is on disk then.
+    async fn close(&self) {
+        self.transfers.close().await;
+        self.engine.close().await;
+    }
 }
 
 /// What the client remembers of an open group, beside its engine.
@@ -119,6 +131,12 @@ struct GroupState {
     stored_from: Option<u64>,
     /// Whether messages are fetched from the relay.
     is_receiving: bool,
+    /// The members that have announced that they receive files.
+    file_members: BTreeSet<MemberId>,
+    /// Whether files are fetched whatever their size.
+    fetches_all_files: bool,
+    /// Makes the transfers look for new offers. Set while the group is receiving.
+    transfer_refresh: Option<tokio::sync::watch::Sender<()>>,
 }
 
 /// What is known of a member beside its name.

@@ -24,12 +24,14 @@ mod network;
 pub mod notification;
 pub mod passphrase;
 mod phones;
+mod photo;
 pub mod profile;
 mod qr_code;
 mod relay;
 pub mod rpc;
 mod session;
 mod settings;
+mod spools;
 mod support;
 #[cfg(test)]
 mod tests;

@@ -42,6 +42,8 @@ pub struct NewMessage {
     pub author: String,
     /// What it says; nothing when this version can't show it.
     pub text: Option<String>,
+    /// How many files it offers, if it is an offer.
+    pub files: Option<u64>,
 }
 
 /// What a notification says, before it has words.
@@ -55,6 +57,8 @@ pub struct Summary {
     pub text: Option<String>,
     /// Whether the newest message can't be shown by this version.
     pub is_unknown: bool,
+    /// How many files the newest message offers, if it is an offer.
+    pub files: Option<u64>,
 }
 
 /// What has to be done to the notifications of the system.
@@ -140,6 +144,7 @@ impl Notifications {
         entry.summary.count += 1;
         entry.summary.is_unknown = message.text.is_none();
         entry.summary.text = text;
+        entry.summary.files = message.files;
         entry
             .summary
             .authors

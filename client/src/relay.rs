@@ -19,7 +19,8 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_relay::store::Capacity;
 use sealpost_relay::{
-    Config, MailboxLimits, Numbers, Relay, StartError, SystemClock, WebConfig, everywhere,
+    Config, FilesConfig, MailboxLimits, Numbers, Options, Relay, StartError, SystemClock,
+    WebConfig, everywhere,
 };
 
 use crate::context::{Context, Unlocked, blocking, lock};
@@ -66,18 +67,26 @@ impl EmbeddedRelay {
     }
 
     /// Starts the relay unless it runs, and returns whether it was started.
-    pub(crate) async fn start(&self, (profile, keys): &Unlocked) -> Result<bool, Error> {
+    pub(crate) async fn start(&self, unlocked: &Unlocked) -> Result<bool, Error> {
         if self.public_key().is_some() {
             return Ok(false);
         }
         self.set_phase(Phase::Starting);
-        let relay = self.start_relay(profile, keys).await;
+        let relay = self.start_relay(unlocked).await;
         let relay = relay.inspect_err(|error| self.set_phase(Phase::Failed(error.clone())))?;
         // The first code that is asked for tries again, and reports the error.
         let _ = self.open_code_port(&relay);
         self.set_phase(Phase::On(Arc::new(relay)));
         self.announce().await;
         Ok(true)
+    }
+
+    /// Loads the relay's key and prepares its store; creates both for a relay that has never run.
+    /// Must precede storing its ports, which mark it as one that has run.
+    pub(crate) async fn prepare(&self, (profile, keys): &Unlocked) -> Result<NoiseSecret, Error> {
+        let key = load_key(profile, keys, RELAY.get(profile).is_some()).await?;
+        self.prepare_access(&key).await?;
+        Ok(key)
     }
 
     /// Stops the relay. What it stores stays.
@@ -271,14 +280,10 @@ impl EmbeddedRelay {
         lock(&self.state)
     }
 
-    async fn start_relay(
-        &self,
-        profile: &Arc<Profile>,
-        keys: &Arc<dyn KeyStore>,
-    ) -> Result<Relay, Error> {
+    async fn start_relay(&self, unlocked: &Unlocked) -> Result<Relay, Error> {
+        let profile = &unlocked.0;
         let settings = RELAY.get(profile);
-        let key = load_key(profile, keys, settings.is_some()).await?;
-        self.prepare_access(&key).await?;
+        let key = self.prepare(unlocked).await?;
         let serve = |ports| self.serve(profile, &key, ports);
         let relay = match settings {
             Some(settings) => serve((settings.receive_port, settings.push_port)).await,
@@ -318,7 +323,9 @@ impl EmbeddedRelay {
             ..Config::default()
         };
         let key = NoiseSecret::from_bytes(*key.as_bytes());
-        Ok(Relay::start(config, key, Arc::new(SystemClock)).await?)
+        let mut options = Options::default();
+        options.files = FilesConfig::bundled();
+        Ok(Relay::start_with(config, options, key, Arc::new(SystemClock)).await?)
     }
 
     /// Every interface, unless invitations are to name this computer's own loopback address.

@@ -1,7 +1,7 @@
 //! One subscriber of a client: a window, or a connection to the socket.
 //!
-//! It owns what only that subscriber sees: its list of nearby relays, its relay test, and the
-//! export that it reads.
+//! It owns what only that subscriber sees: its list of nearby relays, its relay test, the
+//! export that it reads, and its spools.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, Weak};
@@ -11,16 +11,16 @@ use sealpost_protocol::limit;
 
 use crate::backups::OpenedExport;
 use crate::client::Client;
-use crate::context::{Stage, lock};
+use crate::context::{Stage, blocking, lock};
 use crate::doctor::RelayTest;
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
 use crate::keys::may_choose_passphrase;
 use crate::network::RelayList;
-use crate::timeline::message_view;
+use crate::spools::Spools;
 use crate::view::{
-    AppView, ExportView, KeychainView, MessageView, RelayTestStarted, Screen, TestRelay,
-    VersionsView,
+    AppView, ExportView, KeychainView, MessageView, RelayTestStarted, Screen, SpoolPiece,
+    TestRelay, VersionsView,
 };
 use crate::window::settings_view;
 
@@ -32,6 +32,7 @@ pub struct Session {
     /// The number of the newest relay test; older ones report nothing more.
     relay_test: Arc<AtomicU32>,
     export: Mutex<Option<OpenedExport>>,
+    pub(crate) spools: Spools,
     /// Stands for this session in [`Client::readers`].
     token: Arc<()>,
 }
@@ -45,6 +46,7 @@ impl Session {
             relay_list: Mutex::default(),
             relay_test: Arc::default(),
             export: Mutex::default(),
+            spools: Spools::default(),
             token: Arc::default(),
         }
     }
@@ -103,8 +105,12 @@ impl Session {
 
     pub(crate) async fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
         let opened = lock(&self.export).clone().ok_or(ErrorCode::GroupUnknown)?;
-        let page = opened.messages_after(after).await?;
-        Ok(page.into_iter().map(message_view).collect())
+        opened.messages_after(after).await
+    }
+
+    pub(crate) async fn append_to_spool(&self, piece: SpoolPiece) -> Result<(), Error> {
+        let (spools, groups) = (self.spools.clone(), Arc::clone(&self.client.groups));
+        blocking(move || spools.append(&piece, &groups)).await?
     }
 
     /// Deletes the copy that an export reads.

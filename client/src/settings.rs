@@ -45,6 +45,9 @@ pub(crate) const RETIRED_GROUPS: Key<BTreeSet<String>> = Key::new("retiredGroups
 /// Groups that were started on the embedded relay.
 pub(crate) const GROUPS_ON_RELAY_HERE: Key<BTreeSet<String>> = Key::new("groupsOnRelayHere");
 
+/// Groups whose files are fetched whatever their size.
+pub(crate) const FETCH_ALL_GROUPS: Key<BTreeSet<String>> = Key::new("fetchAllGroups");
+
 /// How the relay on this computer is set up. There once it has run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -59,6 +62,9 @@ pub(crate) struct RelaySettings {
 
 /// After how many minutes without use the app locks, until the person chooses otherwise.
 const AUTO_LOCK_MINUTES: u32 = 15;
+
+/// The largest transfer that is fetched automatically, until the user chooses otherwise.
+const AUTO_FETCH_BYTES: u64 = 25 << 20;
 
 /// What the person chose about the app itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,6 +94,8 @@ pub(crate) struct Preferences {
     pub(crate) auto_lock: AutoLock,
     /// After how many minutes without use.
     pub(crate) auto_lock_minutes: u32,
+    /// The largest transfer that is fetched without being requested.
+    pub(crate) auto_fetch_bytes: u64,
 }
 
 impl Default for Preferences {
@@ -105,6 +113,7 @@ impl Default for Preferences {
             find_relays: true,
             auto_lock: AutoLock::default(),
             auto_lock_minutes: AUTO_LOCK_MINUTES,
+            auto_fetch_bytes: AUTO_FETCH_BYTES,
         }
     }
 }

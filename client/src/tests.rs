@@ -2,12 +2,14 @@
 //! address, keys in memory, and a screen that records what it was told.
 
 mod access;
+mod attachments;
 mod attention;
 mod backup;
 mod codes;
 mod codes_given_up;
 mod device_info;
 mod disk;
+mod files;
 mod keeping;
 mod keychain;
 mod lifecycle;
@@ -48,7 +50,7 @@ use crate::texts::CurrentCatalogue;
 use crate::texts::Language;
 use crate::view::*;
 use crate::window::{Closing, Window, WindowSession};
-use crate::window::{FileProposal, LoginStart, TrayView};
+use crate::window::{FileProposal, LoginStart, Pick, TrayView};
 use crate::{Error, ErrorCode, Mode, Setup};
 
 /// A window that records what it was told.
@@ -80,6 +82,12 @@ struct RecordedWindow {
     opened: Mutex<Vec<String>>,
     /// The file that the person chooses.
     file: Mutex<Option<PathBuf>>,
+    /// The files that were copied in a file manager.
+    copied_files: Mutex<Vec<PathBuf>>,
+    copied_text: Mutex<Option<String>>,
+    copied_image: Mutex<Option<image::RgbaImage>>,
+    shown_in_folder: Mutex<Vec<PathBuf>>,
+    transfer: watch::Sender<Option<TransferChanged>>,
     exited: watch::Sender<bool>,
 }
 
@@ -107,6 +115,11 @@ impl RecordedWindow {
             login_is_off: AtomicBool::new(false),
             opened: Mutex::default(),
             file: Mutex::default(),
+            copied_files: Mutex::default(),
+            copied_text: Mutex::default(),
+            copied_image: Mutex::default(),
+            shown_in_folder: Mutex::default(),
+            transfer: watch::Sender::new(None),
             exited: watch::Sender::new(false),
         })
     }
@@ -139,6 +152,10 @@ impl Window for RecordedWindow {
     }
 
     fn emit_file_drag(&self, _drag: FileDrag) {}
+
+    fn emit_transfer(&self, change: &TransferChanged) {
+        self.transfer.send_replace(Some(change.clone()));
+    }
 
     fn update_tray(&self, tray: TrayView) {
         if let Some(halt) = self.halt.lock().unwrap().take() {
@@ -209,12 +226,41 @@ impl Window for RecordedWindow {
         self.file.lock().unwrap().clone()
     }
 
+    fn pick(&self, _pick: Pick) -> Vec<PathBuf> {
+        Vec::from_iter(self.file.lock().unwrap().clone())
+    }
+
+    fn choose_save_file(&self, _name: &str) -> Option<PathBuf> {
+        self.file.lock().unwrap().clone()
+    }
+
+    fn choose_save_folder(&self) -> Option<PathBuf> {
+        self.file.lock().unwrap().clone()
+    }
+
+    fn downloads_folder(&self) -> Option<PathBuf> {
+        self.file.lock().unwrap().clone()
+    }
+
+    fn show_in_folder(&self, path: &Path) -> Result<(), Error> {
+        self.shown_in_folder.lock().unwrap().push(path.to_owned());
+        Ok(())
+    }
+
     fn copy_text(&self, _text: &str) -> Result<(), Error> {
         Err(ErrorCode::ClipboardUnavailable.into())
     }
 
     fn clipboard_image(&self) -> Option<image::RgbaImage> {
-        None
+        self.copied_image.lock().unwrap().clone()
+    }
+
+    fn clipboard_text(&self) -> Option<String> {
+        self.copied_text.lock().unwrap().clone()
+    }
+
+    fn clipboard_files(&self) -> Vec<PathBuf> {
+        self.copied_files.lock().unwrap().clone()
     }
 
     fn has_tray(&self) -> bool {

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use crate::view::{
-    DeliveryState, DeliveryView, FailureReason, MessageView, RecipientView, WithdrawnCopy,
+    DeliveryState, DeliveryView, FailureReason, FilesView, MessageView, RecipientView,
+    WithdrawnCopy,
 };
 
 /// What a message says.
@@ -23,6 +24,8 @@ pub enum Content {
         /// The text.
         text: String,
     },
+    /// Files and folders.
+    Files(Box<FilesView>),
     /// A kind that this version can't show. It is kept.
     Unknown,
 }
@@ -32,6 +35,7 @@ impl Content {
     pub fn plain_text(&self) -> Option<&str> {
         match self {
             Self::Text { text } => Some(text),
+            Self::Files(files) => Some(&files.text),
             Self::Unknown => None,
         }
     }

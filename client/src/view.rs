@@ -13,6 +13,7 @@ mod access;
 mod arguments;
 mod backup;
 mod codes;
+mod files;
 mod history;
 mod links;
 mod messages;
@@ -31,6 +32,7 @@ pub use access::*;
 pub use arguments::*;
 pub use backup::*;
 pub use codes::*;
+pub use files::*;
 pub use history::*;
 pub use links::*;
 pub use messages::*;
@@ -135,6 +137,10 @@ pub enum Place {
     Join,
     /// The relay on this computer.
     Relay,
+    /// The preview of sending what is on the clipboard to a group.
+    SendClipboard,
+    /// The dialog that picks files for a group.
+    SendFile,
 }
 
 /// The screens of the app.
@@ -250,6 +256,8 @@ pub struct GroupView {
     /// By how much this computer's clock is ahead of everybody else's, where it is off by so
     /// much that it matters.
     pub clock_off_ms: Option<i64>,
+    /// Whether its files are fetched automatically whatever their size.
+    pub fetches_all_files: bool,
 }
 
 /// Identifies a group's member list. Devices that agree have the same.
@@ -371,6 +379,8 @@ pub struct MemberView {
     pub added_at_ms: Option<u64>,
     /// When its last message was stored here.
     pub last_message_at_ms: Option<u64>,
+    /// Whether it has announced that it receives files. If not, it sees a text in their place.
+    pub receives_files: bool,
 }
 
 /// An open pairing window.

@@ -74,6 +74,10 @@ async fn tick(this: Weak<Client>) {
                 engine.reconnect();
             }
         }
+        // An announcement has no event.
+        for (group, engine) in client.groups.engines() {
+            client.groups.read_capabilities(&group, &engine).await;
+        }
         client.groups.close_expired_windows().await;
         client.relay.refresh_stats();
         if slept || tick == 0 {

@@ -3,16 +3,19 @@
 //! Owns the one place in the app that deletes messages for good. The data goes first and the
 //! key after it: a crash between the two leaves a key of nothing, never data without a key.
 
+use std::{fs, io};
+
 use sealpost_engine::core::status::Status;
 use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::database_path;
 
 use super::Groups;
+use super::files::{discard_saves, files_folder};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
-use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
+use crate::settings::{ENDED_GROUPS, FETCH_ALL_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 
 /// What SQLite keeps beside a database.
@@ -39,6 +42,9 @@ impl Groups {
             );
         }
         let namespace = Namespace::parse(&group).map_err(|_| ErrorCode::GroupUnknown)?;
+        let transfers = self.transfers(&group)?;
+        discard_saves(&engine, &transfers).await;
+        transfers.close().await;
         engine.close().await;
         let removed = self.state().open.remove(&group);
         drop(removed);
@@ -47,16 +53,18 @@ impl Groups {
             group: group.clone(),
         });
         blocking(move || -> Result<(), Error> {
+            removed_or_absent(fs::remove_dir_all(files_folder(&profile, &group)))?;
             let database = database_path(profile.directory(), &namespace);
             for end in BESIDE {
                 let mut path = database.clone().into_os_string();
                 path.push(end);
-                remove_file(path.as_ref())?;
+                removed_or_absent(fs::remove_file(path))?;
             }
-            remove_file(&database)?;
+            removed_or_absent(fs::remove_file(&database))?;
             keys.remove(&KeyItemName::group(&profile.id(), &namespace))?;
             ENDED_GROUPS.update(&profile, |ends| ends.remove(&group))?;
             GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
+            FETCH_ALL_GROUPS.update(&profile, |all| all.remove(&group))?;
             Ok(())
         })
         .await??;
@@ -65,9 +73,9 @@ impl Groups {
     }
 }
 
-fn remove_file(path: &std::path::Path) -> Result<(), Error> {
-    match std::fs::remove_file(path) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+fn removed_or_absent(outcome: io::Result<()>) -> Result<(), Error> {
+    match outcome {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => {
             Err(Error::new(ErrorCode::Storage).with_word("kind", "unavailable"))
         }
         _ => Ok(()),

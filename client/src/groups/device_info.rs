@@ -1,10 +1,10 @@
-//! Exchanges device info with the other members: which phones go through each computer, and
-//! whose app runs the group's relay.
+//! Exchanges device info with the other members: which phones go through each computer, whose
+//! app runs the group's relay, and who receives files.
 
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::engine::Engine;
-use sealpost_protocol::control_message::DeviceInfo;
+use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
 use super::{Group, GroupState, Groups};
@@ -49,6 +49,24 @@ impl Groups {
         };
         if engine.record_device_info(message).await == Ok(true) {
             self.load_device_infos(group, &engine).await;
+        }
+    }
+
+    /// Asks which members receive files, as long as one isn't known to.
+    pub(crate) async fn read_capabilities(&self, group: &str, engine: &Engine) {
+        let Some(known) = self.with(group, |group| group.file_members.clone()) else {
+            return;
+        };
+        if engine.members().iter().all(|one| known.contains(&one.id)) {
+            return;
+        }
+        let mut announced = engine.capabilities().await.unwrap_or_default();
+        announced.retain(|id, one| one.features & Capabilities::FILES != 0 && !known.contains(id));
+        if !announced.is_empty() {
+            self.with(group, |group| {
+                group.file_members.extend(announced.into_keys())
+            });
+            self.context.changed();
         }
     }
 

@@ -39,10 +39,17 @@ impl Groups {
         Ok(())
     }
 
+    /// Receives, and returns whether all that the relay held is stored.
+    pub(crate) async fn catch_up(&self, group: &str) -> Result<bool, Error> {
+        self.receive(Some(group)).await?;
+        Ok(self.engine(group)?.catch_up().await)
+    }
+
     fn start_receiving(&self, group: &str, engine: &Engine) {
         if !self.set_flag(group, |group| &mut group.is_receiving) {
             return;
         }
+        self.start_transfers(group);
         let (this, group) = (self.this.clone(), group.to_owned());
         // The engine stores the message itself. This fails only if the engine is closed.
         let _ = engine.on_message(move |message| {
@@ -116,6 +123,7 @@ impl Groups {
                     group.counted_is_current = false;
                     group.stored_from.get_or_insert(position);
                 });
+                self.refresh_transfers(id);
                 Event::Message { group, position }
             }
             EngineEvent::MessageChanged { id } => Event::MessageChanged {
@@ -127,6 +135,8 @@ impl Groups {
                 if let Some(reason) = reason {
                     self.note_status_reason(id, reason);
                 }
+                // A restored group gets a relay when it is joined again.
+                self.refresh_transfers(id);
                 Event::Status {
                     group,
                     status: status.into(),

@@ -3,18 +3,22 @@
 use rand_core::OsRng;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::engine::Engine;
+use sealpost_engine::history::StoredMessage;
+use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Groups;
+use super::files::{add_files, upload_state};
 use super::membership::page_rows;
-use super::relay_state::message_views;
+use super::relay_state::views_with_rejections;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
 use crate::timeline::Content;
 use crate::view::{
-    MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter, OutboxView,
-    ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage, read_client_id,
+    DeliveryState, MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter,
+    OutboxView, ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage,
+    read_client_id,
 };
 
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
@@ -27,7 +31,26 @@ pub(super) fn max_text_bytes(engine: &Engine) -> usize {
         .saturating_sub(TEXT_OVERHEAD_BYTES)
 }
 
+pub(super) async fn message_at(engine: &Engine, position: u64) -> Result<StoredMessage, Error> {
+    let before = Some(position.saturating_add(1));
+    let found = engine.messages_before(before, 1).await?;
+    let found = found.into_iter().find(|row| row.position == position);
+    Ok(found.ok_or(ErrorCode::MessageUnknown)?)
+}
+
 impl Groups {
+    /// The views of an open group's messages.
+    pub(crate) async fn message_views(
+        &self,
+        group: &str,
+        rows: impl IntoIterator<Item = StoredMessage>,
+    ) -> Result<Vec<MessageView>, Error> {
+        let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
+        let mut views = views_with_rejections(&engine, rows);
+        add_files(&engine, &transfers, &mut views).await?;
+        Ok(views)
+    }
+
     /// Queues a text to every other member, or keeps it as long as there was none.
     ///
     /// # Errors
@@ -70,7 +93,7 @@ impl Groups {
             rows.remove(0);
         }
         Ok(MessagePage {
-            messages: message_views(&engine, rows),
+            messages: self.message_views(&args.group, rows).await?,
             more,
         })
     }
@@ -84,7 +107,7 @@ impl Groups {
         let rows = engine
             .messages_after(args.after, page_rows(args.limit))
             .await?;
-        Ok(message_views(&engine, rows))
+        self.message_views(&args.group, rows).await
     }
 
     /// What waits for the relay, and why.
@@ -97,14 +120,13 @@ impl Groups {
             }
         };
         let (message, copies) = tokio::try_join!(message, engine.outbox_copies())?;
+        let view = self.message_views(&args.group, message).await?.pop();
         Ok(OutboxView {
             copies,
             is_kept: engine.is_group_of_one(),
             is_held: engine.pairing().join.is_some_and(|join| !join.confirmed),
             error: engine.push_failure().map(Error::from),
-            delivery: message_views(&engine, message)
-                .pop()
-                .and_then(|view| view.delivery),
+            delivery: view.and_then(|view| view.delivery),
         })
     }
 
@@ -115,10 +137,7 @@ impl Groups {
     /// `group-unknown`, `storage`; `message-unknown` when it is gone or can't be shown.
     pub(crate) async fn message_text(&self, args: MessageIn) -> Result<MessageText, Error> {
         let engine = self.engine(&args.group)?;
-        let before = Some(args.position.saturating_add(1));
-        let found = engine.messages_before(before, 1).await?;
-        let found = found.into_iter().find(|row| row.position == args.position);
-        let content = Content::from(found.ok_or(ErrorCode::MessageUnknown)?.content);
+        let content = Content::from(message_at(&engine, args.position).await?.content);
         let text = content
             .plain_text()
             .ok_or(ErrorCode::MessageUnknown)?
@@ -126,7 +145,7 @@ impl Groups {
         Ok(MessageText { text })
     }
 
-    /// Sends a message once more to those at whom it failed.
+    /// Sends a message once more to those at whom it failed, and retries a failed upload.
     ///
     /// # Errors
     ///
@@ -134,22 +153,34 @@ impl Groups {
     /// at nobody.
     pub(crate) async fn retry_message(&self, args: RetryMessage) -> Result<(), Error> {
         let id = MessageId::parse(&args.id).ok_or(ErrorCode::MessageUnknown)?;
-        let retried = self.engine(&args.group)?.retry(id).await;
-        retried.map_err(|error| match error {
-            EngineError::MemberNotFound => ErrorCode::MessageUnknown.into(),
-            other => Error::from(other),
-        })?;
+        let (engine, transfers) = (self.engine(&args.group)?, self.transfers(&args.group)?);
+        let message = engine.message(id).await?;
+        let position = message.ok_or(ErrorCode::MessageUnknown)?.position;
+        let upload = transfers.status(position).await.ok();
+        let has_failed = upload.as_ref().and_then(upload_state) == Some(DeliveryState::Failed);
+        if has_failed {
+            transfers.resume(position).await?;
+        }
+        match engine.retry(id).await {
+            Err(EngineError::MemberNotFound) if has_failed => {}
+            Err(EngineError::MemberNotFound) => return Err(ErrorCode::MessageUnknown.into()),
+            retried => drop(retried?),
+        }
         self.context.changed();
         Ok(())
     }
 
-    /// Deletes a message on this device.
+    /// Deletes a message on this device, with its transfer. Files that were saved stay.
     ///
     /// # Errors
     ///
     /// `group-unknown`, `storage`.
     pub(crate) async fn delete_message(&self, args: MessageIn) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
+        match self.transfers(&args.group)?.delete(args.position).await {
+            Ok(()) | Err(TransferError::Unknown) => {}
+            Err(error) => return Err(error.into()),
+        }
         engine.delete_message(args.position).await?;
         self.recount(&args.group);
         let MessageIn { group, position } = args;

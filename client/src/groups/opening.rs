@@ -15,7 +15,7 @@ use sealpost_protocol::name;
 use super::{Group, GroupState, Groups};
 use crate::context::{Stage, Unlocked, blocking};
 use crate::error::{Error, ErrorCode};
-use crate::settings::{ENDED_GROUPS, RETIRED_GROUPS, stored_groups};
+use crate::settings::{ENDED_GROUPS, FETCH_ALL_GROUPS, RETIRED_GROUPS, stored_groups};
 use crate::view::GroupView;
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);
@@ -143,12 +143,15 @@ impl Groups {
         let state = GroupState {
             status_reason: ENDED_GROUPS.get(profile).remove(&id),
             finder: self.finder(&id, &engine),
+            fetches_all_files: FETCH_ALL_GROUPS.get(profile).contains(&id),
             ..GroupState::default()
         };
+        let transfers = self.open_transfers(profile, &id, &engine);
         self.state().open.insert(
             id.clone(),
             Group {
                 engine: engine.clone(),
+                transfers,
                 state,
             },
         );
@@ -166,7 +169,7 @@ impl Groups {
         self.state().owner = None;
         let groups = std::mem::take(&mut self.state().open);
         for group in groups.into_values() {
-            group.engine.close().await;
+            group.close().await;
         }
         self.context.changed();
     }

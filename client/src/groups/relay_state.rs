@@ -108,7 +108,7 @@ pub(super) fn waiting_views(state: &RelayState) -> Vec<WaitingView> {
 }
 
 /// The views of stored messages, each waiting copy with its recipient's rejection.
-pub(super) fn message_views(
+pub(super) fn views_with_rejections(
     engine: &Engine,
     rows: impl IntoIterator<Item = StoredMessage>,
 ) -> Vec<MessageView> {

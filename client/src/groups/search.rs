@@ -8,6 +8,7 @@ use std::ops::Range;
 use sealpost_engine::history::{PAGE_ROWS_MAX, SearchHit as Found};
 
 use super::Groups;
+use super::files::files_at;
 use super::membership::page_rows;
 use crate::error::Error;
 use crate::timeline::Content;
@@ -41,10 +42,16 @@ impl Groups {
         let next = (found.len() > end).then(|| u64::try_from(end).unwrap_or(u64::MAX));
         let shown = found.into_iter().take(end).skip(skipped);
         let hits = shown.map(|(group, name, hit)| hit_view(group, name, hit));
-        Ok(SearchPage {
-            hits: hits.collect(),
-            next,
-        })
+        let mut hits: Vec<_> = hits.collect();
+        for (group, transfers) in self.all_transfers() {
+            let mut hits: Vec<_> = hits.iter_mut().filter(|hit| hit.group == group).collect();
+            let positions = hits.iter().map(|hit| hit.position).collect();
+            let mut found = files_at(&self.engine(&group)?, &transfers, positions).await?;
+            for hit in &mut hits {
+                hit.files = found.remove(&hit.position).map(|(files, _)| files);
+            }
+        }
+        Ok(SearchPage { hits, next })
     }
 }
 
@@ -61,6 +68,7 @@ fn hit_view(group: String, group_name: String, hit: Found) -> SearchHit {
         snippet,
         matches,
         at_ms: message.stored_at_ms,
+        files: None,
     }
 }
 

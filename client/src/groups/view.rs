@@ -91,6 +91,7 @@ impl Groups {
         let _counting = self.counting.lock().await;
         self.load_details(id, engine).await;
         self.count_issues(id, engine).await;
+        self.read_capabilities(id, engine).await;
         if self.set_flag(id, |group| &mut group.members_known) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);
@@ -209,6 +210,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
     let Group {
         engine,
         state: group,
+        ..
     } = group;
     let clock_off_ms = group.clock.off_ms(now_ms);
     group.clock_shown_off = clock_off_ms.is_some();
@@ -252,6 +254,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
         issue_count: group.issues.count,
         draft: group.draft.clone(),
         clock_off_ms,
+        fetches_all_files: group.fetches_all_files,
         cohesion: counted.cohesion,
         pairing_closed: group.pairing_closed,
         stale_request: group.stale_request.clone(),
@@ -327,6 +330,7 @@ fn member_view(member: &Member, is_me: bool, group: &GroupState) -> MemberView {
         added_by: known.added_by,
         added_at_ms: known.added_at_ms,
         last_message_at_ms: known.last_message_at_ms,
+        receives_files: is_me || group.file_members.contains(&member.id),
     }
 }
 

@@ -12,6 +12,7 @@ fn message(position: u64, author: &str, text: &str) -> NewMessage {
         position,
         author: author.to_owned(),
         text: Some(text.to_owned()),
+        files: None,
     }
 }
 
@@ -182,6 +183,7 @@ fn summary(count: u64, authors: &[&str], text: Option<&str>) -> Summary {
         authors: authors.iter().map(|&name| name.to_owned()).collect(),
         text: text.map(str::to_owned),
         is_unknown: false,
+        files: None,
     }
 }
 

@@ -70,7 +70,13 @@ fn group_body(catalogue: &Catalogue, summary: &Summary, arguments: &mut FluentAr
         None if summary.is_unknown && summary.count == 1 => {
             catalogue.text_with("notification-unknown", arguments)
         }
-        None => catalogue.text_with("notification-who", arguments),
+        None => match summary.files.filter(|_| summary.count == 1) {
+            Some(files) => {
+                arguments.set("files", files);
+                catalogue.text_with("notification-files", arguments)
+            }
+            None => catalogue.text_with("notification-who", arguments),
+        },
     }
 }
 

@@ -44,6 +44,8 @@ pub struct BackedUp {
     pub messages: u64,
     /// How many groups can't be opened and are not in it.
     pub left_out: u64,
+    /// How many of the messages offer files. Their names are included, their contents are not.
+    pub file_messages: u64,
 }
 
 /// The answer of `export_messages`.
@@ -58,6 +60,8 @@ pub struct Exported {
     pub messages: u64,
     /// Of how many groups a part, or all, can't be read any more.
     pub damaged: u64,
+    /// How many of the messages offer files. Their names are included, their contents are not.
+    pub file_messages: u64,
 }
 
 /// The answer of `choose_backup`.
@@ -132,6 +136,7 @@ pub struct OpenExport {
 
 /// What can be read of a group.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct ExportView {
     /// The group's name.
     pub name: Option<String>,
@@ -139,6 +144,8 @@ pub struct ExportView {
     pub messages: u64,
     /// Whether those are all.
     pub complete: bool,
+    /// How many of the messages offer files. Their names are included, their contents are not.
+    pub file_messages: u64,
 }
 
 /// The arguments of `read_export`.

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+use super::FilesView;
 use crate::error::ErrorArgument;
 
 /// A page of a group's membership history, newest first.
@@ -165,6 +166,8 @@ pub struct SearchHit {
     pub matches: Vec<MatchRange>,
     /// When this device stored it.
     pub at_ms: u64,
+    /// Its files, if it offers any.
+    pub files: Option<Box<FilesView>>,
 }
 
 /// A part of a snippet, counted in UTF-16 code units as JavaScript does.

@@ -102,6 +102,8 @@ pub enum FailureReason {
     Malformed,
     /// It waited for its whole life.
     Expired,
+    /// Its files weren't uploaded; the transfer's failure says why.
+    Upload,
 }
 
 /// How far a message has come on its way to one recipient.

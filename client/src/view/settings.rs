@@ -35,6 +35,8 @@ pub struct SettingsView {
     pub auto_lock: AutoLock,
     /// After how many minutes without use, for `afterMinutes`.
     pub auto_lock_minutes: u32,
+    /// The largest transfer that is fetched without being requested; see `set_auto_fetch`.
+    pub auto_fetch_bytes: u64,
     /// Whether this system tells the app that the screen was locked.
     pub tells_screen_lock: bool,
     /// Where the keys are.

@@ -1,0 +1,244 @@
+//! A group's transfers: when they run, what they report, and the space that they take.
+//!
+//! Unfinished work resumes, and new offers are fetched, only in a group that is receiving. In any
+//! other, only a transfer that a command names runs, so that sending a text downloads nothing.
+
+mod reading;
+mod sending;
+mod view;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::Weak;
+
+use sealpost_engine::engine::Engine;
+use sealpost_engine::profile::Profile;
+use sealpost_engine::transfer::{Destination, Transfers};
+use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
+use tokio::sync::{mpsc, watch};
+
+use self::reading::file_positions;
+use self::view::transfer_view;
+use super::Groups;
+use super::messages::message_at;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode, no_relay};
+use crate::event::Event;
+use crate::settings::FETCH_ALL_GROUPS;
+use crate::view::{
+    FilePath, FileSpace, MessageIn, SaveFile, SetFetchAll, TransferChanged, TransferView,
+};
+
+pub(crate) use self::reading::count_file_messages;
+pub(super) use self::view::{add_files, files_at, upload_state};
+
+/// The folder in the profile that holds one folder of transfers for each group.
+const FILES_FOLDER: &str = "files";
+
+/// How many reports of changes are merged at most.
+const CHANGES_PER_ROUND: usize = 1_024;
+
+/// Where a group's transfers are stored.
+pub(super) fn files_folder(profile: &Profile, group: &str) -> PathBuf {
+    profile.directory().join(FILES_FOLDER).join(group)
+}
+
+impl Groups {
+    /// The transfers of an open group.
+    pub(crate) fn transfers(&self, group: &str) -> Result<Transfers, Error> {
+        let state = self.state();
+        let group = state.open.get(group).ok_or(ErrorCode::GroupUnknown)?;
+        Ok(group.transfers.clone())
+    }
+
+    /// The ids and transfers of all open groups.
+    pub(crate) fn all_transfers(&self) -> Vec<(String, Transfers)> {
+        let state = self.state();
+        let groups = state.open.iter();
+        groups
+            .map(|(id, group)| (id.clone(), group.transfers.clone()))
+            .collect()
+    }
+
+    /// Creates a group's transfers, whose changes are published. Starts none of them.
+    pub(super) fn open_transfers(
+        &self,
+        profile: &Profile,
+        group: &str,
+        engine: &Engine,
+    ) -> Transfers {
+        let (sender, changes) = mpsc::unbounded_channel();
+        tokio::spawn(publish_changes(
+            self.this.clone(),
+            group.to_owned(),
+            changes,
+        ));
+        let folder = files_folder(profile, group);
+        Transfers::new(engine.clone(), folder, move |position| {
+            // Fails only when the client is gone.
+            let _ = sender.send(position);
+        })
+    }
+
+    /// Resumes a group's unfinished transfers, and from now on fetches what the settings allow.
+    pub(super) fn start_transfers(&self, group: &str) {
+        let (sender, mut requests) = watch::channel(());
+        requests.mark_changed();
+        self.with(group, |group| group.transfer_refresh = Some(sender));
+        let (this, group) = (self.this.clone(), group.to_owned());
+        tokio::spawn(async move {
+            while requests.changed().await.is_ok()
+                && let Some(transfers) = this.upgrade().and_then(|this| this.limited(&group))
+            {
+                transfers.refresh().await;
+            }
+        });
+    }
+
+    /// Looks for offers to fetch, if the group is receiving.
+    pub(super) fn refresh_transfers(&self, group: &str) {
+        self.with(group, |group| {
+            if let Some(requests) = &group.transfer_refresh {
+                requests.send_replace(());
+            }
+        });
+    }
+
+    /// A group's transfers, with the present limit for automatic fetching applied.
+    fn limited(&self, group: &str) -> Option<Transfers> {
+        let (transfers, engine) = (self.transfers(group).ok()?, self.engine(group).ok()?);
+        transfers.set_auto_fetch(match self.with(group, |group| group.fetches_all_files)? {
+            _ if engine.relay().is_none() => 0,
+            true => u64::MAX,
+            false => self.context.preferences().auto_fetch_bytes,
+        });
+        Some(transfers)
+    }
+
+    pub(crate) async fn set_auto_fetch(&self, bytes: u64) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let mut chosen = self.context.preferences();
+        chosen.auto_fetch_bytes = bytes.min(TRANSFER_BYTES_MAX);
+        self.context.save_preferences(chosen).await?;
+        for group in self.ids() {
+            self.refresh_transfers(&group);
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn set_fetch_all(&self, args: SetFetchAll) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let SetFetchAll { group, on } = args;
+        self.engine(&group)?;
+        let (profile, id) = (self.context.opened()?.0, group.clone());
+        blocking(move || {
+            FETCH_ALL_GROUPS.update(&profile, |all| match on {
+                true => all.insert(id),
+                false => all.remove(&id),
+            })
+        })
+        .await??;
+        self.with(&group, |group| group.fetches_all_files = on);
+        self.refresh_transfers(&group);
+        self.context.changed();
+        Ok(())
+    }
+
+    pub(crate) async fn file_status(&self, args: MessageIn) -> Result<TransferView, Error> {
+        let status = self.transfers(&args.group)?.status(args.position).await?;
+        Ok(transfer_view(status))
+    }
+
+    pub(crate) async fn fetch_file(&self, args: MessageIn) -> Result<(), Error> {
+        let transfers = self.obtainable(&args.group, args.position).await?;
+        Ok(transfers.fetch(args.position).await?)
+    }
+
+    /// Starts writing a transfer to a folder, and returns once that request is durable.
+    pub(crate) async fn save_file(&self, args: SaveFile) -> Result<(), Error> {
+        let destination = Destination {
+            folder: absolute(args.folder)?,
+            name: args.name,
+            replace: args.replace,
+        };
+        let transfers = self.obtainable(&args.group, args.position).await?;
+        Ok(transfers.save(args.position, destination).await?)
+    }
+
+    /// The group's transfers, unless a download would wait forever: a backup holds no relay's
+    /// address, so a restored group has none until it is joined again.
+    pub(crate) async fn obtainable(&self, group: &str, position: u64) -> Result<Transfers, Error> {
+        let transfers = self.transfers(group)?;
+        if self.engine(group)?.relay().is_none() && !transfers.status(position).await?.is_readable {
+            return Err(no_relay());
+        }
+        Ok(transfers)
+    }
+
+    /// The space that all groups' files take, after removing the kept copies if `free` is set.
+    pub(crate) async fn file_space(&self, free: bool) -> Result<FileSpace, Error> {
+        self.ensure_all_open().await?;
+        let (mut used_bytes, mut freed_bytes) = (0, 0);
+        for (_, transfers) in self.all_transfers() {
+            if free {
+                freed_bytes += transfers.free_space().await;
+            }
+            used_bytes += transfers.space_used().await;
+        }
+        Ok(FileSpace {
+            used_bytes,
+            freed_bytes,
+        })
+    }
+}
+
+/// Gives up the unfinished saves, whose partial files lie outside the profile.
+pub(super) async fn discard_saves(engine: &Engine, transfers: &Transfers) {
+    for position in file_positions(engine).await {
+        let status = transfers.status(position).await;
+        if status.is_ok_and(|status| status.saving_to.is_some()) {
+            // A folder that can't be cleaned up is no reason to keep a history.
+            let _ = transfers.cancel(position).await;
+        }
+    }
+}
+
+/// The holder's working directory isn't the caller's, so a relative path would name another file.
+fn absolute(path: FilePath) -> Result<PathBuf, Error> {
+    Some(PathBuf::from(path))
+        .filter(|path| path.is_absolute())
+        .ok_or_else(|| Error::new(ErrorCode::InvalidRequest).with_reason("path"))
+}
+
+/// Publishes the status of each transfer that changed, until the group's transfers are dropped.
+async fn publish_changes(
+    this: Weak<Groups>,
+    group: String,
+    mut changes: mpsc::UnboundedReceiver<u64>,
+) {
+    let (mut positions, mut uploads) = (Vec::new(), BTreeMap::new());
+    while changes.recv_many(&mut positions, CHANGES_PER_ROUND).await > 0 {
+        let Some(this) = this.upgrade() else { return };
+        let (Ok(transfers), Ok(engine)) = (this.transfers(&group), this.engine(&group)) else {
+            return;
+        };
+        for position in positions.drain(..).collect::<BTreeSet<_>>() {
+            // A deleted message has no status, and its own event.
+            let Ok(status) = transfers.status(position).await else {
+                continue;
+            };
+            let upload = upload_state(&status);
+            let is_delivery_changed =
+                status.is_own && uploads.insert(position, upload) != Some(upload);
+            this.context.notify(&Event::Transfer(TransferChanged {
+                group: group.clone(),
+                position,
+                transfer: transfer_view(status),
+            }));
+            if is_delivery_changed && let Ok(message) = message_at(&engine, position).await {
+                let (group, id) = (group.clone(), message.id.to_text());
+                this.context.publish(&Event::MessageChanged { group, id });
+            }
+        }
+    }
+}

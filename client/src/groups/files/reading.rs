@@ -1,0 +1,95 @@
+//! Listing a group's file messages, and reading a transfer's entries and bytes.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use sealpost_engine::engine::Engine;
+use sealpost_engine::history::PAGE_ROWS_MAX;
+use sealpost_protocol::transfer::{Entry, safe_name};
+
+use crate::error::Error;
+use crate::groups::Groups;
+use crate::groups::membership::page_rows;
+use crate::timeline::Content;
+use crate::view::{
+    EntryPage, FileEntry, FilePiece, MessagePage, PIECE_BYTES_MAX, ReadEntries, ReadFile,
+    ReadMessages,
+};
+
+impl Groups {
+    /// The file messages before a position, newest first.
+    pub(crate) async fn files(&self, args: ReadMessages) -> Result<MessagePage, Error> {
+        let (engine, limit) = (self.engine(&args.group)?, page_rows(args.limit));
+        let (mut messages, mut before) = (Vec::new(), args.before);
+        // One more than asked for says whether there are older ones. A malformed offer is a text.
+        while messages.len() <= limit {
+            let rows = engine.file_messages(before, limit + 1).await?;
+            let Some(oldest) = rows.last() else { break };
+            before = Some(oldest.position);
+            let views = self.message_views(&args.group, rows).await?.into_iter();
+            messages.extend(views.filter(|view| matches!(view.content, Content::Files(_))));
+        }
+        let more = messages.len() > limit;
+        messages.truncate(limit);
+        Ok(MessagePage { messages, more })
+    }
+
+    pub(crate) async fn file_entries(&self, args: ReadEntries) -> Result<EntryPage, Error> {
+        let listing = self.transfers(&args.group)?.listing(args.position).await?;
+        let all = listing.entries();
+        let from = usize::try_from(args.from.unwrap_or(0)).unwrap_or(usize::MAX);
+        let end = from.saturating_add(page_rows(args.limit));
+        let (mut entries, mut offset) = (Vec::new(), 0);
+        for (index, entry) in all.iter().enumerate().take(end) {
+            if index >= from {
+                entries.push(FileEntry {
+                    path: entry_path(all, entry),
+                    bytes: entry.size,
+                    offset,
+                });
+            }
+            offset += entry.size.unwrap_or(0);
+        }
+        let next = (end < all.len()).then_some(end as u64);
+        Ok(EntryPage { entries, next })
+    }
+
+    pub(crate) async fn read_file(&self, args: ReadFile) -> Result<FilePiece, Error> {
+        let transfers = self.transfers(&args.group)?;
+        let total = transfers.status(args.position).await?.total_bytes;
+        let start = args.offset.min(total);
+        let end = total.min(start + args.length.min(PIECE_BYTES_MAX as u64));
+        let bytes = transfers.read(args.position, start..end).await?;
+        Ok(FilePiece {
+            bytes_base64: STANDARD.encode(bytes),
+        })
+    }
+}
+
+/// How many messages of these groups offer files. A group that can't be read counts as none.
+pub(crate) async fn count_file_messages(engines: &[Engine]) -> u64 {
+    let mut count = 0;
+    for engine in engines {
+        count += file_positions(engine).await.len() as u64;
+    }
+    count
+}
+
+/// The positions of a group's file messages, as far as they can be read.
+pub(super) async fn file_positions(engine: &Engine) -> Vec<u64> {
+    let mut positions: Vec<u64> = Vec::new();
+    while let Ok(rows) = engine
+        .file_messages(positions.last().copied(), PAGE_ROWS_MAX)
+        .await
+        && !rows.is_empty()
+    {
+        positions.extend(rows.iter().map(|row| row.position));
+    }
+    positions
+}
+
+fn entry_path(all: &[Entry], entry: &Entry) -> String {
+    let ancestors = std::iter::successors(Some(entry), |entry| all.get(entry.parent? as usize));
+    let mut names: Vec<_> = ancestors.map(|entry| safe_name(&entry.name)).collect();
+    names.reverse();
+    names.join("/")
+}

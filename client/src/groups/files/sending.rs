@@ -1,0 +1,108 @@
+//! Sending files: paths and spools become the engine's items, with a thumbnail and patches.
+
+use std::io;
+use std::path::Path;
+
+use sealpost_engine::transfer::{Item, Outgoing, Patch, SourceError, Spool};
+
+use super::absolute;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode, spool_lost, write_error};
+use crate::groups::Groups;
+use crate::photo;
+use crate::spools::Spools;
+use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
+
+impl Groups {
+    /// Fails if the group's relay is known to take no files.
+    pub(crate) async fn check_files(&self, group: &str) -> Result<(), Error> {
+        Ok(self.transfers(group)?.check_relay().await?)
+    }
+
+    /// Queues files for the other members. `spools` are those of the caller's session.
+    pub(crate) async fn send_files(
+        &self,
+        args: SendFiles,
+        spools: Spools,
+    ) -> Result<SentFiles, Error> {
+        let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
+        let (sources, remove_location) = (args.items, args.remove_location);
+        let (items, thumbnail) = blocking(move || -> Result<_, Error> {
+            let items = read_sources(sources, &spools, remove_location)?;
+            let thumbnail = match items.as_deref() {
+                Some([Item::Path { path, .. }]) => photo::thumbnail_of_file(path),
+                _ => None,
+            };
+            Ok((items, thumbnail))
+        })
+        .await??;
+        // A retry finds its spools used up. Without items, the engine answers only to a known id.
+        let is_spool_lost = items.is_none();
+        let outgoing = Outgoing {
+            id,
+            items: items.unwrap_or_default(),
+            caption: args.caption,
+            thumbnail,
+        };
+        match self.send_outgoing(&args.group, outgoing).await {
+            Err(error) if is_spool_lost && error.code == ErrorCode::FileSourceUnusable => {
+                Err(spool_lost())
+            }
+            sent => sent,
+        }
+    }
+
+    /// Queues files that are ready to be read. They are on disk on return.
+    pub(crate) async fn send_outgoing(
+        &self,
+        group: &str,
+        outgoing: Outgoing,
+    ) -> Result<SentFiles, Error> {
+        let sent = self.transfers(group)?.send(outgoing).await?;
+        Ok(SentFiles {
+            id: sent.id.to_text(),
+            position: sent.position,
+            skipped: sent.skipped,
+        })
+    }
+
+    /// An empty spool on the profile's disk. Blocks briefly.
+    pub(crate) fn new_spool(&self) -> Result<Spool, Error> {
+        let (profile, _) = self.context.opened()?;
+        Spool::new(profile.directory()).map_err(write_error)
+    }
+}
+
+/// `None` if a spool is missing. Blocks.
+fn read_sources(
+    sources: Vec<FileSource>,
+    spools: &Spools,
+    remove_location: bool,
+) -> Result<Option<Vec<Item>>, Error> {
+    let items = sources.into_iter().map(|source| match source {
+        FileSource::Path { path } => {
+            let path = absolute(path)?;
+            let patches = match remove_location && path.is_file() {
+                true => location_patches(&path)?,
+                false => Vec::new(),
+            };
+            Ok(Some(Item::Path { path, patches }))
+        }
+        // A spool can't be read before it is sent, and ignoring the option would leak a location.
+        FileSource::Spooled { .. } if remove_location => {
+            Err(Error::new(ErrorCode::InvalidRequest).with_reason("removeLocation"))
+        }
+        FileSource::Spooled { spool, name } => {
+            let spool = spools.take(&spool)?;
+            Ok(spool.map(|spool| Item::Spooled { name, spool }))
+        }
+    });
+    items.collect()
+}
+
+fn location_patches(path: &Path) -> Result<Vec<Patch>, SourceError> {
+    photo::location_patches(path).map_err(|error| match error.kind() {
+        io::ErrorKind::NotFound => SourceError::Missing(path.to_owned()),
+        kind => SourceError::Unreadable(path.to_owned(), kind),
+    })
+}

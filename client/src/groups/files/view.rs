@@ -1,0 +1,179 @@
+//! Offers and the status of their transfers, as subscribers see them.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use sealpost_engine::engine::Engine;
+use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
+use sealpost_protocol::transfer::{FileOffer, Thumbnail};
+
+use crate::context::blocking;
+use crate::error::Error;
+use crate::photo;
+use crate::timeline::Content;
+use crate::view::{
+    DeliveryState, DeliveryView, FailureReason, FileItem, FilesView, MessageView, ThumbnailView,
+    TransferState, TransferView, TransferWait,
+};
+
+/// The end of the year 9999. The sender chooses the expiry, and a later one is no valid date in
+/// some front ends.
+const DATE_MS_MAX: u64 = 253_402_300_799_000;
+
+/// Gives the offers among `views` their content, which the engine reports as a text.
+pub(crate) async fn add_files(
+    engine: &Engine,
+    transfers: &Transfers,
+    views: &mut [MessageView],
+) -> Result<(), Error> {
+    let positions = views.iter().map(|view| view.position).collect();
+    let mut found = files_at(engine, transfers, positions).await?;
+    for view in views {
+        let Some((files, upload)) = found.remove(&view.position) else {
+            continue;
+        };
+        view.content = Content::Files(files);
+        if let Some((delivery, upload)) = view.delivery.as_mut().zip(upload) {
+            hold_back(delivery, upload);
+        }
+    }
+    Ok(())
+}
+
+/// The offers among some messages, each with its [`upload_state`].
+pub(in crate::groups) async fn files_at(
+    engine: &Engine,
+    transfers: &Transfers,
+    positions: Vec<u64>,
+) -> Result<BTreeMap<u64, (Box<FilesView>, Option<DeliveryState>)>, Error> {
+    let mut found = Vec::new();
+    if !positions.is_empty() {
+        for (position, offer) in engine.file_offers(positions).await? {
+            match transfers.status(position).await {
+                Ok(status) => found.push((position, offer, status)),
+                // It was deleted meanwhile.
+                Err(TransferError::Unknown) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+    }
+    if found.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    // Checking a thumbnail decodes it.
+    blocking(move || {
+        let views = found.into_iter().map(|(position, offer, status)| {
+            let upload = upload_state(&status);
+            (position, (files_view(offer, status).into(), upload))
+        });
+        views.collect()
+    })
+    .await
+}
+
+fn files_view(offer: FileOffer, status: Status) -> FilesView {
+    let text = offer.summary();
+    let items = offer.items.into_iter().map(|item| FileItem {
+        name: item.name,
+        bytes: item.bytes,
+        is_folder: item.is_folder,
+    });
+    FilesView {
+        items: items.collect(),
+        item_count: offer.item_count.into(),
+        file_count: offer.file_count.into(),
+        bytes: offer.access.content_bytes(),
+        caption: offer.caption,
+        text,
+        thumbnail: offer.thumbnail.as_ref().and_then(thumbnail_view),
+        expires_at_ms: offer.expires_at_ms.min(DATE_MS_MAX),
+        transfer: transfer_view(status),
+    }
+}
+
+/// `None` unless it is a small JPEG of an image that has pixels.
+fn thumbnail_view(thumbnail: &Thumbnail) -> Option<ThumbnailView> {
+    let Thumbnail {
+        jpeg,
+        width,
+        height,
+    } = thumbnail;
+    (*width > 0 && *height > 0 && photo::is_valid_thumbnail(jpeg)).then(|| ThumbnailView {
+        jpeg_base64: STANDARD.encode(jpeg),
+        width: *width,
+        height: *height,
+    })
+}
+
+pub(crate) fn transfer_view(status: Status) -> TransferView {
+    let (mut wait, mut failure) = (None, None);
+    let state = match status.state {
+        State::Offered => TransferState::Offered,
+        State::Uploading => TransferState::Uploading,
+        State::Downloading => TransferState::Downloading,
+        State::Saving => TransferState::Saving,
+        State::Paused => TransferState::Paused,
+        State::Done => TransferState::Done,
+        State::Failed(cause) => {
+            failure = Some(cause.into());
+            TransferState::Failed
+        }
+        State::Waiting(cause) => {
+            wait = Some(wait_view(cause));
+            TransferState::Waiting
+        }
+        _ => TransferState::Waiting,
+    };
+    let shown = |path: &PathBuf| path.display().to_string();
+    TransferView {
+        state,
+        wait,
+        failure,
+        done_bytes: status.done_bytes,
+        total_bytes: status.total_bytes,
+        bytes_per_second: status.bytes_per_second,
+        is_kept: status.is_kept,
+        is_readable: status.is_readable,
+        saved: status.saved.iter().map(shown).collect(),
+        saving_to: status.saving_to.as_ref().map(shown),
+    }
+}
+
+fn wait_view(wait: Wait) -> TransferWait {
+    match wait {
+        Wait::Sender => TransferWait::Sender,
+        Wait::Phone => TransferWait::Phone,
+        Wait::RelayFull => TransferWait::RelayFull,
+        Wait::DiskFull => TransferWait::DiskFull,
+        Wait::NotRegistered => TransferWait::NotRegistered,
+        _ => TransferWait::Relay,
+    }
+}
+
+/// The furthest that an own message may claim to be while its files aren't on the relay.
+pub(in crate::groups) fn upload_state(status: &Status) -> Option<DeliveryState> {
+    (status.is_own && !status.is_uploaded).then_some(match status.state {
+        State::Uploading => DeliveryState::Sending,
+        State::Failed(_) => DeliveryState::Failed,
+        _ => DeliveryState::Waiting,
+    })
+}
+
+/// Limits what a delivery claims to the state of its upload. The offer itself goes first.
+fn hold_back(delivery: &mut DeliveryView, upload: DeliveryState) {
+    let limit = |state: &mut DeliveryState, reason: &mut Option<FailureReason>| match *state {
+        DeliveryState::Kept | DeliveryState::Failed => {}
+        _ if upload == DeliveryState::Failed => {
+            (*state, *reason) = (upload, Some(FailureReason::Upload));
+        }
+        DeliveryState::Waiting => {}
+        DeliveryState::Sending | DeliveryState::OnRelay => *state = upload,
+    };
+    limit(&mut delivery.state, &mut delivery.reason);
+    for copy in &mut delivery.recipients {
+        limit(&mut copy.state, &mut copy.reason);
+    }
+    (delivery.on_relay, delivery.kept_until_ms) = (0, None);
+}

@@ -1,0 +1,82 @@
+//! Bytes that a session hands over in pieces, to send them as a file.
+//!
+//! A spool is an encrypted temporary file without a name, so it goes with its session or process.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::sync::{Arc, Mutex};
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use sealpost_engine::transfer::{SourceError, Spool};
+use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
+use zeroize::Zeroizing;
+
+use crate::context::lock;
+use crate::error::{Error, ErrorCode, spool_lost, write_error};
+use crate::groups::Groups;
+use crate::view::{PIECE_BYTES_MAX, SpoolPiece, read_client_id};
+
+/// How many spools a session may have. Each holds a file descriptor.
+const SPOOLS_MAX: usize = 64;
+
+/// The spools of one session, by the ids that it chose. Every method blocks.
+#[derive(Clone, Default)]
+pub(crate) struct Spools(Arc<Mutex<BTreeMap<[u8; 16], Filling>>>);
+
+struct Filling {
+    spool: Spool,
+    bytes: u64,
+}
+
+impl Spools {
+    /// Appends a piece, unless the spool has it already. A spool that can't take it is dropped.
+    pub(crate) fn append(&self, piece: &SpoolPiece, groups: &Groups) -> Result<(), Error> {
+        let invalid = |reason| Error::new(ErrorCode::InvalidRequest).with_reason(reason);
+        let id = read_client_id(&piece.spool)?;
+        let bytes = STANDARD.decode(&piece.bytes_base64);
+        let bytes = Zeroizing::new(bytes.map_err(|_| invalid("base64"))?);
+        if bytes.len() > PIECE_BYTES_MAX {
+            return Err(invalid("size").with_number("max", PIECE_BYTES_MAX));
+        }
+        let mut spools = lock(&self.0);
+        let is_full = spools.len() >= SPOOLS_MAX;
+        let filling = match spools.entry(id) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(_) if piece.offset > 0 => return Err(spool_lost()),
+            Entry::Vacant(_) if is_full => {
+                return Err(invalid("spools").with_number("max", SPOOLS_MAX));
+            }
+            Entry::Vacant(new) => new.insert(Filling {
+                spool: groups.new_spool()?,
+                bytes: 0,
+            }),
+        };
+        let appended = filling.append(piece.offset, &bytes);
+        appended.inspect_err(|_| drop(spools.remove(&id)))
+    }
+
+    /// Takes a spool out to send it.
+    pub(crate) fn take(&self, id: &str) -> Result<Option<Spool>, Error> {
+        let filling = lock(&self.0).remove(&read_client_id(id)?);
+        Ok(filling.map(|filling| filling.spool))
+    }
+}
+
+impl Filling {
+    fn append(&mut self, offset: u64, piece: &[u8]) -> Result<(), Error> {
+        let end = offset.saturating_add(piece.len() as u64);
+        if end <= self.bytes {
+            return Ok(());
+        }
+        if offset != self.bytes {
+            return Err(spool_lost());
+        }
+        if end > TRANSFER_BYTES_MAX {
+            return Err(SourceError::TooLarge.into());
+        }
+        self.spool.append(piece).map_err(write_error)?;
+        self.bytes = end;
+        Ok(())
+    }
+}
