@@ -35,6 +35,9 @@ impl Client {
         let unlocked = self.context.opened()?;
         let (profile, on) = (&unlocked.0, self.relay.public_key().is_some());
         let before = RELAY.get(profile);
+        if before.is_none() {
+            self.relay.prepare(&unlocked).await?;
+        }
         if on {
             self.stop_relay().await;
         }

@@ -75,6 +75,30 @@ async fn the_switch_is_kept_over_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn ports_chosen_before_the_first_start_give_a_working_private_relay() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
+    let [receive_port, push_port] = listeners.map(|free| free.local_addr().unwrap().port());
+    let ports = SetRelayPorts {
+        receive_port,
+        push_port,
+    };
+    app.controller.set_relay_ports(ports).await.unwrap();
+    let relay = app.controller.view().await.relay;
+    assert_eq!((relay.state, relay.is_private), (RelayState::Off, true));
+
+    let on = SetRelayRunning { on: true };
+    app.controller.set_relay_running(on).await.unwrap();
+    let relay = app.controller.view().await.relay;
+    assert_eq!(
+        (relay.receive_port, relay.push_port),
+        (receive_port, push_port)
+    );
+    assert!(app.controller.relay_users().await.unwrap().is_private);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_port_that_another_program_took_is_named() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
