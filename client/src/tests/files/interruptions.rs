@@ -89,6 +89,34 @@ async fn a_command_resumes_transfers_only_when_it_receives() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_app_takes_over_an_upload_from_a_command() {
+    let mut scene = Scene::new().await;
+    scene.sender.quit().await;
+    scene.gate.uploads.stop_at(3 << 20);
+    let (api, (path, bytes)) = (scene.sender.command().await, scene.file("a.bin", 4 * MIB));
+    let sent = api
+        .send_files(scene.sender.sending(&[&path]))
+        .await
+        .unwrap();
+    let at = scene.sender.at(sent.position);
+    let status = async || api.file_status(at.clone()).await.unwrap();
+    until_async("the first half", async || {
+        status().await.done_bytes > MIB as u64
+    })
+    .await;
+
+    scene.sender.start().await;
+    until_async("the rest", async || {
+        status().await.state == TransferState::Done
+    })
+    .await;
+    assert!(!api.is_holder().await);
+    scene.gate.uploads.lift();
+    let position = scene.recipient.arrival(&sent.id).await;
+    assert!(scene.recipient.kept_bytes(position).await == bytes);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_source_that_changes_fails_on_both_sides_and_saves_nothing() {
     let scene = Scene::new().await;
     let (sender, recipient) = (&scene.sender, &scene.recipient);
