@@ -383,7 +383,10 @@ impl Window for Desktop {
         };
         let picked = match pick {
             Pick::Files => dialog("file-dialog-files").blocking_pick_files(),
-            Pick::Folders => dialog("file-dialog-folders").blocking_pick_folders(),
+            // GTK would start in "Recent", where it refuses a folder whose path is typed.
+            Pick::Folders => dialog("file-dialog-folders")
+                .set_directory(std::env::home_dir().unwrap_or_default())
+                .blocking_pick_folders(),
         };
         let paths = picked.into_iter().flatten();
         paths.filter_map(|path| path.into_path().ok()).collect()
