@@ -7,10 +7,12 @@
 mod backup;
 mod computer;
 mod conversation;
+mod files;
 mod first_start;
 mod input;
 mod joining;
 mod names;
+mod phone_files;
 mod private_relay;
 mod random_walk;
 mod relay;
