@@ -318,6 +318,7 @@ impl Actor {
                 self.feed_report(report, now_ms);
             }
             Input::Register(waiter) => self.sessions.register(Some(Box::new(waiter))),
+            Input::Drain(waiter) => self.sessions.drain(waiter),
             Input::Reconnect => {
                 self.sessions.hurry();
                 self.sessions.register(None);

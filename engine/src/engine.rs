@@ -36,6 +36,7 @@ use crate::history::{PAGE_ROWS_MAX, StoredIssue, StoredMessage, StoredNote};
 use crate::store::Store;
 use crate::subscription::Subscription;
 
+mod catch_up;
 mod device_info;
 mod junk;
 mod offers;

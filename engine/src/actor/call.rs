@@ -81,6 +81,8 @@ pub(super) enum Input {
     Session { generation: u64, report: Report },
     /// Register with the relay again. The sender is dropped after the attempt.
     Register(oneshot::Sender<()>),
+    /// Answer once the relay has delivered all that it holds.
+    Drain(oneshot::Sender<()>),
     /// Connect now.
     Reconnect,
     /// Look at the clock.
@@ -351,6 +353,13 @@ impl ActorHandle {
         let (waiter, attempted) = oneshot::channel();
         self.shared.input(Input::Register(waiter));
         drop(attempted.await);
+    }
+
+    /// Waits until the relay has delivered all that it holds. `false` without a Receive Session.
+    pub(crate) async fn drain_relay(&self) -> bool {
+        let (waiter, drained) = oneshot::channel();
+        self.shared.input(Input::Drain(waiter));
+        drained.await.is_ok()
     }
 
     /// Connects now.

@@ -197,6 +197,10 @@ impl Sessions {
         let _ = self.commands.send(ReceiveCommand::Restart(session));
     }
 
+    pub(super) fn drain(&self, waiter: tokio::sync::oneshot::Sender<()>) {
+        let _ = self.commands.send(ReceiveCommand::Drain(waiter));
+    }
+
     pub(super) fn push(&self, push: Push) {
         drop(self.pushes.send(push));
     }

@@ -19,6 +19,7 @@
 pub(crate) mod backoff;
 pub(crate) mod dial;
 pub(crate) mod dialect;
+mod drain;
 pub(crate) mod extension;
 pub(crate) mod handshake;
 pub(crate) mod push;

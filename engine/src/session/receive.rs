@@ -8,12 +8,13 @@ use sealpost_protocol::channel::{Opener, Sealer};
 use sealpost_protocol::frame::Frame;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::sync::mpsc::UnboundedReceiver;
-use tokio::sync::{Notify, Semaphore, watch};
+use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
 
 use super::backoff::{Backoff, Failures};
 use super::dial::{Dialler, IpRoute, Reader, Writer, moved};
 use super::dialect::DialectMemory;
+use super::drain::{Drain, Echo};
 use super::handshake::{HandshakeFault, Open, open_receive};
 use super::record::RecordReader;
 use super::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing};
@@ -25,12 +26,14 @@ use crate::core::step::SessionId;
 const ACKS_AT_ONCE_MAX: usize = 64;
 
 /// What the actor asks of the running session.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(crate) enum ReceiveCommand {
     /// Acknowledge a blob; nothing if that session is gone.
     Acknowledge(SessionId, u64),
     /// End that session and open another after the usual delay.
     Restart(SessionId),
+    /// Answer once the relay has delivered all that it holds. Dropped if there is no session.
+    Drain(oneshot::Sender<()>),
 }
 
 /// Keeps a Receive Session as long as the goal says so.
@@ -205,20 +208,22 @@ where
         opener,
         ..
     } = open;
+    let (echoed, echoes) = watch::channel(Echo::default());
     let failure = tokio::select! {
-        failure = read_frames(timing, records, opener, session, report) => failure,
-        failure = write_frames(timing, writer, sealer, session, commands) => failure,
+        failure = read_frames(timing, (records, opener), session, report, echoed) => failure,
+        failure = write_frames(timing, (writer, sealer), session, commands, echoes) => failure,
     };
     failure.into()
 }
 
 async fn read_frames<R: AsyncRead + Unpin>(
     timing: &Timing,
-    mut records: RecordReader<R>,
-    mut opener: Opener,
+    (mut records, mut opener): (RecordReader<R>, Opener),
     session: SessionId,
     report: &Reporter,
+    echoed: watch::Sender<Echo>,
 ) -> ConnectFailure {
+    let mut read = Echo::default();
     let frames = Arc::new(Semaphore::new(QUEUE_FRAMES_MAX));
     let bytes = Arc::new(Semaphore::new(QUEUE_BYTES_MAX));
     loop {
@@ -245,6 +250,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
                     _bytes: bytes_place,
                 };
                 let envelope = envelope.to_vec();
+                read.blobs += 1;
                 report(Report::Delivered {
                     session,
                     blob: blob_id,
@@ -252,7 +258,10 @@ async fn read_frames<R: AsyncRead + Unpin>(
                     place,
                 });
             }
-            Ok(Frame::Heartbeat) => {}
+            Ok(Frame::Heartbeat) => {
+                read.echoes += 1;
+                echoed.send_replace(read);
+            }
             Ok(Frame::Error(refusal)) if !refusal.is_permanent() => {
                 return ConnectFailure::Unavailable;
             }
@@ -266,21 +275,20 @@ async fn read_frames<R: AsyncRead + Unpin>(
 
 async fn write_frames<W: AsyncWrite + Unpin>(
     timing: &Timing,
-    mut writer: W,
-    mut sealer: Sealer,
+    (mut writer, mut sealer): (W, Sealer),
     session: SessionId,
     commands: &mut UnboundedReceiver<ReceiveCommand>,
+    mut echoes: watch::Receiver<Echo>,
 ) -> ConnectFailure {
+    let mut drain = Drain::default();
     let mut heartbeat = interval_at(Instant::now() + timing.heartbeat, timing.heartbeat);
     heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut waiting = Vec::with_capacity(ACKS_AT_ONCE_MAX);
     loop {
-        let mut bytes = Vec::new();
+        let (mut bytes, mut sends_heartbeat) = (Vec::new(), false);
         tokio::select! {
-            _ = heartbeat.tick() => match sealer.seal(&Frame::Heartbeat) {
-                Ok(record) => bytes.extend(record),
-                Err(_) => return ConnectFailure::Lost,
-            },
+            _ = heartbeat.tick() => sends_heartbeat = true,
+            Ok(()) = echoes.changed() => sends_heartbeat = drain.handle_echo(*echoes.borrow()),
             count = commands.recv_many(&mut waiting, ACKS_AT_ONCE_MAX) => {
                 if count == 0 {
                     return ConnectFailure::Lost;
@@ -295,8 +303,19 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                         }
                         ReceiveCommand::Restart(of) if of == session => return ConnectFailure::Lost,
                         ReceiveCommand::Acknowledge(..) | ReceiveCommand::Restart(_) => {}
+                        ReceiveCommand::Drain(waiter) => {
+                            drain.add(waiter);
+                            sends_heartbeat = true;
+                        }
                     }
                 }
+            }
+        }
+        if sends_heartbeat {
+            drain.handle_heartbeat_sent();
+            match sealer.seal(&Frame::Heartbeat) {
+                Ok(record) => bytes.extend(record),
+                Err(_) => return ConnectFailure::Lost,
             }
         }
         match timeout(timing.silence_max, writer.write_all(&bytes)).await {
