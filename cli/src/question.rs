@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
-use crate::output::Output;
+use crate::output::{Output, print_status};
 use crate::texts;
 
 /// A question. Each answer is a word or its first letter.
@@ -84,5 +84,49 @@ impl Question {
             Err(failure) if failure.exit == Exit::Refused => Err(refused.with("reason", "ended")),
             Err(failure) => Err(failure),
         }
+    }
+}
+
+/// A question that stays open while other lines are printed. For a person, it is repeated below
+/// them; a script is asked once.
+pub(crate) struct Prompt {
+    question: Question,
+    output: Output,
+    is_shown: bool,
+}
+
+impl Prompt {
+    pub(crate) const fn new(question: Question, output: Output) -> Self {
+        Self {
+            question,
+            output,
+            is_shown: false,
+        }
+    }
+
+    /// Asks, unless the question is the last thing on the screen.
+    pub(crate) fn show(&mut self) -> Result<(), Failure> {
+        match std::mem::replace(&mut self.is_shown, true) {
+            true => Ok(()),
+            false => self.question.ask(self.output),
+        }
+    }
+
+    /// Ends the question's line. Call it before printing anything else.
+    pub(crate) fn end_line(&mut self) {
+        if !self.output.json && std::mem::take(&mut self.is_shown) {
+            print_status("");
+        }
+    }
+
+    /// The answer has ended the line.
+    pub(crate) const fn answered(&mut self) {
+        self.is_shown = false;
+    }
+}
+
+impl Drop for Prompt {
+    fn drop(&mut self) {
+        self.end_line();
     }
 }

@@ -22,7 +22,7 @@ use crate::input::Lines;
 use crate::interrupt::interrupted;
 use crate::invocation::{Invocation, POLL_INTERVAL, poll_until};
 use crate::open_group::{OpenGroup, check_connection};
-use crate::question::Question;
+use crate::question::{Prompt, Question};
 use crate::report::Report;
 
 /// How many bytes of the relay's key are shown.
@@ -169,8 +169,10 @@ async fn wait(
     if is_asking && args.yes {
         is_asking = false;
         group.api.words_same(group.args()).await?;
-    } else if is_asking {
-        WORDS.ask(output)?;
+    }
+    let mut prompt = Prompt::new(WORDS, output);
+    if is_asking && output.json {
+        prompt.show()?;
     }
     let mut printed = None;
     loop {
@@ -183,19 +185,29 @@ async fn wait(
                 });
             }
             (GroupStatus::Member | GroupStatus::PendingJoin, Some(join)) => {
-                print_progress(group, join, &mut printed).await?
+                if let Some(report) = new_progress(group, join, &mut printed).await? {
+                    prompt.end_line();
+                    output.print(report)?;
+                }
             }
             (GroupStatus::PendingJoin, None) => {}
             _ => return Err(why_over(group).await),
         }
+        if is_asking {
+            prompt.show()?;
+        }
         tokio::select! {
             event = group.next_event() => match event {
-                Event::Connection { error, .. } => check_connection(error, output)?,
+                Event::Connection { error: Some(error), .. } => {
+                    prompt.end_line();
+                    check_connection(Some(error), output)?;
+                }
                 Event::Resync => group.receive().await?,
                 _ => {}
             },
             answer = WORDS.answer(lines, output), if is_asking => {
                 is_asking = false;
+                prompt.answered();
                 if !answer? {
                     give_up(group).await?;
                     return Err(Failure::new("words-different", Exit::Refused));
@@ -222,7 +234,17 @@ async fn print_request(group: &OpenGroup<'_>) -> Result<(), Failure> {
         sleep(POLL_INTERVAL).await;
     }
     // An empty outbox doesn't mean that the relay has the request: it may have refused it.
-    group.flush().await;
+    let is_answered = async {
+        // Once admitted, the outbox holds its copies until the words are compared.
+        let is_pending = |view: view::GroupView| view.status == GroupStatus::PendingJoin;
+        while group.view().await.is_ok_and(is_pending) {
+            sleep(POLL_INTERVAL).await;
+        }
+    };
+    tokio::select! {
+        _ = group.flush() => {}
+        () = is_answered => {}
+    }
     let view = group.view().await?;
     if view.status != GroupStatus::PendingJoin {
         return Ok(());
@@ -237,17 +259,17 @@ async fn print_request(group: &OpenGroup<'_>) -> Result<(), Failure> {
     })
 }
 
-/// Prints how far the join is, if that has changed.
-async fn print_progress(
+/// How far the join is, if that has changed.
+async fn new_progress(
     group: &OpenGroup<'_>,
     join: &JoinView,
     printed: &mut Option<Report>,
-) -> Result<(), Failure> {
+) -> Result<Option<Report>, Failure> {
     check_refusal(join)?;
     let (state, error) = match join.progress {
         JoinProgress::Queued => ("queued", group.outbox(None).await?.error),
         // It comes and goes with each attempt, which is no news for a person.
-        JoinProgress::Sending if !group.output.json => return Ok(()),
+        JoinProgress::Sending if !group.output.json => return Ok(None),
         JoinProgress::Sending => ("sending", None),
         JoinProgress::OnRelay => ("on_relay", None),
         JoinProgress::Refused => ("refused", None),
@@ -259,7 +281,7 @@ async fn print_progress(
         reason: error.map(|error| error.reason),
     };
     let is_new = printed.replace(report.clone()).as_ref() != Some(&report);
-    group.output.print_all(is_new.then_some(report))
+    Ok(is_new.then_some(report))
 }
 
 fn check_refusal(join: &JoinView) -> Result<(), Failure> {
