@@ -3,6 +3,7 @@
 //! Owns names, defaults and help texts. Checks only what the shape of the command line
 //! says; whether a value can be used is decided where it is used, with a text of its own.
 
+mod files;
 mod kept_wormhole;
 mod link;
 mod wormhole;
@@ -13,6 +14,7 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use sealpost_client::log::LogLevel;
 use sealpost_protocol::limit;
 
+pub(crate) use self::files::{Attachments, Files, FilesCommand, Save, is_stream};
 pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
     Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkSend, LinkTail, OnLink,
@@ -28,7 +30,7 @@ Exit codes:
   0  done
   1  something failed that has no code of its own
   2  the command line was not understood
-  3  what was given can't be used: an invitation, an address, a text
+  3  what was given can't be used: an invitation, an address, a text, a file
   4  the answer was no, or nobody was there to answer
   5  the profile is missing, or the program that holds it can't serve it
   6  the data can't be read or written
@@ -90,8 +92,12 @@ pub(crate) enum Command {
     Pair(Pair),
     /// Join a group by an invitation, or go on with a join that is waiting.
     Join(Join),
-    /// Send a text to the group.
+    /// Send a text, files or folders to the group.
     Send(Send),
+    /// Save the files that arrived last, or those of a chosen message.
+    Save(Save),
+    /// List the group's file transfers, or pause, resume or cancel one.
+    Files(Files),
     /// Print stored messages, then new ones as they come.
     Tail(Tail),
     /// Print stored messages and end.
@@ -358,11 +364,15 @@ pub(crate) struct Join {
 // Arguments of `send`.
 #[derive(Args, Debug)]
 pub(crate) struct Send {
-    /// The text; `-` reads it from the input.
-    pub(crate) text: String,
+    /// The text, or the caption of the files; `-` reads it from the input.
+    #[arg(required_unless_present = "files")]
+    pub(crate) text: Option<String>,
+    #[command(flatten)]
+    pub(crate) attachments: Attachments,
     #[command(flatten)]
     pub(crate) group: InGroup,
-    /// Wait up to this many seconds for the relay to have it, and fail if it hasn't.
+    /// Wait up to this many seconds for the relay to have it, and fail if it hasn't. Without it,
+    /// files are waited for as long as their upload advances.
     #[arg(long, value_name = "SECONDS")]
     pub(crate) wait: Option<u32>,
 }
@@ -381,6 +391,12 @@ pub(crate) struct Tail {
     /// Print the list of members too, now and whenever it changes.
     #[arg(long)]
     pub(crate) members: bool,
+    /// Save all files from other devices into this folder, unless they were saved before.
+    #[arg(long, value_name = "DIR")]
+    pub(crate) save_to: Option<PathBuf>,
+    /// End after this many messages from other devices, once their files are saved.
+    #[arg(long, value_name = "MESSAGES", value_parser = clap::value_parser!(u64).range(1..))]
+    pub(crate) count: Option<u64>,
 }
 
 // Arguments of `messages`.
@@ -530,6 +546,10 @@ pub(crate) struct RelayRun {
     /// What the relay calls itself then; its address is shown when left out.
     #[arg(long, value_name = "NAME", requires = "announce")]
     pub(crate) announce_name: Option<String>,
+    /// Space for the files that devices send; 0 refuses them [default: 128 GiB if the relay is
+    /// private, else 0].
+    #[arg(long, value_name = "BYTES", env = "TRUESEAL_RELAY_FILES_MAX_BYTES")]
+    pub(crate) files_max_bytes: Option<u64>,
 }
 
 /// The version of the program and of what it speaks.

@@ -4,6 +4,7 @@ mod backup;
 mod code_relay;
 pub(crate) mod doctor;
 mod export;
+mod files;
 mod group;
 mod hand_over;
 mod issues;
@@ -28,7 +29,7 @@ use sealpost_relay::command_line;
 
 use crate::arguments::{
     Arguments, Command, Group, KeepCommand, KeepTail, Link, LinkList, LinkOutbox, LinkTail, Relay,
-    Tail, WormholeCommand,
+    Tail, WormholeCommand, is_stream,
 };
 use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
@@ -41,7 +42,10 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Group(group) => group::run(cli, group).await,
         Command::Pair(pair) => pair::run(cli, pair).await,
         Command::Join(join) => join::run(cli, join).await,
-        Command::Send(send) => send::run(cli, send).await,
+        Command::Send(send) if send.attachments.files.is_empty() => send::run(cli, send).await,
+        Command::Send(send) => files::send::run(cli, send).await,
+        Command::Save(save) => files::save::run(cli, save).await,
+        Command::Files(files) => files::run(cli, files).await,
         Command::Tail(tail) => tail::run(cli, tail).await,
         Command::Messages(messages) => messages::run(cli, messages).await,
         Command::Members(members) => members::run(cli, members).await,
@@ -73,7 +77,7 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
 }
 
 impl Command {
-    pub(crate) const fn mode(&self) -> Mode {
+    pub(crate) fn mode(&self) -> Mode {
         match self {
             Self::Daemon(_) => Mode::Resident,
             Self::Pair(_)
@@ -83,6 +87,8 @@ impl Command {
             | Self::Export(_)
             | Self::Doctor(_)
             | Self::Relay(Relay::Run(_) | Relay::Test(_)) => Mode::Interactive,
+            // The spooled input lives in the holder.
+            Self::Send(send) if send.attachments.inputs() > 0 => Mode::Interactive,
             _ => Mode::Command,
         }
     }
@@ -93,7 +99,7 @@ impl Command {
     }
 
     /// Whether it ends when nobody reads its output any more.
-    pub(crate) const fn is_listing(&self) -> bool {
+    pub(crate) fn is_listing(&self) -> bool {
         self.only_prints()
             || matches!(
                 self,
@@ -104,10 +110,12 @@ impl Command {
     }
 
     /// Whether printing is all that it was asked to do.
-    pub(crate) const fn only_prints(&self) -> bool {
+    pub(crate) fn only_prints(&self) -> bool {
         match self {
-            Self::Tail(Tail { stdin, .. })
-            | Self::Link(Link::Tail(LinkTail { stdin, .. }))
+            Self::Tail(Tail { stdin, save_to, .. }) => !*stdin && save_to.is_none(),
+            Self::Files(files) => files.command.is_none(),
+            Self::Save(save) => is_stream(&save.to),
+            Self::Link(Link::Tail(LinkTail { stdin, .. }))
             | Self::Wormhole(WormholeCommand::Keep(KeepCommand::Tail(KeepTail {
                 stdin, ..
             }))) => !*stdin,

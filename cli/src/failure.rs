@@ -150,7 +150,10 @@ impl From<Error> for Failure {
                 .into_iter()
                 .map(|(name, value)| (name, json!(value))),
         );
-        failure.with("reason", error.reason).with("source", source)
+        failure
+            .with("reason", error.reason)
+            .with("source", source)
+            .with("path", error.path)
     }
 }
 

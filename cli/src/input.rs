@@ -140,6 +140,6 @@ fn not_utf8(line: usize) -> Failure {
     Failure::new("text-not-utf8", Exit::Input).with("line", line)
 }
 
-fn unreadable(error: &io::Error) -> Failure {
+pub(crate) fn unreadable(error: &io::Error) -> Failure {
     Failure::new("input-unreadable", Exit::Input).with_system(error)
 }

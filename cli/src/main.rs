@@ -14,6 +14,7 @@ mod open_group;
 mod open_invitation;
 mod output;
 mod passphrase;
+mod progress;
 mod question;
 mod report;
 mod terminal_text;
@@ -53,9 +54,9 @@ fn main() -> ! {
 }
 
 fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure> {
-    // `send` is brief and reads its input first, so it needs no thread to serve others meanwhile.
+    // Sending a text is brief and reads its input first, so it needs no thread to serve others.
     let mut builder = match command {
-        Command::Send(_) => Builder::new_current_thread(),
+        Command::Send(send) if send.attachments.files.is_empty() => Builder::new_current_thread(),
         _ => Builder::new_multi_thread(),
     };
     let runtime = builder.worker_threads(2).enable_all().build();

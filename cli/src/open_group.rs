@@ -29,6 +29,14 @@ impl OpenGroup<'_> {
         }
     }
 
+    /// The arguments of the commands about one message.
+    pub(crate) fn at(&self, position: u64) -> view::MessageIn {
+        view::MessageIn {
+            group: self.id.clone(),
+            position,
+        }
+    }
+
     pub(crate) async fn view(&self) -> Result<GroupView, Error> {
         self.api.group(self.args()).await
     }

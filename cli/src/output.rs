@@ -9,6 +9,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::failure::{Exit, Failure};
+use crate::progress::above_bars;
 use crate::report::Report;
 use crate::terminal_text::is_unsafe;
 use crate::texts::{self, separate_words};
@@ -134,14 +135,16 @@ impl Output {
 
 /// Prints a line on stderr, in one write.
 pub(crate) fn print_status(line: &str) {
-    let _ = io::stderr().write_all(format!("{line}\n").as_bytes());
+    let _ = above_bars(|| io::stderr().write_all(format!("{line}\n").as_bytes()));
 }
 
 pub(crate) fn write_out(text: &str) -> Result<(), Failure> {
+    write_bytes(text.as_bytes())
+}
+
+pub(crate) fn write_bytes(bytes: &[u8]) -> Result<(), Failure> {
     let mut output = io::stdout().lock();
-    let written = output
-        .write_all(text.as_bytes())
-        .and_then(|()| output.flush());
+    let written = above_bars(|| output.write_all(bytes).and_then(|()| output.flush()));
     written.map_err(|error| match error.kind() {
         io::ErrorKind::BrokenPipe => Failure::new(OUTPUT_CLOSED, Exit::Other),
         _ => Failure::new("output", Exit::Other).with_system(&error),

@@ -3,6 +3,8 @@
 //! A report's text for people is `report-<type>` in `locales/cli/en.ftl`, made from the same
 //! fields: its value goes to stdout and its `.status` to stderr.
 
+mod files;
+
 use sealpost_client::ErrorArgument;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
@@ -15,6 +17,8 @@ use sealpost_client::view::{
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use self::files::FilesReport;
+pub(crate) use self::files::{TransferReport, progress_text, size_text};
 use crate::output::to_json;
 use crate::texts::{self, Fields, issue_text};
 
@@ -177,6 +181,17 @@ pub(crate) enum Report {
         of: u32,
     },
     Message(MessageReport),
+    Transfer(Box<TransferReport>),
+    /// A top-level file or folder; `already` if an earlier run saved it.
+    Saved {
+        position: u64,
+        path: String,
+        already: bool,
+    },
+    FilesFreed {
+        freed_bytes: u64,
+        used_bytes: u64,
+    },
     /// A delivery issue as it is raised.
     Issue {
         issue: String,
@@ -407,6 +422,8 @@ pub(crate) struct MessageReport {
     via: Option<String>,
     /// Null for a kind of message that this version can't show.
     text: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    files: Option<Box<FilesReport>>,
     sent_at_ms: u64,
     stored_at_ms: u64,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -535,6 +552,11 @@ impl Report {
             Self::KeptWormhole { summary, problem } => {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })
             }
+            Self::Transfer(report) => report.text_fields(),
+            Self::FilesFreed {
+                freed_bytes,
+                used_bytes,
+            } => json!({ "freed": size_text(*freed_bytes), "used": size_text(*used_bytes) }),
             Self::Membership { hash, .. } => json!({ "hash": hash.get(..16) }),
             Self::Invitation { seconds, .. } => json!({ "in_minutes": seconds.is_multiple_of(60) }),
             Self::Member { shows_key, .. } => json!({ "shows_key": shows_key }),
@@ -585,9 +607,10 @@ impl From<MessageView> for Report {
             author: message.author_id,
             author_name: message.author_name,
             via: message.via,
-            text: match message.content {
-                Content::Text { text } => Some(text),
-                Content::Unknown => None,
+            text: message.content.plain_text().map(str::to_owned),
+            files: match &message.content {
+                Content::Files(files) => Some(Box::new(files.as_ref().into())),
+                Content::Text { .. } | Content::Unknown => None,
             },
             sent_at_ms: message.sent_at_ms,
             stored_at_ms: message.stored_at_ms,

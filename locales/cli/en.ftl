@@ -75,6 +75,46 @@ junk-count = { $count ->
         [one] 1 unreadable message was
        *[other] { $count } unreadable messages were
     }
+transfer-part = { $done } of { $total }
+transfer-wait = { $wait ->
+        [interrupted] The command was interrupted
+        [time] The time given by --wait has passed
+        [sender] The sender hasn't uploaded the rest yet
+        [phone] The phone hasn't delivered the rest yet
+        [relayFull] The relay has no room for it
+        [diskFull] This computer's disk is full
+        [notRegistered] This device isn't registered on the private relay
+       *[relay] The relay can't be reached
+    }
+transfer-continue = { $is_served ->
+        [yes] The Sealpost program that is running goes on with it; `sealpost files resume { $position }` waits for it.
+       *[no] `sealpost files resume { $position }` continues it, and so do `sealpost tail` and `sealpost daemon`.
+    } `sealpost files cancel { $position }` gives it up.
+then-retry = { $has_position ->
+        [yes] then run `sealpost files resume { $position }`
+       *[no] then try again
+    }
+the-file = { $has_path ->
+        [yes] { $path }
+       *[no] A file
+    }
+the-transfer = { $has_position ->
+        [yes] Transfer { $position }
+       *[no] The transfer
+    }
+bar-label = { $state ->
+        [uploading] Uploading
+        [downloading] Downloading
+        [saving] Saving
+       *[waiting] Waiting
+    } { $position }
+bar-figures = { $progress }{ $has_speed ->
+        [yes] , { $speed }/s, { $left } left
+       *[no] {""}
+    }
+usage-input-twice = The input can be read only once, but `-` is given twice.
+usage-name-needed = `--file -` needs `--name NAME`, the name that the others see.
+usage-name-unused = `--name` is only for `--file -`.
 
 ## Questions and prompts
 
@@ -109,6 +149,22 @@ prompt-again = The same passphrase again:
 
 ## Notes, on stderr
 
+note-already-saved = Transfer { $position } was saved here before. Nothing was written.
+note-files-not-included = The contents of files are not included, only their names ({ $count ->
+        [one] 1 message
+       *[other] { $count } messages
+    }). `sealpost save POSITION` saves them.
+note-files-skipped = { $count ->
+        [one] 1 link or special file inside a folder was
+       *[other] { $count } links or special files inside folders were
+    } left out.
+note-no-files = No files were sent in this group. `sealpost send --file PATH` sends some.
+note-not-fetched = New messages couldn't be fetched, so there may be newer files. { $has_cause ->
+        [yes] { $cause }
+       *[no] The relay did not answer in time.
+    }
+note-nothing-to-resume = No transfer is interrupted or paused.
+note-transfer-waiting = Transfer { $position } is waiting. { transfer-wait }.
 note-held = { -held } { -held-action }
 note-left-soon = A device was admitted only minutes ago. If another member leaves now too, the group can split.
 note-link = { $name }: { $cause }
@@ -295,6 +351,9 @@ report-message = { $position }  { $sent_at_ms }  { $own ->
     }{ $has_via ->
         [yes] {" "}· from { $via }
        *[no] {""}
+    }{ $has_files ->
+        [yes] {" "}[files]
+       *[no] {""}
     }: { $has_text ->
         [yes] { $text }
        *[no] (a message that this version can't show)
@@ -302,6 +361,29 @@ report-message = { $position }  { $sent_at_ms }  { $own ->
         [yes] { $deliveries }
        *[no] {""}
     }
+report-transfer =
+    { $position }  { $sent_at_ms }  { $own ->
+        [yes] you
+       *[no] { $author_name }
+    }: { $text }
+    {"  "}{ $standing ->
+        [saved] saved: { $place }
+        [sent] uploaded
+        [kept] downloaded; `sealpost save { $position }` saves it
+        [unfinished] unfinished, { $progress }; `sealpost files resume { $position }` continues it
+        [paused] paused, { $progress }; `sealpost files resume { $position }` continues it
+        [failed] failed: { $cause }{ $has_place ->
+            [yes] {" "}Saved before: { $place }
+           *[no] {""}
+        }
+        [waiting] waiting, { $progress }. { transfer-wait }.
+        [uploading] uploading, { $progress }
+        [downloading] downloading, { $progress }
+        [saving] saving, { $progress }
+       *[offered] not downloaded; `sealpost save { $position }` saves it, until { $expires_at_ms }
+    }
+report-saved = { $path }
+report-files-freed = Freed { $freed }. Unfinished transfers take { $used }.
 report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
         [on_relay] on the relay
         [withdrawn] taken back, no longer in the group together
@@ -730,7 +812,10 @@ error-text-too-large = The text is too long.
             [yes] The limit is { $max } bytes.
            *[no] It exceeds the relay's size limit.
         }
-    .action = Send it in parts. None of it was sent.
+    .action = { $has_takes_files ->
+            [yes] Send it as a file, with `sealpost send --file - --name NAME.txt`, or in parts.
+           *[no] Send it in parts.
+        } None of it was sent.
 error-send-failed = { $has_reason ->
         [yes] The message will not arrive.
        *[no] { recipients-missed }
@@ -770,6 +855,108 @@ error-still-waiting = { $target ->
 error-words-open = The message is not on the relay yet.
     .why = { -held }
     .action = { -held-action }
+
+## Files
+
+error-file-missing = { the-file } doesn't exist.
+    .why = The path is misspelt, the file was moved or deleted, or its drive is disconnected.
+    .action = { $has_position ->
+            [yes] Put it back
+           *[no] Check the path
+        }, { then-retry }.
+error-file-unreadable = { the-file } can't be read.
+    .why = { $has_system ->
+            [yes] { system-says }
+           *[no] It may belong to someone else, or its drive has failed.
+        }
+    .action = Check its permissions, { then-retry }.
+error-file-changed = { the-file } changed while it was being sent.
+    .why = Files are read in place, so the copy would be a mix of two versions.
+    .action = Send it again once it has stopped changing.
+error-file-not-regular = { the-file } is not a regular file or a folder.
+    .why = Devices, pipes and sockets have no fixed size.
+    .action = Pipe its contents into `sealpost send --file - --name NAME`.
+error-file-name-not-unicode = { the-file } has a name that isn't valid Unicode.
+    .why = Other devices couldn't show or save it.
+    .action = Rename it, for example with convmv, or send an archive. Nothing was sent.
+error-files-too-many = There are too many files.
+    .why = One message holds up to { $max } files and folders.
+    .action = Send them in parts, or as an archive. Nothing was sent.
+error-files-too-large = The files are too large.
+    .why = One message holds up to { $maxGib } GiB.
+    .action = Send them in parts. Nothing was sent.
+error-files-too-deep = The folders are nested too deeply.
+    .why = { the-file } is inside more folders than other devices would create.
+    .action = Send an inner folder, or an archive. Nothing was sent.
+error-input-lost = The input was lost.
+    .why = The Sealpost program that held it has stopped.
+    .action = Run the command again.
+error-relay-no-files = The relay doesn't take files.
+    .why = Its operator hasn't switched on file storage.
+    .action = Ask the operator to make it private or to give files a quota: `files.max_bytes`, or `--files-max-bytes` for `sealpost relay run`.
+error-relay-too-old-for-files = The relay is too old for files.
+    .why = It runs a version that carries only text.
+    .action = Ask its operator to update it, or move the group with `sealpost group relay`.
+error-relay-files-too-large = The files are too large for this relay.
+    .why = Its operator has limited the space for files.
+    .action = Send them in parts, or ask the operator to raise the limit.
+error-relay-files-full = The relay has no room for the files.
+    .why = Its space for files, or this group's share of it, is used up.
+    .action = Wait until the others have downloaded earlier files, or ask its operator for more space; { then-retry }.
+error-relay-files-not-registered = The relay doesn't take files from this device.
+    .why = It is private, and this device isn't registered there.
+    .action = Enter an access token with `sealpost group token`, { then-retry }.
+error-transfer-unfinished = Transfer { $position } is not finished: { $progress }.
+    .why = { transfer-wait }.
+    .action = { transfer-continue }
+error-transfer-disk-full = Transfer { $position } is not finished: { $progress }.
+    .why = The disk is full. What was written so far is kept.
+    .action = Free some space, { then-retry }.
+error-transfer-paused = Transfer { $position } is paused.
+    .why = Another command or the window paused it.
+    .action = `sealpost files resume { $position }` continues it.
+error-transfer-cancelled = { the-transfer } was cancelled.
+    .why = { $has_source ->
+            [yes] The sender withdrew it from the relay.
+           *[no] Another command or the window cancelled it.
+        }
+    .action = { $has_source ->
+            [yes] If the files are still needed, they have to be sent again.
+           *[no] `sealpost save { $position }` starts it again.
+        }
+error-transfer-damaged = { the-transfer } is damaged.
+    .why = A part of it isn't what the sender signed, so it was discarded.
+    .action = Try again. If that fails too, ask the sender to send the files again.
+error-transfer-expired = { the-transfer } has expired.
+    .why = A relay keeps files only for a limited time.
+    .action = The files have to be sent again.
+error-transfer-released = { the-transfer } is no longer on the relay.
+    .why = The relay deletes files once every device has downloaded them.
+    .action = Use the copy that `sealpost files` names, or ask for the files again.
+error-transfer-unknown = There are no files at this position.
+    .why = The message holds none, was deleted or hasn't arrived.
+    .action = `sealpost files` lists the positions.
+error-transfer-none = No files have arrived.
+    .why = No other device has sent any that reached this one.
+    .action = `sealpost save --wait SECONDS` and `sealpost tail --save-to DIR` wait for them.
+error-save-failed = The files can't be saved in that folder.
+    .why = { $has_system ->
+            [yes] { system-says }
+           *[no] It may be gone, read-only or someone else's, or its file system refuses a name or a size.
+        }
+    .action = Check the folder and try again, or name another one.
+error-save-name = That name can't be used.
+    .why = `--name` takes a name without a folder, for a single file or folder that is saved into a folder.
+    .action = Leave it out, and name the folder with `--to`.
+error-save-not-one-file = These files can't be written to the output.
+    .why = The message holds a folder, or several files.
+    .action = Name a folder with `--to`.
+error-save-to-terminal = The file was not written to the terminal.
+    .why = It may contain commands that a terminal would act on.
+    .action = Redirect the output, or pipe it into a program such as `less`.
+error-not-all-saved = Some files were not saved.
+    .why = The errors above give the reasons.
+    .action = `sealpost files` shows which. Running this command again retries only those.
 
 ## Inviting and joining
 

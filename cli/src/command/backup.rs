@@ -35,6 +35,7 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
         groups: written.groups,
         messages: written.messages,
     })?;
+    super::files::note_not_included(cli.output, written.file_messages);
     match written.left_out {
         0 => Ok(()),
         count => Err(Failure::new("backup-incomplete", Exit::Data).with("count", count)),

@@ -64,6 +64,7 @@ async fn print(
         messages: export.messages,
         complete: export.complete,
     })?;
+    super::files::note_not_included(output, export.file_messages);
     let mut after = 0;
     loop {
         let page = tokio::select! {

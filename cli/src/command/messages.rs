@@ -12,26 +12,27 @@ use crate::report::Report;
 const PAGE_ROWS: u32 = 200;
 
 pub(super) async fn run(cli: &Invocation, args: &Messages) -> Result<(), Failure> {
-    print_after(&cli.group(args.group.group.as_ref()).await?, args.after)
-        .await
-        .map(drop)
-}
-
-/// Prints every stored message after a position, and returns the position of the last.
-pub(super) async fn print_after(group: &OpenGroup<'_>, mut after: u64) -> Result<u64, Failure> {
+    let group = cli.group(args.group.group.as_ref()).await?;
+    let mut after = args.after;
     loop {
-        let page = group
-            .api
-            .messages_after(view::MessagesAfter {
-                group: group.id.clone(),
-                after,
-                limit: PAGE_ROWS,
-            })
-            .await?;
+        let page = page_after(&group, after).await?;
         let Some(last) = page.last() else {
-            return Ok(after);
+            return Ok(());
         };
         after = last.position;
-        group.output.print_all(page.into_iter().map(Report::from))?;
+        cli.output.print_all(page.into_iter().map(Report::from))?;
     }
+}
+
+/// The next stored messages after a position; none at the end.
+pub(super) async fn page_after(
+    group: &OpenGroup<'_>,
+    after: u64,
+) -> Result<Vec<view::MessageView>, Failure> {
+    let page = group.api.messages_after(view::MessagesAfter {
+        group: group.id.clone(),
+        after,
+        limit: PAGE_ROWS,
+    });
+    Ok(page.await?)
 }

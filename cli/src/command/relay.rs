@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use sealpost_client::{Error, ErrorCode, authority};
 use sealpost_relay::key_file::{self, KeyFileError};
-use sealpost_relay::{Config, Relay, SystemClock, TlsFiles, WebConfig, everywhere};
+use sealpost_relay::{Config, Options, Relay, SystemClock, TlsFiles, WebConfig, everywhere};
 use serde_json::json;
 
 use crate::arguments::RelayRun;
@@ -102,7 +102,9 @@ async fn start(
         announce_name: run.announce_name.clone(),
         ..Config::default()
     };
-    Relay::start(config, key, Arc::new(SystemClock))
+    let mut options = Options::default();
+    options.files.bytes_max = run.files_max_bytes;
+    Relay::start_with(config, options, key, Arc::new(SystemClock))
         .await
         .map_err(|error| Error::from(error).into())
 }

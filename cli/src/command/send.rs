@@ -20,28 +20,46 @@ use crate::output::Output;
 use crate::report::Report;
 
 /// How long a text without `--wait` may take to reach a relay that answers.
-const DEFAULT_WAIT: Duration = Duration::from_secs(5);
+pub(super) const DEFAULT_WAIT: Duration = Duration::from_secs(5);
 
 pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
-    let text = input::message(&send.text)?;
+    let text = input::message(send.text.as_deref().unwrap_or_default()).map_err(suggest_file)?;
     let group = cli.group(send.group.group.as_ref()).await?;
-    let (message_id, outbox) = queue(&group, text).await?;
+    let (message_id, outbox) = queue(&group, text).await.map_err(suggest_file)?;
     if outbox.is_kept {
         return Ok(());
     }
     if outbox.is_held {
-        if send.wait.is_some() {
-            return Err(Failure::new("words-open", Exit::TimedOut));
-        }
-        cli.output.note("words-open", "held", &Value::Null);
-        return Ok(());
+        return note_held(send.wait, cli.output);
     }
     let (mut end, deadline) = (interrupted(), deadline(send.wait));
+    // Until the first attempt, the outbox shows the error of an earlier one.
+    delivery_changed(&group, &mut end).await?;
+    wait_for_relay(&group, message_id, (send.wait, deadline), &mut end).await
+}
+
+/// Makes the advice for a text that is too long name `--file`, which only groups have.
+fn suggest_file(failure: Failure) -> Failure {
+    failure.with("takes_files", true)
+}
+
+/// A message is stored, and held until the words of the join are compared.
+pub(super) fn note_held(wait_s: Option<u32>, output: Output) -> Result<(), Failure> {
+    if wait_s.is_some() {
+        return Err(Failure::new("words-open", Exit::TimedOut));
+    }
+    output.note("words-open", "held", &Value::Null);
+    Ok(())
+}
+
+/// Waits until the relay has every copy of a message, and prints that.
+pub(super) async fn wait_for_relay(
+    group: &OpenGroup<'_>,
+    message_id: String,
+    (wait_s, deadline): (Option<u32>, Instant),
+    end: &mut (impl Future<Output = ()> + Unpin),
+) -> Result<(), Failure> {
     loop {
-        tokio::select! {
-            _ = timeout(POLL_INTERVAL, delivery_changed(&group)) => {}
-            () = &mut end => return Err(interrupted_send("group")),
-        }
         let outbox = group.outbox(Some(&message_id)).await?;
         let copies = || outbox.delivery.iter().flat_map(|all| &all.recipients);
         let count = |state| copies().filter(|copy| copy.state == state).count();
@@ -51,7 +69,7 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
                 .delivery
                 .as_ref()
                 .map_or((0, 0), |delivery| (delivery.on_relay, delivery.total));
-            cli.output.print(Report::Delivery {
+            group.output.print(Report::Delivery {
                 message_id,
                 on_relay,
                 failed,
@@ -74,18 +92,27 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
             None => matches!(copy.state, DeliveryState::OnRelay | DeliveryState::Failed),
         });
         let is_hopeless = is_stuck || outbox.error.is_some();
-        if Instant::now() >= deadline || (send.wait.is_none() && is_hopeless) {
+        if Instant::now() >= deadline || (wait_s.is_none() && is_hopeless) {
             let cause = outbox
                 .error
                 .map(Failure::from)
                 .or(obstacle.map(Failure::from));
-            return unfinished(cause, send.wait, "group", cli.output);
+            return unfinished(cause, wait_s, "group", group.output);
         }
+        delivery_changed(group, end).await?;
     }
 }
 
-async fn delivery_changed(group: &OpenGroup<'_>) {
-    while !matches!(group.next_event().await, Event::MessageChanged { .. }) {}
+async fn delivery_changed(
+    group: &OpenGroup<'_>,
+    end: &mut (impl Future<Output = ()> + Unpin),
+) -> Result<(), Failure> {
+    let changed =
+        async { while !matches!(group.next_event().await, Event::MessageChanged { .. }) {} };
+    tokio::select! {
+        _ = timeout(POLL_INTERVAL, changed) => Ok(()),
+        () = end => Err(interrupted_send("group")),
+    }
 }
 
 /// Stores a text and prints its Message ID.
@@ -99,15 +126,24 @@ pub(super) async fn queue(
         id: Some(view::new_client_id()),
     };
     let id = group.api.send_message(args).await?.id;
-    let (outbox, message_id) = (group.outbox(None).await, id.clone());
-    // The text is stored, whatever became of the second call.
+    let outbox = print_queued(group, id.clone()).await?;
+    Ok((id, outbox))
+}
+
+/// Prints the Message ID of a stored message.
+pub(super) async fn print_queued(
+    group: &OpenGroup<'_>,
+    message_id: String,
+) -> Result<OutboxView, Failure> {
+    let outbox = group.outbox(None).await;
+    // The message is stored, whatever became of that call.
     let is_kept = outbox.as_ref().is_ok_and(|outbox| outbox.is_kept);
     group.output.print(if is_kept {
         Report::KeptHere { message_id }
     } else {
         Report::Queued { message_id }
     })?;
-    Ok((id, outbox?))
+    Ok(outbox?)
 }
 
 /// When to stop waiting, with or without `--wait`.

@@ -5,13 +5,16 @@
 
 use sealpost_client::event::Event;
 use sealpost_client::profile::APP_PROFILE;
+use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, ConnectionState, ConnectionView, GroupView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
+use super::files::is_incoming;
+use super::files::save_all::Saver;
 use super::members::membership;
-use super::messages::print_after;
+use super::messages::page_after;
 use super::pair::admission_report;
 use super::send::queue;
 use crate::arguments::Tail;
@@ -25,6 +28,7 @@ use crate::report::Report;
 pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
     let output = cli.output;
+    let saver = args.save_to.as_ref().map(|path| Saver::new(&group, path));
     let mut follower = Follower {
         group: &group,
         args,
@@ -32,12 +36,14 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         marks_read: cli.profile != APP_PROFILE,
         members: None,
         connection: None,
+        remaining: args.count,
+        saver: saver.transpose()?,
     };
     let mut lines = args.stdin.then(Lines::of_input);
     let mut is_hold_noted = false;
     let mut end = interrupted();
     follower.handle(Event::Resync).await?;
-    loop {
+    while !follower.is_finished() {
         tokio::select! {
             event = group.next_event() => follower.handle(event).await?,
             line = next_text(&mut lines, output) => {
@@ -51,6 +57,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
             () = &mut end => return Ok(()),
         }
     }
+    follower.saver.as_ref().map_or(Ok(()), Saver::outcome)
 }
 
 /// What has been printed.
@@ -62,9 +69,16 @@ struct Follower<'a> {
     marks_read: bool,
     members: Option<Report>,
     connection: Option<ConnectionView>,
+    /// How many more messages from other devices `--count` allows.
+    remaining: Option<u64>,
+    saver: Option<Saver<'a>>,
 }
 
 impl Follower<'_> {
+    fn is_finished(&self) -> bool {
+        self.remaining == Some(0) && self.saver.as_ref().is_none_or(Saver::is_idle)
+    }
+
     async fn handle(&mut self, event: Event) -> Result<(), Failure> {
         let output = self.group.output;
         match event {
@@ -72,6 +86,9 @@ impl Follower<'_> {
                 self.group.receive().await?;
                 self.print_members().await?;
                 self.print_messages().await?;
+                if let Some(saver) = &mut self.saver {
+                    saver.update_all().await?;
+                }
                 // A holder that was connected before reports no change.
                 let GroupView {
                     connection,
@@ -87,6 +104,11 @@ impl Follower<'_> {
             Event::Message { position, .. } if position > self.printed => {
                 self.print_messages().await
             }
+            Event::Transfer(view::TransferChanged { position, .. })
+            | Event::MessageDeleted { position, .. } => match &mut self.saver {
+                Some(saver) => saver.update(position).await,
+                None => Ok(()),
+            },
             Event::Connection {
                 connection, error, ..
             } => self.print_connection(connection, error),
@@ -112,9 +134,11 @@ impl Follower<'_> {
     }
 
     async fn print_messages(&mut self) -> Result<(), Failure> {
-        let position = print_after(self.group, self.printed).await?;
+        let before = self.printed;
+        while self.print_page().await? {}
+        let position = self.printed;
         // Nobody has read what `--after` skipped.
-        if std::mem::replace(&mut self.printed, position) < position && self.marks_read {
+        if before < position && self.marks_read {
             self.group
                 .api
                 .mark_read(view::MarkRead {
@@ -124,6 +148,39 @@ impl Follower<'_> {
                 .await?;
         }
         Ok(())
+    }
+
+    /// Prints the next messages and begins to save their files. Returns whether there were any.
+    async fn print_page(&mut self) -> Result<bool, Failure> {
+        let mut page = page_after(self.group, self.printed).await?;
+        if let Some(remaining) = &mut self.remaining {
+            page.retain(|message| {
+                let is_allowed = *remaining > 0;
+                *remaining -= u64::from(is_allowed && is_incoming(message));
+                is_allowed
+            });
+        }
+        let Some(last) = page.last() else {
+            return Ok(false);
+        };
+        self.printed = last.position;
+        let has_files = |message: &&view::MessageView| {
+            is_incoming(message) && matches!(message.content, Content::Files(_))
+        };
+        let to_save: Vec<_> = page
+            .iter()
+            .filter(has_files)
+            .map(|message| message.position)
+            .collect();
+        self.group
+            .output
+            .print_all(page.into_iter().map(Report::from))?;
+        if let Some(saver) = &mut self.saver {
+            for position in to_save {
+                saver.add(position).await?;
+            }
+        }
+        Ok(true)
     }
 
     async fn print_members(&mut self) -> Result<(), Failure> {

@@ -26,7 +26,7 @@ fn of(error: impl Into<Error>) -> Failure {
 
 /// The values of every argument that some sentence needs.
 fn with_arguments(failure: Failure) -> Failure {
-    let names = "cause count failed found known line listener max min mode needed number of place port profile rejection system unit variable";
+    let names = "cause count failed found known line listener max maxGib min mode needed number of path place port position profile progress rejection system unit variable";
     names
         .split(' ')
         .fold(failure, |failure, name| failure.with(name, 7))

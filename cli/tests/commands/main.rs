@@ -1,9 +1,11 @@
 //! The commands as a script sees them: what they say, and how they end.
 
 mod backup;
+mod files;
 mod full_disk;
 mod giving_up;
 mod holder;
+mod join_prompt;
 mod link;
 mod link_bad_input;
 mod lossy_proxy;

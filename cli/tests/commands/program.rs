@@ -113,22 +113,35 @@ impl Drop for Running {
 
 /// A relay, and its address.
 pub(crate) fn relay(folder: &Path) -> (Running, String) {
-    let ports = ["--receive-port", "0", "--push-port", "0"];
+    let (relay, running) = relay_on(folder, &["0", "0"]);
+    (relay, running["address"].as_str().unwrap().to_owned())
+}
+
+/// A relay on a receive port and a push port, and its `relay_running` object.
+pub(crate) fn relay_on(folder: &Path, ports: &[impl AsRef<str>; 2]) -> (Running, Value) {
+    let [receive, push] = ports.each_ref().map(AsRef::as_ref);
+    let ports = ["--receive-port", receive, "--push-port", push];
     let run = ["relay", "run", "--host", "127.0.0.1"];
-    let mut relay = Running::start(folder, "relay", &[&run[..], &ports[..]].concat());
-    let address = relay.wait_for_type("relay_running")["address"].clone();
-    let address = address.as_str().unwrap().to_owned();
-    (relay, address)
+    let files = ["--files-max-bytes", "1000000000"];
+    let mut relay = Running::start(folder, "relay", &[&run[..], &ports, &files].concat());
+    let running = relay.wait_for_type("relay_running");
+    (relay, running)
 }
 
 /// A relay with a group on it, of the profiles `host` and `guest`.
 pub(crate) fn paired(folder: &Path) -> Running {
     let (relay, address) = relay(folder);
+    pair_on(folder, &address);
+    relay
+}
+
+/// A group of the profiles `host` and `guest`, on the relay at `address`.
+pub(crate) fn pair_on(folder: &Path, address: &str) {
     for profile in ["host", "guest"] {
         let init = Ended::run(folder, profile, &["init", "--key-store", "file"]);
         assert_eq!(init.exit, 0, "{init:?}");
     }
-    let new = ["group", "new", "Home", "--relay", &address];
+    let new = ["group", "new", "Home", "--relay", address];
     assert_eq!(Ended::run(folder, "host", &new).exit, 0);
     let mut pair = Running::start(folder, "host", &["pair", "--accept"]);
     let link = pair.wait_for_type("invitation")["link"].clone();
@@ -136,7 +149,6 @@ pub(crate) fn paired(folder: &Path) -> Running {
     assert_eq!(join.exit, 0, "{join:?}");
     pair.wait_for_type("accepted");
     assert!(pair.child.wait().unwrap().success());
-    relay
 }
 
 /// What the program said and how it ended.

@@ -1,0 +1,86 @@
+//! The arguments of the commands for files.
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+
+use super::InGroup;
+
+// What `send` takes besides a text.
+#[derive(Args, Debug)]
+pub(crate) struct Attachments {
+    /// File or folder to send; may be repeated. `-` reads a file from the input.
+    #[arg(long = "file", value_name = "PATH")]
+    pub(crate) files: Vec<PathBuf>,
+    /// Name of the file that `--file -` reads.
+    #[arg(long, requires = "files", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub(crate) name: Option<String>,
+    /// Remove location data from the photos named by --file; folders are sent as they are.
+    #[arg(long, requires = "files", conflicts_with = "name")]
+    pub(crate) remove_location: bool,
+}
+
+impl Attachments {
+    /// How often the input is named.
+    pub(crate) fn inputs(&self) -> usize {
+        self.files.iter().filter(|path| is_stream(path)).count()
+    }
+}
+
+/// Whether a path stands for the standard input or output.
+pub(crate) fn is_stream(path: &std::path::Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+// Arguments of `save`.
+#[derive(Args, Debug)]
+pub(crate) struct Save {
+    /// Its position in `files`; the newest transfer from another device when left out.
+    pub(crate) position: Option<u64>,
+    /// Folder to save into, created if it is missing; `-` writes a single file to the output.
+    #[arg(long, value_name = "DIR", default_value = ".")]
+    pub(crate) to: PathBuf,
+    /// Save a single file or folder under this name.
+    #[arg(long)]
+    pub(crate) name: Option<String>,
+    #[command(flatten)]
+    pub(crate) group: InGroup,
+    /// Wait up to this many seconds for the files to arrive, and fail if they haven't.
+    #[arg(long, value_name = "SECONDS")]
+    pub(crate) wait: Option<u32>,
+}
+
+// Arguments of `files`.
+#[derive(Args, Debug)]
+pub(crate) struct Files {
+    /// Group, by its name or by its number in `group list`; needed when there are several.
+    #[arg(long, global = true)]
+    pub(crate) group: Option<String>,
+    #[command(subcommand)]
+    pub(crate) command: Option<FilesCommand>,
+}
+
+// What else to do with transfers.
+#[derive(Debug, Subcommand)]
+pub(crate) enum FilesCommand {
+    /// Pause a transfer until `files resume`.
+    Pause {
+        /// Its position in `files`.
+        position: u64,
+    },
+    /// Continue a transfer that was interrupted, paused or failed, and wait for it.
+    Resume {
+        /// Its position in `files`; all interrupted and paused transfers when left out.
+        position: Option<u64>,
+        /// Wait up to this many seconds, and fail if it isn't finished.
+        #[arg(long, value_name = "SECONDS")]
+        wait: Option<u32>,
+    },
+    /// Stop a download, or withdraw what this device sent from the relay.
+    Cancel {
+        /// Its position in `files`.
+        position: u64,
+    },
+    /// Delete the profile's encrypted copies, in all groups; most can't be downloaded again.
+    Free,
+}

@@ -1,0 +1,203 @@
+//! `save`: writes one transfer into a folder, or a single file to the output.
+//!
+//! The holder remembers a save durably, so running the command again continues it, or only
+//! reports it if it has finished.
+
+use std::io::{self, IsTerminal as _};
+use std::path::{Component, Path, PathBuf};
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use sealpost_client::event::Event;
+use sealpost_client::view::{self, FilesView, MessageView, TransferView};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::json;
+
+use super::follow::{Limit, follow, is_running};
+use super::{fetch_messages, files_of, is_incoming, message_at, newest_first, unknown};
+use crate::arguments::{Save, is_stream};
+use crate::command::backup::cancelled;
+use crate::failure::{Exit, Failure};
+use crate::invocation::Invocation;
+use crate::open_group::OpenGroup;
+use crate::output::write_bytes;
+use crate::report::Report;
+
+/// How much of a file one call reads.
+const PIECE_BYTES: u64 = 2 << 20;
+
+pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(), Failure> {
+    let to_output = is_stream(&args.to);
+    if to_output && io::stdout().is_terminal() {
+        return Err(Failure::new("save-to-terminal", Exit::Input));
+    }
+    let is_component = |name: &str| {
+        Path::new(name)
+            .components()
+            .eq([Component::Normal(name.as_ref())])
+    };
+    if (args.name.as_deref()).is_some_and(|name| to_output || !is_component(name)) {
+        return Err(Failure::new("save-name", Exit::Input));
+    }
+    let group = cli.group(args.group.group.as_ref()).await?;
+    let mut limit = Limit::new(args.wait);
+    let message = find(&group, args.position, &mut limit).await?;
+    let (position, files) = (message.position, files_of(&message).ok_or_else(unknown)?);
+    if to_output {
+        return write_to_output(&group, position, files, &mut limit).await;
+    } else if args.name.is_some() && files.item_count != 1 {
+        return Err(Failure::new("save-name", Exit::Input));
+    }
+    let (folder, name) = (Folder::create(&args.to)?, args.name.as_deref());
+    let before = group.api.file_status(group.at(position)).await?;
+    if folder.holds(&before, name) {
+        let fields = json!({ "position": position });
+        cli.output.note("already-saved", "already-saved", &fields);
+        return cli.output.print_all(saved(position, before, true));
+    }
+    // The name of a running save isn't known here; the holder ignores a repeated request.
+    if name.is_some() || !(folder.is_target_of(&before) && is_running(before.state)) {
+        folder.request(&group, position, name).await?;
+    } else {
+        group.receive().await?;
+    }
+    let is_done = |transfer: &TransferView| folder.was_saved_into(transfer);
+    let transfer = follow(&group, position, &mut limit, is_done).await?;
+    cli.output.print_all(saved(position, transfer, false))
+}
+
+/// One report for each top-level item.
+pub(super) fn saved(position: u64, transfer: TransferView, already: bool) -> Vec<Report> {
+    let report = |path| Report::Saved {
+        position,
+        path,
+        already,
+    };
+    transfer.saved.into_iter().map(report).collect()
+}
+
+/// The chosen or the newest transfer. With `--wait`, it may still have to arrive.
+async fn find(
+    group: &OpenGroup<'_>,
+    position: Option<u64>,
+    limit: &mut Limit,
+) -> Result<MessageView, Failure> {
+    let stored = async || match position {
+        Some(position) => message_at(group, position).await,
+        None => Ok(newest_first(group, 1, is_incoming).await?.pop()),
+    };
+    let missing = |exit| match position {
+        Some(_) if exit == Exit::Group => unknown(),
+        _ => Failure::new("transfer-none", exit),
+    };
+    if position.is_none() || stored().await?.is_none() {
+        tokio::select! {
+            fetched = fetch_messages(group) => fetched?,
+            () = &mut limit.interrupt => return Err(cancelled()),
+        }
+    }
+    loop {
+        if let Some(message) = stored().await? {
+            return Ok(message);
+        } else if limit.deadline.is_none() {
+            return Err(missing(Exit::Group));
+        }
+        tokio::select! {
+            event = group.next_event() => if matches!(event, Event::Resync) {
+                group.receive().await?;
+            },
+            exit = limit.reached(None) => {
+                return Err(if exit == Exit::Interrupted { cancelled() } else { missing(exit) });
+            }
+        }
+    }
+}
+
+/// The folder to save into, by its canonical path, so that a later run recognises it.
+pub(super) struct Folder(PathBuf);
+
+impl Folder {
+    pub(super) fn create(path: &Path) -> Result<Self, Failure> {
+        let created = std::fs::create_dir_all(path).and_then(|()| path.canonicalize());
+        created.map(Self).map_err(|error| {
+            let kind = match error.kind() {
+                io::ErrorKind::AlreadyExists => io::ErrorKind::NotADirectory,
+                kind => kind,
+            };
+            Failure::from(Error::new(ErrorCode::FileNotSaved)).with_system(&kind.into())
+        })
+    }
+
+    /// Asks for a save, or for one that has stopped to go on.
+    pub(super) async fn request(
+        &self,
+        group: &OpenGroup<'_>,
+        position: u64,
+        name: Option<&str>,
+    ) -> Result<(), Error> {
+        let save = view::SaveFile {
+            group: group.id.clone(),
+            position,
+            folder: self.0.clone().into(),
+            name: name.map(str::to_owned),
+            replace: false,
+        };
+        group.api.save_file(save).await
+    }
+
+    /// Whether an unfinished save writes here.
+    pub(super) fn is_target_of(&self, transfer: &TransferView) -> bool {
+        transfer.saving_to.as_deref() == Some(&self.0.to_string_lossy())
+    }
+
+    fn was_saved_into(&self, transfer: &TransferView) -> bool {
+        let first = transfer.saved.first().map(Path::new);
+        let folder = first.and_then(Path::parent).and_then(Path::to_str);
+        transfer.saving_to.is_none() && folder == Some(&self.0.to_string_lossy())
+    }
+
+    /// Whether all items of an earlier save are still here, under `name` if that is given.
+    fn holds(&self, transfer: &TransferView, name: Option<&str>) -> bool {
+        let is_here = |path: &String| {
+            Path::new(path).file_name().is_some_and(|found| {
+                name.is_none_or(|name| found == name) && self.0.join(found).exists()
+            })
+        };
+        self.was_saved_into(transfer) && transfer.saved.iter().all(is_here)
+    }
+}
+
+/// The file goes through the profile, so nothing is written before all of it is verified.
+async fn write_to_output(
+    group: &OpenGroup<'_>,
+    position: u64,
+    files: &FilesView,
+    limit: &mut Limit,
+) -> Result<(), Failure> {
+    if files.item_count != 1 || files.items.iter().any(|item| item.is_folder) {
+        return Err(Failure::new("save-not-one-file", Exit::Input));
+    }
+    if !files.transfer.is_readable {
+        group.api.fetch_file(group.at(position)).await?;
+        follow(group, position, limit, |transfer| transfer.is_readable).await?;
+    }
+    let mut offset = 0;
+    while offset < files.bytes {
+        let read = group.api.read_file(view::ReadFile {
+            group: group.id.clone(),
+            position,
+            offset,
+            length: PIECE_BYTES,
+        });
+        let piece = tokio::select! {
+            biased;
+            () = &mut limit.interrupt => return Err(cancelled()),
+            piece = read => piece?,
+        };
+        let bytes = BASE64_STANDARD.decode(piece.bytes_base64).ok();
+        let bytes = bytes.filter(|bytes| !bytes.is_empty());
+        let bytes = bytes.ok_or_else(|| Error::new(ErrorCode::Internal))?;
+        write_bytes(&bytes)?;
+        offset += bytes.len() as u64;
+    }
+    Ok(())
+}

@@ -1,0 +1,161 @@
+//! `send --file`: queues files, and waits until the relay has all of them.
+
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use sealpost_client::view::{self, FileSource, TransferState, TransferView};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::{Value, json};
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+
+use super::follow::{Limit, follow};
+use crate::arguments::{Send, is_stream};
+use crate::command::backup::cancelled;
+use crate::command::send::{deadline, note_held, print_queued, wait_for_relay};
+use crate::failure::{Exit, Failure};
+use crate::input;
+use crate::invocation::Invocation;
+use crate::open_group::OpenGroup;
+
+/// How much of the input one call carries.
+const PIECE_BYTES: usize = 1 << 20;
+
+/// How long a signal may trail the end of the input. Ctrl+C also ends the program that writes
+/// into a pipe, and what that wrote so far must not be sent as if it were whole.
+const SIGNAL_DELAY: Duration = Duration::from_millis(20);
+
+pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(), Failure> {
+    let attachments = &args.attachments;
+    check_usage(args)?;
+    let caption = match args.text.as_deref() {
+        None | Some("") => String::new(),
+        Some(text) => input::message(text)?,
+    };
+    let spool = view::new_client_id();
+    let source = |path: &PathBuf| match (&attachments.name, is_stream(path)) {
+        (Some(name), true) => {
+            let (spool, name) = (spool.clone(), name.clone());
+            Ok(FileSource::Spooled { spool, name })
+        }
+        _ => resolve(path).map(|path| FileSource::Path { path: path.into() }),
+    };
+    let items = attachments.files.iter().map(source);
+    let items = items.collect::<Result<_, _>>()?;
+    let group = cli.group(args.group.group.as_ref()).await?;
+    if attachments.inputs() > 0 {
+        group.api.check_files(group.args()).await?;
+        spool_input(&group, &spool, &mut Limit::new(None)).await?;
+    }
+    let mut limit = Limit::new(args.wait);
+    let sent = group.api.send_files(view::SendFiles {
+        group: group.id.clone(),
+        items,
+        caption,
+        remove_location: attachments.remove_location,
+        id: Some(view::new_client_id()),
+    });
+    let sent = sent.await?;
+    let outbox = print_queued(&group, sent.id.clone()).await?;
+    if sent.skipped > 0 {
+        let fields = json!({ "count": sent.skipped });
+        cli.output.note("files-skipped", "files-skipped", &fields);
+    }
+    if outbox.is_held {
+        return note_held(args.wait, cli.output);
+    }
+    let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
+    follow(&group, sent.position, &mut limit, is_done).await?;
+    match outbox.is_kept {
+        true => Ok(()),
+        false => wait_for_offer(&group, sent.id, &mut limit).await,
+    }
+}
+
+/// Waits for the message that announces an upload, as for a text.
+pub(super) async fn wait_for_offer(
+    group: &OpenGroup<'_>,
+    message_id: String,
+    limit: &mut Limit,
+) -> Result<(), Failure> {
+    let until = limit.deadline.unwrap_or_else(|| deadline(None));
+    let wait = (limit.wait_s, until);
+    wait_for_relay(group, message_id, wait, &mut limit.interrupt).await
+}
+
+fn check_usage(args: &Send) -> Result<(), Failure> {
+    let inputs = args.attachments.inputs();
+    let has_name = args.attachments.name.is_some();
+    let problem = if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
+        "usage-input-twice"
+    } else if inputs == 1 && !has_name {
+        "usage-name-needed"
+    } else if inputs == 0 && has_name {
+        "usage-name-unused"
+    } else {
+        return Ok(());
+    };
+    let cause = crate::texts::text(problem, &Value::Null);
+    Err(Failure::new("usage", Exit::Usage).with("cause", cause))
+}
+
+/// The path as another process finds it. That has another working folder, and its own
+/// `/dev/stdin` and `/dev/fd`.
+fn resolve(path: &Path) -> Result<PathBuf, Failure> {
+    let unusable = |kind: &str| {
+        let error = Error::new(ErrorCode::FileSourceUnusable).with_word("kind", kind);
+        Failure::from(error.with_reason(kind)).with("path", path.to_string_lossy())
+    };
+    let absolute = std::path::absolute(path).map_err(|_| unusable("missing"))?;
+    let is_own = ["/dev/stdin", "/dev/fd", "/proc/self"].map(|own| absolute.starts_with(own));
+    match is_own.contains(&true) {
+        true => absolute.canonicalize().map_err(|_| unusable("notAFile")),
+        false => Ok(absolute),
+    }
+}
+
+/// Passes the whole input to the holder, which keeps it encrypted.
+async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> Result<(), Failure> {
+    let (sender, mut pieces) = mpsc::channel(1);
+    // The thread ends with the process, if the input doesn't.
+    std::thread::spawn(move || {
+        loop {
+            let piece = read_piece();
+            let is_last = !matches!(piece, Ok((PIECE_BYTES, _)));
+            if sender.blocking_send(piece).is_err() || is_last {
+                return;
+            }
+        }
+    });
+    let mut offset = 0;
+    loop {
+        let piece = tokio::select! {
+            biased;
+            () = &mut limit.interrupt => return Err(cancelled()),
+            piece = pieces.recv() => piece.ok_or_else(cancelled)?,
+        };
+        let (length, bytes_base64) = piece.map_err(|error| input::unreadable(&error))?;
+        let piece = view::SpoolPiece {
+            spool: spool.to_owned(),
+            offset,
+            bytes_base64,
+        };
+        group.api.spool(piece).await?;
+        offset += length as u64;
+        if length < PIECE_BYTES {
+            let signal = timeout(SIGNAL_DELAY, &mut limit.interrupt).await;
+            return signal.map_or(Ok(()), |()| Err(cancelled()));
+        }
+    }
+}
+
+/// The length of the next piece, which is short only at the end, and the piece in base64.
+fn read_piece() -> io::Result<(usize, String)> {
+    let mut bytes = Vec::with_capacity(PIECE_BYTES);
+    let length = io::stdin()
+        .take(PIECE_BYTES as u64)
+        .read_to_end(&mut bytes)?;
+    Ok((length, BASE64_STANDARD.encode(bytes)))
+}

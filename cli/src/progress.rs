@@ -1,0 +1,127 @@
+//! A transfer's progress on stderr: a bar on a terminal, objects with `--json`, else nothing.
+
+use std::io::{self, IsTerminal as _};
+use std::sync::OnceLock;
+
+use indicatif::{MultiProgress, ProgressBar, ProgressFinish, ProgressStyle};
+use sealpost_client::view::{TransferState, TransferView, TransferWait};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::output::{Output, print_status, to_json};
+use crate::report::{progress_text, size_text};
+use crate::texts;
+
+/// Created with the first bar, so that other commands pay nothing for it.
+static BARS: OnceLock<MultiProgress> = OnceLock::new();
+
+/// Runs `print` with the bars off the screen.
+pub(crate) fn above_bars<T>(print: impl FnOnce() -> T) -> T {
+    match BARS.get() {
+        Some(bars) => bars.suspend(print),
+        None => print(),
+    }
+}
+
+#[derive(PartialEq, Serialize)]
+#[serde(tag = "type", rename = "transfer_progress")]
+struct ProgressEvent {
+    position: u64,
+    state: TransferState,
+    wait: Option<TransferWait>,
+    done_bytes: u64,
+    total_bytes: u64,
+    bytes_per_second: Option<u64>,
+}
+
+/// Shows one transfer. Dropping it removes its bar.
+pub(crate) struct Progress {
+    output: Output,
+    position: u64,
+    bar: Option<ProgressBar>,
+    last: Option<ProgressEvent>,
+}
+
+impl Progress {
+    pub(crate) const fn new(output: Output, position: u64) -> Self {
+        Self {
+            output,
+            position,
+            bar: None,
+            last: None,
+        }
+    }
+
+    pub(crate) fn show(&mut self, transfer: &TransferView) {
+        let event = ProgressEvent {
+            position: self.position,
+            state: transfer.state,
+            wait: transfer.wait,
+            done_bytes: transfer.done_bytes,
+            total_bytes: transfer.total_bytes,
+            bytes_per_second: transfer.bytes_per_second,
+        };
+        if self.last.as_ref() == Some(&event) {
+            return;
+        }
+        if self.output.json {
+            print_status(&to_json(&event));
+        } else if io::stderr().is_terminal() {
+            self.draw(transfer);
+        }
+        self.last = Some(event);
+    }
+
+    fn draw(&mut self, transfer: &TransferView) {
+        use TransferState::{Done, Failed, Offered, Paused};
+        // A transfer that is queued or over takes no line.
+        let is_queued = transfer.done_bytes == 0 && self.last.is_none();
+        if is_queued || matches!(transfer.state, Offered | Paused | Done | Failed) {
+            return self.clear();
+        }
+        let speed = transfer.bytes_per_second.filter(|speed| *speed > 0);
+        let left_bytes = transfer.total_bytes.saturating_sub(transfer.done_bytes);
+        let fields = json!({
+            "position": self.position,
+            "state": transfer.state,
+            "progress": progress_text(transfer),
+            "speed": speed.map(size_text),
+            "left": speed.map(|speed| clock_text(left_bytes.div_ceil(speed))),
+        });
+        let bar = self.bar.get_or_insert_with(new_bar);
+        bar.set_prefix(texts::text("bar-label", &fields));
+        bar.set_message(texts::text("bar-figures", &fields));
+        bar.update(|state| {
+            state.set_len(transfer.total_bytes);
+            state.set_pos(transfer.done_bytes);
+        });
+    }
+
+    fn clear(&mut self) {
+        if let Some((bar, bars)) = self.bar.take().zip(BARS.get()) {
+            bar.finish_and_clear();
+            bars.remove(&bar);
+        }
+    }
+}
+
+impl Drop for Progress {
+    fn drop(&mut self) {
+        self.clear();
+    }
+}
+
+fn new_bar() -> ProgressBar {
+    let style = ProgressStyle::with_template("{prefix} {bar:12} {wide_msg}");
+    let bar = ProgressBar::hidden()
+        .with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
+        .with_finish(ProgressFinish::AndClear);
+    BARS.get_or_init(MultiProgress::new).add(bar)
+}
+
+fn clock_text(seconds: u64) -> String {
+    match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
+        (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
+        (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
+    }
+}

@@ -1,0 +1,361 @@
+//! Sending and saving files.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use std::fs::{self, File};
+use std::path::PathBuf;
+use std::process::{Command, Output};
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::program::{Ended, Running, pair_on, program, relay_on};
+
+/// Above the size up to which files are copied into the profile, on either side.
+const LARGE_BYTES: usize = 26 << 20;
+
+/// The profiles `host` and `guest` in one group.
+struct Pair {
+    relay: Option<Running>,
+    ports: [String; 2],
+    folder: TempDir,
+}
+
+impl Pair {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let (relay, running) = relay_on(folder.path(), &["0", "0"]);
+        pair_on(folder.path(), running["address"].as_str().unwrap());
+        Self {
+            relay: Some(relay),
+            ports: ["receive_port", "push_port"].map(|port| running[port].to_string()),
+            folder,
+        }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().canonicalize().unwrap().join(name)
+    }
+
+    fn text(&self, name: &str) -> String {
+        self.path(name).to_str().unwrap().to_owned()
+    }
+
+    /// Creates a file, and returns its path.
+    fn file(&self, name: &str, content: impl AsRef<[u8]>) -> String {
+        fs::create_dir_all(self.path(name).parent().unwrap()).unwrap();
+        fs::write(self.path(name), content).unwrap();
+        self.text(name)
+    }
+
+    /// A command for a person, in the test's folder.
+    fn command(&self, profile: &str, arguments: &[&str]) -> Command {
+        let mut command = program(self.folder.path());
+        command.args(["--profile", profile]).args(arguments);
+        command.current_dir(self.folder.path());
+        command
+    }
+
+    fn start(&self, profile: &str, arguments: &[&str]) -> Running {
+        Running::start(self.folder.path(), profile, arguments)
+    }
+
+    fn run(&self, profile: &str, arguments: &[&str]) -> Ended {
+        Ended::run(self.folder.path(), profile, arguments)
+    }
+
+    #[track_caller]
+    fn succeed(&self, profile: &str, arguments: &[&str]) -> Vec<Value> {
+        let ended = self.run(profile, arguments);
+        assert_eq!(ended.exit, 0, "{ended:?}");
+        ended.said
+    }
+
+    #[track_caller]
+    fn fail(&self, profile: &str, arguments: &[&str], exit: i32, code: &str) -> Value {
+        let mut ended = self.run(profile, arguments);
+        let error = ended.errors.pop().unwrap_or_default();
+        let found = (ended.exit, error["code"].as_str());
+        assert_eq!(found, (exit, Some(code)), "{arguments:?}: {error}");
+        error
+    }
+
+    #[track_caller]
+    fn send(&self, path: &str) {
+        self.succeed("host", &["send", "--file", path, "--wait", "120"]);
+    }
+
+    fn names(&self, folder: &str) -> Vec<String> {
+        let children = fs::read_dir(self.path(folder)).unwrap();
+        let name = |child: fs::DirEntry| child.file_name().into_string().unwrap();
+        let mut names: Vec<_> = children.map(Result::unwrap).map(name).collect();
+        names.sort();
+        names
+    }
+
+    /// Leaves a large upload queued and not begun, with the relay running. Returns its position.
+    fn queue_large(&mut self, content: &[u8]) -> String {
+        let path = self.file("large.bin", content);
+        self.relay = None;
+        let send = ["send", "--file", &path, "--wait", "0"];
+        let error = self.fail("host", &send, 10, "transfer-unfinished");
+        let listed = self.succeed("host", &["files"]);
+        let position = listed.last().unwrap()["position"].to_string();
+        let advice = format!("`sealpost files resume {position}`");
+        assert!(error["action"].as_str().unwrap().contains(&advice));
+        self.relay = Some(relay_on(self.folder.path(), &self.ports).0);
+        position
+    }
+}
+
+fn numbers(bytes: usize) -> Vec<u8> {
+    let block: Vec<u8> = (0..65_521_u32).map(|index| (index % 251) as u8).collect();
+    let mut content = block.repeat(bytes.div_ceil(block.len()));
+    content.truncate(bytes);
+    content
+}
+
+#[track_caller]
+fn stdout(output: Output) -> Vec<u8> {
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+    output.stdout
+}
+
+#[test]
+fn files_and_folders_arrive_with_their_caption_and_are_saved_once() {
+    let pair = Pair::new();
+    pair.file("album/2026/ä b.txt", "inner");
+    pair.file("note.txt", "");
+    // The holder has another working folder.
+    let mut daemon = pair.start("host", &["daemon"]);
+    daemon.wait_for_type("daemon_running");
+    let send = ["send", "--file", "album", "--file", "note.txt", "Holiday"];
+    let wait = ["--wait", "120"];
+    stdout(pair.command("host", &send).args(wait).output().unwrap());
+
+    let listed = pair.succeed("guest", &["files"]);
+    assert_eq!(listed[0]["caption"], "Holiday");
+    let album = json!({ "name": "album", "bytes": 5, "is_folder": true });
+    assert_eq!(listed[0]["items"][0], album);
+    let message = &pair.succeed("guest", &["messages"])[0];
+    assert_eq!(message["files"]["file_count"], 2);
+
+    pair.file("out/note.txt", "mine");
+    for already in [false, true] {
+        let saved = pair.succeed("guest", &["save", "--to", &pair.text("out")]);
+        assert_eq!(saved[1]["path"], pair.text("out/note (2).txt"));
+        assert_eq!(saved[1]["already"], already);
+        assert_eq!(pair.names("out"), ["album", "note (2).txt", "note.txt"]);
+    }
+    assert_eq!(
+        fs::read(pair.path("out/album/2026/ä b.txt")).unwrap(),
+        b"inner"
+    );
+    pair.fail("guest", &["save", "--to", "-"], 3, "save-not-one-file");
+    pair.fail("guest", &["save", "--name", "x"], 3, "save-name");
+}
+
+#[test]
+fn pipe_arrives_byte_for_byte_and_save_takes_the_newest() {
+    let pair = Pair::new();
+    for bytes in [(2 << 20) + 1, 1 << 20, 0] {
+        let content = numbers(bytes);
+        let input = File::open(pair.file("input", &content)).unwrap();
+        let send = ["send", "--file", "-", "--name", "data", "--wait", "120"];
+        stdout(pair.command("host", &send).stdin(input).output().unwrap());
+        let saved = pair.command("guest", &["save", "--to", "-"]).output();
+        assert!(stdout(saved.unwrap()) == content, "{bytes} bytes");
+    }
+}
+
+/// The backlog is larger than what the relay writes in one round, and than the engine's queue.
+#[test]
+fn save_finds_the_newest_files_behind_a_backlog() {
+    let pair = Pair::new();
+    pair.send(&pair.file("old.txt", "old"));
+    let mut tail = pair.start("host", &["tail", "--stdin"]);
+    for _ in 0..300 {
+        tail.type_line(&"x".repeat(2_000));
+        tail.wait_for_type("queued");
+    }
+    pair.send(&pair.file("new.txt", "new"));
+    pair.succeed("guest", &["save", "--to", &pair.text("out")]);
+    assert_eq!(pair.names("out"), ["new.txt"]);
+}
+
+#[test]
+fn tail_saves_each_transfer_once_across_kills() {
+    let pair = Pair::new();
+    let content = numbers(LARGE_BYTES);
+    pair.send(&pair.file("a/same.txt", "one"));
+    pair.send(&pair.file("large.bin", &content));
+    pair.send(&pair.file("b/same.txt", "two"));
+    let tail = ["tail", "--save-to", &pair.text("out"), "--count", "3"];
+    for kill_at in ["message", "saved"] {
+        pair.start("guest", &tail).wait_for_type(kill_at);
+    }
+    pair.succeed("guest", &tail);
+    assert_eq!(pair.names("out"), ["large.bin", "same (2).txt", "same.txt"]);
+    assert!(fs::read(pair.path("out/large.bin")).unwrap() == content);
+
+    // What a script has taken away doesn't come back.
+    fs::remove_dir_all(pair.path("out")).unwrap();
+    let printed = pair.succeed("guest", &tail);
+    let saved = printed.iter().filter(|report| report["already"] == true);
+    assert_eq!(saved.count(), 3);
+    assert_eq!(pair.names("out"), [""; 0]);
+}
+
+#[test]
+fn unfinished_upload_holds_back_no_text_and_is_resumed() {
+    let mut pair = Pair::new();
+    let content = numbers(LARGE_BYTES);
+    let position = pair.queue_large(&content);
+    let paused = pair.succeed("host", &["files", "pause", &position]);
+    assert_eq!(paused[0]["state"], "paused");
+    pair.succeed("host", &["send", "after the file", "--wait", "120"]);
+
+    let tail = ["tail", "--save-to", &pair.text("out"), "--count", "2"];
+    let mut tail = pair.start("guest", &tail);
+    tail.wait_for(|report| report["text"] == "after the file");
+    assert!(!pair.path("out/large.bin").exists());
+
+    let resumed = pair.run("host", &["files", "resume", "--wait", "120"]);
+    assert_eq!(resumed.exit, 0, "{resumed:?}");
+    let last = resumed.errors.last().unwrap();
+    assert_eq!(last["type"], "transfer_progress");
+    assert_eq!(last["done_bytes"], LARGE_BYTES);
+    tail.wait_for_type("saved");
+    assert!(tail.child.wait().unwrap().success());
+    assert!(fs::read(pair.path("out/large.bin")).unwrap() == content);
+}
+
+#[test]
+fn source_that_vanishes_or_changes_stops_the_upload() {
+    let mut pair = Pair::new();
+    let position = pair.queue_large(&numbers(LARGE_BYTES));
+    let resume = ["files", "resume", &position, "--wait", "120"];
+    fs::remove_file(pair.path("large.bin")).unwrap();
+    pair.fail("host", &resume, 3, "file-missing");
+    pair.file("large.bin", "other");
+    pair.fail("host", &resume, 3, "file-changed");
+}
+
+#[test]
+fn cancelled_transfer_fails_at_the_recipient() {
+    let pair = Pair::new();
+    pair.send(&pair.file("wrong.txt", "oops"));
+    let position = pair.succeed("host", &["files"])[0]["position"].to_string();
+    pair.succeed("host", &["files", "cancel", &position]);
+    let out = pair.text("out");
+    pair.fail("guest", &["save", "--to", &out], 9, "transfer-cancelled");
+    let tail = ["tail", "--save-to", &out, "--count", "1"];
+    pair.fail("guest", &tail, 9, "not-all-saved");
+    assert_eq!(pair.names("out"), [""; 0]);
+}
+
+#[test]
+fn bad_arguments_are_refused_before_anything_is_sent() {
+    let pair = Pair::new();
+    let (file, missing) = (pair.file("file", "x"), pair.text("missing"));
+    let error = pair.fail("host", &["send", "--file", &missing], 3, "file-missing");
+    assert!(error["what"].as_str().unwrap().contains(&missing));
+    let long = "x".repeat(9_000);
+    let cases: [(&[&str], _, _); 11] = [
+        (&["send"], 2, "usage"),
+        (&["send", "--file", "-"], 2, "usage"),
+        (&["send", "--file", "-", "--name", "a", "-"], 2, "usage"),
+        (&["send", "--file", &file, "--name", "a"], 2, "usage"),
+        (&["send", "--file", &file, &long], 3, "caption-too-long"),
+        (&["save"], 9, "transfer-none"),
+        (&["save", "--wait", "0"], 10, "transfer-none"),
+        (&["save", "7"], 3, "transfer-unknown"),
+        (&["save", "--name", "../up"], 3, "save-name"),
+        (&["files", "pause", "7"], 3, "transfer-unknown"),
+        (&["tail", "--save-to", &file], 6, "save-failed"),
+    ];
+    for (arguments, exit, code) in cases {
+        pair.fail("host", arguments, exit, code);
+    }
+    if cfg!(unix) {
+        pair.fail(
+            "host",
+            &["send", "--file", "/dev/stdin"],
+            3,
+            "file-not-regular",
+        );
+    }
+    assert!(pair.succeed("host", &["messages"]).is_empty());
+}
+
+#[cfg(unix)]
+#[test]
+fn names_and_captions_stay_text() {
+    let pair = Pair::new();
+    let path = pair.file("a\u{1b}[2J\n\u{202e}gpj.exe", "x");
+    pair.succeed("host", &["send", "--file", &path, "\u{1b}[2J\n9  forged"]);
+    for arguments in [&["files"][..], &["messages"], &["save", "--to", "out"]] {
+        let printed = stdout(pair.command("guest", arguments).output().unwrap());
+        let printed = String::from_utf8(printed).unwrap();
+        assert!(printed.contains("gpj.exe"), "{printed}");
+        assert!(!printed.contains(['\u{1b}', '\u{202e}']), "{printed:?}");
+        assert!(!printed.contains("\n9"), "{printed:?}");
+    }
+}
+
+#[test]
+fn long_text_export_and_backup_point_to_files() {
+    let pair = Pair::new();
+    let input = File::open(pair.file("long", "x".repeat(3_000_000))).unwrap();
+    let refused = pair.command("host", &["send", "-"]).stdin(input).output();
+    assert!(String::from_utf8_lossy(&refused.unwrap().stderr).contains("--file -"));
+
+    pair.send(&pair.file("a.txt", "x"));
+    let passphrase = pair.file("passphrase", "four plain words");
+    let backup = ["backup", &pair.text("b"), "--passphrase-file", &passphrase];
+    for arguments in [&["export"][..], &backup] {
+        let notes = pair.run("host", arguments).errors;
+        assert!(
+            notes
+                .iter()
+                .any(|note| note["code"] == "files-not-included")
+        );
+    }
+}
+
+/// The disk is a small one in memory, in namespaces of the test's own.
+#[cfg(target_os = "linux")]
+#[test]
+fn save_continues_once_a_full_disk_has_room() {
+    const SCRIPT: &str = r#"
+        mount -t tmpfs -o size=256m tmpfs small || exit 99
+        save() { "$SEALPOST" --data-dir . --profile guest --json save --to small "$@"; }
+        fallocate -l 255M small/ballast
+        save
+        echo "exit $? with $(ls small)"
+        rm small/ballast
+        save --wait 120 && cmp small/data data
+    "#;
+    let pair = Pair::new();
+    pair.send(&pair.file("data", numbers(3 << 20)));
+    fs::create_dir(pair.path("small")).unwrap();
+    let unshare = |script| {
+        let mut command = Command::new("unshare");
+        command.args(["--user", "--map-root-user", "--mount", "sh", "-c", script]);
+        command
+            .current_dir(pair.path(""))
+            .env_remove("DBUS_SESSION_BUS_ADDRESS");
+        command.env("SEALPOST_DISCOVERY", "off");
+        command
+            .env("SEALPOST", env!("CARGO_BIN_EXE_sealpost"))
+            .output()
+    };
+    if !unshare("mount -t tmpfs tmpfs small").is_ok_and(|probe| probe.status.success()) {
+        eprintln!("NOT RUN: this system gives users no mount namespaces");
+        return;
+    }
+    let output = unshare(SCRIPT).unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("transfer-disk-full"));
+    assert!(stdout(output).starts_with(b"exit 6 with ballast\n"));
+}

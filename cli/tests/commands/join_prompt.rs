@@ -1,0 +1,43 @@
+//! What a person sees while `join` waits for an answer.
+
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::Stdio;
+
+use crate::program::{Ended, Running, program, relay};
+
+#[test]
+fn status_lines_do_not_share_a_line_with_the_question() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let (_relay, address) = relay(folder);
+    for profile in ["host", "guest"] {
+        Ended::run(folder, profile, &["init", "--key-store", "file"]);
+    }
+    Ended::run(folder, "host", &["group", "new", "A", "--relay", &address]);
+    let mut pair = Running::start(folder, "host", &["pair"]);
+    let link = pair.wait_for_type("invitation")["link"].clone();
+    let link = link.as_str().unwrap();
+    Ended::run(folder, "guest", &["join", link, "--yes", "--no-wait"]);
+    let mut join = program(folder);
+    join.args(["--profile", "guest", "join"]);
+    let join = join.stdin(Stdio::piped()).stderr(Stdio::piped());
+    let mut join = join.stdout(Stdio::null()).spawn().unwrap();
+    let mut errors = BufReader::new(join.stderr.take().unwrap());
+    let mut screen = Vec::new();
+    // Only the question has this character.
+    errors.read_until(b']', &mut screen).unwrap();
+    pair.wait_for_type("question");
+    pair.type_line("yes");
+    while !String::from_utf8_lossy(&screen).contains("admitted") {
+        assert!(errors.read_until(b']', &mut screen).unwrap() > 0);
+    }
+    writeln!(join.stdin.as_mut().unwrap(), "same").unwrap();
+    assert!(join.wait().unwrap().success());
+
+    let screen = String::from_utf8(screen).unwrap();
+    let question = "Are these the same four words as on the other screen? [same/different]";
+    assert!(screen.ends_with(question), "{screen}");
+    for line in screen.lines().filter(|line| line.contains(question)) {
+        assert_eq!(line.trim_end(), question);
+    }
+}
