@@ -85,7 +85,8 @@ impl WindowSession {
         destination: Option<Destination>,
     ) -> Result<(), Error> {
         let destination = destination.ok_or(ErrorCode::FileNotSaved)?;
-        let transfers = self.client.groups.transfers(&args.group)?;
+        let groups = &self.client.groups;
+        let transfers = groups.obtainable(&args.group, args.position).await?;
         Ok(transfers.save(args.position, destination).await?)
     }
 
