@@ -141,8 +141,10 @@ export class Desk {
     if (this.view?.phones.pairing?.step !== "finishing") void this.api.cancelPhonePairing().catch(() => undefined);
   }
 
-  addDevice(group: string): void {
-    this.go({ at: "pair", group, tab: "phone" });
+  /** The phone's tab starts the built-in relay, which a group on a server's relay doesn't need. */
+  addDevice(group: string | null): void {
+    const isOnServer = this.group(group)?.relayIsHere === false && this.view?.relay.state !== "on";
+    this.go({ at: "pair", group, tab: isOnServer ? "computer" : "phone" });
   }
 
   /** Opens the join form, and stays with the group that is being joined again. */
@@ -250,7 +252,7 @@ export class Desk {
       this.landings += 1;
       this.openGroup(group);
     } else if (place === "issues") this.go({ at: "issues" });
-    else if (place === "pair") this.go({ at: "pair", group, tab: "phone" });
+    else if (place === "pair") this.addDevice(group);
     else if (place === "join") this.#enterInvitation(invitation ?? "");
     else if (place === "relay") this.showRelay();
     else if (place === "sendClipboard" || place === "sendFile") void this.files.handleTray(place, group);

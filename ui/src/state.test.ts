@@ -75,6 +75,17 @@ describe("the desk", () => {
     expect(desk.place).toEqual({ at: "group", group: "b" });
   });
 
+  it.each([
+    [false, "off", "computer"],
+    [false, "on", "phone"],
+    [true, "off", "phone"],
+  ] as const)("adds a device with relayIsHere %s and the built-in relay %s on the tab %s", (relayIsHere, state, tab) => {
+    const view = ready({ ...group("a", "A", []), relayIsHere });
+    const desk = openDesk({ ...view, relay: { ...view.relay, state } });
+    desk.addDevice("a");
+    expect(desk.place).toEqual({ at: "pair", group: "a", tab });
+  });
+
   it("closes an open code when its page is left, and says so", () => {
     const desk = openDesk(ready({ ...group("a", "A", []), pairing }));
     desk.go({ at: "pair", group: "a", tab: "computer" });
