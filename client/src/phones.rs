@@ -11,6 +11,7 @@
 //! - the links open and close together with the groups.
 
 mod feed;
+mod files;
 mod pairing;
 mod port;
 mod transport;
@@ -65,12 +66,20 @@ struct State {
     closed: Option<PhonePairingClosed>,
     switched_on: SwitchedOn,
     /// The messages that the phones haven't been told of, by group.
-    changes: BTreeMap<String, BTreeSet<MessageId>>,
+    changes: BTreeMap<String, BTreeSet<Row>>,
+    transfers: files::SeenStates,
+}
+
+/// A message, as an event names it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Row {
+    Id(MessageId),
+    Position(u64),
 }
 
 impl State {
     /// Takes note that a group has new rows, or that a row changed.
-    fn note_rows(&mut self, group: &str, changed: Option<MessageId>) {
+    fn note_rows(&mut self, group: &str, changed: Option<Row>) {
         if self.links.is_none() {
             return;
         }
@@ -92,7 +101,15 @@ impl Listener for Phones {
         match event {
             Event::Message { group, .. } => self.state().note_rows(group, None),
             Event::MessageChanged { group, id } => {
-                self.state().note_rows(group, MessageId::parse(id))
+                let row = MessageId::parse(id).map(Row::Id);
+                self.state().note_rows(group, row);
+            }
+            Event::Transfer(changed) => {
+                let mut state = self.state();
+                if state.transfers.is_new(changed) {
+                    state.note_rows(&changed.group, Some(Row::Position(changed.position)));
+                    self.wake_feed();
+                }
             }
             _ => {}
         }

@@ -11,22 +11,21 @@ use std::time::Duration;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::link::RowFailure;
 use sealpost_engine::core::phone_feed::{
-    self, Action, HISTORY_MESSAGES_MAX, PhoneFeed, Refusal, Sharing, Standing, TAIL_MESSAGES_MAX,
-    WaitingRow,
+    self, Action, FileAction, HISTORY_MESSAGES_MAX, PhoneFeed, Refusal, Sharing, Standing,
+    TAIL_MESSAGES_MAX, WaitingRow,
 };
 use sealpost_engine::engine::Engine;
 use sealpost_engine::history::StoredMessage;
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };
-use sealpost_protocol::link::feed::{FromDesktop, Group, Trouble, tail_key};
+use sealpost_protocol::link::feed::{Files, FromDesktop, Group, Trouble, tail_key};
 use sealpost_protocol::link::payload::PayloadId;
-use sealpost_protocol::message_id::MessageId;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::Notify;
 
-use super::Phones;
 use super::pairing::is_phone;
+use super::{Phones, Row};
 use crate::context::{Stage, blocking};
 use crate::settings::stored_groups;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
@@ -138,7 +137,7 @@ impl Phones {
     async fn offer_messages(
         &self,
         view: &[GroupView],
-        mut changes: BTreeMap<String, BTreeSet<MessageId>>,
+        mut changes: BTreeMap<String, BTreeSet<Row>>,
         feeds: &mut Feeds,
     ) {
         for group in feeds.phones.values().flat_map(Feed::wanted) {
@@ -149,14 +148,20 @@ impl Phones {
             let Some(engine) = self.groups.engine(&group).ok().filter(|_| is_listed) else {
                 continue;
             };
-            let Ok((newest, older)) = changed_messages(&engine, &ids).await else {
+            let read = async {
+                let (newest, older) = changed_messages(&engine, &ids).await.ok()?;
+                let positions = newest.iter().chain(&older).map(|row| row.position);
+                let files = self.files_of(&group, positions.collect()).await?;
+                Some((newest, older, files))
+            };
+            let Some((newest, older, files)) = read.await else {
                 // It is read again at the next look, or the phone would lack it until more comes.
                 let changes = &mut self.state().changes;
                 changes.entry(group).or_default().extend(ids);
                 continue;
             };
             for feed in feeds.phones.values_mut() {
-                feed.offer(&group, &newest, &older);
+                feed.offer(&group, &newest, &older, &files);
             }
         }
     }
@@ -245,9 +250,16 @@ impl Phones {
             true => Standing::Closed,
             false => self.standing(asked.known, &sharing, group),
         };
-        let action = phone_feed::read(&message.body, standing);
-        let group = action.group().map(str::to_owned);
-        let done = self.act(asked, message.id, action).await;
+        let (group, done) = match phone_feed::read_files(&message.body, standing) {
+            Ok((group, action)) => {
+                let done = self.act_on_files(asked, message.id, &group, action).await;
+                (Some(group), done)
+            }
+            Err(action) => {
+                let group = action.group().map(str::to_owned);
+                (group, self.act(asked, message.id, action).await)
+            }
+        };
         if let (None, Some(group)) = (done, group) {
             waiting.insert(group);
         }
@@ -258,13 +270,13 @@ impl Phones {
         match action {
             Action::Nothing => Some(()),
             Action::Wait => None,
-            Action::Refuse(refusal) => asked.refuse(id, refusal).await,
+            Action::Refuse(refusal) => asked.refuse(id, refusal.code()).await,
             Action::Send { group, text } => {
                 let engine = self.groups.engine(&group).ok()?;
                 let phone = &asked.phone.peer_name;
                 match engine.write_phone_text(*id.as_bytes(), phone, text).await {
                     Ok(_) => Some(()),
-                    Err(error) => asked.refuse(id, Refusal::of(&error)?).await,
+                    Err(error) => asked.refuse(id, Refusal::of(&error)?.code()).await,
                 }
             }
             Action::Read { group, position } => {
@@ -275,9 +287,36 @@ impl Phones {
                 let engine = self.groups.engine(&group).ok()?;
                 let rows = engine.messages_before(Some(before), HISTORY_MESSAGES_MAX + 1);
                 let rows = rows.await.ok()?;
-                let page = phone_feed::history(&group, &id.to_text(), &rows);
-                asked.answer(id, &page).await
+                let positions = rows.iter().map(|row| row.position).collect();
+                let files = self.files_of(&group, positions).await?;
+                let page = phone_feed::history_with_files(&group, &id.to_text(), &rows, &files);
+                asked.answer(id, page.encode()).await
             }
+        }
+    }
+
+    async fn act_on_files(
+        &self,
+        asked: &Asked<'_>,
+        id: PayloadId,
+        group: &str,
+        action: FileAction,
+    ) -> Option<()> {
+        match action {
+            FileAction::Offer(seed, offer) => {
+                let message = (asked.phone.peer_name.as_str(), *id.as_bytes());
+                match self.offer_files(group, message, seed, *offer).await? {
+                    Ok(()) => Some(()),
+                    Err(code) => asked.refuse(id, code).await,
+                }
+            }
+            FileAction::RefuseMalformed => asked.refuse(id, "malformed").await,
+            FileAction::Cancel(transfer) => self.cancel_files(group, &transfer).await,
+            FileAction::Thumbnail(position) => match self.thumbnail(group, position).await? {
+                Some(answer) => asked.answer(id, answer.encode()).await,
+                None => Some(()),
+            },
+            _ => Some(()),
         }
     }
 
@@ -315,24 +354,24 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    async fn refuse(&self, id: PayloadId, refusal: Refusal) -> Option<()> {
+    async fn refuse(&self, id: PayloadId, code: &str) -> Option<()> {
         let refused = FromDesktop::Refused {
             message: id.to_text(),
-            code: refusal.code().to_owned(),
+            code: code.to_owned(),
         };
-        self.answer(id, &refused).await
+        self.answer(id, refused.encode()).await
     }
 
     /// Answers a phone that is still linked; under an id that follows from the question, so
     /// that an answer is given once.
-    async fn answer(&self, id: PayloadId, answer: &FromDesktop) -> Option<()> {
+    async fn answer(&self, id: PayloadId, body: Vec<u8>) -> Option<()> {
         if matches!(self.phone.state, LinkState::Ended(_)) {
             return Some(());
         }
         if !self.has_room {
             return None;
         }
-        let (phone, body) = (&self.phone.name, answer.encode());
+        let phone = &self.phone.name;
         let sent = self
             .links
             .send(phone, LinkContent::Message, body, Some(answer_id(id)));
@@ -352,12 +391,15 @@ fn answer_id(question: PayloadId) -> PayloadId {
 /// The newest messages of a group, and those of `ids` that are older.
 async fn changed_messages(
     engine: &Engine,
-    ids: &BTreeSet<MessageId>,
+    ids: &BTreeSet<Row>,
 ) -> Result<(Vec<StoredMessage>, Vec<StoredMessage>), EngineError> {
     let newest = engine.messages_before(None, TAIL_MESSAGES_MAX + 1).await?;
     let mut older = Vec::new();
     for id in ids {
-        let found = engine.message(*id).await?;
+        let found = match *id {
+            Row::Id(id) => engine.message(id).await?,
+            Row::Position(at) => engine.messages_before(Some(at + 1), 1).await?.pop(),
+        };
         older.extend(found.filter(|found| !newest.iter().any(|new| new.id == found.id)));
     }
     Ok((newest, older))
@@ -405,16 +447,21 @@ impl Feed {
         self.shared.difference(&self.offered).cloned()
     }
 
-    fn offer(&mut self, group: &str, newest: &[StoredMessage], older: &[StoredMessage]) {
+    fn offer(
+        &mut self,
+        group: &str,
+        newest: &[StoredMessage],
+        older: &[StoredMessage],
+        files: &[Files],
+    ) {
         if !self.shared.contains(group) {
             return;
         }
         self.offered.insert(group.to_owned());
-        self.states
-            .offer_tail(group, &phone_feed::tail(group, newest));
-        for message in older {
-            self.states
-                .note_changed(group, phone_feed::message(message));
+        let tail = phone_feed::tail_with_files(group, newest, files);
+        self.states.offer_tail_with_files(group, &tail);
+        for message in older.iter().map(phone_feed::message) {
+            self.states.note_changed_with_files(group, message, files);
         }
     }
 }
@@ -486,7 +533,7 @@ mod tests {
             ..Feed::default()
         };
         for group in groups() {
-            feed.offer(&group, &[], &[]);
+            feed.offer(&group, &[], &[], &[]);
         }
         let mut handed = Vec::new();
         let id = PayloadId::from_bytes([1; 16]);
@@ -500,7 +547,7 @@ mod tests {
         feed.states.handle_outbox(Vec::new());
         assert_eq!(feed.wanted().collect::<Vec<_>>(), ["a"]);
         for group in groups() {
-            feed.offer(&group, &[], &[]);
+            feed.offer(&group, &[], &[], &[]);
         }
         let again = feed.states.next().map(|outgoing| outgoing.key);
         assert_eq!(again, Some(tail_key("a")));

@@ -13,6 +13,7 @@ use sealpost_engine::profile::Profile;
 use sealpost_relay::{Relay, StartError};
 
 use super::Phones;
+use super::files::ChunkRoutes;
 use super::transport::InProcessTransport;
 use crate::error::{Error, ErrorCode};
 use crate::view::{PhoneDoor, PhonePairingClosed, SetPhonesOn};
@@ -157,14 +158,15 @@ impl Phones {
     /// Opens the port that phones know, or draws one for them to know.
     async fn open_a_port(&self, relay: &Relay) -> Result<(), Error> {
         let known = self.state().settings.port;
+        let open = |port| {
+            let files = Arc::new(ChunkRoutes(self.this.clone()));
+            relay.open_web_with_files(self.relay.web_config(port), Some(files))
+        };
         if known != 0 {
-            return relay
-                .open_web(self.relay.web_config(known))
-                .map(drop)
-                .map_err(port_error);
+            return open(known).map(drop).map_err(port_error);
         }
         for _ in 0..PORT_TRIES {
-            match relay.open_web(self.relay.web_config(draw_port())) {
+            match open(draw_port()) {
                 Ok(port) => {
                     let kept = self.change_phones(|settings| settings.port = port);
                     if kept.is_err() {

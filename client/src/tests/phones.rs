@@ -1,5 +1,7 @@
 //! Phones, played by the other role of a link over the web door as a browser would use it.
 
+mod files;
+
 use std::collections::BTreeMap;
 
 use sealpost_engine::keys::KeyItemName;

@@ -1,0 +1,256 @@
+//! Files on phones: their details in the feed, and the phones' offers and chunk requests.
+//!
+//! Invariant: a phone reaches a transfer only through a group that it sees at that moment.
+
+use std::collections::BTreeMap;
+use std::sync::Weak;
+
+use sealpost_engine::BoxFuture;
+use sealpost_engine::core::message::AppMessageId;
+use sealpost_engine::core::phone_feed::Refusal;
+use sealpost_engine::link::LinkState;
+use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
+use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer};
+use sealpost_protocol::link::key::MailboxId;
+use sealpost_protocol::transfer::{FileOffer, TransferId, TransferSeed};
+use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles};
+
+use super::Phones;
+use crate::context::Stage;
+use crate::view::{TransferChanged, TransferState, TransferWait};
+
+/// How many file messages are read at once in the search for an old transfer.
+const SEARCH_PAGE: usize = 100;
+
+/// The last states of the unfinished transfers, by group and position.
+#[derive(Default)]
+pub(super) struct SeenStates(BTreeMap<(String, u64), (TransferState, Option<TransferWait>, bool)>);
+
+impl SeenStates {
+    /// Whether an event reports more than progress, which phones aren't sent.
+    pub(super) fn is_new(&mut self, event: &TransferChanged) -> bool {
+        let (key, transfer) = ((event.group.clone(), event.position), &event.transfer);
+        if matches!(transfer.state, TransferState::Done | TransferState::Failed) {
+            self.0.remove(&key);
+            return true;
+        }
+        let state = (transfer.state, transfer.wait, transfer.is_readable);
+        self.0.insert(key, state) != Some(state)
+    }
+}
+
+/// What the embedded relay is given to answer chunk requests.
+pub(super) struct ChunkRoutes(pub(super) Weak<Phones>);
+
+impl PhoneFiles for ChunkRoutes {
+    fn answer(
+        &self,
+        mailbox: MailboxId,
+        id: TransferId,
+        request: ChunkRequest,
+    ) -> BoxFuture<ChunkAnswer> {
+        let phones = self.0.upgrade();
+        Box::pin(async move {
+            match phones {
+                Some(phones) => phones.answer_chunk_request(mailbox, id, request).await,
+                None => ChunkAnswer::Unavailable,
+            }
+        })
+    }
+}
+
+impl Phones {
+    /// The details of the messages at `positions` that offer files; `None` if they can't be read now.
+    pub(super) async fn files_of(&self, group: &str, positions: Vec<u64>) -> Option<Vec<Files>> {
+        let engine = self.groups.engine(group).ok()?;
+        let transfers = self.groups.transfers(group).ok()?;
+        let mut files = Vec::new();
+        for (position, offer) in engine.file_offers(positions).await.ok()? {
+            let state = match transfers.status(position).await {
+                Ok(status) => state_of(&status),
+                Err(TransferError::Engine(_)) => return None,
+                Err(_) => FileState::Failed,
+            };
+            files.push(Files::new(position, &offer, state));
+        }
+        Some(files)
+    }
+
+    /// Sends a phone's offer. Returns the code of a refusal, or `None` if it has to wait.
+    pub(super) async fn offer_files(
+        &self,
+        group: &str,
+        (phone, id): (&str, AppMessageId),
+        seed: TransferSeed,
+        offer: FileOffer,
+    ) -> Option<Result<(), &'static str>> {
+        let transfers = self.groups.transfers(group).ok()?;
+        let code = match transfers.relay_for_phone(id, phone, seed, offer).await {
+            Ok(_) => return Some(Ok(())),
+            Err(TransferError::Engine(error)) => Refusal::of(&error)?.code(),
+            Err(TransferError::Failed(Failure::RelayTooOld)) => "relayTooOld",
+            Err(TransferError::Failed(Failure::FilesDisabled)) => "filesDisabled",
+            Err(TransferError::Failed(Failure::TooLarge)) => "filesTooLarge",
+            Err(TransferError::DiskFull) => "diskFull",
+            Err(_) => "storage",
+        };
+        Some(Err(code))
+    }
+
+    /// Cancels a transfer that came from one of this device's phones; `None` if it has to wait.
+    pub(super) async fn cancel_files(&self, group: &str, id: &TransferId) -> Option<()> {
+        let transfers = self.groups.transfers(group).ok()?;
+        let Some(position) = self.search(group, id).await? else {
+            return Some(());
+        };
+        let engine = self.groups.engine(group).ok()?;
+        let rows = engine.messages_before(Some(position + 1), 1).await.ok()?;
+        if !rows.iter().any(|row| row.own && row.via.is_some()) {
+            return Some(());
+        }
+        let is_closed = matches!(
+            transfers.cancel(position).await,
+            Err(TransferError::Engine(_))
+        );
+        (!is_closed).then_some(())
+    }
+
+    /// The thumbnail of a message, if it has one; `None` if it can't be read now.
+    pub(super) async fn thumbnail(
+        &self,
+        group: &str,
+        position: u64,
+    ) -> Option<Option<ThumbnailAnswer>> {
+        // The store can't look for a position that SQLite can't hold.
+        if i64::try_from(position).is_err() {
+            return Some(None);
+        }
+        let engine = self.groups.engine(group).ok()?;
+        let offers = engine.file_offers(vec![position]).await.ok()?;
+        let offer = offers.get(&position);
+        Some(offer.and_then(|offer| ThumbnailAnswer::new(group, offer)))
+    }
+
+    async fn answer_chunk_request(
+        &self,
+        mailbox: MailboxId,
+        id: TransferId,
+        request: ChunkRequest,
+    ) -> ChunkAnswer {
+        let Some(groups) = self.transfers_seen_by(&mailbox) else {
+            return ChunkAnswer::Unavailable;
+        };
+        for (_, transfers) in &groups {
+            if let Some(position) = transfers.position_of(&id) {
+                return serve(transfers, position, request).await;
+            }
+        }
+        // A phone asks to fetch what it can't get, so only that request pays for a search.
+        for (group, transfers) in groups.iter().filter(|_| request == ChunkRequest::Fetch) {
+            match self.search(group, &id).await {
+                Some(Some(position)) => {
+                    return serve(transfers, position, ChunkRequest::Fetch).await;
+                }
+                Some(None) => {}
+                None => return ChunkAnswer::Unavailable,
+            }
+        }
+        ChunkAnswer::Unknown
+    }
+
+    /// The groups of the phone that has `mailbox`; `None` while the profile opens or closes.
+    fn transfers_seen_by(&self, mailbox: &MailboxId) -> Option<Vec<(String, Transfers)>> {
+        let links = self.state().links.clone();
+        let links = links.filter(|_| matches!(self.context.stage(), Stage::Open))?;
+        let phone = links.of_mailbox(mailbox);
+        let phone = phone.filter(|phone| !matches!(phone.state, LinkState::Ended(_)));
+        let sharing = phone.map(|phone| self.state().sharing(&phone.name));
+        let mut groups = self.groups.all_transfers();
+        groups.retain(|(group, _)| sharing.as_ref().is_some_and(|one| one.shows(group)));
+        Some(groups)
+    }
+
+    /// The position of a transfer of any age; `None` if the history can't be read now.
+    async fn search(&self, group: &str, id: &TransferId) -> Option<Option<u64>> {
+        let engine = self.groups.engine(group).ok()?;
+        let mut before = None;
+        loop {
+            let rows = engine.file_messages(before, SEARCH_PAGE).await.ok()?;
+            let positions: Vec<u64> = rows.iter().map(|row| row.position).collect();
+            before = positions.iter().copied().min();
+            let offers = engine.file_offers(positions).await.ok()?;
+            let found = offers.iter().find(|(_, offer)| offer.access.id() == id);
+            if found.is_some() || before.is_none() {
+                return Some(found.map(|(position, _)| *position));
+            }
+        }
+    }
+}
+
+async fn serve(transfers: &Transfers, position: u64, request: ChunkRequest) -> ChunkAnswer {
+    let put = async |index, chunk| transfers.put_chunk(position, index, chunk).await;
+    let answer = match request {
+        // No transfer has that index, so nothing is stored.
+        ChunkRequest::Count => put(u32::MAX, Vec::new()).await.map(ChunkAnswer::Stored),
+        ChunkRequest::Put(index, chunk) => match put(index, chunk).await {
+            Err(TransferError::Failed(Failure::Damaged)) => Ok(ChunkAnswer::Invalid),
+            stored => stored.map(ChunkAnswer::Stored),
+        },
+        ChunkRequest::Fetch => {
+            let fetching = transfers.fetch(position).await;
+            fetching.map(|()| ChunkAnswer::Fetching)
+        }
+        ChunkRequest::Get(index) => get(transfers, position, index).await,
+        _ => Ok(ChunkAnswer::Invalid),
+    };
+    answer.unwrap_or_else(|error| match error {
+        TransferError::Unknown => ChunkAnswer::Unknown,
+        TransferError::Engine(_) => ChunkAnswer::Unavailable,
+        TransferError::DiskFull => ChunkAnswer::Blocked(FileState::DiskFull),
+        TransferError::Source(_) => ChunkAnswer::Blocked(FileState::Gone),
+        TransferError::Failed(failure) => ChunkAnswer::Blocked(state_after(failure)),
+        _ => ChunkAnswer::Blocked(FileState::Failed),
+    })
+}
+
+async fn get(
+    transfers: &Transfers,
+    position: u64,
+    index: u32,
+) -> Result<ChunkAnswer, TransferError> {
+    // In this order, a download that ends in between can't make a valid index look invalid.
+    let status = transfers.status(position).await?;
+    Ok(match transfers.chunk(position, index).await? {
+        Some(chunk) => ChunkAnswer::Chunk(chunk),
+        None if status.is_readable => ChunkAnswer::Invalid,
+        None => ChunkAnswer::Blocked(state_of(&status)),
+    })
+}
+
+fn state_of(status: &Status) -> FileState {
+    match status.state {
+        // What the computer does with its complete copy doesn't concern a phone.
+        _ if status.is_readable && (status.is_uploaded || !status.is_own) => FileState::Ready,
+        State::Offered | State::Done if status.is_readable => FileState::Ready,
+        State::Offered | State::Done => FileState::Offered,
+        State::Uploading => FileState::Uploading,
+        State::Downloading | State::Saving => FileState::Downloading,
+        State::Waiting(Wait::Phone) => FileState::WaitingForPhone,
+        State::Waiting(Wait::Sender) => FileState::WaitingForSender,
+        State::Waiting(Wait::DiskFull) => FileState::DiskFull,
+        State::Waiting(_) => FileState::WaitingForRelay,
+        State::Paused => FileState::Paused,
+        State::Failed(failure) => state_after(failure),
+        _ => FileState::Failed,
+    }
+}
+
+const fn state_after(failure: Failure) -> FileState {
+    match failure {
+        Failure::Expired => FileState::Expired,
+        Failure::Cancelled => FileState::Cancelled,
+        Failure::Released | Failure::SourceChanged | Failure::SourceMissing => FileState::Gone,
+        Failure::Damaged => FileState::Damaged,
+        _ => FileState::Failed,
+    }
+}

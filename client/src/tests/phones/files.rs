@@ -1,0 +1,280 @@
+//! A phone's files: offers and details over the link, chunks over the phone port.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use rand_core::OsRng;
+use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer, WithFiles};
+use sealpost_protocol::transfer::{ChunkError, ChunkSealer, Entry, Listing, TransferSeed};
+use sealpost_testkit::wait::until_some;
+use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
+use super::*;
+use crate::view::{MessageIn, ReadFile, SetAutoFetch};
+
+/// Two chunks.
+const CONTENT_BYTES: usize = 1_500_000;
+
+/// A paired phone that uses one group.
+struct FilePhone {
+    phone: TestPhone,
+    group: String,
+    port: u16,
+    mailbox: String,
+    token: String,
+}
+
+/// A file of sevens, sealed as the page does it.
+struct Upload {
+    offer: Value,
+    transfer: String,
+    chunks: [Vec<u8>; 2],
+}
+
+impl Upload {
+    fn new(group: &str) -> Self {
+        let entry = Entry {
+            parent: None,
+            name: "photo.jpg".to_owned(),
+            size: Some(CONTENT_BYTES as u64),
+            modified_s: 0,
+        };
+        let seed = TransferSeed::generate(&mut OsRng);
+        let listing = Listing::new(vec![entry]).unwrap().encode();
+        let offer = json!({
+            "type": "offerFiles", "group": group, "caption": "Look",
+            "seed": BASE64.encode(seed.as_bytes()), "listing": BASE64.encode(&listing),
+            "thumbnail": { "jpeg": "_9j_", "width": 4, "height": 3 },
+        });
+        let sealer = ChunkSealer::new(&seed, listing, CONTENT_BYTES as u64).unwrap();
+        let chunks = [0, 1].map(|index| {
+            let mut chunk = Vec::new();
+            let read = |_, content: &mut [u8]| {
+                content.fill(7);
+                Ok::<(), ChunkError>(())
+            };
+            sealer.seal(index, &mut chunk, &mut OsRng, read).unwrap();
+            chunk
+        });
+        Self {
+            offer,
+            transfer: BASE64.encode(sealer.access().id().as_bytes()),
+            chunks,
+        }
+    }
+}
+
+impl FilePhone {
+    async fn pair(app: &App, group: &str) -> Self {
+        let phone = app.pair_phone("Moto").await;
+        let links = app.controller.client.links.open().await.unwrap();
+        let address = links.known_mailboxes().remove(0);
+        Self {
+            phone,
+            group: group.to_owned(),
+            port: app.phones().await.port,
+            mailbox: address.mailbox.to_hex(),
+            token: address.token.to_text().to_string(),
+        }
+    }
+
+    async fn say(&self, body: &Value) {
+        let (links, body) = (&self.phone.links, body.to_string().into_bytes());
+        let sent = links.send(&self.phone.link, LinkContent::Message, body, None);
+        sent.await.unwrap();
+    }
+
+    /// Waits for the next body that `read` accepts, and drops those before it.
+    async fn hear<T>(&self, read: impl Fn(&[u8]) -> Option<T>) -> T {
+        let (links, link) = (&self.phone.links, &self.phone.link);
+        let probe = async || {
+            let arrived = links.arrived(link, 0, 1).await.unwrap().pop()?;
+            links.handled(link, arrived.id).await.unwrap();
+            read(&arrived.body)
+        };
+        until_some("a body for the phone", probe).await
+    }
+
+    async fn until_state(&self, state: FileState) -> Files {
+        let newest = |body: &[u8]| WithFiles::decode(body)?.files.pop();
+        self.hear(|body| newest(body).filter(|files| files.state == state))
+            .await
+    }
+
+    async fn offer(&self) -> (Upload, Files) {
+        let upload = Upload::new(&self.group);
+        self.say(&upload.offer).await;
+        (upload, self.until_state(FileState::WaitingForPhone).await)
+    }
+
+    async fn refusal(&self) -> String {
+        self.hear(|body| match FromDesktop::decode(body)? {
+            FromDesktop::Refused { code, .. } => Some(code),
+            _ => None,
+        })
+        .await
+    }
+
+    /// Returns the status with the value of the `x-transfer-` header, and the body.
+    async fn ask(&self, method: &str, path: &str, body: &[u8]) -> (String, Vec<u8>) {
+        let Self {
+            port,
+            mailbox,
+            token,
+            ..
+        } = self;
+        let head = format!(
+            "{method} /v1/transfers/{mailbox}/{path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n\
+             Authorization: Bearer {token}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n",
+            body.len()
+        );
+        let stream = tokio::net::TcpStream::connect(("127.0.0.1", *port));
+        let (mut stream, mut answer) = (stream.await.unwrap(), Vec::new());
+        stream
+            .write_all(&[head.as_bytes(), body].concat())
+            .await
+            .unwrap();
+        stream.read_to_end(&mut answer).await.unwrap();
+        let end = answer.windows(4).position(|part| part == b"\r\n\r\n");
+        let body = answer.split_off(end.unwrap() + 4);
+        let head = String::from_utf8(answer).unwrap();
+        let header = head.lines().find(|line| line.starts_with("x-transfer-"));
+        let value = header.and_then(|line| line.split_once(':'));
+        (
+            format!(
+                "{}{}",
+                head.split(' ').nth(1).unwrap(),
+                value.unwrap_or_default().1
+            ),
+            body,
+        )
+    }
+
+    async fn put(&self, upload: &Upload, index: usize, chunk: &[u8]) -> String {
+        let path = format!("{}/{index}", upload.transfer);
+        self.ask("PUT", &path, chunk).await.0
+    }
+
+    async fn send_whole(&self) -> (Upload, Files) {
+        let (upload, _) = self.offer().await;
+        for (index, chunk) in upload.chunks.iter().enumerate() {
+            self.put(&upload, index, chunk).await;
+        }
+        (upload, self.until_state(FileState::Ready).await)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn upload_accepts_only_the_next_genuine_chunk_in_a_group_of_one() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let phone = FilePhone::pair(&app, &group).await;
+    let (upload, files) = phone.offer().await;
+    let [first, second] = &upload.chunks;
+    assert_eq!(phone.ask("GET", &upload.transfer, &[]).await.0, "204 0");
+    assert_eq!(phone.put(&upload, 1, second).await, "204 0");
+    let forged = Upload::new(&group);
+    assert_eq!(phone.put(&upload, 0, &forged.chunks[0]).await, "422");
+    assert_eq!(phone.put(&forged, 0, &forged.chunks[0]).await, "410");
+    for _ in 0..2 {
+        assert_eq!(phone.put(&upload, 0, first).await, "204 1");
+    }
+    assert_eq!(phone.put(&upload, 1, second).await, "204 2");
+    phone.until_state(FileState::Ready).await;
+
+    let last = ReadFile {
+        group,
+        position: files.position,
+        offset: CONTENT_BYTES as u64 - 3,
+        length: 9,
+    };
+    let piece = app.controller.read_file(last).await.unwrap();
+    assert_eq!(piece.bytes_base64, "BwcH");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_members_phone_gets_thumbnail_and_chunks_once_its_computer_has_fetched() {
+    let pair = Pair::new().await;
+    let nothing = SetAutoFetch { bytes: 0 };
+    pair.phone.controller.set_auto_fetch(nothing).await.unwrap();
+    let sender = FilePhone::pair(&pair.laptop, &pair.laptop_group).await;
+    let reader = FilePhone::pair(&pair.phone, &pair.phone_group).await;
+    let (upload, _) = sender.send_whole().await;
+    let files = reader.until_state(FileState::Offered).await;
+    assert_eq!(
+        (files.caption.as_str(), files.image),
+        ("Look", Some((4, 3)))
+    );
+    let (group, transfer) = (&reader.group, &upload.transfer);
+    for position in [u64::MAX, files.position] {
+        let request = json!({ "type": "thumbnail", "group": group, "position": position });
+        reader.say(&request).await;
+    }
+    assert_eq!(reader.hear(ThumbnailAnswer::decode).await.jpeg, "_9j_");
+
+    let get = async |index: u32| reader.ask("GET", &format!("{transfer}/{index}"), &[]).await;
+    assert_eq!(get(1).await.0, "409 offered");
+    assert_eq!(reader.ask("POST", transfer, &[]).await.0, "202");
+    reader.until_state(FileState::Ready).await;
+    assert!(get(1).await.1 == upload.chunks[1]);
+    assert_eq!(get(2).await.0, "422");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phone_loses_a_groups_files_when_it_is_no_longer_shared() {
+    let pair = Pair::new().await;
+    let app = &pair.laptop;
+    let phone = FilePhone::pair(app, &pair.laptop_group).await;
+    let (upload, _) = phone.send_whole().await;
+    let chunk = format!("{}/0", upload.transfer);
+    assert_eq!(phone.ask("GET", &chunk, &[]).await.0, "200");
+    let nothing = SetPhoneSharing {
+        phone: Some(app.phones().await.phones[0].id.clone()),
+        sharing: PhoneSharingView {
+            groups: Vec::new(),
+            later: false,
+        },
+    };
+    app.controller.set_phone_sharing(nothing).await.unwrap();
+    let transfer = &upload.transfer;
+    for (method, path) in [
+        ("GET", &chunk),
+        ("PUT", &chunk),
+        ("GET", transfer),
+        ("POST", transfer),
+    ] {
+        assert_eq!(phone.ask(method, path, &[]).await.0, "410");
+    }
+    phone.say(&Upload::new(&phone.group).offer).await;
+    assert_eq!(phone.refusal().await, "notShared");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn upload_is_cancelled_from_either_side_and_a_malformed_offer_is_refused() {
+    let pair = Pair::new().await;
+    let (app, group) = (&pair.laptop, &pair.laptop_group);
+    let phone = FilePhone::pair(app, group).await;
+    for is_from_phone in [true, false] {
+        let (upload, files) = phone.offer().await;
+        assert_eq!(phone.put(&upload, 0, &upload.chunks[0]).await, "204 1");
+        if is_from_phone {
+            let cancel =
+                json!({ "type": "cancelFiles", "group": group, "transfer": files.transfer });
+            phone.say(&cancel).await;
+        } else {
+            let (group, position) = (group.clone(), files.position);
+            let cancelling = app.controller.cancel_file(MessageIn { group, position });
+            cancelling.await.unwrap();
+        }
+        phone.until_state(FileState::Cancelled).await;
+        assert_eq!(
+            phone.put(&upload, 1, &upload.chunks[1]).await,
+            "409 cancelled"
+        );
+    }
+    let mut offer = Upload::new(group).offer;
+    offer["listing"] = json!("");
+    phone.say(&offer).await;
+    assert_eq!(phone.refusal().await, "malformed");
+}
