@@ -7,6 +7,7 @@ import { describeDevice } from "./device";
 import { button, h, type Screen } from "./dom";
 import { chosenLanguage, keepLanguage } from "./language";
 import { codeField } from "./parts/code_field";
+import { closeDialogs } from "./parts/dialog";
 import { Phone } from "./phone";
 import { conversationScreen } from "./screens/conversation";
 import { deadEnd, farewell } from "./screens/dead_end";
@@ -67,6 +68,7 @@ export class App {
       const isFirst = this.#key === "";
       this.#key = whole;
       this.#screen?.left?.();
+      closeDialogs();
       this.#screen = make();
       this.root.replaceChildren(this.#screen.element);
       this.#screen.update();

@@ -2,6 +2,7 @@
 // has the same). Pure. Whatever has another shape is no body; types and fields that are not
 // known are passed over; nothing here is believed to be harmless.
 
+import { type FileRequest, type Files, readFiles } from "./files/feed";
 import { readObject } from "./link/payload";
 
 export type GroupTrouble = "notConnected" | "needsYou" | "ended" | "other";
@@ -44,6 +45,8 @@ export interface Message {
   delivery: Delivery | null;
   /** The text is only its beginning: the whole of it is on the desktop. */
   cut?: true;
+  /** The files that it offers. Its text then lists their names. */
+  files?: Files;
 }
 
 export type FromDesktop =
@@ -51,12 +54,14 @@ export type FromDesktop =
   | { type: "tail"; group: string; from: number | null; messages: Message[] }
   | { type: "changed"; group: string; messages: Message[] }
   | { type: "page"; group: string; request: string; messages: Message[]; more: boolean }
-  | { type: "refused"; message: string; code: string };
+  | { type: "refused"; message: string; code: string }
+  | { type: "thumbnail"; group: string; transfer: string; jpeg: string };
 
 export type FromPhone =
   | { type: "text"; group: string; text: string }
   | { type: "history"; group: string; before: number }
-  | { type: "read"; group: string; position: number };
+  | { type: "read"; group: string; position: number }
+  | FileRequest;
 
 /** The collapse key of what was read in a group. */
 export function readKey(group: string): string {
@@ -67,11 +72,12 @@ export function readKey(group: string): string {
 export function readBody(body: Uint8Array): FromDesktop | null {
   const fields = readObject(body);
   if (fields === null) return null;
-  const { type, group, messages } = fields;
+  const { type, group, messages, transfer, jpeg } = fields;
   if (type === "groups") return readGroups(fields);
   if (type === "refused") return isText(fields["message"]) ? { type, message: fields["message"], code: String(fields["code"]) } : null;
+  if (type === "thumbnail") return isText(group) && isText(transfer) && isText(jpeg) ? { type, group, transfer, jpeg } : null;
   if (!isText(group) || !Array.isArray(messages)) return null;
-  const read = messages.flatMap((one: unknown) => readMessage(one) ?? []).sort((one, other) => one.position - other.position);
+  const read = messages.flatMap((one: unknown) => readMessage(one, fields["files"]) ?? []).sort((one, other) => one.position - other.position);
   if (type === "tail") return { type, group, from: numberOrNull(fields["from"]), messages: read };
   if (type === "changed") return { type, group, messages: read };
   if (type === "page" && isText(fields["request"])) return { type, group, request: fields["request"], messages: read, more: fields["more"] === true };
@@ -90,11 +96,12 @@ function readGroups(fields: Record<string, unknown>): FromDesktop | null {
   return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read };
 }
 
-function readMessage(value: unknown): Message | null {
+function readMessage(value: unknown, allFiles: unknown): Message | null {
   if (!isObject(value)) return null;
   const { position, id, author, own, via, text, at, delivery } = value;
   const place = numberOrNull(position);
   if (place === null || !isText(id)) return null;
+  const files = readFiles(allFiles, place);
   return {
     position: place,
     id,
@@ -105,6 +112,7 @@ function readMessage(value: unknown): Message | null {
     at: numberOrNull(at) ?? 0,
     delivery: readDelivery(delivery),
     ...(value["cut"] === true ? { cut: true } : {}),
+    ...(files === null ? {} : { files }),
   };
 }
 

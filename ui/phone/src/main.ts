@@ -6,6 +6,7 @@ import "../../src/styles/controls.css";
 import "./phone.css";
 import "./screens.css";
 import "./conversation.css";
+import "./files.css";
 
 const root = document.getElementById("app");
 if (root === null) throw new Error("index.html has no #app");

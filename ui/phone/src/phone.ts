@@ -3,6 +3,9 @@
 
 import { type CodeFault, parseCode, type PairingCode } from "./link/code";
 import type { Groups } from "./feed";
+import type { Draft } from "./files/outgoing";
+import { ChunkRoutes } from "./files/routes";
+import { Transfers } from "./files/transfers";
 import type { KeptMessage } from "./history";
 import { HttpTransport } from "./shell/http";
 import { PhoneClient } from "./shell/client";
@@ -45,6 +48,7 @@ export class Phone {
   /** Whose messages those are. */
   messagesOf: string | null = null;
   readonly relay = location.host;
+  transfers: Transfers | null = null;
   #store: PhoneStore | null = null;
   #client: PhoneClient | null = null;
   #asked = new Set<string>();
@@ -59,16 +63,18 @@ export class Phone {
       return;
     }
     const tabs = new Tabs(Array.from(random(8), (byte) => byte.toString(16)).join(""), box());
-    const transport = new HttpTransport(new URL("v1/", location.href));
-    const client = new PhoneClient(this.#store, transport, tabs, random, () => Date.now(), () => performance.now());
+    const [store, base] = [this.#store, new URL("v1/", location.href)];
+    const client = new PhoneClient(store, new HttpTransport(base), tabs, random, () => Date.now(), () => performance.now());
     this.#client = client;
     client.onview = (view) => this.#handleView(view);
     client.ondata = () => void this.#read();
     client.onbroken = () => this.#update({ stage: "broken" });
+    this.transfers = new Transfers(store.files, new ChunkRoutes(base, () => store.address()), random, (body, upload) => client.queue(body, upload), client.onbroken);
     if (fragment !== "") await this.take(fragment, phone);
     tabs.start();
     await this.#read();
     this.#listen(client);
+    this.transfers.start().catch(client.onbroken);
     if (this.stage === "opening") this.#update({ stage: "ready" });
   }
 
@@ -133,10 +139,10 @@ export class Phone {
     await this.#read();
   }
 
-  /** Resolves to whether the text is stored. */
-  async write(group: string, text: string): Promise<boolean> {
+  /** Resolves to whether the text, or the offer of the files, is stored. */
+  async write(group: string, what: string | Draft): Promise<boolean> {
     try {
-      return (await this.#client?.queue({ type: "text", group, text })) ?? false;
+      return (await (typeof what === "string" ? this.#client?.queue({ type: "text", group, text: what }) : this.transfers?.send(group, what))) ?? false;
     } catch {
       this.#update({ stage: "broken" });
       return false;
@@ -195,6 +201,7 @@ export class Phone {
 
   #show(place: Place): void {
     this.#asked.clear();
+    this.transfers?.thumbnails.clear();
     this.#update({ place, messages: [], messagesOf: null, isWelcome: this.isWelcome && place.is === "groups" });
     void this.#read();
   }
@@ -210,7 +217,10 @@ export class Phone {
       // A code that is opened here is no way back.
       if (location.hash === "") this.#show((state as Place | null) ?? { is: "groups" });
     });
-    const tellVisible = (): void => client.handleVisible(document.visibilityState === "visible");
+    const tellVisible = (): void => {
+      client.handleVisible(document.visibilityState === "visible");
+      this.transfers?.wake();
+    };
     document.addEventListener("visibilitychange", tellVisible);
     // The camera may have given way to the page while that was opening.
     tellVisible();
@@ -218,6 +228,7 @@ export class Phone {
     addEventListener("online", () => {
       this.#update({ isOnline: true });
       client.handleOnline();
+      this.transfers?.wake();
     });
     addEventListener("offline", () => this.#update({ isOnline: false }));
   }
@@ -249,6 +260,7 @@ export class Phone {
     const { place } = this;
     const messages = place.is === "group" ? await store.messages(place.group) : [];
     this.#greet(newest);
+    void this.transfers?.refresh();
     this.#update({ groups, texts, farewell, linkedWith, newest, ...(place === this.place ? { messages, messagesOf: place.is === "group" ? place.group : null } : {}) });
   }
 

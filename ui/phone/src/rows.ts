@@ -23,8 +23,9 @@ export function buildConversation(messages: readonly KeptMessage[], texts: reado
   return buildRows(views, firstNew, startOfDay).map((row) => {
     const kept = known.get(row.message.id) ?? null;
     const own = waiting.get(row.message.id) ?? null;
+    const files = kept?.files ?? own?.files;
     const state = JSON.stringify([row.isFirstNew, row.isFirstOfRun, row.dayMs, kept, own?.state, own?.reason]);
-    return { ...row, id: row.message.id, state, guessPx: guessHeight(row), kept, own };
+    return { ...row, id: row.message.id, state, guessPx: guessHeight(row) + (files === undefined ? 0 : files.image === null ? 80 : 280), kept, own };
   });
 }
 

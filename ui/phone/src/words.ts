@@ -39,11 +39,15 @@ const failureKeys: Record<ToldFailure, string> = {
 };
 
 const reasonKeys: Record<string, string> = {
+  diskFull: "page-refused-disk-full",
   expired: "delivery-expired",
+  filesDisabled: "page-refused-files-disabled",
+  filesTooLarge: "page-refused-files-large",
   groupGone: "page-refused-gone",
   malformed: "delivery-malformed",
   notMember: "page-refused-not-member",
   notShared: "page-refused-not-shared",
+  relayTooOld: "page-refused-relay-old",
   tooLarge: "delivery-too-large",
 };
 

@@ -10,8 +10,10 @@ import { axeFaults, type AxeScope, bringAxe } from "../../tests/axe";
 import { launch } from "../../tests/browser";
 import { isFullTier, itFull } from "../../tests/tier";
 import { Desktop } from "./desktop";
+import { Scene } from "./files_scene";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, TestPhone } from "./page";
+import { exif, segment, withSegments } from "./photos";
 import { type Relay, startRelay } from "./relay";
 
 interface Look {
@@ -171,6 +173,37 @@ describe("every look holds", () => {
     await expect.poll(() => page.getByTestId("link-line").count()).toBe(1);
     await holds(page, "conversation-unreachable", true);
     await phone.close();
+  });
+
+  itFull("of files: sending, receiving, viewing and browsing", async () => {
+    const scene = await Scene.open(browser, relay);
+    const { page, computer, desktop } = scene;
+    const [content, film] = [await scene.jpeg(1600, 1200), Buffer.alloc(3_300_000)];
+    const photo = computer.offer([{ name: "IMG_2041.jpg", content }], { image: [1600, 1200], caption: "The view from the hut" });
+    await scene.post(computer.offer([{ name: `${LONG}.pdf`, content }], { state: "expired" }));
+    await scene.post(computer.offer([{ name: "Trip" }, { name: "Tickets", parent: 0 }, { name: `${LONG}.bin`, content: film, parent: 0 }]));
+    await scene.post(photo, { author: "Jonas" });
+    await desktop.tell({ type: "thumbnail", group: "home", transfer: photo.transfer, jpeg: (await scene.jpeg(320, 240)).toString("base64url") });
+    await page.getByTestId("thumbnail").waitFor();
+    await holds(page, "files");
+    const dialog = async (test: string, name: string, shown: string): Promise<void> => {
+      await page.getByTestId(test).click();
+      await page.getByTestId(shown).waitFor();
+      await holds(page, `files-${name}`);
+      await page.getByTestId(`${name}-close`).click();
+    };
+    await dialog("file-open", "viewer", "viewer-image");
+    await dialog("file-browse", "listing", "listing-file");
+    await dialog("attach", "sources", "attach-camera");
+    await scene.pick(["garden.jpg", withSegments(content, segment(0xe1, "Exif\0\0", exif()))], ["film.mp4", film, "video/mp4"]);
+    await scene.sees("preview-notes", "videos");
+    await holds(page, "files-preview");
+    computer.cutFrom = 2;
+    await page.getByTestId("preview-send").click();
+    await scene.accept(film.length + content.length + exif().length + 10);
+    await scene.sees("file-state", "No connection");
+    await holds(page, "files-sending");
+    await scene.phone.close();
   });
 
   itFull("of this phone, of what can't be read, and of a link that was lost", async () => {

@@ -20,7 +20,7 @@ export const BROWSER_OPTIONS = [
 ];
 export const HEADERS = {
   "content-security-policy":
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "referrer-policy": "no-referrer",
   "x-content-type-options": "nosniff",
   "cache-control": "no-cache",
@@ -35,6 +35,7 @@ export interface PhoneLook {
   forcedColors?: "active" | "none";
   /** How many dots of the screen are a pixel. */
   scale?: number;
+  userAgent?: string;
 }
 
 /** Whether the relay's program contains the page as it is now. */
@@ -64,7 +65,7 @@ export class TestPhone {
       colorScheme,
       forcedColors,
       reducedMotion: "reduce",
-      userAgent: "Mozilla/5.0 (Linux; Android 16; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/156.0.0.0 Mobile Safari/537.36",
+      userAgent: look.userAgent ?? "Mozilla/5.0 (Linux; Android 16; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/156.0.0.0 Mobile Safari/537.36",
     });
     const phone = new TestPhone(context, `http://${HOST}:${relay.port}/p`);
     if (!(await isServed(relay))) await context.route(/\/p(\/[\w.-]+)?$/, (route) => {

@@ -2,8 +2,10 @@
 // keyboard Enter sends; on a phone's own it breaks the line, as everywhere there.
 
 import { t } from "../../../src/text";
-import { h, Part } from "../dom";
+import { h, iconButton, Part } from "../dom";
+import type { Draft } from "../files/outgoing";
 import { TEXT_BYTES_MAX } from "../limit";
+import { openPreview, openSources } from "./attach";
 import { sign } from "./signs";
 
 const COUNTER_FROM = 0.85;
@@ -13,8 +15,8 @@ const encoder = new TextEncoder();
 /** What was begun and not yet handed over, for as long as the page is open. */
 const drafts = new Map<string, string>();
 
-/** Resolves to whether the text is stored: the field is emptied then, and not before. */
-export function composer(group: string, onsend: (text: string) => Promise<boolean>): HTMLElement {
+/** `onsend` resolves to whether the text or the files are stored: the field is emptied then, and not before. */
+export function composer(group: string, onsend: (what: string | Draft) => Promise<boolean>): HTMLElement {
   const field = h("textarea", { class: "input", rows: 1, dir: "auto", "aria-label": t("composer-label"), placeholder: t("composer-label"), test: "composer" });
   const go = h("button", { type: "submit", class: "button primary round", "aria-label": t("send"), title: t("send"), test: "send" }, sign("send"));
   const counter = new Part(h("p", { class: "counter", role: "status" }));
@@ -44,6 +46,18 @@ export function composer(group: string, onsend: (text: string) => Promise<boolea
       update();
     }
   };
+  // What was typed becomes the caption.
+  const sendFiles = async (draft: Draft): Promise<boolean> => {
+    const isStored = await onsend(draft);
+    if (isStored) field.value = "";
+    update();
+    return isStored;
+  };
+  const attach = iconButton(sign("attach"), t("page-attach"), "attach", () => openSources(field.value, sendFiles));
+  field.onpaste = (event) => {
+    const files = [...(event.clipboardData?.files ?? [])];
+    if (files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, sendFiles);
+  };
   field.oninput = update;
   field.onkeydown = (event) => {
     if (event.key !== "Enter" || event.shiftKey || event.altKey || matchMedia("(pointer: coarse)").matches) return;
@@ -51,7 +65,7 @@ export function composer(group: string, onsend: (text: string) => Promise<boolea
     event.preventDefault();
     void submit();
   };
-  const form = h("form", { class: "in-column", onsubmit: (event) => { event.preventDefault(); void submit(); } }, counter.element, h("div", { class: "line" }, field, go));
+  const form = h("form", { class: "in-column", onsubmit: (event) => { event.preventDefault(); void submit(); } }, counter.element, h("div", { class: "line" }, attach, field, go));
   requestAnimationFrame(update);
   return form;
 }

@@ -7,12 +7,16 @@ import { bdi, button, type Child, h } from "../dom";
 import type { Phone } from "../phone";
 import type { ConversationRow } from "../rows";
 import { deliveryLine, desktopName, textLine } from "../words";
+import { filesCard } from "./files";
 import { sign, type Sign } from "./signs";
 import { messageText } from "./text";
 
 export function messageRow(row: ConversationRow, place: number, count: number, phone: Phone, ongrow: () => void): HTMLElement {
   const { message, kept, own, isFirstOfRun, isFirstNew, dayMs } = row;
-  const text = plainText(message);
+  const files = kept?.files ?? own?.files;
+  const text = files?.caption ?? plainText(message);
+  const body = text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, ongrow);
+  const origin = { group: kept?.group ?? own?.group ?? "", position: kept?.position ?? null, isOwn: message.own, isFromPhone: message.own && kept?.via !== null };
   return h(
     "li",
     { "data-message-id": row.id, "aria-posinset": place, "aria-setsize": count, class: `${message.own ? "own" : ""}${isFirstOfRun ? " first" : ""}`, test: "message" },
@@ -23,10 +27,10 @@ export function messageRow(row: ConversationRow, place: number, count: number, p
       "article",
       { class: "slip" },
       author(row, phone),
-      text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, ongrow),
-      kept?.cut === true && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop: desktopName(phone.desktop) })),
+      files === undefined || phone.transfers === null ? body : filesCard(files, origin, { transfers: phone.transfers, desktop: desktopName(phone.desktop) }, text !== "" && body),
+      kept?.cut === true && files === undefined && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop: desktopName(phone.desktop) })),
       h("footer", {}, h("time", { datetime: isoTime(message.storedAtMs) }, formatTime(message.storedAtMs)), state(row, phone)),
-      own?.state === "failed" && h("p", { class: "row" }, button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own)), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),
+      own?.state === "failed" && h("p", { class: "row" }, files === undefined && button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own)), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),
     ),
   );
 }
@@ -48,11 +52,14 @@ function author({ message, kept, own, isFirstOfRun }: ConversationRow, phone: Ph
 
 function state({ message, kept, own }: ConversationRow, phone: Phone): Child {
   if (own !== null) {
+    // "Has it" would be true only of the offer.
+    if (own.files !== undefined && own.state === "received") return null;
     const signs: Record<typeof own.state, Sign> = { failed: "failed", received: "check", stored: "onRelay", waiting: "waiting" };
     return stateWords(signs[own.state], textLine(own, desktopName(phone.desktop)), own.state === "failed" ? "bad" : "");
   }
   const delivery = message.own ? (kept?.delivery ?? null) : null;
-  if (delivery === null) return null;
+  // Until the files are complete, their own state says more than that of their offer.
+  if (delivery === null || (kept?.files !== undefined && kept.files.state !== "ready" && delivery.state !== "failed")) return null;
   const line = deliveryLine(delivery, desktopName(phone.desktop));
   if (delivery.state === "failed") return stateWords("failed", line, "bad");
   if (delivery.state === "kept") return stateWords("kept", line, "");

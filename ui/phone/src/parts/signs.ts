@@ -4,10 +4,16 @@
 import { drawing } from "../dom";
 
 const shapes = {
+  attach: "M15 6v7a5 5 0 0 1-10 0V5.5a3.25 3.25 0 0 1 6.5 0V13a1.5 1.5 0 0 1-3 0V6",
   back: "M12 4.5 6.5 10l5.5 5.5",
+  camera: "M3 6.5h3L7.5 4h5L14 6.5h3V16H3Zm7 2a2.5 2.5 0 1 0 0 5a2.5 2.5 0 0 0 0-5Z",
   check: "m4.5 10.5 3.5 3.5 7.5-8",
+  close: "m5 5 10 10M15 5 5 15",
   down: "M10 4v12m-5-5 5 5 5-5",
   failed: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 3.5v4m0 2.6v.4",
+  file: "M5 3h6l4 4v10H5Zm6 0v4h4",
+  folder: "M3 5h5l1.5 2H17v9H3Z",
+  image: "M3 4h14v12H3Zm0 9.5 4-4 4 4 2-2 4 3.5M13 7.5h.01",
   info: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 6v4.5m0-7.4v.4",
   kept: "M4.5 5h11v8h-11ZM2.5 15.5h15",
   leave: "M8 4H4.5v12H8m4-9 3 3-3 3m3-3H8",

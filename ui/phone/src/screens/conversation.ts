@@ -5,8 +5,10 @@ import { cleanName } from "../../../src/names";
 import { t } from "../../../src/text";
 import { bdi, h, iconButton, Part, type Screen } from "../dom";
 import type { Group } from "../feed";
+import type { Draft } from "../files/outgoing";
 import { RowList } from "../list";
 import { composer } from "../parts/composer";
+import { updateFilesCards } from "../parts/files";
 import { bar, LinkLine } from "../parts/line";
 import { messageRow } from "../parts/message";
 import { sign } from "../parts/signs";
@@ -33,15 +35,26 @@ class ConversationScreen implements Screen {
   #firstNew: number | null = null;
   #isOpened = false;
   #shown = "";
+  /** The frame that will show the transfers' progress. */
+  #frame = 0;
+  readonly #showTransfers = (): void => {
+    this.#frame ||= requestAnimationFrame(() => {
+      this.#frame = 0;
+      updateFilesCards(this.element);
+      this.#list.refresh();
+    });
+  };
 
   constructor(
     private readonly phone: Phone,
     private readonly id: string,
   ) {
     this.#line = new LinkLine(phone);
+    phone.transfers?.listeners.add(this.#showTransfers);
     this.#list = new RowList(t("messages-label"), (row, place, count) => this.#draw(row, place, count), (row, isAtEnd) => this.#handlePlace(row, isAtEnd));
     this.#jump = iconButton(sign("down"), t("jump-end"), "jump-to-end", () => this.#list.goToEnd());
     this.#jump.classList.add("jump");
+    this.#jump.hidden = true;
     const back = iconButton(sign("back"), t("back"), "back", () => phone.back());
     this.element = h("main", { class: "page talk", test: "conversation" }, bar(this.#line, back, this.#head.element), this.#empty.element, h("div", { class: "frame" }, this.#list.element, this.#jump), this.#write.element, this.#spoken);
   }
@@ -59,6 +72,8 @@ class ConversationScreen implements Screen {
 
   left(): void {
     this.#list.close();
+    this.phone.transfers?.listeners.delete(this.#showTransfers);
+    cancelAnimationFrame(this.#frame);
   }
 
   #showMessages(group: Group | null): void {
@@ -106,7 +121,7 @@ class ConversationScreen implements Screen {
   #foot(group: Group | null): HTMLElement {
     if (group === null) return h("p", { class: "hint in-column ended" }, t("page-group-gone"));
     if (group.trouble === "ended") return h("p", { class: "hint in-column ended" }, t("page-group-ended"));
-    return composer(this.id, (text) => this.#send(text));
+    return composer(this.id, (what) => this.#send(what));
   }
 
   #draw(row: ConversationRow, place: number, count: number): HTMLElement {
@@ -123,8 +138,8 @@ class ConversationScreen implements Screen {
     this.phone.markRead(this.id, Math.min(row.message.position, last));
   }
 
-  async #send(text: string): Promise<boolean> {
-    const isStored = await this.phone.write(this.id, text);
+  async #send(what: string | Draft): Promise<boolean> {
+    const isStored = await this.phone.write(this.id, what);
     if (isStored) {
       this.#firstNew = null;
       this.#list.goToEnd();

@@ -5,6 +5,7 @@
 // follow each other, never side by side; a tab that doesn't lead only stores and shows.
 
 import type { FromPhone } from "../feed";
+import type { UploadRecord } from "../files/outgoing";
 import type { PairingCode } from "../link/code";
 import { Erasing } from "../link/erasing";
 import type { Random } from "../link/key";
@@ -63,9 +64,9 @@ export class PhoneClient {
   }
 
   /** Takes something for the desktop; stored when this returns. */
-  async queue(body: FromPhone): Promise<boolean> {
-    const row = await this.store.queue(body, newPayloadId(this.random), this.now());
-    this.act({ is: "queued" });
+  async queue(body: FromPhone, upload?: UploadRecord): Promise<boolean> {
+    const row = await this.store.queue(body, newPayloadId(this.random), this.now(), upload);
+    this.act({ is: body.type === "cancelFiles" ? "reload" : "queued" }); // A cancel may remove its offer from the outbox.
     this.ondata();
     return row !== null;
   }
@@ -200,8 +201,7 @@ export class PhoneClient {
     for (const effect of effects) this.#perform(link, effect);
     if (link.isGone) {
       await this.#load();
-      this.#publish(true);
-      return;
+      return this.#publish(true);
     }
     this.#publish(changes.length > 0);
   }

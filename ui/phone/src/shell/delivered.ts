@@ -1,6 +1,8 @@
 // What the desktop said becomes what the phone shows, inside a transaction of the store.
 
 import { readBody, type Groups } from "../feed";
+import type { Files } from "../files/feed";
+import { forgetFiles, thumbnailKey } from "../files/store";
 import { keepBatch, type KeptMessage } from "../history";
 import type { Payload } from "../link/payload";
 
@@ -14,6 +16,8 @@ export interface OwnText {
   state: "waiting" | "stored" | "received" | "failed";
   /** Why it failed. */
   reason: string | null;
+  /** The files that it offers. Its text then lists their names. */
+  files?: Files;
 }
 
 export const STORES = ["single", "outbox", "accepted", "erasures", "messages", "texts", "asked"] as const;
@@ -36,7 +40,16 @@ export async function deliver(payload: Payload, of: Stores): Promise<void> {
     const before = await done<Groups | undefined>(of("single").get("groups"));
     await done(of("single").put(groups, "groups"));
     // What isn't shared with this phone any more doesn't stay on it.
-    for (const { id } of before?.groups ?? []) if (!groups.groups.some((group) => group.id === id)) await done(of("messages").delete(range(id)));
+    for (const { id } of before?.groups ?? []) {
+      if (groups.groups.some((group) => group.id === id)) continue;
+      await done(of("messages").delete(range(id)));
+      await forgetFiles(of, id);
+    }
+    return;
+  }
+  if (body.type === "thumbnail") {
+    const groups = await done<Groups | undefined>(of("single").get("groups"));
+    if (groups?.groups.some(({ id }) => id === body.group)) await done(of("single").put(body.jpeg, thumbnailKey(body.group, body.transfer)));
     return;
   }
   if (body.type === "refused") {
@@ -52,14 +65,18 @@ export async function deliver(payload: Payload, of: Stores): Promise<void> {
     await done(of("texts").delete(message.id));
   }
   if (body.type === "page") await done(of("asked").delete(body.request));
-  if (body.type === "tail") await trim(messages, body.group);
+  if (body.type === "tail") await trim(of, body.group);
 }
 
 /** Drops the oldest messages of a group beyond what is kept. */
-async function trim(messages: IDBObjectStore, group: string): Promise<void> {
+async function trim(of: Stores, group: string): Promise<void> {
+  const messages = of("messages");
   const over = (await done(messages.count(range(group)))) - MESSAGES_MAX;
   if (over <= 0) return;
   const keys = await done(messages.getAllKeys(range(group), over + 1));
+  for (const { files } of await done<KeptMessage[]>(messages.getAll(range(group), over))) {
+    if (files !== undefined) await done(of("single").delete(thumbnailKey(group, files.transfer)));
+  }
   for (const key of keys.slice(0, over)) await done(messages.delete(key));
   const first = await done<KeptMessage | undefined>(messages.get(keys.at(-1) ?? []));
   if (first !== undefined) await done(messages.put({ ...first, afterGap: true }));

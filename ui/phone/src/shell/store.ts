@@ -3,11 +3,15 @@
 // and strictly (9.3).
 
 import { readKey, type FromPhone, type Groups } from "../feed";
+import type { UploadRecord } from "../files/outgoing";
+import { FileStore, thumbnailKey } from "../files/store";
 import type { KeptMessage } from "../history";
 import { isEqual } from "../link/bytes";
+import { deriveKeys } from "../link/key";
 import { encodeObject, type PairingRecord } from "../link/pairing";
 import type { Erasure, LinkChange, LinkRow, LinkSnapshot, OutboxRow } from "../link/step";
 import { deliver, done, markText, type OwnText, range, STORES, type StoreName, type Stores } from "./delivered";
+import type { LinkAddress } from "./http";
 
 /** Another tab leads meanwhile: what this one knows may be old, and nothing of it is written. */
 export class LeadLost extends Error {}
@@ -20,6 +24,7 @@ const VERSION = 1;
 /** The stores that hold something of a link. */
 const OF_A_LINK: readonly StoreName[] = ["outbox", "accepted", "messages", "asked"];
 export class PhoneStore {
+  readonly files = new FileStore((names, mode, work) => this.#in(names, mode, work));
   /** Under which name this tab leads. */
   #lead = "";
 
@@ -47,6 +52,11 @@ export class PhoneStore {
   /** Whether there is a link, and with whom. */
   async linkedWith(): Promise<string | null> {
     return (await this.#single<LinkRow>("link"))?.peerName ?? null;
+  }
+
+  async address(): Promise<LinkAddress | null> {
+    const row = await this.#single<LinkRow>("link");
+    return row === null ? null : deriveKeys(row.linkKey, row.linkId);
   }
 
   pairing(): Promise<PairingRecord | null> {
@@ -144,7 +154,7 @@ export class PhoneStore {
   }
 
   /** Takes something for the desktop, from any tab; null where there is no link any more. */
-  queue(body: FromPhone, id: string, nowMs: number): Promise<OutboxRow | null> {
+  queue(body: FromPhone, id: string, nowMs: number, upload?: UploadRecord): Promise<OutboxRow | null> {
     return this.#in(["single", "outbox", "texts", "asked"], "readwrite", async (of) => {
       if ((await done(of("single").get("link"))) === undefined) return null;
       const rows = await done<OutboxRow[]>(of("outbox").getAll());
@@ -155,11 +165,14 @@ export class PhoneStore {
       const row: OutboxRow = { id, order, kind: body.type === "read" ? "state" : "msg", collapse, body: encodeObject(body), queuedMs: nowMs, seq: null, createdMs: null };
       await done(of("outbox").put(row));
       if (body.type === "history") await done(of("asked").put({ id, group: body.group, before: body.before }));
-      if (body.type === "text") {
-        const texts = await done<OwnText[]>(of("texts").getAll());
-        const last = Math.max(0, ...texts.map((one) => one.order));
-        const text: OwnText = { id, order: last + 1, group: body.group, text: body.text, atMs: nowMs, state: "waiting", reason: null };
-        await done(of("texts").put(text));
+      if (body.type === "text") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs });
+      if (body.type === "cancelFiles") await withdrawOffer(of, body.transfer);
+      if (body.type === "offerFiles" && upload !== undefined) {
+        const { group, files } = upload;
+        const text = [...files.items.map(({ name }) => name), files.caption].join("\n").trim();
+        await addText(of, { id, group, text, atMs: nowMs, files });
+        await done(of("single").put(upload, ["upload", group, id]));
+        if (body.thumbnail !== null) await done(of("single").put(body.thumbnail.jpeg, thumbnailKey(group, files.transfer)));
       }
       return row;
     });
@@ -197,6 +210,22 @@ export class PhoneStore {
       throw error;
     }
   }
+}
+
+async function addText(of: Stores, text: Omit<OwnText, "order" | "state" | "reason">): Promise<void> {
+  const texts = await done<OwnText[]>(of("texts").getAll());
+  const order = Math.max(0, ...texts.map((one) => one.order)) + 1;
+  await done(of("texts").put({ ...text, order, state: "waiting", reason: null } satisfies OwnText));
+}
+
+/** Takes back an offer that hasn't left, so that the group sees neither its names nor its thumbnail. */
+async function withdrawOffer(of: Stores, transfer: string): Promise<void> {
+  const text = (await done<OwnText[]>(of("texts").getAll())).find(({ files }) => files?.transfer === transfer);
+  if (text?.state !== "waiting") return;
+  for (const name of ["outbox", "texts"] as const) await done(of(name).delete(text.id));
+  await done(of("single").delete(thumbnailKey(text.group, transfer)));
+  // The leading tab still has the row in memory. It can commit nothing until it has loaded the outbox anew.
+  await done(of("single").delete("lead"));
 }
 
 function tryAbort(transaction: IDBTransaction): void {

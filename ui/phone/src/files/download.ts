@@ -1,0 +1,132 @@
+// Downloads one range of a transfer's stream, such as a file or the listing, from the computer.
+//
+// Each chunk's part is stored as a Blob before the next is opened. That bounds memory, and a
+// download continues after a reload.
+
+import { CHUNK_STREAM_BYTES, type Access, openChunk } from "./format";
+import { Job, type JobContext, type JobState } from "./job";
+import { MEMORY_BYTES_MAX } from "./limit";
+import type { Obstacle } from "./routes";
+
+export interface Wanted {
+  group: string;
+  access: Access;
+  /** The name to save it under; null for the listing. */
+  name: string | null;
+  offset: number;
+  bytes: number;
+}
+
+export interface DownloadRecord extends Wanted {
+  atMs: number;
+  isFinished: boolean;
+}
+
+/** What passes without the user. */
+const TRANSIENT: readonly JobState[] = [
+  "offline",
+  "ready",
+  "downloading",
+  "uploading",
+  "waitingForPhone",
+  "waitingForSender",
+  "waitingForRelay",
+  "diskFull",
+];
+
+export function downloadName({ access, offset, bytes }: Wanted): string {
+  return `${access.transfer} ${offset} ${bytes}`;
+}
+
+export class Download extends Job {
+  /** The contents; null if the download failed or was stopped. */
+  readonly result: Promise<Blob | null>;
+  isOver = false;
+  #hasAskedToFetch = false;
+
+  /** `makeRoom` deletes what else is stored and no longer needed. */
+  constructor(
+    readonly wanted: Wanted,
+    context: JobContext,
+    private readonly makeRoom: () => Promise<void>,
+  ) {
+    super(["download", wanted.group, downloadName(wanted)], context);
+    this.result = this.#run().then(
+      (blob) => this.#end(blob, blob === null ? this.state : "done"),
+      async () => {
+        // The pieces may take the room that messages need.
+        await context.store.remove(this.key).catch(() => {});
+        return this.#end(null, "noRoom");
+      },
+    );
+  }
+
+  #end(blob: Blob | null, state: JobState): Blob | null {
+    this.isOver = true;
+    this.show(state);
+    return blob;
+  }
+
+  async #run(): Promise<Blob | null> {
+    const { store, routes } = this.context;
+    const { access, offset, bytes } = this.wanted;
+    const save = (isFinished: boolean): Promise<void> =>
+      store.putRecord(this.key, { ...this.wanted, atMs: Date.now(), isFinished } satisfies DownloadRecord);
+    await save(false);
+    const stored = (): Promise<Blob[]> => store.parts<Blob>("piece", this.key);
+    const inMemory: Blob[] = [];
+    this.advance(new Blob(await stored()).size);
+    let next: ReturnType<typeof routes.get> | null = null;
+    while (this.doneBytes < bytes && !this.isStopped) {
+      const index = Math.floor((offset + this.doneBytes) / CHUNK_STREAM_BYTES);
+      const outcome = await (next ?? routes.get(access.transfer, index));
+      next = null;
+      if (this.isStopped) return null;
+      if ("obstacle" in outcome) {
+        if (await this.#waitOut(outcome.obstacle)) continue;
+        return null;
+      }
+      // The next chunk is on its way while this one is opened.
+      if ((index + 1) * CHUNK_STREAM_BYTES < offset + bytes) next = routes.get(access.transfer, index + 1);
+      const stream = openChunk(access, index, outcome.value);
+      if (stream === null) {
+        this.show("damaged");
+        return null;
+      }
+      const start = (offset + this.doneBytes) % CHUNK_STREAM_BYTES;
+      const piece = new Blob([stream.subarray(start, start + bytes - this.doneBytes) as Uint8Array<ArrayBuffer>]);
+      if (inMemory.length > 0 || !(await this.#store(index, piece))) inMemory.push(piece);
+      this.advance(this.doneBytes + piece.size);
+    }
+    const whole = new Blob([...(await stored()), ...inMemory]);
+    if (this.isStopped) return null;
+    if (whole.size !== bytes) throw new Error("the browser has dropped stored pieces");
+    await save(true);
+    return whole;
+  }
+
+  /** Returns false if the piece has to stay in memory. */
+  async #store(index: number, piece: Blob): Promise<boolean> {
+    const put = (): Promise<boolean> => this.context.store.putPart("piece", this.key, index, piece);
+    try {
+      if (!(await put().catch(() => this.makeRoom().then(put)))) this.stop();
+      return true;
+    } catch (error) {
+      if (this.wanted.bytes > MEMORY_BYTES_MAX) throw error;
+      return false;
+    }
+  }
+
+  /** Returns whether to try again. */
+  async #waitOut(obstacle: Obstacle): Promise<boolean> {
+    if (!this.#hasAskedToFetch && obstacle !== "offline") {
+      const outcome = await this.context.routes.fetch(this.wanted.access.transfer);
+      if ("value" in outcome) return (this.#hasAskedToFetch = true);
+      obstacle = outcome.obstacle;
+    }
+    this.show(obstacle);
+    if (!TRANSIENT.includes(obstacle)) return false;
+    await this.pause();
+    return true;
+  }
+}

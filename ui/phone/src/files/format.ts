@@ -1,0 +1,102 @@
+// The chunks of a transfer (docs/wire/files.md); protocol::transfer has the same. Pure.
+
+import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
+import { ed25519 } from "@noble/curves/ed25519.js";
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { fromBase64url, join, toBase64url, utf8 } from "../link/bytes";
+import type { Random } from "../link/key";
+import { CHUNK_BYTES } from "./limit";
+
+export const SEED_BYTES = 32;
+const SALT_BYTES = 16;
+const TAG_BYTES = 16;
+const SIGNATURE_BYTES = 64;
+const OVERHEAD_BYTES = SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
+/** The part of a transfer's stream that one chunk carries. */
+export const CHUNK_STREAM_BYTES = CHUNK_BYTES - OVERHEAD_BYTES;
+const PADDING_STEP_MIN = 4096;
+const PADDING_BITS = 5;
+/** Every chunk has a key of its own. */
+const ZERO_NONCE = new Uint8Array(12);
+
+/** What is needed to fetch and open a transfer. The id and the keys are in base64url. */
+export interface Access {
+  transfer: string;
+  key: string;
+  signer: string;
+  listingBytes: number;
+  contentBytes: number;
+}
+
+const label = (name: string): Uint8Array => utf8(`sealpost transfer ${name} v1\0`);
+const derive = (key: Uint8Array, name: string, ...more: Uint8Array[]): Uint8Array =>
+  hmac(sha256, key, join(label(name), ...more));
+const bytesOf = (text: string): Uint8Array => fromBase64url(text) ?? new Uint8Array();
+
+export function accessOf(seed: Uint8Array, listingBytes: number, contentBytes: number): Access {
+  return {
+    transfer: toBase64url(derive(derive(seed, "upload secret"), "id")),
+    key: toBase64url(derive(seed, "content key")),
+    signer: toBase64url(ed25519.getPublicKey(derive(seed, "signing key"))),
+    listingBytes,
+    contentBytes,
+  };
+}
+
+function paddedBytes({ listingBytes, contentBytes }: Access): number {
+  const bytes = listingBytes + contentBytes;
+  const step = Math.max(PADDING_STEP_MIN, 2 ** (bytes.toString(2).length - 1 - PADDING_BITS));
+  return Math.ceil(bytes / step) * step;
+}
+
+export function chunkCount(access: Access): number {
+  return Math.ceil(paddedBytes(access) / CHUNK_STREAM_BYTES);
+}
+
+function plainBytes(access: Access, index: number): number {
+  return Math.min(CHUNK_STREAM_BYTES, paddedBytes(access) - index * CHUNK_STREAM_BYTES);
+}
+
+function placeOf(access: Access, index: number): Uint8Array {
+  return join(bytesOf(access.transfer), Uint8Array.of(index >>> 24, index >>> 16, index >>> 8, index));
+}
+
+function cipherOf(access: Access, index: number, chunk: Uint8Array): ReturnType<typeof chacha20poly1305> {
+  const key = derive(bytesOf(access.key), "chunk key", chunk.subarray(0, SALT_BYTES));
+  return chacha20poly1305(key, ZERO_NONCE, placeOf(access, index));
+}
+
+function signatureInput(access: Access, index: number, chunk: Uint8Array): Uint8Array {
+  return join(label("chunk signature"), placeOf(access, index), sha256(chunk.subarray(0, -SIGNATURE_BYTES)));
+}
+
+/** Seals `stream`, the chunk's part of the listing and the contents, and adds the padding. */
+export function sealChunk(
+  seed: Uint8Array,
+  access: Access,
+  index: number,
+  stream: Uint8Array,
+  random: Random,
+): Uint8Array {
+  const plain = new Uint8Array(plainBytes(access, index));
+  plain.set(stream);
+  const chunk = new Uint8Array(plain.length + OVERHEAD_BYTES);
+  chunk.set(random(SALT_BYTES));
+  cipherOf(access, index, chunk).encrypt(plain, chunk.subarray(SALT_BYTES, -SIGNATURE_BYTES));
+  const signature = ed25519.sign(signatureInput(access, index, chunk), derive(seed, "signing key"));
+  chunk.set(signature, chunk.length - SIGNATURE_BYTES);
+  return chunk;
+}
+
+/** The chunk's part of the padded stream; null if it is damaged, forged or from another place. */
+export function openChunk(access: Access, index: number, chunk: Uint8Array): Uint8Array | null {
+  if (chunk.length !== plainBytes(access, index) + OVERHEAD_BYTES) return null;
+  try {
+    const [signature, input] = [chunk.subarray(-SIGNATURE_BYTES), signatureInput(access, index, chunk)];
+    if (!ed25519.verify(signature, input, bytesOf(access.signer), { zip215: false })) return null;
+    return cipherOf(access, index, chunk).decrypt(chunk.subarray(SALT_BYTES, -SIGNATURE_BYTES));
+  } catch {
+    return null;
+  }
+}

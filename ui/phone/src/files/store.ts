@@ -1,0 +1,94 @@
+// What the phone stores of files: thumbnails, and the records and pieces of unfinished transfers.
+//
+// All of it is in the object store "single", under keys [kind, group, name, index?]. The database
+// keeps its version that way, so a page without file support still opens it, and erases these
+// entries together with the link.
+
+import { done, type OwnText, type StoreName, type Stores } from "../shell/delivered";
+
+const KINDS = ["thumbnail", "upload", "download", "piece", "digest"] as const;
+type Kind = (typeof KINDS)[number];
+
+/** The key of a transfer's record. An upload is named by its message's id. */
+export type RecordKey = [kind: "upload" | "download", group: string, name: string];
+
+type Transact = <Result>(
+  names: readonly StoreName[],
+  mode: IDBTransactionMode,
+  work: (of: Stores) => Promise<Result>,
+) => Promise<Result>;
+
+/** All keys that start with `prefix`. An array sorts after every string and number. */
+function below(...prefix: [Kind, ...string[]]): IDBKeyRange {
+  return IDBKeyRange.bound(prefix, [...prefix, []]);
+}
+
+export function thumbnailKey(group: string, transfer: string): IDBValidKey {
+  return ["thumbnail", group, transfer];
+}
+
+/** Deletes everything of a group, inside the caller's transaction. */
+export async function forgetFiles(of: Stores, group: string): Promise<void> {
+  for (const kind of KINDS) await done(of("single").delete(below(kind, group)));
+}
+
+export class FileStore {
+  constructor(private readonly transact: Transact) {}
+
+  /** The JPEG in base64url, unchecked. */
+  thumbnail(group: string, transfer: string): Promise<string | undefined> {
+    return this.#single("readonly", (store) => done(store.get(thumbnailKey(group, transfer))));
+  }
+
+  records<Value>(kind: RecordKey[0]): Promise<[RecordKey, Value][]> {
+    return this.#single("readonly", async (store) => {
+      const [keys, values] = [await done(store.getAllKeys(below(kind))), await done(store.getAll(below(kind)))];
+      return keys.map((key, index) => [key as RecordKey, values[index] as Value]);
+    });
+  }
+
+  /** Stores nothing once the link has ended. */
+  putRecord(key: RecordKey, record: object): Promise<void> {
+    return this.#single("readwrite", async (store) => {
+      if ((await done(store.count("link"))) > 0) await done(store.put(record, key));
+    });
+  }
+
+  /** Deletes a record with its pieces and digests. */
+  remove(key: RecordKey): Promise<void> {
+    const [, group, name] = key;
+    return this.#single("readwrite", async (store) => {
+      for (const range of [key, below("piece", group, name), below("digest", group, name)])
+        await done(store.delete(range));
+    });
+  }
+
+  removePieces([, group, name]: RecordKey): Promise<void> {
+    return this.#single("readwrite", (store) => done(store.delete(below("piece", group, name))));
+  }
+
+  /** Returns false, and stores nothing, if the record is gone. */
+  putPart(kind: "piece" | "digest", key: RecordKey, index: number, value: Blob | Uint8Array): Promise<boolean> {
+    return this.#single("readwrite", async (store) => {
+      if ((await done(store.count(key))) === 0) return false;
+      await done(store.put(value, [kind, key[1], key[2], index]));
+      return true;
+    });
+  }
+
+  /** In order. A Blob that comes from the database is backed by a file, not by memory. */
+  parts<Value extends Blob | Uint8Array>(kind: "piece" | "digest", [, group, name]: RecordKey): Promise<Value[]> {
+    return this.#single("readonly", (store) => done(store.getAll(below(kind, group, name))));
+  }
+
+  /** How far the offer of an upload has come; null once it is among the computer's messages. */
+  offerState(id: string): Promise<OwnText["state"] | null> {
+    return this.transact(["texts"], "readonly", async (of) => {
+      return (await done<OwnText | undefined>(of("texts").get(id)))?.state ?? null;
+    });
+  }
+
+  #single<Result>(mode: IDBTransactionMode, work: (store: IDBObjectStore) => Promise<Result>): Promise<Result> {
+    return this.transact(["single"], mode, (of) => work(of("single")));
+  }
+}

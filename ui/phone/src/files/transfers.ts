@@ -1,0 +1,150 @@
+// This tab's uploads and downloads. Starts them, resumes the stored ones, and stops those whose
+// record has gone, as it does when another tab cancels one or the group is no longer shared.
+
+import type { Random } from "../link/key";
+import { Download, downloadName, type DownloadRecord, type Wanted } from "./download";
+import type { FileRequest } from "./feed";
+import type { JobContext } from "./job";
+import { FINISHED_LIFE_MS, UNFINISHED_LIFE_MS } from "./limit";
+import { type Draft, outgoing, splitDraft, type UploadRecord } from "./outgoing";
+import type { ChunkRoutes } from "./routes";
+import type { FileStore, RecordKey } from "./store";
+import { Thumbnails } from "./thumbnails";
+import { Upload } from "./upload";
+
+/** Queues a request for the computer, with the record of its upload; false without a link. */
+type Queue = (request: FileRequest, upload?: UploadRecord) => Promise<boolean>;
+
+export class Transfers {
+  /** Called at every step of a transfer, far more often than the rest of the page changes. */
+  readonly listeners = new Set<() => void>();
+  readonly thumbnails: Thumbnails;
+  /** By transfer. */
+  readonly #uploads = new Map<string, Upload>();
+  /** The contents of uploads that are being queued, by transfer. */
+  readonly #contents = new Map<string, Blob>();
+  readonly #downloads = new Map<string, Download>();
+  readonly #context: JobContext;
+  #refreshed: Promise<void> = Promise.resolve();
+
+  constructor(
+    store: FileStore,
+    routes: ChunkRoutes,
+    random: Random,
+    private readonly queue: Queue,
+    private readonly onbroken: () => void,
+  ) {
+    const onchange = (): void => this.listeners.forEach((listener) => listener());
+    this.#context = { store, routes, random, onchange };
+    this.thumbnails = new Thumbnails(store, onchange);
+  }
+
+  /** Resumes what an earlier page left unfinished. */
+  async start(): Promise<void> {
+    await this.#removeDownloads(FINISHED_LIFE_MS);
+    for (const [key, record] of await this.#context.store.records<DownloadRecord>("download")) {
+      if (!record.isFinished && record.name !== null && !this.#downloads.has(key[2])) this.download(record);
+    }
+    await this.refresh();
+  }
+
+  /** To be called when stored data has changed. */
+  refresh(): Promise<void> {
+    this.thumbnails.refresh();
+    this.#refreshed = this.#refreshed.then(() => this.#matchUploads()).catch(this.onbroken);
+    return this.#refreshed;
+  }
+
+  /** Retries at once, after the network or the tab has come back. */
+  wake(): void {
+    for (const job of [...this.#uploads.values(), ...this.#downloads.values()]) job.wake();
+    void this.refresh();
+  }
+
+  /** Resolves to whether the offers are stored. */
+  async send(group: string, draft: Draft): Promise<boolean> {
+    for (const part of splitDraft(draft)) {
+      const { offer, record, content } = outgoing(group, part, this.#context.random, Date.now());
+      this.#contents.set(record.files.transfer, content);
+      if (!(await this.queue(offer, record))) return false;
+    }
+    await this.refresh();
+    return true;
+  }
+
+  upload(transfer: string): Upload | undefined {
+    return this.#uploads.get(transfer);
+  }
+
+  /** Cancels a phone's transfer, on the computer too. */
+  async cancelUpload(group: string, transfer: string): Promise<void> {
+    await this.queue({ type: "cancelFiles", group, transfer });
+    const upload = this.#uploads.get(transfer);
+    if (upload !== undefined) await this.#context.store.remove(upload.key);
+    await this.refresh();
+  }
+
+  /** The URL of a message's thumbnail, as `Thumbnails.url`. A message without a position is ours. */
+  thumbnail(group: string, transfer: string, position: number | null): string | null | undefined {
+    const ask = (): void => void (position !== null && this.queue({ type: "thumbnail", group, position }));
+    return this.thumbnails.url(group, transfer, ask);
+  }
+
+  /** Starts a download, unless it is running or done. */
+  download(wanted: Wanted): Download {
+    const name = downloadName(wanted);
+    const known = this.#downloads.get(name);
+    if (known !== undefined && (!known.isOver || known.state === "done")) return known;
+    const download = new Download(wanted, this.#context, () => this.#removeDownloads(0));
+    this.#downloads.set(name, download);
+    this.#removeDownloads(FINISHED_LIFE_MS).catch(this.onbroken);
+    this.#context.onchange();
+    return download;
+  }
+
+  /** The downloads of a transfer's files. */
+  downloads(transfer: string): Download[] {
+    return [...this.#downloads.values()].filter(
+      ({ wanted }) => wanted.access.transfer === transfer && wanted.name !== null,
+    );
+  }
+
+  /** Stops a download and deletes what it stored. */
+  async discard(key: RecordKey): Promise<void> {
+    this.#downloads.get(key[2])?.stop();
+    this.#downloads.delete(key[2]);
+    this.#context.onchange();
+    await this.#context.store.remove(key);
+  }
+
+  async #removeDownloads(finishedLifeMs: number): Promise<void> {
+    for (const [key, { atMs, isFinished }] of await this.#context.store.records<DownloadRecord>("download")) {
+      if (Date.now() - atMs >= (isFinished ? finishedLifeMs : UNFINISHED_LIFE_MS)) await this.discard(key);
+    }
+  }
+
+  async #matchUploads(): Promise<void> {
+    const records = await this.#context.store.records<UploadRecord>("upload");
+    for (const [transfer, upload] of this.#uploads) {
+      if (records.some(([, { files }]) => files.transfer === transfer)) continue;
+      upload.stop();
+      this.#uploads.delete(transfer);
+    }
+    for (const [key, record] of records) {
+      const { transfer } = record.files;
+      const content = this.#contents.get(transfer) ?? null;
+      if (this.#uploads.has(transfer)) this.#uploads.get(transfer)?.wake();
+      else if (Date.now() - record.atMs >= UNFINISHED_LIFE_MS) await this.#context.store.remove(key);
+      // A hidden tab leaves another tab's upload alone.
+      else if (content !== null || document.visibilityState === "visible") this.#startUpload(key, record, content);
+    }
+    this.#context.onchange();
+  }
+
+  #startUpload(key: RecordKey, record: UploadRecord, content: Blob | null): void {
+    const upload = new Upload(key, record, this.#context);
+    this.#contents.delete(record.files.transfer);
+    this.#uploads.set(record.files.transfer, upload);
+    upload.run(content).then(() => this.refresh(), this.onbroken);
+  }
+}

@@ -1,0 +1,142 @@
+// Uploads one message's files to the computer, chunk by chunk, from wherever the computer has got to.
+//
+// A browser forgets a picked file when the page reloads, so a copy is stored where that is possible.
+// Otherwise the user picks the file again, and digests of the chunks sent so far show that it is
+// the same.
+
+import { sha256 } from "@noble/hashes/sha2.js";
+import { isEqual } from "../link/bytes";
+import { type Attachment, prepare } from "./attachment";
+import { isFinal } from "./feed";
+import { CHUNK_STREAM_BYTES, chunkCount, sealChunk } from "./format";
+import { Job, type JobContext } from "./job";
+import { KEPT_BYTES_MAX, KEPT_SLICE_BYTES } from "./limit";
+import { decodeListing } from "./listing";
+import { safeName } from "./name";
+import { contentOf, type UploadRecord } from "./outgoing";
+import type { Outcome } from "./routes";
+import type { RecordKey } from "./store";
+
+export class Upload extends Job {
+  /** Whether a reload would lose the file. */
+  isVolatile = false;
+  #content: Blob | null = null;
+  #isFromCopy = false;
+
+  constructor(
+    key: RecordKey,
+    readonly record: UploadRecord,
+    context: JobContext,
+  ) {
+    super(key, context);
+  }
+
+  /** Runs until the upload ends; without `content`, from the stored copy. Rejects if the store fails. */
+  async run(content: Blob | null): Promise<void> {
+    this.#content = content ?? (await this.#readCopy());
+    if (content !== null) void this.#storeCopy(content);
+    while (!this.isStopped) {
+      const offer = await this.context.store.offerState(this.key[2]);
+      if (offer === "failed") break;
+      const outcome = await this.#sendRest();
+      if ("obstacle" in outcome ? isFinal(outcome.obstacle) : outcome.value >= chunkCount(this.record.files)) break;
+      if (this.#content === null) this.show(["checking", "wrongFile"].includes(this.state) ? this.state : "needsFile");
+      else if ("value" in outcome) continue;
+      // The computer doesn't know a transfer before it has read the offer.
+      else this.show(outcome.obstacle === "unknown" && offer !== null ? "running" : outcome.obstacle);
+      await this.pause();
+    }
+    if (!this.isStopped) await this.context.store.remove(this.key);
+  }
+
+  /** Continues with files that the user picked again, if they are the same. */
+  async resumeWith(picked: readonly File[]): Promise<void> {
+    this.show("checking");
+    const content = await this.#matching(picked).catch(() => null);
+    this.#content = content;
+    this.isVolatile = true;
+    this.show(content === null ? "wrongFile" : "running");
+    this.wake();
+  }
+
+  /** Sends chunks for as long as that works, and returns the last answer. */
+  async #sendRest(): Promise<Outcome<number>> {
+    const { files } = this.record;
+    let outcome = await this.context.routes.count(files.transfer);
+    let next: { index: number; chunk: Uint8Array | null } | null = null;
+    while ("value" in outcome && outcome.value < chunkCount(files) && !this.isStopped) {
+      const index = outcome.value;
+      this.doneBytes = Math.min(files.contentBytes, index * CHUNK_STREAM_BYTES);
+      const chunk = next?.index === index ? next.chunk : await this.#seal(index);
+      if (chunk === null) break;
+      this.advance(this.doneBytes);
+      const put = this.context.routes.put(files.transfer, index, chunk);
+      // The next chunk is sealed while this one is on its way.
+      next = index + 1 < chunkCount(files) ? { index: index + 1, chunk: await this.#seal(index + 1) } : null;
+      outcome = await put;
+      if ("value" in outcome && outcome.value === index) return { obstacle: "failed" };
+    }
+    return outcome;
+  }
+
+  /** Null if the file can't be read. */
+  async #seal(index: number): Promise<Uint8Array | null> {
+    if (this.#content === null) return null;
+    const stream = await this.#read(this.#content, index).catch(() => null);
+    if (stream === null) {
+      // A browser refuses to read a file that was changed or deleted after it was picked.
+      this.#content = this.#isFromCopy ? null : await this.#readCopy();
+      return null;
+    }
+    await this.context.store.putPart("digest", this.key, index, sha256(stream));
+    return sealChunk(this.record.seed, this.record.files, index, stream, this.context.random);
+  }
+
+  async #read(content: Blob, index: number): Promise<Uint8Array> {
+    const stream = new Blob([this.record.listing as Uint8Array<ArrayBuffer>, content]);
+    const start = index * CHUNK_STREAM_BYTES;
+    return new Uint8Array(await stream.slice(start, start + CHUNK_STREAM_BYTES).arrayBuffer());
+  }
+
+  async #readCopy(): Promise<Blob | null> {
+    const copy = new Blob(await this.context.store.parts<Blob>("piece", this.key));
+    this.#isFromCopy = true;
+    return copy.size === this.record.files.contentBytes ? copy : null;
+  }
+
+  async #storeCopy(content: Blob): Promise<void> {
+    try {
+      if (content.size > KEPT_BYTES_MAX) throw new RangeError("the file is too large to keep");
+      for (let at = 0; at < content.size; at += KEPT_SLICE_BYTES) {
+        // Read first: some browsers would store a reference to the picked file instead of its bytes.
+        const slice = new Blob([await content.slice(at, at + KEPT_SLICE_BYTES).arrayBuffer()]);
+        if (!(await this.context.store.putPart("piece", this.key, at, slice))) return;
+      }
+    } catch {
+      // Part of a copy is useless, and may take the room that messages need.
+      await this.context.store.removePieces(this.key).catch(() => {});
+      this.isVolatile = true;
+      this.context.onchange();
+    }
+  }
+
+  /** The contents of `picked` in the listing's order; null if they differ from those sent so far. */
+  async #matching(picked: readonly File[]): Promise<Blob | null> {
+    const { listing, files, keepsLocation } = this.record;
+    const rest = [...picked];
+    const attachments: Attachment[] = [];
+    for (const { name, bytes } of decodeListing(listing, files.contentBytes) ?? []) {
+      // A gallery may give the same photo another name each time.
+      const fitting = rest.filter(({ size }) => size === bytes);
+      const file = fitting.find((one) => safeName(one.name) === name) ?? fitting[0];
+      if (file === undefined) return null;
+      rest.splice(rest.indexOf(file), 1);
+      attachments.push(await prepare(file));
+    }
+    const content = contentOf(attachments, keepsLocation);
+    for (const [index, digest] of (await this.context.store.parts<Uint8Array>("digest", this.key)).entries()) {
+      if (!isEqual(sha256(await this.#read(content, index)), digest)) return null;
+    }
+    return content;
+  }
+}

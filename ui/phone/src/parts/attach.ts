@@ -1,0 +1,146 @@
+// Picking files, and the preview in which they get a caption before they are sent.
+
+import { formatBytes, t } from "../../../src/text";
+import { bdi, button, type Child, h, iconButton, Part } from "../dom";
+import { type Attachment, prepare } from "../files/attachment";
+import { FILES_MAX, TRANSFER_BYTES_MAX } from "../files/limit";
+import { safeName } from "../files/name";
+import { type Draft, type DraftProblem, draftProblem } from "../files/outgoing";
+import { thumbnailUrl } from "../files/thumbnails";
+import { toBase64url } from "../link/bytes";
+import { openDialog } from "./dialog";
+import { type Sign, sign } from "./signs";
+
+/** Resolves to whether the draft is stored. */
+type Send = (draft: Draft) => Promise<boolean>;
+
+const problemKeys: Record<DraftProblem, string> = {
+  captionTooLong: "page-attach-caption-long",
+  tooLarge: "page-attach-too-large",
+  tooMany: "page-attach-too-many",
+};
+
+/** A button that opens the system's picker. Its input has the test id `TEST-input`. */
+export function picker(
+  label: Child,
+  test: string,
+  input: Record<string, unknown>,
+  onpick: (files: File[]) => void,
+): Child {
+  const field = h("input", { type: "file", hidden: true, test: `${test}-input`, ...input });
+  field.onchange = () => {
+    const files = [...(field.files ?? [])];
+    field.value = "";
+    if (files.length > 0) onpick(files);
+  };
+  return [h("button", { type: "button", class: "button", test, onclick: () => field.click() }, label), field];
+}
+
+/** Offers camera, gallery and files. `caption` is what the user has typed so far. */
+export function openSources(caption: string, onsend: Send): void {
+  const source = (name: Sign, label: string, input: Record<string, unknown>): Child =>
+    picker([sign(name), label], `attach-${name}`, input, (files) => {
+      dialog.close();
+      openPreview(files, caption, onsend);
+    });
+  const dialog = openDialog(
+    "sources",
+    t("page-attach"),
+    source("camera", t("page-attach-camera"), { accept: "image/*", capture: "environment" }),
+    source("image", t("page-attach-gallery"), { accept: "image/*,video/*", multiple: true }),
+    source("file", t("page-attach-files"), { multiple: true }),
+  );
+}
+
+export function openPreview(files: readonly File[], caption: string, onsend: Send): void {
+  void new Preview(caption, onsend).load(files);
+}
+
+class Preview {
+  #attachments: Attachment[] = [];
+  readonly #unreadable: string[] = [];
+  #isBusy = true;
+  #isTooMany = false;
+  readonly #list = new Part(h("ul", { class: "entries" }));
+  readonly #notes = new Part(h("div", { class: "notes", role: "status", test: "preview-notes" }));
+  readonly #keep = h("input", { type: "checkbox", test: "keep-location", onchange: () => this.#update() });
+  readonly #keepLabel = h("label", { class: "check" }, this.#keep, t("page-attach-keep-location"));
+  readonly #caption = h("textarea", { class: "input", rows: 2, dir: "auto", test: "caption" });
+  readonly #send = button("wide primary", t("send"), "preview-send", () => void this.#submit());
+  readonly #dialog: HTMLDialogElement;
+
+  constructor(
+    caption: string,
+    private readonly onsend: Send,
+  ) {
+    const label = t("page-attach-caption");
+    Object.assign(this.#caption, { value: caption, placeholder: label, oninput: () => this.#update() });
+    this.#caption.setAttribute("aria-label", label);
+    const parts = [this.#list.element, this.#notes.element, this.#keepLabel, this.#caption, this.#send];
+    this.#dialog = openDialog("preview", t("page-attach-title"), parts);
+  }
+
+  /** Prepares one file after the other, so that one photo at most is in memory. */
+  async load(files: readonly File[]): Promise<void> {
+    this.#isTooMany = files.length > FILES_MAX;
+    for (const file of this.#isTooMany ? [] : files) {
+      if (!this.#dialog.open) return;
+      this.#update();
+      await prepare(file).then(
+        (attachment) => this.#attachments.push(attachment),
+        () => this.#unreadable.push(safeName(file.name)),
+      );
+    }
+    this.#isBusy = false;
+    this.#update();
+  }
+
+  get #draft(): Draft {
+    return { attachments: this.#attachments, caption: this.#caption.value.trim(), keepsLocation: this.#keep.checked };
+  }
+
+  #update(): void {
+    const attachments = this.#attachments;
+    const problem = this.#isTooMany ? "tooMany" : draftProblem(this.#draft);
+    const has = (location: Attachment["location"]): boolean => attachments.some((one) => one.location === location);
+    const limits = { count: FILES_MAX, size: formatBytes(TRANSFER_BYTES_MAX) };
+    const notes: [string, string | false][] = [
+      ["hint", this.#isBusy && t("page-attach-preparing")],
+      ["hint", has("removed") && !this.#keep.checked && t("page-attach-location-removed")],
+      ["caution", has("unknown") && t("page-attach-location-unknown")],
+      ...this.#unreadable.map((name): [string, string] => ["bad", t("page-attach-unreadable", { name })]),
+      ["bad", problem !== null && t(problemKeys[problem], limits)],
+    ];
+    this.#notes.show(notes, () => notes.map(([tone, text]) => text !== false && h("p", { class: tone }, text)));
+    this.#list.show(attachments.length, () => attachments.map((one) => this.#row(one)));
+    this.#keepLabel.hidden = !has("removed");
+    this.#send.disabled = this.#isBusy || attachments.length === 0 || problem !== null;
+  }
+
+  #row(attachment: Attachment): HTMLElement {
+    const { original, thumbnail, location } = attachment;
+    const name = safeName(original.name);
+    const src = thumbnail && thumbnailUrl(toBase64url(thumbnail.jpeg));
+    const remove = (): void => {
+      this.#attachments = this.#attachments.filter((one) => one !== attachment);
+      if (this.#attachments.length === 0 && !this.#isBusy) this.#dialog.close();
+      this.#update();
+    };
+    const about = [formatBytes(original.size), ...(location === "unknown" ? [t("page-attach-may-have-location")] : [])];
+    return h(
+      "li",
+      { test: "preview-item" },
+      src === null ? sign("file") : h("img", { src, alt: "" }),
+      h("span", { class: "named" }, bdi(name), h("span", { class: "hint" }, about.join(" · "))),
+      iconButton(sign("close"), t("page-attach-remove", { name }), "preview-remove", remove),
+    );
+  }
+
+  async #submit(): Promise<void> {
+    this.#isBusy = true;
+    this.#send.disabled = true;
+    if (await this.onsend(this.#draft)) this.#dialog.close();
+    this.#isBusy = false;
+    this.#update();
+  }
+}

@@ -1,0 +1,40 @@
+// The state of a transfer: a bar, words and buttons. Progress changes in place, because a button
+// that is replaced under the finger loses its tap.
+
+import { type Child, h, Part } from "../dom";
+import type { Download } from "../files/download";
+import { isFinal } from "../files/feed";
+import type { JobState } from "../files/job";
+import { isFailure, progressText, stateText } from "../files/words";
+import { t } from "../../../src/text";
+
+export interface Status {
+  state: JobState;
+  /** Bytes done and in total, while something is under way. */
+  progress: [number, number] | null;
+  note?: string;
+}
+
+export function downloadStatus({ state, isOver, doneBytes, wanted }: Download): Status {
+  return { state, progress: isOver ? null : [doneBytes, wanted.bytes] };
+}
+
+export class Progress {
+  readonly #bar = h("progress", { "aria-label": t("page-file-progress-label"), test: "file-progress" });
+  readonly #amount = h("p", { class: "amount" });
+  readonly #words = h("p", { test: "file-state" });
+  readonly #actions = new Part(h("p", { class: "row" }));
+  readonly element = h("div", { class: "progress" }, this.#bar, this.#amount, this.#words, this.#actions.element);
+
+  /** `actions` is called when `key` differs from the last one. */
+  show({ state, progress, note = "" }: Status, desktop: string, key: unknown, actions: () => Child): void {
+    const [done, total] = progress ?? [0, 0];
+    this.#bar.hidden = this.#amount.hidden = progress === null;
+    this.#bar.value = done / Math.max(1, total);
+    this.#amount.textContent = progress === null ? "" : progressText(done, total);
+    this.#words.textContent = stateText(state, desktop) || note;
+    this.#words.className = isFailure(state) ? "bad" : isFinal(state) ? "unknown" : "";
+    this.element.dataset["state"] = state;
+    this.#actions.show(key, actions);
+  }
+}
