@@ -20,12 +20,15 @@ use crate::process::OwnedProcess;
 const USER_AGENT: &str = "Mozilla/5.0 (Linux; Android 15; Phone) AppleWebKit/537.36 \
     (KHTML, like Gecko) Chrome/146.0.0.0 Mobile Safari/537.36";
 
+const DOWNLOADS: &str = "downloads";
+
 /// A phone with its browser open.
 #[derive(Debug)]
 pub struct Phone {
     // The order is the order of the end: the session before its driver.
     page: Page,
     _driver: OwnedProcess,
+    downloads: PathBuf,
 }
 
 impl std::ops::Deref for Phone {
@@ -60,7 +63,14 @@ impl Phone {
         Ok(Self {
             page,
             _driver: driver,
+            downloads: folder.join(DOWNLOADS),
         })
+    }
+
+    /// The folder in which the browser saves files.
+    #[must_use]
+    pub fn downloads(&self) -> &Path {
+        &self.downloads
     }
 
     /// Opens a link, as the phone's camera does.
@@ -99,6 +109,11 @@ fn capabilities(browser: &Path, folder: &Path) -> Map<String, Value> {
             "--no-first-run", "--disable-background-networking", "--lang=en",
             profile,
         ],
+        "prefs": {
+            "download.default_directory": folder.join(DOWNLOADS),
+            // Stands for "Keep" in the warning about a download from a page without https.
+            "profile.default_content_setting_values.mixed_script": 1,
+        },
         "mobileEmulation": {
             "deviceMetrics": { "width": 390, "height": 844, "pixelRatio": 2, "touch": true, "mobile": true },
             "userAgent": USER_AGENT,

@@ -1,0 +1,210 @@
+//! Files between a phone's browser and its computer, and through it to another computer.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, ensure};
+use fantoccini::Locator;
+use sealpost_tests::file_tree::{digest, write_random};
+use sealpost_tests::local_network::LocalNetwork;
+use sealpost_tests::phone::Phone;
+use sealpost_tests::process::wait_until;
+use serde_json::json;
+
+use super::computer::Computer;
+
+/// 48 by 32 pixels, to be turned clockwise, with a position and the city "Secretville".
+const PHOTO: &[u8] = include_bytes!("../../../../client/src/photo/samples/located.jpg");
+
+/// Holds back the upload of chunk `stopAt` until `release()`, so that a fault hits mid-transfer.
+const HOLD_CHUNKS: &str = r#"
+    const send = fetch;
+    window.stopAt = arguments[0];
+    window.fetch = async (url, options) => {
+        if (String(url).includes("/transfers/") && String(url).endsWith(`/${stopAt}`)) {
+            await new Promise((resolve) => (window.release = resolve));
+            window.release = null;
+        }
+        return send(url, options);
+    };
+"#;
+
+/// The lowest chunk that this page has requested.
+const FIRST_CHUNK: &str = r#"return Math.min(...performance.getEntriesByType("resource")
+    .flatMap(({ name }) => /\/transfers\/.*\/(\d+)$/.exec(name)?.slice(1) ?? []))"#;
+
+/// Waits until the page has stored a copy of `arguments[0]` bytes.
+const UNTIL_COPIED: &str = r#"
+    const [bytes, done] = arguments;
+    indexedDB.open("sealpost-phone").onsuccess = ({ target: { result: database } }) => {
+        const look = () => {
+            const pieces = IDBKeyRange.bound(["piece"], ["piece", []]);
+            database.transaction("single").objectStore("single").getAll(pieces).onsuccess = ({ target }) =>
+                new Blob(target.result).size === bytes ? done(true) : setTimeout(look, 100);
+        };
+        look();
+    };
+"#;
+
+/// Sets the scene: pairs a phone, and opens the computer's first group on it.
+pub(super) async fn pair_phone(computer: &Computer, phone: &Phone) -> anyhow::Result<()> {
+    let window = &computer.window;
+    window.invoke("start_phone_pairing", json!({})).await?;
+    let has = |field: &'static str| {
+        window.until_view(field, move |view| {
+            view["phones"]["pairing"][field].is_string()
+        })
+    };
+    let view = has("link").await?;
+    let link = view["phones"]["pairing"]["link"].as_str();
+    phone.visit(link.context("no link")?).await?;
+    phone.tap("same").await?;
+    has("digits").await?;
+    window.invoke("confirm_phone", json!(null)).await?;
+    phone.tap("group").await
+}
+
+/// Picks a file as the system's dialog would, and waits for its preview.
+async fn pick(phone: &Phone, source: &str, path: &Path) -> anyhow::Result<()> {
+    phone.tap("attach").await?;
+    let input = format!("[data-testid=attach-{source}-input]");
+    let input = phone.client().find(Locator::Css(&input)).await?;
+    input.send_keys(&path.to_string_lossy()).await?;
+    phone.element("preview-item").await.map(drop)
+}
+
+async fn until_shown(phone: &Phone, selector: &str) -> anyhow::Result<()> {
+    let is_there = "return document.querySelector(arguments[0]) !== null";
+    let found = phone.run_until(selector, is_there, vec![json!(selector)]);
+    found.await.map(drop)
+}
+
+async fn until_held(phone: &Phone) -> anyhow::Result<()> {
+    let is_held = "return Boolean(window.release)";
+    let held = phone.run_until("the held chunk", is_held, vec![]);
+    held.await.map(drop)
+}
+
+async fn screenshot(computer: &Computer, phone: &Phone, name: &str) -> anyhow::Result<()> {
+    let path = computer.screenshot(name)?.with_extension("phone.png");
+    phone.screenshot(&path).await.map(drop)
+}
+
+#[tokio::test]
+async fn interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off() -> anyhow::Result<()> {
+    const BYTES: u64 = 100_000_000;
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test =
+        "journeys::phone_files::interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off";
+    let Some(network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    let mut laptop = Computer::start_in_network().await?;
+    // No process of this computer runs until it saves the file.
+    let (_, absent) = laptop.chat(0).await?;
+    let phone = Phone::open(&network, &laptop.desktop.folder().join("phone")).await?;
+    pair_phone(&laptop, &phone).await?;
+    let film = laptop.desktop.folder().join("Holiday ü.bin");
+    write_random(&film, BYTES)?;
+
+    phone.run(HOLD_CHUNKS, vec![json!(20)]).await?;
+    pick(&phone, "file", &film).await?;
+    phone.type_into("caption", "All of it").await?;
+    phone.tap("preview-send").await?;
+    until_held(&phone).await?;
+    laptop.see_text("message-text", "All of it").await?;
+    network.cut()?;
+    phone.run("stopAt = 60; release()", vec![]).await?;
+    until_shown(&phone, "[data-state=offline]").await?;
+    screenshot(&laptop, &phone, "offline").await?;
+    network.mend()?;
+    until_held(&phone).await?;
+
+    let driver = phone.client();
+    driver
+        .execute_async(UNTIL_COPIED, vec![json!(BYTES)])
+        .await?;
+    driver.refresh().await?;
+    phone.tap("group").await?;
+    until_shown(&phone, "[data-state=ready]").await?;
+    assert_eq!(phone.run(FIRST_CHUNK, vec![]).await?, 60);
+    screenshot(&laptop, &phone, "uploaded").await?;
+
+    let saved = absent.folder().join("saved");
+    absent.run_well(&["save", "--to", &saved.to_string_lossy(), "--wait", "60"])?;
+    assert_eq!(digest(&saved.join("Holiday ü.bin"))?, digest(&film)?);
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch() -> anyhow::Result<()>
+{
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test = "journeys::phone_files::phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch";
+    let Some(network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    let mut laptop = Computer::start_in_network().await?;
+    let (_, sender) = laptop.chat(0).await?;
+    let phone = Phone::open(&network, &laptop.desktop.folder().join("phone")).await?;
+    pair_phone(&laptop, &phone).await?;
+    let folder = sender.folder().join("Trip");
+    fs::create_dir_all(folder.join("Films"))?;
+    fs::write(folder.join("A list.txt"), "tent")?;
+    // More than is fetched automatically.
+    write_random(&folder.join("Films/lake.bin"), 40_000_000)?;
+    sender.run_well(&["send", "--file", &folder.to_string_lossy(), "--wait", "60"])?;
+
+    laptop.see("file-download").await?;
+    phone.tap("file-browse").await?;
+    phone.tap("listing-folder").await?;
+    phone.tap("listing-file").await?;
+    until_shown(&phone, ".part [data-state=done]").await?;
+    assert!(phone.text("file-state").await?.contains("Keep"));
+    let saved = phone.downloads().join("lake.bin");
+    wait_until("the saved file", || saved.exists().then_some(()))?;
+    screenshot(&laptop, &phone, "saved").await?;
+    assert_eq!(digest(&saved)?, digest(&folder.join("Films/lake.bin"))?);
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn photo_from_a_phone_loses_its_location_in_a_group_of_one() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test = "journeys::phone_files::photo_from_a_phone_loses_its_location_in_a_group_of_one";
+    let Some(network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    let mut laptop = Computer::start_in_network().await?;
+    let (group, _) = laptop.host("Laptop").await?;
+    let phone = Phone::open(&network, &laptop.desktop.folder().join("phone")).await?;
+    pair_phone(&laptop, &phone).await?;
+    let photo = laptop.desktop.folder().join("tower.jpg");
+    fs::write(&photo, PHOTO)?;
+    pick(&phone, "camera", &photo).await?;
+    phone.element("keep-location").await?;
+    screenshot(&laptop, &phone, "preview").await?;
+    phone.tap("preview-send").await?;
+
+    laptop.click("group").await?;
+    let size = "shown('thumbnail').filter((it) => it.naturalWidth > 0)\
+        .map((it) => [it.naturalWidth, it.naturalHeight])[0]";
+    assert_eq!(laptop.until(size).await?, json!([32, 48]));
+    phone.element("file-open").await?;
+    let message = json!({ "group": group, "position": 1 });
+    laptop.window.invoke("save_to_downloads", message).await?;
+    let saved = laptop.desktop.folder().join("home/Downloads/tower.jpg");
+    wait_until("the saved photo", || saved.exists().then_some(()))?;
+    screenshot(&laptop, &phone, "sent").await?;
+    let cleaned = fs::read(&saved)?;
+    // The city, and the seconds of the latitude.
+    for secret in [
+        b"Secretville".as_slice(),
+        &[0, 0, 0x90, 0x87, 0, 0, 4, 0xe2],
+    ] {
+        let has = |bytes: &[u8]| bytes.windows(secret.len()).any(|part| part == secret);
+        ensure!(has(PHOTO) && !has(&cleaned), "{secret:?}");
+    }
+    assert_eq!(image::open(saved)?, image::open(photo)?);
+    laptop.finish().await
+}
