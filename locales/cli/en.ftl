@@ -369,6 +369,7 @@ report-transfer =
     {"  "}{ $standing ->
         [saved] saved: { $place }
         [sent] uploaded
+        [alone] not uploaded: no other device was in the group
         [kept] downloaded; `sealpost save { $position }` saves it
         [unfinished] unfinished, { $progress }; `sealpost files resume { $position }` continues it
         [paused] paused, { $progress }; `sealpost files resume { $position }` continues it

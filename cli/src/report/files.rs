@@ -1,8 +1,7 @@
 //! Reports about files.
 
-use indicatif::BinaryBytes;
 use sealpost_client::view::{
-    FileItem, FilesView, MessageView, TransferState, TransferView, TransferWait,
+    DeliveryState, FileItem, FilesView, MessageView, TransferState, TransferView, TransferWait,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -94,10 +93,12 @@ impl TransferReport {
 
 /// Selects the sentence for a transfer's state.
 fn standing(message: &MessageView, transfer: &TransferView, is_served: bool) -> &'static str {
+    let delivery = message.delivery.as_ref().map(|delivery| delivery.state);
     match transfer.state {
         TransferState::Paused => "paused",
         TransferState::Failed => "failed",
         TransferState::Done | TransferState::Offered if !transfer.saved.is_empty() => "saved",
+        TransferState::Done if delivery == Some(DeliveryState::Kept) => "alone",
         TransferState::Done if message.own => "sent",
         TransferState::Done if transfer.is_kept => "kept",
         TransferState::Done | TransferState::Offered => "offered",
@@ -126,6 +127,11 @@ pub(crate) fn progress_text(transfer: &TransferView) -> String {
     crate::texts::text("transfer-part", &json!({ "done": done, "total": total }))
 }
 
+/// With one decimal, like the sizes in a message's text.
 pub(crate) fn size_text(bytes: u64) -> String {
-    format!("{:.1}", BinaryBytes(bytes))
+    let units = [(1_u64 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
+    match units.into_iter().find(|(unit, _)| bytes >= *unit) {
+        Some((unit, name)) => format!("{:.1} {name}", bytes as f64 / unit as f64),
+        None => format!("{bytes} B"),
+    }
 }

@@ -359,3 +359,19 @@ fn save_continues_once_a_full_disk_has_room() {
     assert!(String::from_utf8_lossy(&output.stderr).contains("transfer-disk-full"));
     assert!(stdout(output).starts_with(b"exit 6 with ballast\n"));
 }
+
+#[test]
+fn files_in_a_group_of_one_are_not_called_uploaded() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let (_relay, address) = crate::program::relay(folder);
+    Ended::run(folder, "alone", &["init", "--key-store", "file"]);
+    Ended::run(folder, "alone", &["group", "new", "A", "--relay", &address]);
+    let sent = Ended::run(folder, "alone", &["send", "--file", "-", "--name", "a"]);
+    assert_eq!((sent.exit, &sent.said[0]["type"]), (0, &json!("kept_here")));
+    let listed = program(folder)
+        .args(["--profile", "alone", "files"])
+        .output();
+    let listed = String::from_utf8(stdout(listed.unwrap())).unwrap();
+    assert!(listed.contains("not uploaded"), "{listed}");
+}
