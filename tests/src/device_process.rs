@@ -31,6 +31,7 @@ pub struct Device {
     program: PathBuf,
     folder: TempDir,
     profile: String,
+    log_level: &'static str,
     environment: Vec<(String, String)>,
     /// The namespace of the network that its programs run in, where that isn't the test's own.
     host: Option<String>,
@@ -62,6 +63,7 @@ impl Device {
             program,
             folder,
             profile: profile.to_owned(),
+            log_level: "trace",
             environment: Vec::new(),
             host: None,
         })
@@ -70,6 +72,11 @@ impl Device {
     /// Runs later commands with another build of the client, on the same data.
     pub fn use_program(&mut self, program: &Path) {
         program.clone_into(&mut self.program);
+    }
+
+    /// Runs later commands without a log, as users do.
+    pub const fn use_default_log(&mut self) {
+        self.log_level = "off";
     }
 
     /// Makes later commands trust the certificates in this file.
@@ -185,7 +192,8 @@ impl Device {
         command
             .arg("--data-dir")
             .arg(self.data())
-            .args(["--profile", &self.profile, "--json", "--log-level", "trace"])
+            .args(["--profile", &self.profile, "--json"])
+            .args(["--log-level", self.log_level])
             .args(arguments)
             .env_remove("SEALPOST_PASSPHRASE")
             .env_remove("SEALPOST_LOG")

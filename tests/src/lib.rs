@@ -12,6 +12,8 @@
 //! | [`relay_process`] | the stand-alone relay |
 //! | [`device_process`] | a device: one profile of the command-line client |
 //! | [`engine_device`] | a device whose engine runs in this process |
+//! | [`file_tree`] | random files and their hashes |
+//! | [`counting_proxy`] | the bytes that cross a port |
 //! | [`flood`] | strangers and members who push as fast as they can |
 //! | [`desktop`] | a screen, a session bus and a Secret Service of their own |
 //! | [`session_bus`] | a tray and notifications, as a desktop has them |
@@ -29,6 +31,7 @@
 //! | [`link_simulation`] | two linked devices, their mailbox and what goes wrong with them |
 //! | [`membership_simulation`] | groups that form and lose members, without anything else |
 //! | [`wormhole_simulation`] | a lasting wormhole, its mailbox and what goes wrong with them |
+//! | [`transfer_simulation`] | a file transfer, its relay and disks, and their faults |
 //! | [`simulation`] | whole groups in one thread, without a program |
 //! | [`stepped_clock`] | the wall clock that a real program sees, moved |
 //! | [`terminal`] | what the programs of this crate say |
@@ -36,11 +39,13 @@
 //! | [`log_canary`] | words that no log may contain |
 
 pub mod conversation;
+pub mod counting_proxy;
 pub mod delivery_account;
 pub mod desktop;
 pub mod device_process;
 pub mod driver;
 pub mod engine_device;
+pub mod file_tree;
 pub mod flood;
 pub mod home_faults;
 pub mod home_network;
@@ -66,4 +71,5 @@ pub mod stepped_clock;
 pub mod stream_account;
 pub mod terminal;
 pub mod time_goal;
+pub mod transfer_simulation;
 pub mod wormhole_simulation;

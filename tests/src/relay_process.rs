@@ -23,6 +23,12 @@ pub const LIMITS_OFF: [(&str, &str); 5] = [
     ("TRUESEAL_RELAY_STORE_MIN_FREE_BYTES", "0"),
 ];
 
+/// Settings for [`RelayProcess::start_with`] of an open relay that stores files.
+pub const FILES_ON: [(&str, &str); 2] = [
+    ("TRUESEAL_RELAY_FILES_MAX_BYTES", "100000000000"),
+    ("TRUESEAL_RELAY_FILES_MIN_FREE_BYTES", "0"),
+];
+
 /// A relay, whether it runs at the moment or not.
 #[derive(Debug)]
 pub struct RelayProcess {
@@ -30,6 +36,7 @@ pub struct RelayProcess {
     folder: TempDir,
     ports: [u16; 3],
     environment: Vec<(String, String)>,
+    log_level: &'static str,
     process: Option<OwnedProcess>,
 }
 
@@ -94,6 +101,7 @@ impl RelayProcess {
             folder,
             ports: free_ports()?,
             environment: environment.collect(),
+            log_level: "trace",
             process: None,
         })
     }
@@ -108,7 +116,7 @@ impl RelayProcess {
             .create(true)
             .append(true)
             .open(self.log_path())?;
-        let mut command = self.command(&["run", "--log", "trace"]);
+        let mut command = self.command(&["run", "--log", self.log_level]);
         command
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
@@ -140,6 +148,11 @@ impl RelayProcess {
     /// Uses another build of the relay from its next start on, with the same store and ports.
     pub fn use_program(&mut self, program: &Path) {
         program.clone_into(&mut self.program);
+    }
+
+    /// Logs only what an operator's relay would, from its next start on.
+    pub const fn use_default_log(&mut self) {
+        self.log_level = "info";
     }
 
     /// Kills the relay with SIGKILL.

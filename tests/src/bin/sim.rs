@@ -1,7 +1,10 @@
 //! `make sim`: simulated histories until the time is up.
 //!
+//! It simulates file transfers for a tenth of the time and the delivery of messages for the rest,
+//! or `--only transfers` or `--only delivery`.
+//!
 //! `--seconds N` runs that long, `--first N` begins at a seed of one's own, `--seed N` runs
-//! one history and prints its log. Says every ten seconds how far it is; the last line is the
+//! one history and prints its log. Says every ten seconds how far it is; each simulation ends with its
 //! account. A history that fails is named by its seed.
 
 use std::process::ExitCode;
@@ -10,8 +13,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
-use sealpost_tests::simulation::{run, run_logged};
 use sealpost_tests::terminal::say;
+use sealpost_tests::{simulation, transfer_simulation};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -26,11 +29,64 @@ fn main() -> ExitCode {
     }
 }
 
+/// One kind of history.
+struct Simulation {
+    name: &'static str,
+    /// Its share of the time.
+    weight: u32,
+    /// Runs a seed, with or without a log.
+    run: fn(u64, bool) -> Outcome,
+}
+
+struct Outcome {
+    steps: u64,
+    violation: Option<String>,
+    log: Vec<String>,
+}
+
+const SIMULATIONS: [Simulation; 2] = [
+    Simulation {
+        name: "delivery",
+        weight: 9,
+        run: |seed, is_logged| {
+            let run = if is_logged {
+                simulation::run_logged
+            } else {
+                simulation::run
+            };
+            let history = run(seed);
+            Outcome {
+                steps: history.steps,
+                violation: history.violation,
+                log: history.log,
+            }
+        },
+    },
+    Simulation {
+        name: "transfers",
+        weight: 1,
+        run: |seed, is_logged| {
+            let run = if is_logged {
+                transfer_simulation::run_logged
+            } else {
+                transfer_simulation::run
+            };
+            let history = run(seed);
+            Outcome {
+                steps: history.steps,
+                violation: history.violation,
+                log: history.log,
+            }
+        },
+    },
+];
+
 /// What the options ask for.
 struct Options {
     seconds: u64,
     first: u64,
     single: Option<u64>,
+    only: Option<String>,
 }
 
 fn options() -> anyhow::Result<Options> {
@@ -40,14 +96,16 @@ fn options() -> anyhow::Result<Options> {
         // Other histories each time; the numbers are printed.
         first: now << 20,
         single: None,
+        only: None,
     };
     let mut words = std::env::args().skip(1);
     while let Some(word) = words.next() {
-        let number = words.next().context("an option needs a number")?.parse()?;
+        let value = words.next().context("an option needs a value")?;
         match word.as_str() {
-            "--seconds" => options.seconds = number,
-            "--first" => options.first = number,
-            "--seed" => options.single = Some(number),
+            "--seconds" => options.seconds = value.parse()?,
+            "--first" => options.first = value.parse()?,
+            "--seed" => options.single = Some(value.parse()?),
+            "--only" => options.only = Some(value),
             _ => bail!("there is no option {word}"),
         }
     }
@@ -57,17 +115,33 @@ fn options() -> anyhow::Result<Options> {
 /// Runs until the time is up; returns the number of histories that failed.
 fn simulate() -> anyhow::Result<u64> {
     let options = options()?;
+    let is_chosen = |one: &&Simulation| options.only.as_ref().is_none_or(|only| only == one.name);
+    let chosen: Vec<_> = SIMULATIONS.iter().filter(is_chosen).collect();
+    let first = chosen
+        .first()
+        .context("--only takes delivery or transfers")?;
     if let Some(seed) = options.single {
-        let history = run_logged(seed);
+        let history = (first.run)(seed, true);
         for line in &history.log {
             say(line);
         }
         say(&format!("seed {seed}: {:?}", history.violation));
         return Ok(u64::from(history.violation.is_some()));
     }
+    let weights: u32 = chosen.iter().map(|one| one.weight).sum();
+    let share = Duration::from_secs(options.seconds) / weights;
+    Ok(chosen
+        .iter()
+        .map(|one| search(one, options.first, share * one.weight))
+        .sum())
+}
+
+/// Runs the seeds from `first` on; returns the number of histories that failed.
+fn search(simulation: &Simulation, first: u64, time: Duration) -> u64 {
+    let name = simulation.name;
     let start = Instant::now();
-    let end = start + Duration::from_secs(options.seconds);
-    let next = AtomicU64::new(options.first);
+    let end = start + time;
+    let next = AtomicU64::new(first);
     let steps = AtomicU64::new(0);
     let violations = AtomicU64::new(0);
     let said_at = Mutex::new(start);
@@ -77,16 +151,16 @@ fn simulate() -> anyhow::Result<u64> {
             scope.spawn(|| {
                 while Instant::now() < end {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    let history = run(seed);
+                    let history = (simulation.run)(seed, false);
                     steps.fetch_add(history.steps, Ordering::Relaxed);
                     if let Some(violation) = history.violation {
                         violations.fetch_add(1, Ordering::Relaxed);
-                        say(&format!("seed {seed}: {violation}"));
+                        say(&format!("ONLY={name} SEED={seed}: {violation}"));
                     }
                     let mut said_at = said_at.lock().unwrap_or_else(PoisonError::into_inner);
                     if said_at.elapsed() >= PROGRESS {
                         *said_at = Instant::now();
-                        let count = next.load(Ordering::Relaxed) - options.first;
+                        let count = next.load(Ordering::Relaxed) - first;
                         let seconds = start.elapsed().as_secs();
                         say(&format!("{seconds:5} s  {count} histories"));
                     }
@@ -94,16 +168,16 @@ fn simulate() -> anyhow::Result<u64> {
             });
         }
     });
-    let histories = next.into_inner() - options.first;
+    let histories = next.into_inner() - first;
     let violations = violations.into_inner();
     say(&format!(
         "seeds {} to {}",
-        options.first,
-        (options.first + histories).saturating_sub(1)
+        first,
+        (first + histories).saturating_sub(1)
     ));
     say(&format!(
-        "{histories} histories, {} steps, {violations} violations",
+        "{name}: {histories} histories, {} steps, {violations} violations",
         steps.into_inner()
     ));
-    Ok(violations)
+    violations
 }

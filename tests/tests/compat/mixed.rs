@@ -148,7 +148,7 @@ fn admit_by_code(host: &Device, guest: &Device, web_url: &str) {
     assert!(inviting.wait().unwrap().success());
 }
 
-fn wait_for_members(device: &Device, count: usize) {
+pub(crate) fn wait_for_members(device: &Device, count: usize) {
     let mut tail = device.start(&["tail", "--members"]).unwrap();
     loop {
         let list = tail.wait_for("membership").unwrap();

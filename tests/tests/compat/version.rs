@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use sealpost_tests::device_process::Device;
 use sealpost_tests::port::free_ports;
 use sealpost_tests::program::Program;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
 
 /// Names the directory in which `scripts/compat` has built the release.
 const RELEASE_VARIABLE: &str = "SEALPOST_COMPAT_RELEASE";
@@ -59,7 +59,11 @@ impl Version {
         let (mut process, web) = std::iter::repeat_with(|| {
             let [port] = free_ports().unwrap();
             let web = format!("127.0.0.1:{port}");
-            let process = RelayProcess::stopped(&[("TRUESEAL_RELAY_LISTEN_WEB", &web)]).unwrap();
+            let mut settings = vec![("TRUESEAL_RELAY_LISTEN_WEB", web.as_str())];
+            if self == Self::New {
+                settings.extend(FILES_ON);
+            }
+            let process = RelayProcess::stopped(&settings).unwrap();
             (!process.ports().contains(&port)).then_some((process, web))
         })
         .flatten()
