@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-flood bench-relay bench-regression bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -46,8 +46,8 @@ demo: setup ## two devices, one relay, 400 messages, everything killed on the wa
 soak: setup ## load and SIGKILL for SECONDS=60, nothing may be lost; SEED= repeats a plan
 	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak
 
-sim: setup ## simulated histories for SECONDS seconds (SECONDS=600)
-	@$(SIMULATION) sim -- --seconds $(SECONDS)
+sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery or transfers; SEED= one history
+	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))
 
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history
 	@$(SIMULATION) sim-membership -- --seconds $(SECONDS) --only "$(ONLY)" --seed "$(SEED)"
@@ -60,6 +60,9 @@ bench: setup ## measure the relay against this disk
 
 bench-engine: setup ## measure what a device promises: catch-up, send, outbox, log; about two minutes
 	@cargo bench --package sealpost-engine --bench engine
+
+bench-files: setup ## files beside croc and magic-wormhole; fails on a missed floor; ONLY=file,folder,group,large
+	@scripts/bench-files $(if $(ONLY),--only $(ONLY))
 
 bench-flood: setup ## 2,000 texts, and texts and a removal under floods; fails on a missed goal; ONLY=texts,strangers,removal
 	@cargo build --quiet --release --package sealpost-tests --features sealpost-tests/tools --bin bench-flood
