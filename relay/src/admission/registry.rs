@@ -65,15 +65,10 @@ impl Registry {
         self.keys.get(key).is_some_and(|tokens| !tokens.is_empty())
     }
 
-    /// The access tokens that `key` is a member under, each with its byte quota.
-    pub(crate) fn quotas(&self, key: &NoisePublic) -> Vec<(TokenHash, u64)> {
-        let quota = |id| Some((*self.token_hashes.get(id)?, self.tokens.get(id)?.bytes_max));
-        self.keys
-            .get(key)
-            .into_iter()
-            .flatten()
-            .filter_map(quota)
-            .collect()
+    /// The access tokens that `key` is a member under.
+    pub(crate) fn tokens_of(&self, key: &NoisePublic) -> impl Iterator<Item = TokenHash> {
+        let ids = self.keys.get(key).into_iter().flatten();
+        ids.filter_map(|id| self.token_hashes.get(id).copied())
     }
 
     /// Checks that one of the tokens of `key` has room for `charge` more bytes. An open relay

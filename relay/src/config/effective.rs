@@ -183,6 +183,7 @@ fn files_values(files: &FilesConfig) -> Vec<(&'static str, String)> {
     let bytes_max = files.bytes_max.map(|bytes| bytes.to_string());
     vec![
         ("max_bytes", bytes_max.unwrap_or_else(|| text_of(""))),
+        ("max_token_bytes", files.token_bytes_max.to_string()),
         ("ttl", duration(Duration::from_millis(files.life_ms))),
         ("min_free_bytes", files.disk_free_bytes_min.to_string()),
     ]
@@ -276,6 +277,7 @@ mod tests {
         for bytes_max in [None, Some(0), Some(5)] {
             let files = FilesConfig {
                 bytes_max,
+                token_bytes_max: 8,
                 life_ms: 6_000,
                 disk_free_bytes_min: 7,
             };

@@ -118,8 +118,7 @@ pub(crate) struct NewTokenOptions {
     /// How many devices it may register [default: 100]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub(crate) devices: Option<u32>,
-    /// How much may wait in messages for its devices, and as much again in their files, such as
-    /// 500MiB or 2GB [default: 1GiB]
+    /// How much may wait in messages for its devices, such as 500MiB or 2GB [default: 1GiB]
     #[arg(long, value_name = "SIZE", value_parser = size::parse_quota)]
     pub(crate) bytes: Option<u64>,
 }

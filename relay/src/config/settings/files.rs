@@ -7,6 +7,8 @@ use crate::config::check_life;
 pub(super) const SETTINGS: &[Setting] = settings! { |to, text|
     "files.max_bytes", "TRUESEAL_RELAY_FILES_MAX_BYTES" =>
         to.options.files.bytes_max = unless(text, "", |text| number(text, 0..=BYTES_MAX))?;
+    "files.max_token_bytes", "TRUESEAL_RELAY_FILES_MAX_TOKEN_BYTES" =>
+        to.options.files.token_bytes_max = number(text, 1..=BYTES_MAX)?;
     "files.ttl", "TRUESEAL_RELAY_FILES_TTL" =>
         to.options.files.life_ms = checked(milliseconds(text)?, check_life)?;
     "files.min_free_bytes", "TRUESEAL_RELAY_FILES_MIN_FREE_BYTES" =>

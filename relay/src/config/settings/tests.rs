@@ -197,6 +197,7 @@ claim_rate = 37
 
 [files]
 max_bytes = 44
+max_token_bytes = 47
 ttl = "45h"
 min_free_bytes = 46
 

@@ -104,9 +104,10 @@ async fn private_relay_needs_a_registered_key_and_its_proof() {
 
 #[tokio::test]
 async fn token_quota_bounds_its_files_but_not_its_messages_or_other_tokens() {
-    let mut relay = TestRelay::start().await;
-    register(&relay, 2, 3 * MIB).await;
-    let mut session = register(&relay, 1, 3 * MIB).await;
+    let builder = TestRelay::builder().files(|files| files.token_bytes_max = 3 * MIB);
+    let mut relay = builder.start().await;
+    register(&relay, 2, MIB).await;
+    let mut session = register(&relay, 1, MIB).await;
     let (one, two) = (Some(&device(1)), Some(&device(2)));
     let [all, more, huge] = [(1, 3), (2, 1), (3, 4)].map(|(n, size)| Sample::new(n, size * MIB));
     assert_eq!(session.begin_as(all, one).await, stored(0));

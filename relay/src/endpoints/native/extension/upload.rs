@@ -55,7 +55,8 @@ impl Session<'_> {
         let accounts = registry.is_private.then(|| {
             let hash = &self.handshake_hash;
             let proven = sender.filter(|(key, proof)| proof.is_valid(&endpoint.key, key, hash));
-            proven.map_or_else(Vec::new, |(key, _)| registry.quotas(&key))
+            let tokens = proven.iter().flat_map(|(key, _)| registry.tokens_of(key));
+            Vec::from_iter(tokens.map(|token| (token, files.config.token_bytes_max)))
         });
         if accounts.as_ref().is_some_and(Vec::is_empty) {
             return Err(Rejection::NotRegistered);
