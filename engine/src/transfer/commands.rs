@@ -49,19 +49,28 @@ impl Transfers {
             transfer.ensure_running().await;
             return Ok(());
         }
-        self.change(position, move |transfer| {
-            let has_one_item = transfer.offer.item_count == 1;
-            if destination.folder.to_str().is_none()
-                || (destination.name.is_some() && !has_one_item)
-            {
-                return Err(TransferError::Destination(ErrorKind::InvalidInput));
+        // Stopping a running download would waste the chunks that are on their way.
+        let (job, wanted) = (transfer.job.lock().await, destination.clone());
+        let is_added = transfer.on_disk(move |transfer| {
+            let _updating = lock(&transfer.updating);
+            if !transfer.is_only_fetching() {
+                return Ok(false);
             }
-            std::fs::create_dir_all(&destination.folder).map_err(TransferError::destination)?;
-            let ((mut plan, held), keeps_copy) = (transfer.plan(), transfer.is_fetched_by_itself());
-            plan.handle_save(held, keeps_copy)?;
-            transfer.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
-        })
-        .await
+            transfer.request_save(wanted).map(|()| true)
+        });
+        let is_added = is_added.await?;
+        drop(job);
+        if !is_added {
+            return self
+                .change(position, |transfer| transfer.request_save(destination))
+                .await;
+        }
+        if transfer.plan().1.is_kept() {
+            // The job may have ended without seeing the request.
+            drop(transfer.stop().await?);
+        }
+        transfer.ensure_running().await;
+        Ok(())
     }
 
     /// Pauses an upload, a download or a save, also across restarts.
@@ -202,6 +211,25 @@ impl Transfers {
             transfer.update(|record| record.plan = plan)
         })
         .await
+    }
+}
+
+impl Transfer {
+    fn is_only_fetching(&self) -> bool {
+        let (plan, held) = self.plan();
+        !plan.wants_save && plan.next_task(held) == Some(Task::Fetch(held.chunks))
+    }
+
+    /// It blocks.
+    fn request_save(&self, destination: Destination) -> Result<(), TransferError> {
+        let is_name_usable = destination.name.is_none() || self.offer.item_count == 1;
+        if destination.folder.to_str().is_none() || !is_name_usable {
+            return Err(TransferError::Destination(ErrorKind::InvalidInput));
+        }
+        std::fs::create_dir_all(&destination.folder).map_err(TransferError::destination)?;
+        let (mut plan, held) = self.plan();
+        plan.handle_save(held, self.is_fetched_by_itself())?;
+        self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
     }
 }
 

@@ -29,6 +29,8 @@ pub(super) struct Transfer {
     /// Disk work goes on when its job is stopped, so stopping waits for it.
     pub(super) disk_work: TaskTracker,
     pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
+    /// Held while the record is changed beside a running job.
+    pub(super) updating: Mutex<()>,
     live: Mutex<Live>,
 }
 
@@ -104,6 +106,7 @@ impl Transfer {
             job: tokio::sync::Mutex::default(),
             disk_work,
             sealing: Mutex::default(),
+            updating: Mutex::default(),
             live: Mutex::new(live),
         })
     }

@@ -141,6 +141,7 @@ impl Transfer {
 
     /// Records how a task ended. If that can't be written, the next run repeats the task.
     fn conclude(&self, task: Task, outcome: Result<(), Failure>) {
+        let _updating = lock(&self.updating);
         let mut record = self.record();
         match outcome {
             Ok(()) => record.plan.handle_done(task),
