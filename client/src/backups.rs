@@ -207,7 +207,7 @@ impl Backups {
                 name: export.name.clone(),
                 messages: export.messages,
                 complete: !export.is_damaged,
-                file_messages: 0,
+                file_messages: export.file_messages()?,
             };
             Ok((
                 view,

@@ -70,6 +70,15 @@ impl Export {
     pub fn messages_after(&self, position: u64) -> Result<Vec<StoredMessage>, OpenError> {
         Ok(self.store.messages_after(position, PAGE_ROWS_MAX)?)
     }
+
+    /// How many of the messages offer files, whose contents an export lacks.
+    ///
+    /// # Errors
+    ///
+    /// [`OpenError::Storage`].
+    pub fn file_messages(&self) -> Result<u64, OpenError> {
+        Ok(self.store.offer_count()?)
+    }
 }
 
 /// A folder for what is read, for its owner only; removed when dropped. Not on the disk of the

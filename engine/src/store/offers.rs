@@ -39,6 +39,12 @@ impl Store {
             .all(&sql, params![integer(position), limit], read_row)
     }
 
+    /// How many messages are offers. Some may turn out malformed.
+    pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
+        let sql = format!("SELECT count(*) FROM message WHERE {IS_OFFER}");
+        number(self.connection.optional(&sql, [])?.unwrap_or(0))
+    }
+
     /// The offer at `position`, if that message is one.
     pub(crate) fn offer(&self, position: u64) -> Result<Option<FileOffer>, StorageFault> {
         let sql = format!("SELECT body FROM message WHERE {IS_OFFER} AND position = ?1");
