@@ -3,7 +3,6 @@
 import os
 
 import pytest
-
 from relay_process import Relay
 from test_texts import CODES, WAIT, finish, start
 
