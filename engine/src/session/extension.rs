@@ -103,15 +103,30 @@ impl ExtensionSession {
         Ok(())
     }
 
-    async fn write(&mut self, mut bytes: &[u8]) -> Result<(), ConnectFailure> {
-        while !bytes.is_empty() {
-            match timeout(self.silence_max, self.open.writer.write(bytes)).await {
-                Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
-                Ok(_) => return Err(ConnectFailure::Lost),
-                Err(_) => return Err(ConnectFailure::NoAnswer),
-            }
+    /// Like [`Self::send`], and passes on the responses that arrive meanwhile.
+    pub(crate) async fn send_listening<E: From<ConnectFailure>>(
+        &mut self,
+        request: &Request,
+        payload: &[u8],
+        mut on_response: impl FnMut(Response) -> Result<(), E>,
+    ) -> Result<(), E> {
+        self.send(request, &[]).await?;
+        let open = &mut self.open;
+        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.silence_max));
+        loop {
+            let record = tokio::select! {
+                biased;
+                record = open.records.next() => record.map_err(ConnectFailure::from)?,
+                written = &mut writing => return Ok(written?),
+            };
+            let plain = open.opener.open(&record).ok();
+            let response = plain.and_then(|plain| Response::decode(&plain));
+            on_response(response.ok_or(ConnectFailure::SomethingElse)?)?;
         }
-        Ok(())
+    }
+
+    async fn write(&mut self, bytes: &[u8]) -> Result<(), ConnectFailure> {
+        write(&mut self.open.writer, bytes, self.silence_max).await
     }
 
     /// Sends a request that is answered with [`Response::Done`], and returns why it wasn't.
@@ -125,4 +140,20 @@ impl ExtensionSession {
             _ => Err(ConnectFailure::SomethingElse.into()),
         }
     }
+}
+
+/// Fails if the relay takes no byte for `silence_max`.
+async fn write(
+    writer: &mut Writer,
+    mut bytes: &[u8],
+    silence_max: Duration,
+) -> Result<(), ConnectFailure> {
+    while !bytes.is_empty() {
+        match timeout(silence_max, writer.write(bytes)).await {
+            Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
+            Ok(_) => return Err(ConnectFailure::Lost),
+            Err(_) => return Err(ConnectFailure::NoAnswer),
+        }
+    }
+    Ok(())
 }

@@ -10,7 +10,6 @@ use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, TAG_BYTES};
 use sealpost_protocol::transfer::PayloadKey;
 use tokio::sync::SemaphorePermit;
-use tokio::task::JoinHandle;
 
 use super::folder::{self, FolderWriter};
 use super::handle::Transfer;
@@ -21,6 +20,8 @@ use crate::core::transfer::{Download, Failure, Fault, Wait};
 use crate::session::extension::ExtensionSession;
 
 const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
+
+type Syncing = crate::BoxFuture<Result<(), TransferError>>;
 
 /// Where chunks go, with the buffer that they pass through.
 struct Sink {
@@ -137,8 +138,8 @@ impl Transfer {
                         .await?;
                 }
             }
-            if let Some(count) = download.next_sync() {
-                syncing = Some(joined(self.start_sync(&mut sink, count)?).boxed());
+            if syncing.is_none() {
+                syncing = self.start_sync(&mut download, &mut sink.folder)?;
             }
             let expected = download.expected();
             let header = async {
@@ -159,7 +160,9 @@ impl Transfer {
             };
             if let (Some(relay), Some((_, bytes))) = (&mut relay, header) {
                 sink.chunk.resize(bytes + TAG_BYTES, 0);
-                relay.session.read_payload(&mut sink.chunk).await?;
+                let reading = relay.session.read_payload(&mut sink.chunk);
+                let state = (&mut download, &mut sink.folder, &mut syncing);
+                self.sync_during(reading, state).await??;
             }
             let (index, key) = (
                 expected.ok_or(Fault::Connection)?,
@@ -215,19 +218,41 @@ impl Transfer {
         Ok(sink)
     }
 
-    /// Starts to make what the sink has written durable, and to record `count`.
+    /// Keeps syncing while a payload is read, which a slow connection may take long for.
+    async fn sync_during<T>(
+        self: &Arc<Self>,
+        reading: impl Future<Output = T>,
+        (download, folder, syncing): (
+            &mut Download,
+            &mut Option<FolderWriter>,
+            &mut Option<Syncing>,
+        ),
+    ) -> Result<T, TransferError> {
+        let mut reading = std::pin::pin!(reading);
+        loop {
+            tokio::select! {
+                read = &mut reading => return Ok(read),
+                Some(synced) = OptionFuture::from(syncing.as_mut()) => {
+                    synced?;
+                    download.handle_synced();
+                    *syncing = self.start_sync(download, folder)?;
+                }
+            }
+        }
+    }
+
+    /// Starts to make what was written durable and to record its count, if that is due.
     fn start_sync(
         self: &Arc<Self>,
-        sink: &mut Sink,
-        count: u32,
-    ) -> Result<JoinHandle<Result<(), TransferError>>, TransferError> {
-        let checkpoint = sink
-            .folder
-            .as_mut()
-            .map(FolderWriter::checkpoint)
-            .transpose();
+        download: &mut Download,
+        folder: &mut Option<FolderWriter>,
+    ) -> Result<Option<Syncing>, TransferError> {
+        let Some(count) = download.next_sync() else {
+            return Ok(None);
+        };
+        let checkpoint = folder.as_mut().map(FolderWriter::checkpoint).transpose();
         let checkpoint = checkpoint.map_err(TransferError::destination)?;
-        Ok(self.spawn(move |transfer| {
+        let task = self.spawn(move |transfer| {
             let storage = &transfer.storage;
             if let Some(checkpoint) = checkpoint {
                 checkpoint().map_err(TransferError::destination)?;
@@ -240,7 +265,8 @@ impl Transfer {
                 transfer.advance(|live| live.held.kept = count);
             }
             Ok(())
-        }))
+        });
+        Ok(Some(joined(task).boxed()))
     }
 
     /// Continues the partial folder, or starts it again if what it held is gone.

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use futures_util::FutureExt as _;
 use rand_core::OsRng;
 use sealpost_protocol::extension::{Request, Response};
 use sealpost_protocol::transfer::PayloadKey;
@@ -20,27 +19,30 @@ impl Transfer {
         self.advance(|live| live.uploaded = stored);
         let mut buffer = Vec::new();
         while !upload.is_done() {
-            let response = if let Some(response) = session.response().now_or_never() {
-                response?
-            } else if let Some(index) = upload.next_chunk() {
+            if let Some(index) = upload.next_chunk() {
                 let key;
                 (key, buffer) = self
                     .on_disk(move |transfer| transfer.payload(index, buffer))
                     .await?;
+                let request = Request::PutChunk { index, key };
+                let on_response = |response| self.handle_response(&mut upload, response);
                 session
-                    .send(&Request::PutChunk { index, key }, &buffer)
+                    .send_listening(&request, &buffer, on_response)
                     .await?;
-                continue;
             } else {
-                session.response().await?
-            };
-            let Response::Stored { chunks } = response else {
-                return Err(unexpected(response));
-            };
-            upload.handle_stored(chunks)?;
-            self.set_wait(None);
-            self.advance(|live| live.uploaded = chunks);
+                self.handle_response(&mut upload, session.response().await?)?;
+            }
         }
+        Ok(())
+    }
+
+    fn handle_response(&self, upload: &mut Upload, response: Response) -> Result<(), Fault> {
+        let Response::Stored { chunks } = response else {
+            return Err(unexpected(response));
+        };
+        upload.handle_stored(chunks)?;
+        self.set_wait(None);
+        self.advance(|live| live.uploaded = chunks);
         Ok(())
     }
 
