@@ -124,7 +124,7 @@ fn print_start(
     }
     if let Some(port) = transit_port {
         print(format!(
-            "  Transit port: {port} (open to anyone who can reach it)"
+            "  Transit port: {port} (open to anyone who can reach it, even on a private relay)"
         ))?;
     }
     print(format!("  Key file:     {}", shown(&setup.key_path)))?;

@@ -13,6 +13,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::peer::raw_client::{connect, read_to_end};
+use crate::wire::program::{Running, run_command};
 
 struct Transit {
     relay: Relay,
@@ -182,6 +183,31 @@ async fn a_silent_pair_is_closed() {
     let (one, other) = transit.pair(1).await;
     assert_eq!((rest(one).await, rest(other).await), (vec![], vec![]));
     transit.until_closed("idle", 2).await;
+}
+
+#[tokio::test]
+async fn a_pair_ends_when_both_clients_leave_with_both_directions_blocked() {
+    let transit = Transit::start(|config| config.bytes_per_second = 1 << 40).await;
+    let (mut one, mut other) = transit.pair(1).await;
+    let fill = async |stream: &mut TcpStream| {
+        let (block, pause) = (vec![0; 65_536], Duration::from_millis(300));
+        while let Ok(written) = tokio::time::timeout(pause, stream.write(&block)).await {
+            written.unwrap();
+        }
+    };
+    tokio::join!(fill(&mut one), fill(&mut other));
+    drop((one, other));
+    transit.until_closed("closed", 2).await;
+}
+
+#[test]
+fn the_program_warns_that_access_tokens_do_not_restrict_the_port() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut command = run_command(folder.path());
+    command.env("TRUESEAL_RELAY_ACCESS", "private");
+    let running = Running::start(command.env("TRUESEAL_RELAY_TRANSIT_LISTEN", "127.0.0.1:0"));
+    let warning = "(open to anyone who can reach it, even on a private relay)";
+    assert!(running.banner.contains(warning), "{}", running.banner);
 }
 
 #[tokio::test]

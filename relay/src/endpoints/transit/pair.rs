@@ -1,7 +1,7 @@
 //! Copies bytes between two paired connections, within the limits.
 
 use std::future::pending;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -19,6 +19,7 @@ struct Pair<'a> {
     transit: &'a Transit,
     bytes: AtomicU64,
     progress: Notify,
+    has_write_failed: AtomicBool,
 }
 
 /// Serves a pair until either side closes or a limit is reached. The protocol has no half-close.
@@ -28,6 +29,7 @@ pub(super) async fn serve(transit: &Transit, one: &mut TcpStream, other: &mut Tc
         transit,
         bytes: AtomicU64::new(0),
         progress: Notify::new(),
+        has_write_failed: AtomicBool::new(false),
     };
     let ((from_one, to_one), (from_other, to_other)) = (one.split(), other.split());
     tokio::select! {
@@ -58,6 +60,9 @@ impl Pair<'_> {
                 sleep(wait).await;
             }
             transit.metrics.bytes.add(count);
+        }
+        if self.has_write_failed.swap(true, Ordering::Relaxed) {
+            return Ending::Closed;
         }
         // The other direction ends the pair, once it has forwarded what that client sent last.
         pending().await
