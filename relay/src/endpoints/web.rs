@@ -427,14 +427,12 @@ impl WebEndpoint {
         if let Some(files) = &self.files
             && path.starts_with(files::BASE)
         {
-            // A phone's chunks would use up the rate that its link needs.
-            let request = files::Authorized::check(&self.mailboxes, &parts);
-            let taken = match request {
-                Ok(_) => addresses.check_pause(asked.address, asked.at_ms),
-                Err(_) => addresses.take_request(asked.address, asked.at_ms),
-            };
-            taken.map_err(Problem::RateLimited)?;
-            return request?.answer(files.as_ref(), body).await;
+            // A phone's chunks would use up the rate that its link needs. Guesses still count
+            // as failures.
+            let paused = addresses.check_pause(asked.address, asked.at_ms);
+            paused.map_err(Problem::RateLimited)?;
+            let request = files::Authorized::check(&self.mailboxes, &parts)?;
+            return request.answer(files.as_ref(), body).await;
         }
         let taken = addresses.take_request(asked.address, asked.at_ms);
         taken.map_err(Problem::RateLimited)?;

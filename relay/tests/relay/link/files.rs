@@ -120,6 +120,20 @@ async fn chunk_requests_are_exempt_from_the_rate_but_not_from_a_lockout() {
 }
 
 #[tokio::test]
+async fn guesses_lead_to_a_lockout_even_if_the_request_rate_is_used_up() {
+    let (door, _) = open().await;
+    let limits = WebConfig::server("127.0.0.1:0".parse().unwrap()).limits;
+    for _ in 0..limits.request_rate.burst {
+        assert_eq!(door.head("a2b").await.status, 200);
+    }
+    for _ in 0..=limits.failure_rate.burst {
+        let guess = Request::new("GET", &path(MAILBOX, "")).bearer(OTHER_TOKEN);
+        guess.send(door.port).await;
+    }
+    assert_eq!(request("GET", "/0").send(door.port).await.status, 429);
+}
+
+#[tokio::test]
 async fn relay_without_a_host_has_no_chunk_routes() {
     let door = Door::claimed().await;
     let answer = request("GET", "/0").send(door.port).await;
