@@ -16,6 +16,9 @@ use super::record::{CHARGE_BYTES_MIN, Record, State};
 /// Transfers that have chunks or wait for them.
 pub(super) const TRANSFERS_MAX: usize = 10_000;
 
+/// Those of one access token, whose quota of bytes would let small ones take them all.
+const TOKEN_TRANSFERS_MAX: usize = TRANSFERS_MAX / 2;
+
 /// Tombstones. Beyond this, those that expire first are dropped early.
 pub(super) const TOMBSTONES_MAX: usize = 10_000;
 
@@ -101,8 +104,8 @@ impl Ledger {
         for (account, bytes_max) in accounts.iter().filter(|(_, max)| bytes <= *max) {
             let records = self.records.values();
             let own = records.filter(|record| record.account == Some(*account));
-            let used = own.map(Record::charge).sum();
-            if fits(used, bytes.max(CHARGE_BYTES_MIN), *bytes_max) {
+            let (count, used) = usage_of(own);
+            if count < TOKEN_TRANSFERS_MAX && fits(used, bytes.max(CHARGE_BYTES_MIN), *bytes_max) {
                 return Ok(*account);
             }
             rejection = Rejection::ByteQuota;
@@ -112,10 +115,7 @@ impl Ledger {
 
     /// How many transfers are live, and what they count against the relay's quota.
     pub(super) fn usage(&self) -> (usize, u64) {
-        let live = self.records.values().filter(|record| record.is_live());
-        live.fold((0, 0), |(count, bytes), record| {
-            (count + 1, bytes + record.charge())
-        })
+        usage_of(self.records.values())
     }
 
     /// The records whose time is over.
@@ -135,6 +135,13 @@ impl Ledger {
         }
         ended.iter().take(surplus).map(|(_, id)| **id).collect()
     }
+}
+
+fn usage_of<'a>(records: impl Iterator<Item = &'a Record>) -> (usize, u64) {
+    let live = records.filter(|record| record.is_live());
+    live.fold((0, 0), |(count, bytes), record| {
+        (count + 1, bytes + record.charge())
+    })
 }
 
 /// A quota below the minimum charge still holds one transfer.

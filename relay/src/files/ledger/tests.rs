@@ -79,6 +79,21 @@ fn number_of_transfers_and_tombstones_is_bounded() {
 }
 
 #[test]
+fn one_token_leaves_half_of_the_transfers_to_the_others() {
+    let (mut ledger, mut live) = (Ledger::default(), record(200));
+    live.account = Some(hash(7));
+    (1..TRANSFERS_MAX / 2).for_each(|n| ledger.insert(request(n, 200, 0).id, live.clone()));
+    let mut add_for = |number, token| {
+        let mut request = request(TRANSFERS_MAX + number, 200, u64::MAX);
+        request.accounts = Some(vec![(hash(token), u64::MAX)]);
+        add(&mut ledger, &request).map(drop)
+    };
+    assert_eq!(add_for(0, 7), Ok(()));
+    assert_eq!(add_for(1, 7), Err(Rejection::ByteQuota));
+    assert_eq!(add_for(1, 8), Ok(()));
+}
+
+#[test]
 fn only_an_incomplete_upload_is_abandoned() {
     let (mut partial, mut complete, mut ended) = (record(2 * MIB), record(2 * MIB), record(MIB));
     (partial.chunks, partial.active_at_ms, complete.chunks) = (1, 5, 2);
