@@ -71,7 +71,7 @@ pub(crate) struct Counters {
     pub(crate) sent_bytes: Counter,
     refused: Counter,
     expired: Counter,
-    failures: Counter,
+    failures: AtomicU64,
 }
 
 /// See the module.
@@ -150,6 +150,11 @@ impl Files {
         self.buffers.take(length).await
     }
 
+    /// Whether a session would get a buffer without waiting.
+    pub(crate) fn has_free_buffer(&self) -> bool {
+        self.buffers.has_free()
+    }
+
     /// Counts a session for as long as the result lives.
     pub(crate) fn enter(&self) -> SessionGuard<'_> {
         self.counters.sessions.fetch_add(1, Ordering::Relaxed);
@@ -181,7 +186,7 @@ impl Files {
             sent_bytes: counters.sent_bytes.get(),
             refused: counters.refused.get(),
             expired: counters.expired.get(),
-            failures: counters.failures.get(),
+            failures: counters.failures.load(Ordering::Relaxed),
         }
     }
 
@@ -205,13 +210,21 @@ impl Files {
         running.await.unwrap_or(Err(Rejection::Unavailable))
     }
 
-    /// Converts and counts a storage error.
+    /// Fails if the ledger doesn't show what is stored, so that no transfer is called unknown.
+    fn check_open(&self) -> Result<(), Rejection> {
+        let is_open = !self.jobs.is_closed();
+        is_open.then_some(()).ok_or(Rejection::Unavailable)
+    }
+
+    /// Converts and counts a storage error. Devices retry, so ever fewer of them are logged.
     fn checked<T>(&self, result: io::Result<T>) -> Result<T, Rejection> {
         result.map_err(|error| match error.kind() {
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Rejection::RelayFull,
-            kind => {
-                self.counters.failures.add(1);
-                tracing::debug!(%kind, "file storage failed");
+            _ => {
+                let count = self.counters.failures.fetch_add(1, Ordering::Relaxed) + 1;
+                if count.is_power_of_two() {
+                    tracing::warn!(%error, count, "file storage failed");
+                }
                 Rejection::Unavailable
             }
         })

@@ -50,6 +50,10 @@ impl Buffers {
         })
     }
 
+    pub(super) fn has_free(&self) -> bool {
+        self.permits.available_permits() > 0
+    }
+
     /// Frees the buffers that aren't in use.
     pub(super) fn trim(&self) {
         lock(&self.spare).clear();

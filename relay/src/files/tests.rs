@@ -1,8 +1,12 @@
 //! The order of storage operations, and storage faults, which sockets don't show.
 
+use std::pin::pin;
+
+use futures_util::FutureExt as _;
 use rand_core::OsRng;
 use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_protocol::transfer::{Layout, PayloadKey};
+use sealpost_testkit::wait::blocking_until;
 
 use super::record::Record;
 use super::*;
@@ -135,6 +139,25 @@ async fn failed_creation_returns_its_reservation() {
     script.fail("create", io::ErrorKind::PermissionDenied);
     assert_eq!(begin(&files, 1).await.err(), Some(Rejection::Unavailable));
     assert_eq!((files.stats().bytes, files.stats().failures), (0, 1));
+}
+
+#[tokio::test]
+async fn failed_creation_ends_a_read_that_began_meanwhile() {
+    let script = Arc::default();
+    let files = files(&script).await;
+    let transfer = files.transfer(TransferId::from_bytes([1; 32]));
+    let (mut creating, mut reading) = (pin!(begin(&files, 1)), pin!(transfer.read(0)));
+    {
+        // The store's calls wait for this lock.
+        let mut fault = lock(&script.fault);
+        *fault = Some(("create", io::ErrorKind::StorageFull));
+        assert!(creating.as_mut().now_or_never().is_none());
+        blocking_until("the quota is reserved", || transfer.progress().is_ok());
+        assert!(reading.as_mut().now_or_never().is_none());
+    }
+    assert_eq!(creating.await.err(), Some(Rejection::RelayFull));
+    let read = reading.now_or_never().expect("the read has ended");
+    assert_eq!(read.err(), Some(Rejection::TransferUnknown));
 }
 
 #[tokio::test]

@@ -86,6 +86,8 @@ impl Transfer {
             let prepared = this.prepare(&record, is_new);
             if prepared.is_err() && is_new {
                 files.ledger().remove(&this.id);
+                // A download may have seen the reservation.
+                this.epoch.send_modify(|_| ());
                 let _ = files.store.remove(&this.id);
             }
             prepared?;
@@ -113,6 +115,7 @@ impl Transfer {
 
     /// The layout and the count of durable chunks.
     pub(crate) fn progress(&self) -> Result<(Layout, u32), Rejection> {
+        self.files.check_open()?;
         let (ledger, now_ms) = (self.files.ledger(), self.files.clock.now_ms());
         let record = ledger.current(&self.id, now_ms)?;
         Ok((record.layout, record.stored()?))
@@ -220,6 +223,7 @@ impl Transfer {
     }
 
     fn record(&self) -> Result<Record, Rejection> {
+        self.files.check_open()?;
         let now_ms = self.files.clock.now_ms();
         self.files.ledger().current(&self.id, now_ms).cloned()
     }

@@ -56,11 +56,13 @@ pub(super) async fn serve<'a>(
             stream,
             reader,
             opener,
+            files: &endpoint.files,
             idle,
         },
         outgoing: Outgoing {
             stream,
             sealer,
+            files: &endpoint.files,
             idle,
         },
         strikes: 0,
@@ -208,6 +210,10 @@ fn info(endpoint: &NativeEndpoint) -> RelayInfo {
     info.is_full = capacity.is_full;
     info.full_inboxes = capacity.full_inboxes;
     info.transfer_bytes_max = endpoint.file_quota().min(Layout::MAX.sealed_bytes());
+    if info.is_private {
+        let token_quota = endpoint.files.config.token_bytes_max;
+        info.transfer_bytes_max = info.transfer_bytes_max.min(token_quota);
+    }
     let lifetime_s = endpoint.files.config.life_ms / 1_000;
     info.transfer_lifetime_s = lifetime_s.try_into().unwrap_or(u32::MAX);
     if info.transfer_bytes_max > 0 {

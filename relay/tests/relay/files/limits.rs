@@ -108,6 +108,7 @@ async fn token_quota_bounds_its_files_but_not_its_messages_or_other_tokens() {
     let mut relay = builder.start().await;
     register(&relay, 2, MIB).await;
     let mut session = register(&relay, 1, MIB).await;
+    assert_eq!(info(&mut session).await.transfer_bytes_max, 3 * MIB);
     let (one, two) = (Some(&device(1)), Some(&device(2)));
     let [all, more, huge] = [(1, 3), (2, 1), (3, 4)].map(|(n, size)| Sample::new(n, size * MIB));
     assert_eq!(session.begin_as(all, one).await, stored(0));

@@ -114,13 +114,32 @@ async fn unusable_folder_fails_files_but_not_messages() {
     let mut relay = TestRelay::start().await;
     fs::write(relay.store_path().with_extension("files"), b"").unwrap();
     relay.restart().await;
-    let answer = Extension::open(&relay)
-        .await
-        .begin(Sample::new(1, 500))
-        .await;
-    assert_eq!(answer, Rejected(Rejection::Unavailable));
+    let (mut session, sample) = (Extension::open(&relay).await, Sample::new(1, 500));
+    let unavailable = Rejection::Unavailable;
+    assert_eq!(session.begin(sample).await, Rejected(unavailable));
+    // Not "unknown": the folder may hold the transfer, so the device has to ask again.
+    assert_eq!(session.get(sample, 0).await, Err(unavailable));
+    for request in [sample.release(1), sample.delete()] {
+        assert_eq!(session.send(request).await, Rejected(unavailable));
+    }
     let mut pusher = Session::push(&relay).await;
     assert_eq!(pusher.store(device(1).public(), b"text").await, Said::Ack);
+}
+
+#[tokio::test]
+async fn repeated_storage_failures_are_logged_less_and_less_often() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut running, address) = start_program(folder.path());
+    fs::write(folder.path().join("data/inbox.files"), b"").unwrap();
+    let (mut session, sample) = (Extension::open(&address).await, Sample::new(1, 500));
+    for _ in 0..7 {
+        let answer = session.begin(sample).await;
+        assert_eq!(answer, Rejected(Rejection::Unavailable));
+    }
+    running.child.kill().unwrap();
+    let log = io::read_to_string(&mut running.output).unwrap();
+    assert_eq!(log.matches("file storage failed").count(), 3, "{log}");
+    assert!(!log.contains(&hex::encode(sample.secret().id().as_bytes())));
 }
 
 #[cfg(target_os = "linux")]

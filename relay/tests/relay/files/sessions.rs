@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use sealpost_protocol::extension::Response::{Done, Info, Pending, Rejected};
 use sealpost_protocol::frame::Frame;
-use sealpost_testkit::wait::until;
+use sealpost_testkit::wait::{TIMEOUT, until};
 
 use super::*;
 use crate::peer::client::{Said, Session, device};
@@ -226,4 +226,45 @@ async fn messages_pass_while_stalled_uploads_hold_every_buffer() {
     assert!(matches!(answer, Info(_)));
     drop(stalled);
     upload(&relay, Sample::new(99, 500), 1).await;
+}
+
+/// A relay that closes no session for its silence alone while a test runs.
+async fn without_idle_timeout() -> TestRelay {
+    TestRelay::start_with(|config| config.sessions.receive_idle = 10 * TIMEOUT).await
+}
+
+#[tokio::test]
+async fn stalled_upload_is_closed_early_only_if_no_buffer_is_free() {
+    let (quiet, sample) = (without_idle_timeout().await, Sample::new(99, 500));
+    let mut alone = upload(&quiet, sample, 0).await;
+    let payload = alone.announce(sample, 0).await.unwrap();
+    let (crowded, mut stalled) = (without_idle_timeout().await, Vec::new());
+    for sample in (0..50).map(|number| Sample::new(number, 500)) {
+        let mut sender = upload(&crowded, sample, 0).await;
+        sender.announce(sample, 0).await.unwrap();
+        stalled.push(sender);
+    }
+    upload(&crowded, sample, 1).await;
+    alone.raw.stream.write_all(&payload).await.unwrap();
+    assert_eq!(alone.next().await.unwrap(), stored(1));
+}
+
+#[tokio::test]
+async fn stalled_downloads_are_closed_if_no_buffer_is_free() {
+    let (relay, sample) = (without_idle_timeout().await, Sample::new(1, MIB));
+    upload(&relay, sample, 1).await;
+    let mut stalled = Vec::new();
+    for _ in 0..50 {
+        let mut recipient = Extension::open(&relay).await;
+        recipient.get(sample, 0).await.unwrap();
+        stalled.push(recipient);
+    }
+    // More than the sockets' buffers hold.
+    for recipient in &mut stalled {
+        for _ in 0..64 {
+            recipient.ask(sample, 0).await;
+        }
+    }
+    let is_any_closed = || relay.running().file_stats().sessions < 50;
+    until("a stalled download is closed", is_any_closed).await;
 }

@@ -7,21 +7,26 @@ use std::time::Duration;
 use sealpost_protocol::channel::{Opener, Sealer};
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::endpoints::native::ending::Ending;
 use crate::endpoints::native::record_reader::RecordReader;
 use crate::endpoints::native::wire;
+use crate::files::Files;
 
 /// The longest that one payload may take, however steadily it trickles. It holds a buffer that
 /// other sessions may be waiting for.
 const PAYLOAD_TIMEOUT: Duration = Duration::from_mins(10);
+
+/// How long a device may stall while no buffer is free. It can resume in a new session.
+const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What the device sends.
 pub(super) struct Incoming<'a> {
     pub(super) stream: &'a TcpStream,
     pub(super) reader: RecordReader<'a>,
     pub(super) opener: Opener,
+    pub(super) files: &'a Files,
     /// The longest that the device may send nothing.
     pub(super) idle: Duration,
 }
@@ -30,6 +35,7 @@ pub(super) struct Incoming<'a> {
 pub(super) struct Outgoing<'a> {
     pub(super) stream: &'a TcpStream,
     pub(super) sealer: Sealer,
+    pub(super) files: &'a Files,
     /// The longest that the device may read nothing.
     pub(super) idle: Duration,
 }
@@ -52,7 +58,9 @@ impl Incoming<'_> {
                 match self.stream.try_read(rest) {
                     Ok(0) => return Err(Ending::Closed),
                     Ok(count) => filled += count,
-                    Err(error) => wait(error, self.idle, self.stream.readable()).await?,
+                    Err(error) => {
+                        wait(error, self.idle, self.files, self.stream.readable()).await?
+                    }
                 }
             }
             Ok(())
@@ -64,16 +72,19 @@ impl Incoming<'_> {
 impl Outgoing<'_> {
     pub(super) async fn response(&mut self, response: Response) -> Result<(), Ending> {
         let record = self.sealer.seal_bytes(&response.encode())?;
-        within(self.idle, wire::write(self.stream, &record)).await
+        self.write(&record).await
     }
 
-    pub(super) async fn payload(&self, mut payload: &[u8]) -> Result<(), Ending> {
+    /// Writes a sealed response or a payload. A download may hold a buffer during either.
+    pub(super) async fn write(&self, mut bytes: &[u8]) -> Result<(), Ending> {
         let writing = async {
-            while !payload.is_empty() {
-                match self.stream.try_write(payload) {
+            while !bytes.is_empty() {
+                match self.stream.try_write(bytes) {
                     Ok(0) => return Err(Ending::Disconnected),
-                    Ok(count) => payload = payload.get(count..).unwrap_or_default(),
-                    Err(error) => wait(error, self.idle, self.stream.writable()).await?,
+                    Ok(count) => bytes = bytes.get(count..).unwrap_or_default(),
+                    Err(error) => {
+                        wait(error, self.idle, self.files, self.stream.writable()).await?
+                    }
                 }
             }
             Ok(())
@@ -86,11 +97,22 @@ impl Outgoing<'_> {
 async fn wait(
     error: io::Error,
     idle: Duration,
+    files: &Files,
     ready: impl Future<Output = io::Result<()>>,
 ) -> Result<(), Ending> {
-    match wire::is_not_yet(&error) {
-        true => within(idle, ready).await,
-        false => Err(error.into()),
+    if !wire::is_not_yet(&error) {
+        return Err(error.into());
+    }
+    let stalled = async {
+        sleep(STALL_TIMEOUT).await;
+        while files.has_free_buffer() {
+            sleep(STALL_TIMEOUT).await;
+        }
+    };
+    tokio::select! {
+        biased;
+        ready = within(idle, ready) => ready,
+        () = stalled => Err(Ending::Idle),
     }
 }
 

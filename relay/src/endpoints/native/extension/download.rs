@@ -53,7 +53,7 @@ impl Session<'_> {
         self.outgoing
             .response(Response::Chunk { key, bytes })
             .await?;
-        self.outgoing.payload(&payload).await?;
+        self.outgoing.write(&payload).await?;
         files.counters.sent_bytes.add(bytes.into());
         Ok(Ok(()))
     }
