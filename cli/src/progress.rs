@@ -52,7 +52,13 @@ impl Progress {
         }
     }
 
+    /// Never goes backwards, although writing a downloaded copy to its folder counts from zero.
     pub(crate) fn show(&mut self, transfer: &TransferView) {
+        let shown_bytes = self.last.as_ref().map_or(0, |last| last.done_bytes);
+        let transfer = &TransferView {
+            done_bytes: transfer.done_bytes.max(shown_bytes),
+            ..transfer.clone()
+        };
         let event = ProgressEvent {
             position: self.position,
             state: transfer.state,
@@ -123,5 +129,32 @@ fn clock_text(seconds: u64) -> String {
     match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
         (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
         (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn progress_does_not_go_backwards_from_download_to_save() {
+        use TransferState::{Downloading, Saving};
+        let mut progress = Progress::new(Output::new(true, false), 1);
+        for (state, done_bytes, shown) in [(Downloading, 2, 2), (Saving, 0, 2), (Saving, 3, 3)] {
+            progress.show(&TransferView {
+                state,
+                wait: None,
+                failure: None,
+                done_bytes,
+                total_bytes: 3,
+                bytes_per_second: None,
+                is_kept: false,
+                is_readable: false,
+                saved: Vec::new(),
+                saving_to: None,
+            });
+            let last = progress.last.as_ref().unwrap();
+            assert_eq!((last.state, last.done_bytes), (state, shown));
+        }
     }
 }
