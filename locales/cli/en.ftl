@@ -943,7 +943,10 @@ error-transfer-none = No files have arrived.
 error-save-failed = The files can't be saved in that folder.
     .why = { $has_system ->
             [yes] { system-says }
-           *[no] It may be gone, read-only or someone else's, or its file system refuses a name or a size.
+           *[no] { $reason ->
+                    [nameNotUnicode] Its path isn't valid Unicode.
+                   *[other] It may be gone, read-only or someone else's, or its file system refuses a name or a size.
+                }
         }
     .action = Check the folder and try again, or name another one.
 error-save-name = That name can't be used.

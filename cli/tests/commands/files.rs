@@ -3,8 +3,9 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 use std::fs::{self, File};
+use std::io::{BufRead as _, BufReader};
 use std::path::PathBuf;
-use std::process::{Command, Output};
+use std::process::{Command, Output, Stdio};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -253,6 +254,64 @@ fn cancelled_transfer_fails_at_the_recipient() {
     let tail = ["tail", "--save-to", &out, "--count", "1"];
     pair.fail("guest", &tail, 9, "not-all-saved");
     assert_eq!(pair.names("out"), [""; 0]);
+}
+
+#[test]
+fn cancelled_save_does_not_report_the_paths_of_an_earlier_one() {
+    let mut pair = Pair::new();
+    pair.send(&pair.file("a.txt", "a"));
+    let position = pair.succeed("guest", &["files"])[0]["position"].to_string();
+    let out = pair.text("out");
+    let save = ["save", &position, "--to", &out, "--wait", "120"];
+    for _ in 0..2 {
+        assert_eq!(pair.succeed("guest", &save)[0]["already"], false);
+        fs::remove_file(pair.path("out/a.txt")).unwrap();
+    }
+    pair.succeed("guest", &["files", "free"]);
+    pair.relay = None;
+    let mut saving = pair.command("guest", &save);
+    let saving = saving.arg("--json").stdout(Stdio::piped());
+    let mut saving = saving.stderr(Stdio::piped()).spawn().unwrap();
+    let mut errors = BufReader::new(saving.stderr.take().unwrap()).lines();
+    assert!(errors.any(|line| line.unwrap().contains("transfer_progress")));
+    pair.succeed("guest", &["files", "cancel", &position]);
+    let ended = saving.wait_with_output().unwrap();
+    assert_eq!((ended.status.code(), ended.stdout), (Some(9), Vec::new()));
+}
+
+#[cfg(unix)]
+#[test]
+fn folder_that_is_not_unicode_is_refused_before_it_is_created() {
+    use std::os::unix::ffi::OsStrExt as _;
+    let pair = Pair::new();
+    pair.send(&pair.file("a.txt", "a"));
+    let folder = pair.path("").join(std::ffi::OsStr::from_bytes(b"\xff"));
+    for arguments in [["save", "--to"], ["tail", "--save-to"]] {
+        let refused = pair.command("guest", &arguments).arg(&folder).output();
+        let errors = String::from_utf8(refused.unwrap().stderr).unwrap();
+        assert!(errors.contains("isn't valid Unicode"), "{errors}");
+        assert!(!folder.exists());
+    }
+}
+
+#[test]
+fn location_is_removed_only_on_request() {
+    const PHOTO: &[u8] = include_bytes!("../../../client/src/photo/samples/located.jpg");
+    let pair = Pair::new();
+    let (photo, album) = (pair.file("photo.jpg", PHOTO), pair.text("album"));
+    pair.file("album/2026/inner.jpg", PHOTO);
+    let send = ["send", "--file", &photo, "--file", &album, "--wait", "120"];
+    for (out, flags) in [("kept", &[][..]), ("removed", &["--remove-location"])] {
+        pair.succeed("host", &[&send, flags].concat());
+        pair.succeed("guest", &["save", "--to", &pair.text(out)]);
+        for name in ["photo.jpg", "album/2026/inner.jpg"] {
+            let saved = fs::read(pair.path(out).join(name)).unwrap();
+            let has_city = String::from_utf8_lossy(&saved).contains("Secretville");
+            let is_kept = flags.is_empty() || name.starts_with("album");
+            assert_eq!((saved.len(), has_city), (PHOTO.len(), is_kept));
+        }
+    }
+    assert!(fs::read(photo).unwrap() == PHOTO);
 }
 
 #[test]

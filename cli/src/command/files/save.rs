@@ -60,7 +60,12 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
     } else {
         group.receive().await?;
     }
-    let is_done = |transfer: &TransferView| folder.was_saved_into(transfer);
+    // A save that fails leaves the paths of an earlier one, which prove nothing by themselves.
+    let was_here = folder.holds(&before, None);
+    let is_done = |transfer: &TransferView| match transfer.saved == before.saved {
+        true => !was_here && folder.holds(transfer, None),
+        false => folder.was_saved_into(transfer),
+    };
     let transfer = follow(&group, position, &mut limit, is_done).await?;
     cli.output.print_all(saved(position, transfer, false))
 }
@@ -117,14 +122,23 @@ pub(super) struct Folder(PathBuf);
 
 impl Folder {
     pub(super) fn create(path: &Path) -> Result<Self, Failure> {
+        let failure =
+            |reason| Failure::from(Error::new(ErrorCode::FileNotSaved).with_reason(reason));
+        let unicode = |path: &Path| {
+            path.to_str()
+                .map(drop)
+                .ok_or_else(|| failure("nameNotUnicode"))
+        };
+        unicode(path)?;
         let created = std::fs::create_dir_all(path).and_then(|()| path.canonicalize());
-        created.map(Self).map_err(|error| {
+        let created = created.map_err(|error| {
             let kind = match error.kind() {
                 io::ErrorKind::AlreadyExists => io::ErrorKind::NotADirectory,
                 kind => kind,
             };
-            Failure::from(Error::new(ErrorCode::FileNotSaved)).with_system(&kind.into())
-        })
+            failure("").with_system(&kind.into())
+        })?;
+        unicode(&created).map(|()| Self(created))
     }
 
     /// Asks for a save, or for one that has stopped to go on.
