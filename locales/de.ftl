@@ -501,8 +501,8 @@ attach-location-shared = { $count ->
     [one] Alle in der Gruppe können herausfinden, wo das Foto aufgenommen wurde.
    *[other] Alle in der Gruppe können herausfinden, wo { $count } Fotos aufgenommen wurden.
 }
-attach-location-kept = Die Datei kann ihren Aufnahmeort enthalten. Sealpost kann ihn daraus nicht entfernen.
-attach-location-folder = Fotos in einem Ordner behalten ihren Aufnahmeort.
+attach-location-kept = Die Datei kann ihren Aufnahmeort enthalten. Videos, manche Raw-Formate und sehr große Fotos behalten ihn.
+attach-location-folder = Fotos und Videos in einem Ordner behalten ihren Aufnahmeort. Damit er aus Fotos entfernt wird, hänge sie ohne den Ordner an.
 attach-outdated = { $count ->
     [one] { $names } hat vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
    *[other] { $names } haben vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
@@ -1742,6 +1742,9 @@ error-file-unknown = Diese Dateien sind nicht mehr da
     .action = Wähle eine andere Nachricht.
 error-file-not-saved = Die Dateien lassen sich dort nicht speichern
     .why = Der Ordner fehlt, ist schreibgeschützt oder gehört jemand anderem, oder der Name ist unzulässig oder von einem Ordner belegt.
+    .action = Wähle einen anderen Ordner oder Namen.
+error-file-not-saved-name-not-unicode = Die Dateien lassen sich dort nicht speichern
+    .why = Der Name oder der eines übergeordneten Ordners ist kein gültiges Unicode.
     .action = Wähle einen anderen Ordner oder Namen.
 error-file-source-unusable = Die Datei lässt sich nicht lesen
     .why = Vielleicht gehört sie jemand anderem, oder ihr Laufwerk ist ausgefallen.

@@ -497,8 +497,8 @@ attach-location-shared = { $count ->
     [one] Everyone in the group can find out where the photo was taken.
    *[other] Everyone in the group can find out where { $count } photos were taken.
 }
-attach-location-kept = It may record where it was taken. Sealpost can’t remove that from this file.
-attach-location-folder = Photos in a folder keep their location data.
+attach-location-kept = It may record where it was taken. Videos, some raw formats and very large photos keep their location.
+attach-location-folder = Photos and videos in a folder keep their location. To have it removed from photos, attach them without the folder.
 attach-outdated = { $count ->
     [one] { $names } may have an older version of Sealpost, which shows only the names of files.
    *[other] { $names } may have an older version of Sealpost, which shows only the names of files.
@@ -1734,6 +1734,9 @@ error-file-unknown = These files are no longer here
     .action = Choose another message.
 error-file-not-saved = The files can’t be saved there
     .why = The folder may be gone, read-only or someone else’s, or the name is not allowed or is taken by a folder.
+    .action = Choose another folder or name.
+error-file-not-saved-name-not-unicode = The files can’t be saved there
+    .why = The name, or that of a folder above it, isn’t valid Unicode.
     .action = Choose another folder or name.
 error-file-source-unusable = The file can’t be read
     .why = It may belong to someone else, or its drive has failed.

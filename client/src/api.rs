@@ -173,6 +173,8 @@ api! {
         resume_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.resume(args.position).await?);
         /// Gives up a download or a save. An own transfer is deleted on the relay.
         cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
+        /// Gives up a download or a save, and never deletes a transfer on the relay.
+        cancel_download(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel_download(args.position).await?);
         /// Removes a transfer's copy from the profile. The message stays.
         remove_file_copy(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.remove_copy(args.position).await?);
         /// The space that files take in the profile.

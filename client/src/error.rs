@@ -16,7 +16,7 @@ use sealpost_engine::core::status::{ConnectFailure, Connection};
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-pub(crate) use self::files::{no_relay, spool_lost, write_error};
+pub(crate) use self::files::{destination_not_unicode, no_relay, spool_lost, write_error};
 
 /// Why a command failed, or what keeps something from working.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]

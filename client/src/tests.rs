@@ -87,6 +87,7 @@ struct RecordedWindow {
     copied_text: Mutex<Option<String>>,
     copied_image: Mutex<Option<image::RgbaImage>>,
     shown_in_folder: Mutex<Vec<PathBuf>>,
+    proposed_name: Mutex<String>,
     transfer: watch::Sender<Option<TransferChanged>>,
     exited: watch::Sender<bool>,
 }
@@ -119,6 +120,7 @@ impl RecordedWindow {
             copied_text: Mutex::default(),
             copied_image: Mutex::default(),
             shown_in_folder: Mutex::default(),
+            proposed_name: Mutex::default(),
             transfer: watch::Sender::new(None),
             exited: watch::Sender::new(false),
         })
@@ -230,7 +232,8 @@ impl Window for RecordedWindow {
         Vec::from_iter(self.file.lock().unwrap().clone())
     }
 
-    fn choose_save_file(&self, _name: &str) -> Option<PathBuf> {
+    fn choose_save_file(&self, name: &str) -> Option<PathBuf> {
+        name.clone_into(&mut self.proposed_name.lock().unwrap());
         self.file.lock().unwrap().clone()
     }
 

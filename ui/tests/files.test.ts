@@ -77,6 +77,14 @@ describe("a file's card", () => {
     expect(await row(page, 19).getByTestId("file-name").textContent()).toMatch(/^<b>Invoice[^\u202e]*$/);
   });
 
+  itFull("does not withdraw an own transfer when its save is cancelled", async () => {
+    const page = await open(FILES, { height: 4000 });
+    await openGroup(page, "states");
+    await sample(page, (app) => app.files.move("states", 1, { state: "saving", savingTo: "/home/anna" }));
+    await row(page, 1).locator('[data-state="saving"]').getByTestId("file-cancel").click();
+    await expect.poll(() => row(page, 1).getByTestId("file-card").getAttribute("data-state")).toBe("done");
+  });
+
   itFull("asks before it cancels an upload", async () => {
     const page = await open(FILES, { height: 4000 });
     await openGroup(page, "states");

@@ -35,6 +35,11 @@ pub(crate) fn no_relay() -> Error {
     unavailable("noRelay")
 }
 
+/// The path to save to isn't valid Unicode, and so can't be recorded.
+pub(crate) fn destination_not_unicode() -> Error {
+    of_kind(ErrorCode::FileNotSaved, "nameNotUnicode")
+}
+
 /// A file in the profile can't be written.
 pub(crate) fn write_error(error: io::Error) -> Error {
     match error.kind() {

@@ -22,7 +22,7 @@ use self::view::transfer_view;
 use super::Groups;
 use super::messages::message_at;
 use crate::context::blocking;
-use crate::error::{Error, ErrorCode, no_relay};
+use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
 use crate::event::Event;
 use crate::settings::FETCH_ALL_GROUPS;
 use crate::view::{
@@ -161,13 +161,25 @@ impl Groups {
             name: args.name,
             replace: args.replace,
         };
-        let transfers = self.obtainable(&args.group, args.position).await?;
-        Ok(transfers.save(args.position, destination).await?)
+        self.save_to(&args.group, args.position, destination).await
+    }
+
+    pub(crate) async fn save_to(
+        &self,
+        group: &str,
+        position: u64,
+        destination: Destination,
+    ) -> Result<(), Error> {
+        if destination.folder.to_str().is_none() {
+            return Err(destination_not_unicode());
+        }
+        let transfers = self.obtainable(group, position).await?;
+        Ok(transfers.save(position, destination).await?)
     }
 
     /// The group's transfers, unless a download would wait forever: a backup holds no relay's
     /// address, so a restored group has none until it is joined again.
-    pub(crate) async fn obtainable(&self, group: &str, position: u64) -> Result<Transfers, Error> {
+    async fn obtainable(&self, group: &str, position: u64) -> Result<Transfers, Error> {
         let transfers = self.transfers(group)?;
         if self.engine(group)?.relay().is_none() && !transfers.status(position).await?.is_readable {
             return Err(no_relay());
@@ -198,7 +210,7 @@ pub(super) async fn discard_saves(engine: &Engine, transfers: &Transfers) {
         let status = transfers.status(position).await;
         if status.is_ok_and(|status| status.saving_to.is_some()) {
             // A folder that can't be cleaned up is no reason to keep a history.
-            let _ = transfers.cancel(position).await;
+            let _ = transfers.cancel_download(position).await;
         }
     }
 }

@@ -15,7 +15,7 @@ use std::{fs, io};
 
 use sealpost_engine::transfer::Patch;
 
-use super::read_if;
+use super::{open_if, read_if};
 
 /// The largest photo that is searched. It is in memory twice meanwhile.
 const PHOTO_BYTES_MAX: u64 = 128 * 1024 * 1024;
@@ -70,7 +70,7 @@ pub(crate) fn location_patches(path: &Path) -> io::Result<Vec<Patch>> {
     Ok(read_photo(path)?.map_or_else(Vec::new, |photo| patches(&photo)))
 }
 
-/// Whether a folder holds a photo with a location, or too much to rule that out quickly.
+/// Whether a folder holds a video or a photo with a location, or too much to rule that out quickly.
 pub(crate) fn may_hold_location(folder: &Path) -> bool {
     let (mut folders, mut photos, mut entries) = (vec![folder.to_owned()], 0, 0);
     while let Some(folder) = folders.pop() {
@@ -79,7 +79,7 @@ pub(crate) fn may_hold_location(folder: &Path) -> bool {
             match entry.file_type() {
                 Ok(kind) if kind.is_dir() => folders.push(entry.path()),
                 Ok(kind) if kind.is_file() => match read_photo(&entry.path()) {
-                    Ok(None) => {}
+                    Ok(None) if !is_video_or_raw(&entry.path()) => {}
                     Ok(Some(photo)) if patches(&photo).is_empty() => photos += 1,
                     _ => return true,
                 },
@@ -91,6 +91,36 @@ pub(crate) fn may_hold_location(folder: &Path) -> bool {
         }
     }
     false
+}
+
+/// Whether a file is a video, or in a camera format whose location [`location_patches`] leaves.
+pub(crate) fn is_video_or_raw(path: &Path) -> bool {
+    let is_wanted = |start: &[u8]| Container::of(start).is_none() && has_camera_signature(start);
+    matches!(open_if(path, u64::MAX, is_wanted), Ok(Some(_)))
+}
+
+fn has_camera_signature(start: &[u8]) -> bool {
+    const SIGNATURES: [(usize, &[u8]); 12] = [
+        // MP4, QuickTime and Canon's CR3, then older QuickTime.
+        (4, b"ftyp"),
+        (4, b"moov"),
+        (4, b"mdat"),
+        (4, b"wide"),
+        (8, b"AVI "),
+        // Matroska and WebM.
+        (0, b"\x1a\x45\xdf\xa3"),
+        // AVCHD, whose first packet follows a time code.
+        (4, b"\x47\x40\0"),
+        (4, b"JXL "),
+        // The raw formats of Fujifilm, Olympus and Panasonic.
+        (0, b"FUJIFILM"),
+        (0, b"IIRO"),
+        (0, b"IIRS"),
+        (0, b"IIU\0"),
+    ];
+    let has =
+        |(at, signature): (usize, &[u8])| start.get(at..at + signature.len()) == Some(signature);
+    SIGNATURES.into_iter().any(has) && !has((4, b"ftypM4A")) && !has((4, b"ftypM4B"))
 }
 
 fn read_photo(path: &Path) -> io::Result<Option<Vec<u8>>> {

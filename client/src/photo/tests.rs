@@ -13,6 +13,8 @@ use super::*;
 
 pub(crate) const LOCATED_JPEG: &[u8] = include_bytes!("samples/located.jpg");
 
+pub(crate) const VIDEO: &[u8] = b"\0\0\0\x18ftypmp42";
+
 const SAMPLES: &[(&str, &[u8])] = &[
     ("jpeg", LOCATED_JPEG),
     ("attributes", include_bytes!("samples/attributes.jpg")),
@@ -139,6 +141,25 @@ fn folder_is_searched_for_located_photos_at_any_depth() {
     assert!(!may_hold_location(folder.path()));
     fs::write(inner.join("no extension"), LOCATED_JPEG).unwrap();
     assert!(may_hold_location(folder.path()));
+}
+
+#[test]
+fn videos_and_raw_formats_may_keep_a_location() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("file");
+    for (start, may_keep) in [
+        (VIDEO, true),
+        (b"\0\0\0\x14ftypqt  ", true),
+        (b"RIFF\0\0\0\0AVI LIST", true),
+        (b"FUJIFILMCCD-RAW ", true),
+        (b"\0\0\0\x20ftypM4A ", false),
+        (b"\0\0\0\x18ftypheic", false),
+        (b"", false),
+    ] {
+        fs::write(&file, start).unwrap();
+        assert_eq!(is_video_or_raw(&file), may_keep, "{start:?}");
+        assert_eq!(may_hold_location(folder.path()), may_keep, "{start:?}");
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::json;
 
 use super::*;
-use crate::photo::tests::{LOCATED_JPEG, reveals_location};
+use crate::photo::tests::{LOCATED_JPEG, VIDEO, reveals_location};
 use crate::timeline::Content;
 use crate::window::view::*;
 
@@ -164,6 +164,35 @@ async fn attachment_that_fails_stays_attached_and_the_sent_ones_are_reported() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn save_as_proposes_no_hidden_name() {
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let file = file_in(folder.path(), ".bash_profile", b"a");
+    let ids = pair.laptop.drop_files(&[&file]).await;
+    pair.send_attached(&ids, false).await;
+    let (message, _) = pair.fetched(1).await.remove(0);
+    pair.phone.controller.save_as(message).await.unwrap();
+    let proposed = pair.phone.window.proposed_name.lock().unwrap();
+    assert_eq!(*proposed, "_.bash_profile");
+}
+
+#[cfg(unix)]
+#[tokio::test(flavor = "multi_thread")]
+async fn target_that_is_not_unicode_is_refused_with_that_reason() {
+    use std::os::unix::ffi::OsStrExt as _;
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let file = file_in(folder.path(), "a.txt", b"a");
+    let ids = pair.laptop.drop_files(&[&file]).await;
+    pair.send_attached(&ids, false).await;
+    let (message, _) = pair.fetched(1).await.remove(0);
+    let odd = folder.path().join(std::ffi::OsStr::from_bytes(b"\xff"));
+    for target in [odd.join("a.txt"), odd] {
+        *pair.phone.window.file.lock().unwrap() = Some(target);
+        let refused = pair.phone.controller.save_as(message.clone()).await;
+        assert_eq!(refused.err().unwrap().reason, "nameNotUnicode");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn clipboard_gives_files_before_text_before_an_image() {
     let pair = Pair::new().await;
     let (window, mut ids) = (&pair.laptop.window, Vec::new());
@@ -194,6 +223,16 @@ async fn clipboard_gives_files_before_text_before_an_image() {
     let target = folder.path().join("text");
     pair.phone.save_as(&fetched[1].0, &target).await;
     assert!(fs::read_to_string(target).unwrap() == long);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn preview_says_that_a_video_keeps_its_location() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let video = file_in(data.path(), "clip", VIDEO);
+    let ids = app.drop_files(&[&video]).await;
+    let preview = app.preview_of(ids[0]).await.unwrap();
+    assert_eq!(preview.location, PhotoLocation::Kept);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -5,12 +5,12 @@
 use std::path::{Path, PathBuf};
 
 use sealpost_engine::transfer::Destination;
-use sealpost_protocol::transfer::{FileOffer, OfferItem};
+use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
 
 use super::session::WindowSession;
 use super::view::ImageView;
 use crate::context::blocking;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::photo;
 use crate::view::{MessageIn, SavedFile};
 
@@ -44,7 +44,7 @@ impl WindowSession {
     /// `file-unknown`, `file-not-saved`, `file-unavailable`.
     pub(super) async fn save_where_chosen(&self, args: &MessageIn) -> Result<SavedFile, Error> {
         let offer = self.offer(args).await?;
-        let name = single_file(&offer).map(|file| file.name.clone());
+        let name = single_file(&offer).map(|file| safe_item_name(&file.name));
         let chosen = self.on_desktop(move |window| match name {
             Some(name) => window.choose_save_file(&name).map(|path| as_file(&path)),
             None => window.choose_save_folder().map(into_folder).map(Some),
@@ -52,6 +52,7 @@ impl WindowSession {
         let Some(destination) = chosen.await? else {
             return Ok(SavedFile { saved: false });
         };
+        let destination = destination.ok_or_else(destination_not_unicode)?;
         self.save_to(args, destination).await?;
         Ok(SavedFile { saved: true })
     }
@@ -61,7 +62,8 @@ impl WindowSession {
     /// As [`Self::save_where_chosen`].
     pub(super) async fn save_in_downloads(&self, args: &MessageIn) -> Result<(), Error> {
         let folder = self.on_desktop(|window| window.downloads_folder()).await?;
-        self.save_to(args, folder.map(into_folder)).await
+        let folder = folder.ok_or(ErrorCode::FileNotSaved)?;
+        self.save_to(args, into_folder(folder)).await
     }
 
     /// Shows the first of the saved items that is still there.
@@ -79,15 +81,11 @@ impl WindowSession {
         .await?
     }
 
-    async fn save_to(
-        &self,
-        args: &MessageIn,
-        destination: Option<Destination>,
-    ) -> Result<(), Error> {
-        let destination = destination.ok_or(ErrorCode::FileNotSaved)?;
+    async fn save_to(&self, args: &MessageIn, destination: Destination) -> Result<(), Error> {
         let groups = &self.client.groups;
-        let transfers = groups.obtainable(&args.group, args.position).await?;
-        Ok(transfers.save(args.position, destination).await?)
+        groups
+            .save_to(&args.group, args.position, destination)
+            .await
     }
 
     async fn offer(&self, args: &MessageIn) -> Result<FileOffer, Error> {

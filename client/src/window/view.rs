@@ -49,7 +49,7 @@ pub enum PhotoLocation {
     None,
     /// It is removed, unless the user keeps it.
     Removable,
-    /// There is or may be some, and it stays: in a folder, or in a photo too large to search.
+    /// There is or may be some, and it stays: in a folder, a video, some raw formats or a huge photo.
     Kept,
 }
 

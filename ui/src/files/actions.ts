@@ -26,5 +26,5 @@ export const controls: Record<Action, Control> = {
   pause: { label: "transfer-pause", icon: "pause", testid: "file-pause", run: (api, at) => api.pause(at) },
   resume: { label: "transfer-resume", icon: "play", testid: "file-resume", run: (api, at) => api.resume(at) },
   retry: { label: "message-retry", icon: "retry", testid: "file-retry", run: (api, at) => api.resume(at) },
-  cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancel(at) },
+  cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancelDownload(at) },
 };

@@ -64,6 +64,8 @@ export class SampleFiles {
       show_in_folder: ({ position }: Args) => void this.shown.push(position),
       pause_file: change({ state: "paused" }),
       resume_file: change({ state: "downloading", failure: null }),
+      cancel_download: (args: Args) =>
+        change({ state: this.#message(args).own ? "done" : "offered", savingTo: null })(args),
       cancel_file: (args: Args) => {
         const failure = refusal("file-unavailable", { kind: "cancelled" });
         change(this.#message(args).own ? { state: "failed", failure } : { state: "offered", savingTo: null })(args);

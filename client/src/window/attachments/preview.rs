@@ -67,7 +67,7 @@ impl Source {
 }
 
 fn location(path: &Path, is_folder: bool) -> PhotoLocation {
-    if is_folder && photo::may_hold_location(path) {
+    if photo::is_video_or_raw(path) || (is_folder && photo::may_hold_location(path)) {
         return PhotoLocation::Kept;
     }
     match photo::location_patches(path) {

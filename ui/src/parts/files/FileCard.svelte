@@ -130,7 +130,7 @@
     does={[t("transfer-cancel-does")]}
     doesNot={[t("transfer-cancel-not")]}
     confirm={t("transfer-cancel-go")}
-    run={() => desk.api.files.cancel(at)}
+    run={() => desk.api.files.withdraw(at)}
     onclose={() => (isCancelling = false)}
   />
 {/if}
