@@ -35,6 +35,11 @@ export function bdi(text: string, className = ""): HTMLElement {
   return h("bdi", className === "" ? {} : { class: className }, text);
 }
 
+/** A file's name. Left to right, so that its extension stays at the end whatever the script before it. */
+export function fileName(name: string): HTMLElement {
+  return h("bdi", { dir: "ltr", test: "file-name" }, name);
+}
+
 /** For screen readers only. */
 export function spoken(text: string): HTMLElement {
   return h("span", { class: "visually-hidden" }, text);

@@ -81,6 +81,12 @@ describe("sending", () => {
     ]);
   });
 
+  itFull("says that a raw photo may have a location", async () => {
+    const scene = await open();
+    await scene.pick(["IMG_1.CR3", Buffer.from("\0\0\0\x18ftypcrx ")]);
+    await scene.sees("preview-notes", "some image formats");
+  });
+
   it("continues from its stored copy after a reload, and sends no chunk twice", async () => {
     const scene = await open();
     const { files } = await sendHalf(scene);
@@ -169,6 +175,19 @@ describe("receiving", () => {
     expect(await scene.stored()).toEqual(["download", "piece", "thumbnail"]);
     await scene.share([]);
     await expect.poll(() => scene.stored()).toEqual([]);
+  });
+
+  it("shows an extension at the right end of a name that begins right to left", async () => {
+    const scene = await open();
+    await scene.post(scene.computer.offer([{ name: "א photo.jpg א.exe", content: Buffer.alloc(1) }]));
+    const isLastRightmost = await scene.page.getByTestId("file-name").evaluate((name) => {
+      const last = new Range();
+      last.selectNodeContents(name);
+      const whole = last.getBoundingClientRect();
+      last.setStart(name.firstChild as Text, (name.firstChild as Text).length - 1);
+      return whole.right - last.getBoundingClientRect().right < 1;
+    });
+    expect(isLastRightmost).toBe(true);
   });
 
   it("displays neither markup nor an oversized image, whatever their names are", async () => {

@@ -19,7 +19,7 @@ export interface Attachment {
   thumbnail: Thumbnail | null;
 }
 
-const PHOTO_NAME = /\.(jpe?g|png|webp|gif|hei[cf]|avif|tiff?|dng)$/i;
+const PHOTO_NAME = /\.(jpe?g|png|webp|gif|hei[cf]|avif|tiff?|jxl|dng|arw|cr[23]|nef|orf|raf|rw2)$/i;
 const QUALITIES = [0.8, 0.6, 0.4, 0.2];
 
 /** Reads at most one photo into memory. Rejects if the file can't be read. */

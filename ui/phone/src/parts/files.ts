@@ -1,7 +1,7 @@
 // The files of a message: thumbnail, names, the state of their transfer and what can be done.
 
 import { t } from "../../../src/text";
-import { bdi, button, type Child, h, Part } from "../dom";
+import { button, type Child, fileName, h, Part } from "../dom";
 import type { Download, Wanted } from "../files/download";
 import { type Files, isFinal } from "../files/feed";
 import type { Upload } from "../files/upload";
@@ -73,7 +73,7 @@ class FilesCard {
     const aspect = image === null ? 1 : Math.min(ASPECT_MAX, Math.max(ASPECT_MIN, image[0] / image[1]));
     this.#picture.element.style.aspectRatio = String(aspect);
     const names = items.map(({ name, isFolder }) =>
-      h("li", {}, sign(isFolder ? "folder" : image === null ? "file" : "image"), h("bdi", { test: "file-name" }, name)),
+      h("li", {}, sign(isFolder ? "folder" : image === null ? "file" : "image"), fileName(name)),
     );
     this.element = h(
       "div",
@@ -198,7 +198,7 @@ class FilesCard {
     });
     const shown = bars.map(({ isNew, download }) => [download.key, isNew]);
     this.#downloads.show(shown, () =>
-      bars.map(({ bar, download }) => h("div", { class: "part" }, bdi(download.wanted.name ?? ""), bar.element)),
+      bars.map(({ bar, download }) => h("div", { class: "part" }, fileName(download.wanted.name ?? ""), bar.element)),
     );
   }
 }

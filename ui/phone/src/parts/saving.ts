@@ -2,7 +2,7 @@
 
 import { formatBytes, t } from "../../../src/text";
 import { describeDevice } from "../device";
-import { bdi, button, h, Part } from "../dom";
+import { button, fileName, h, Part } from "../dom";
 import type { Download, Wanted } from "../files/download";
 import { isFinal } from "../files/feed";
 import { readImageHeader } from "../files/image";
@@ -125,6 +125,6 @@ function entryLine({ name, bytes }: Entry, onclick: () => void): HTMLElement {
 }
 
 function line(test: string, icon: Node, name: string, about: string, onclick: () => void): HTMLElement {
-  const named = h("span", { class: "named" }, bdi(name), about !== "" && h("span", { class: "hint" }, about));
+  const named = h("span", { class: "named" }, fileName(name), about !== "" && h("span", { class: "hint" }, about));
   return h("li", {}, h("button", { type: "button", class: "bare", test, onclick }, icon, named));
 }
