@@ -13,7 +13,7 @@ mod offer;
 mod payload;
 
 pub use chunk::{ChunkError, ChunkSealer, TransferAccess};
-pub use file_name::safe_name;
+pub use file_name::{safe_item_name, safe_name};
 pub use keys::{ContentKey, ReleaseToken, TransferId, TransferSeed, UploadSecret};
 pub use layout::{ChunkParts, Layout};
 pub use listing::{Entry, Listing, ListingError};

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use sealpost_protocol::limit::FILE_NAME_BYTES_MAX;
-use sealpost_protocol::transfer::{Entry, Listing, safe_name};
+use sealpost_protocol::transfer::{Entry, Listing, safe_item_name, safe_name};
 use sha2::{Digest, Sha256};
 use unicode_normalization::UnicodeNormalization;
 
@@ -30,13 +30,12 @@ pub(super) struct Name {
 impl Name {
     /// The name of an entry.
     ///
-    /// A top-level item is never hidden. It is saved into a folder of the user's, where a shell
-    /// or Git would run what `.bash_profile` or `.git` contains, and where partial folders are.
+    /// A top-level item is never hidden, so it can't take the name of a partial folder either.
     pub(super) fn of(entry: &Entry) -> Self {
-        let mut text = safe_name(&entry.name);
-        if entry.parent.is_none() && text.starts_with('.') {
-            text = safe_name(&format!("_{text}"));
-        }
+        let text = match entry.parent {
+            Some(_) => safe_name(&entry.name),
+            None => safe_item_name(&entry.name),
+        };
         Self {
             text,
             parent: entry.parent,

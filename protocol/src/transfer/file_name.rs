@@ -28,6 +28,17 @@ pub fn safe_name(raw: &str) -> String {
     name
 }
 
+/// Like [`safe_name`], for an item that is saved straight into a folder of the user's. It is
+/// never hidden, because a shell or Git would run what `.bash_profile` or `.git` contains there.
+#[must_use]
+pub fn safe_item_name(raw: &str) -> String {
+    let name = safe_name(raw);
+    if name.starts_with('.') {
+        return safe_name(&format!("{REPLACEMENT}{name}"));
+    }
+    name
+}
+
 fn visible(raw: &str) -> String {
     let mut name = String::new();
     let mut spaces: usize = 0;
@@ -59,9 +70,14 @@ fn kept_char(c: char, previous: Option<char>) -> Option<char> {
         GeneralCategory::SpaceSeparator => Some(c),
         _ if c.is_whitespace() => Some(' '),
         GeneralCategory::Control | GeneralCategory::Format => None,
-        _ if is_filler(c) => None,
+        _ if is_filler(c) || is_reserved_as_invisible(c) => None,
         _ => Some(c),
     }
+}
+
+/// Unicode's default-ignorable ranges, where even unassigned characters are drawn as nothing.
+const fn is_reserved_as_invisible(c: char) -> bool {
+    matches!(c, '\u{2065}' | '\u{fff0}'..='\u{fff8}' | '\u{e0000}'..='\u{e0fff}')
 }
 
 /// Shortens a name in front of its extension, and removes what Windows drops from its end.

@@ -29,6 +29,7 @@ fn dangerous_names_are_made_harmless() {
         ("Com¹ .txt", "_Com¹ .txt"),
         ("photo\u{202e}gpj.exe", "photogpj.exe"),
         ("a.pdf      \u{3164}   .exe", "a.pdf  .exe"),
+        ("a.pdf  \u{2065}  \u{fff0}  \u{e0080}  .exe", "a.pdf  .exe"),
         ("a.exe. . ", "a.exe"),
         ("a.e\u{200d}xe", "a.exe"),
         ("\u{1b}[2J\0a\nb", "[2Ja b"),

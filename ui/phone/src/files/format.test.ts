@@ -167,6 +167,7 @@ it.each([
   ["../../etc/passwd", ".._.._etc_passwd"],
   ["photo\u202egpj.exe", "photogpj.exe"],
   [`photo.jpg${" ".repeat(90)}.exe`, "photo.jpg  .exe"],
+  ["a.pdf  \u2065  \ufff0  \u{e0080}  .exe", "a.pdf  .exe"],
   ["a\u200db\u3164\0\n.txt. ", "ab .txt"],
   ["می\u200cخواهم", "می\u200cخواهم"],
   ["nul.txt", "_nul.txt"],

@@ -6,7 +6,7 @@ import { FILE_NAME_BYTES_MAX } from "./limit";
 
 const EXTENSION_BYTES_MAX = 32;
 const JOINER = /\u200c|\u200d|\ufe0f/;
-const INVISIBLE = /\p{Cc}|\p{Cf}|\p{Cs}|\p{VS}|\u034f|\u17b4|\u17b5|\u{16fe4}/u;
+const INVISIBLE = /\p{Cc}|\p{Cf}|\p{Cs}|\p{DI}|\u{16fe4}/u;
 const BLANK = /[\u115f\u1160\u2800\u3164\uffa0\ufffc\u{13441}\u{13442}\u{1d159}]/u;
 const SPACE = /\p{White_Space}/u;
 const DEVICE = /^(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[\d¹²³])\s*(\.|$)/i;
