@@ -134,7 +134,11 @@ impl ChunkStore for ChunkFolder {
     }
 
     fn sync_chunks(&self, id: &TransferId) -> io::Result<()> {
-        self.open_to_write(id, CHUNKS)?.sync_data()
+        let file = self.open_to_write(id, CHUNKS)?;
+        file.sync_data()?;
+        #[cfg(target_os = "linux")]
+        uncache_older_chunks(&file);
+        Ok(())
     }
 
     fn read_chunk(&self, id: &TransferId, index: u32, chunk: &mut [u8]) -> io::Result<()> {
@@ -158,6 +162,19 @@ impl ChunkStore for ChunkFolder {
         let free = fs4::available_space(&self.folder);
         free.or_else(|_| fs4::available_space(folder_of(&self.folder)))
             .ok()
+    }
+}
+
+/// Keeps only the newest chunks of an upload in the page cache, for the recipients that follow
+/// it. It then displaces nothing there, and reusing its pages is faster than taking new ones, above
+/// all in a virtual machine. What slower recipients have read in again stays.
+#[cfg(target_os = "linux")]
+fn uncache_older_chunks(file: &File) {
+    const CACHED_BYTES: u64 = 32 << 20;
+    let length = file.metadata().map_or(0, |metadata| metadata.len());
+    if let Some(start) = length.checked_sub(2 * CACHED_BYTES) {
+        let bytes = std::num::NonZeroU64::new(CACHED_BYTES);
+        let _ = rustix::fs::fadvise(file, start, bytes, rustix::fs::Advice::DontNeed);
     }
 }
 

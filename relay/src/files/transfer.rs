@@ -109,7 +109,8 @@ impl Transfer {
         }
         match is_new {
             true => files.checked(files.store.create(&self.id, record)),
-            false => Ok(()),
+            // Its count is about to be acknowledged, and a killed relay may have left it unsynced.
+            false => files.checked(files.store.update(&self.id, record)),
         }
     }
 
