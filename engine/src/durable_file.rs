@@ -79,6 +79,15 @@ pub(crate) fn create_private_directory(path: &Path) -> io::Result<()> {
     }
 }
 
+/// The directories that get a new entry when `path` is created with all that is missing above it.
+pub(crate) fn parents_of_missing(path: &Path) -> Vec<&Path> {
+    let missing = path.ancestors().take_while(|path| !path.exists());
+    let parents = missing.filter_map(Path::parent);
+    parents
+        .filter(|parent| !parent.as_os_str().is_empty())
+        .collect()
+}
+
 /// Options that open a file for its owner only when they create it.
 #[must_use]
 pub(crate) fn private() -> OpenOptions {

@@ -29,6 +29,7 @@ use std::sync::{Arc, Mutex};
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::Semaphore;
+use tokio::task::JoinError;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -49,6 +50,9 @@ const SMALL_BYTES_MAX: u64 = 25 << 20;
 
 /// How many small transfers move at once, and how many large ones.
 const RUNNING_MAX: usize = 4;
+
+/// How many more downloads keep a connection because they have had to wait for their sender.
+const FOLLOWING_MAX: usize = 8;
 
 /// How far one transfer is on this device.
 #[derive(Clone, PartialEq, Eq)]
@@ -97,6 +101,7 @@ struct Group {
     auto_fetch_bytes: AtomicU64,
     small_slots: Semaphore,
     large_slots: Semaphore,
+    following_slots: Semaphore,
     /// A send holds it, because its files exist before its message and would look like orphans.
     creating: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
@@ -122,6 +127,7 @@ impl Transfers {
             auto_fetch_bytes: AtomicU64::new(0),
             small_slots: Semaphore::new(RUNNING_MAX),
             large_slots: Semaphore::new(RUNNING_MAX),
+            following_slots: Semaphore::new(FOLLOWING_MAX),
             creating: tokio::sync::Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),
@@ -285,8 +291,8 @@ async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) 
 }
 
 /// A task is only ever cancelled with its runtime, which then drops the caller too.
-async fn joined<T>(task: tokio::task::JoinHandle<T>) -> T {
-    match task.await.map_err(tokio::task::JoinError::try_into_panic) {
+async fn joined<T>(task: impl Future<Output = Result<T, JoinError>>) -> T {
+    match task.await.map_err(JoinError::try_into_panic) {
         Ok(value) => value,
         Err(Ok(panic)) => std::panic::resume_unwind(panic),
         Err(Err(_)) => std::future::pending().await,

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::channel::Opener;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::limit::HASH_BYTES;
 use tokio::io::AsyncWriteExt as _;
@@ -68,27 +69,17 @@ impl ExtensionSession {
         Ok(response.unwrap_or(Err(ConnectFailure::NoAnswer))?)
     }
 
-    /// Sends a request and its payload, if any, without waiting for a response.
-    pub(crate) async fn send(
-        &mut self,
-        request: &Request,
-        payload: &[u8],
-    ) -> Result<(), ConnectFailure> {
+    /// Sends a request without waiting for a response.
+    pub(crate) async fn send(&mut self, request: &Request) -> Result<(), ConnectFailure> {
         let record = self.open.sealer.seal_bytes(&request.encode());
-        self.write(&record.map_err(|_| ConnectFailure::Lost)?)
-            .await?;
-        self.write(payload).await
+        self.write(&record.map_err(|_| ConnectFailure::Lost)?).await
     }
 
     /// The next response. Loses nothing when it is cancelled.
     pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
         let record = timeout(self.silence_max, self.open.records.next()).await;
-        let plain = self
-            .open
-            .opener
-            .open(&record.map_err(|_| ConnectFailure::NoAnswer)??);
-        let response = plain.ok().and_then(|plain| Response::decode(&plain));
-        response.ok_or(ConnectFailure::SomethingElse)
+        let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
+        decode(&mut self.open.opener, &record)
     }
 
     /// Reads the payload that follows a response. A slow connection may take any time for it.
@@ -103,14 +94,14 @@ impl ExtensionSession {
         Ok(())
     }
 
-    /// Like [`Self::send`], and passes on the responses that arrive meanwhile.
-    pub(crate) async fn send_listening<E: From<ConnectFailure>>(
+    /// Sends a request and its payload, and passes on the responses that arrive meanwhile.
+    pub(crate) async fn send_payload<E: From<ConnectFailure>>(
         &mut self,
         request: &Request,
         payload: &[u8],
         mut on_response: impl FnMut(Response) -> Result<(), E>,
     ) -> Result<(), E> {
-        self.send(request, &[]).await?;
+        self.send(request).await?;
         let open = &mut self.open;
         let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.silence_max));
         loop {
@@ -119,9 +110,7 @@ impl ExtensionSession {
                 record = open.records.next() => record.map_err(ConnectFailure::from)?,
                 written = &mut writing => return Ok(written?),
             };
-            let plain = open.opener.open(&record).ok();
-            let response = plain.and_then(|plain| Response::decode(&plain));
-            on_response(response.ok_or(ConnectFailure::SomethingElse)?)?;
+            on_response(decode(&mut open.opener, &record)?)?;
         }
     }
 
@@ -140,6 +129,12 @@ impl ExtensionSession {
             _ => Err(ConnectFailure::SomethingElse.into()),
         }
     }
+}
+
+fn decode(opener: &mut Opener, record: &[u8]) -> Result<Response, ConnectFailure> {
+    let plain = opener.open(record).ok();
+    let response = plain.and_then(|plain| Response::decode(&plain));
+    response.ok_or(ConnectFailure::SomethingElse)
 }
 
 /// Fails if the relay takes no byte for `silence_max`.

@@ -8,7 +8,7 @@ use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
-use crate::core::transfer::{Holdings, Plan, Task, UploadState};
+use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::mutex::lock;
 use crate::session::timing::PROBE_MAX;
 
@@ -41,13 +41,18 @@ impl Transfers {
     ///
     /// # Errors
     ///
-    /// As [`Self::fetch`], or the destination can't be used.
+    /// As [`Self::fetch`], the destination can't be used, or it was saved before and is gone from
+    /// the relay.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let record = transfer.record();
         if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
             transfer.ensure_running().await;
             return Ok(());
+        }
+        // A transfer that is saved must not end as a failed one because it can't be saved again.
+        if record.plan.is_saved && !record.plan.is_readable(transfer.plan().1) {
+            transfer.check_not_gone().await?;
         }
         // Stopping a running download would waste the chunks that are on their way.
         let (job, wanted) = (transfer.job.lock().await, destination.clone());
@@ -104,6 +109,19 @@ impl Transfers {
     pub async fn cancel(&self, position: u64) -> Result<(), TransferError> {
         self.change_plan(position, |plan, held| {
             plan.handle_cancel(held);
+            Ok(())
+        })
+        .await
+    }
+
+    /// Gives up a download or a save, and never deletes the transfer on the relay.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn cancel_download(&self, position: u64) -> Result<(), TransferError> {
+        self.change_plan(position, |plan, held| {
+            plan.handle_cancel_download(held);
             Ok(())
         })
         .await
@@ -167,21 +185,35 @@ impl Transfers {
         self.copies().await.values().sum()
     }
 
-    /// Removes the complete copies that no upload or save needs. Returns the bytes freed.
+    /// Removes the complete copies that no upload or save needs, and the partial ones that have
+    /// expired. Returns the bytes freed.
     pub async fn free_space(&self) -> u64 {
         let (copies, mut freed) = (self.copies().await, 0);
         for row in self.rows_from(0).await.unwrap_or_default() {
             if let Some(bytes) = copies.get(&label_of(&row))
-                && let Ok(transfer) = self.load(row.position).await
-                && let (plan, held) = transfer.plan()
-                && held.is_kept()
-                && !plan.needs_copy(held)
-                && self.remove_copy(row.position).await.is_ok()
+                && self.remove_if_unneeded(row.position).await == Ok(true)
             {
                 freed += bytes;
             }
         }
         freed
+    }
+
+    async fn remove_if_unneeded(&self, position: u64) -> Result<bool, TransferError> {
+        let transfer = self.load(position).await?;
+        let (plan, held) = transfer.plan();
+        if held.is_kept() && !plan.needs_copy(held) {
+            self.remove_copy(position).await?;
+        } else if !held.is_kept() && !plan.wants_save && transfer.is_expired() {
+            let expire = |plan: &mut Plan, _| {
+                plan.handle_failure(Failure::Expired);
+                Ok(())
+            };
+            self.change_plan(position, expire).await?;
+        } else {
+            return Ok(false);
+        }
+        Ok(true)
     }
 
     async fn copies(&self) -> BTreeMap<String, u64> {
@@ -226,7 +258,7 @@ impl Transfer {
         if destination.folder.to_str().is_none() || !is_name_usable {
             return Err(TransferError::Destination(ErrorKind::InvalidInput));
         }
-        std::fs::create_dir_all(&destination.folder).map_err(TransferError::destination)?;
+        destination.create().map_err(TransferError::destination)?;
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.is_fetched_by_itself())?;
         self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))

@@ -14,7 +14,7 @@ use tokio::sync::SemaphorePermit;
 use super::folder::{self, FolderWriter};
 use super::handle::Transfer;
 use super::relay::unexpected;
-use super::storage::{self, Count};
+use super::storage::{self, Count, Record};
 use super::{Destination, TransferError, joined};
 use crate::core::transfer::{Download, Failure, Fault, Wait};
 use crate::session::extension::ExtensionSession;
@@ -33,8 +33,10 @@ struct Sink {
 /// A session that fetches chunks.
 struct Fetcher<'a> {
     session: ExtensionSession,
-    /// Given up while the sender keeps it waiting, so that other transfers can move.
-    slot: Option<SemaphorePermit<'a>>,
+    slot: SemaphorePermit<'a>,
+    /// Whether the sender has kept it waiting. It then has another kind of slot, so that other
+    /// transfers can move.
+    is_following: bool,
 }
 
 impl Transfer {
@@ -67,9 +69,8 @@ impl Transfer {
             }
             written?;
         }
-        Ok(self
-            .on_disk(move |transfer| transfer.publish(&destination))
-            .await?)
+        self.on_disk(move |transfer| transfer.publish(&destination))
+            .await
     }
 
     async fn write_files(self: &Arc<Self>, destination: Destination) -> Result<(), Fault> {
@@ -114,16 +115,20 @@ impl Transfer {
     }
 
     async fn fetcher(&self) -> Result<Fetcher<'_>, Fault> {
-        let slot = Some(self.slot().await?);
+        let slot = self.slot().await?;
         let (session, _) = self.group.connect().await?;
-        Ok(Fetcher { session, slot })
+        Ok(Fetcher {
+            session,
+            slot,
+            is_following: false,
+        })
     }
 
     /// Moves `chunks` into `sink`: from the relay, or without one from what this device has.
-    async fn transfer(
-        self: &Arc<Self>,
+    async fn transfer<'a>(
+        self: &'a Arc<Self>,
         chunks: Range<u32>,
-        mut relay: Option<Fetcher<'_>>,
+        mut relay: Option<Fetcher<'a>>,
         mut sink: Sink,
     ) -> Result<Sink, Fault> {
         let id = *self.offer.access.id();
@@ -132,10 +137,7 @@ impl Transfer {
         while !download.is_done() {
             while let Some(index) = download.next_request() {
                 if let Some(relay) = &mut relay {
-                    relay
-                        .session
-                        .send(&Request::GetChunk { id, index }, &[])
-                        .await?;
+                    relay.session.send(&Request::GetChunk { id, index }).await?;
                 }
             }
             if syncing.is_none() {
@@ -178,13 +180,20 @@ impl Transfer {
     }
 
     /// The key and size of the next chunk. Loses nothing when it is cancelled.
-    async fn chunk_header(&self, relay: &mut Fetcher<'_>) -> Result<(PayloadKey, usize), Fault> {
+    async fn chunk_header<'a>(
+        &'a self,
+        relay: &mut Fetcher<'a>,
+    ) -> Result<(PayloadKey, usize), Fault> {
         loop {
             match relay.session.response().await? {
                 Response::Chunk { key, bytes } => return Ok((key, bytes as usize)),
                 Response::Pending if self.is_expired() => return Err(Failure::Expired.into()),
                 Response::Pending => {
-                    relay.slot = None;
+                    if !std::mem::replace(&mut relay.is_following, true) {
+                        // Without a slot, it asks again later, as if the upload hadn't begun.
+                        let slot = self.group.following_slots.try_acquire();
+                        relay.slot = slot.or(Err(Fault::Rejected(Rejection::TransferUnknown)))?;
+                    }
                     self.set_wait(Some(Wait::Sender));
                 }
                 // Nobody else is going to upload an own transfer.
@@ -271,8 +280,11 @@ impl Transfer {
 
     /// Continues the partial folder, or starts it again if what it held is gone.
     fn open_folder(&self, destination: &Destination) -> Result<FolderWriter, TransferError> {
-        let (access, label) = (&self.offer.access, &self.storage.label);
-        let offset = access.parts(self.live().saved).content.start;
+        let (access, label) = (&self.offer.access, &self.record().partial_label);
+        // Resuming removes the empty files and folders at the end, and the last chunk adds them.
+        let saved = self.live().saved.min(access.layout().chunks() - 1);
+        self.live().saved = saved;
+        let offset = access.parts(saved).content.start;
         let resumed = (offset > 0).then(|| self.listing()).transpose()?;
         let writer =
             match resumed.map(|listing| FolderWriter::open(destination, label, listing, offset)) {
@@ -301,15 +313,25 @@ impl Transfer {
     }
 
     /// The names are recorded first, so that a crash between two renames is continued.
-    fn publish(&self, destination: &Destination) -> Result<(), TransferError> {
-        let mut names = self.record().names;
+    fn publish(&self, destination: &Destination) -> Result<(), Fault> {
+        let Record {
+            mut names,
+            partial_label,
+            ..
+        } = self.record();
         if names.is_empty() {
             names = folder::choose_names(destination, &self.listing()?)
                 .map_err(TransferError::destination)?;
             self.update(|record| record.names.clone_from(&names))?;
         }
-        folder::publish(destination, &self.storage.label, &mut names)
-            .map_err(TransferError::destination)?;
+        match folder::publish(destination, &partial_label, &mut names) {
+            // What was written is gone, so the next attempt writes it again.
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                self.update(|record| record.names.clear())?;
+                return Err(Fault::Connection);
+            }
+            published => published.map_err(TransferError::destination)?,
+        }
         if let Some(record) = &mut self.live().record {
             record.names = names;
         }

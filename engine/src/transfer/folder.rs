@@ -27,6 +27,7 @@ pub(crate) use self::publish::{choose_names, publish};
 use self::sync::Syncer;
 use self::tree::{Cursor, Tree};
 use super::file_name::UniqueNames;
+use crate::durable_file;
 
 /// Where a transfer is saved.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,11 +49,10 @@ impl Destination {
         Dir::open_ambient_dir(&self.folder, ambient_authority())
     }
 
-    fn create(&self) -> io::Result<Dir> {
-        let missing = self.folder.ancestors().take_while(|path| !path.exists());
-        let parents: Vec<_> = missing.filter_map(|path| path.parent()).collect();
+    pub(super) fn create(&self) -> io::Result<Dir> {
+        let parents = durable_file::parents_of_missing(&self.folder);
         std::fs::create_dir_all(&self.folder)?;
-        for parent in parents.iter().filter(|path| path.is_dir()) {
+        for parent in parents {
             sync::folder(&Dir::open_ambient_dir(parent, ambient_authority())?)?;
         }
         self.open()

@@ -3,6 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::{FileOffer, TransferSeed};
@@ -231,12 +232,13 @@ impl Transfer {
         // Removing comes first, because it makes room for the record on a full disk.
         if record.destination != before.destination {
             record.names.clear();
+            record.partial_label = format!("{:016x}", OsRng.next_u64());
             self.storage
                 .remove_count(Count::Saved)
                 .map_err(TransferError::storage)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {
-                drop(folder::discard(destination, &self.storage.label));
+                drop(folder::discard(destination, &before.partial_label));
             }
         }
         let plan = record.plan;

@@ -37,20 +37,22 @@ impl Drop for Stopped<'_> {
 impl Transfer {
     /// Stops the job and waits for its disk work.
     pub(super) async fn stop(self: &Arc<Self>) -> Result<Stopped<'_>, TransferError> {
-        let mut job = self.job.lock().await;
-        if let Some(running) = job.take() {
+        // Made first, so that the job also starts again if this call is dropped.
+        let mut stopped = Stopped {
+            transfer: self,
+            job: self.job.lock().await,
+        };
+        if let Some(running) = stopped.job.as_mut() {
             running.end.cancel();
-            joined(running.task).await;
+            joined(&mut running.task).await;
         }
+        *stopped.job = None;
         self.disk_work.wait().await;
         self.group.check_open()?;
         if self.live().is_deleted {
             return Err(TransferError::Unknown);
         }
-        Ok(Stopped {
-            transfer: self,
-            job,
-        })
+        Ok(stopped)
     }
 
     /// Starts the job if there is work, unless it runs.
@@ -83,13 +85,17 @@ impl Transfer {
 
     fn start(self: &Arc<Self>, job: &mut Option<Job>) {
         let is_running = job.as_ref().is_some_and(|job| !job.end.is_cancelled());
-        if is_running || self.next_task().is_none() || self.group.closing.is_cancelled() {
+        // A call that was dropped may have left disk work, whose result may be a task.
+        let is_idle = self.disk_work.is_empty() && self.next_task().is_none();
+        if is_running || is_idle || self.group.closing.is_cancelled() {
             return;
         }
         let (transfer, end) = (Arc::clone(self), self.group.closing.child_token());
-        let ended = end.clone();
+        let (ended, previous) = (end.clone(), job.take());
         let task = tokio::spawn(async move {
-            // Disk work may be left from a call that was dropped.
+            if let Some(previous) = previous {
+                joined(previous.task).await;
+            }
             transfer.disk_work.wait().await;
             ended.run_until_cancelled(transfer.run()).await;
             *lock(&transfer.sealing) = None;

@@ -1,16 +1,17 @@
 //! Connecting to the relay for a transfer, and the requests that move no chunks.
 
 use sealpost_protocol::access::InboxProof;
-use sealpost_protocol::extension::{RelayInfo, Request, Response};
+use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::ReleaseToken;
+use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::{Group, TransferError};
 use crate::core::transfer::{Failure, Fault};
 use crate::session::dial::Dialler;
 use crate::session::extension::ExtensionSession;
-use crate::session::timing::Timing;
+use crate::session::timing::{PROBE_MAX, Timing};
 
 impl Group {
     /// Opens a session, and returns it with the relay's key.
@@ -90,6 +91,23 @@ impl Transfer {
         };
         let secret = self.seed()?.upload_secret();
         command(&mut session, &Request::Delete { secret }).await
+    }
+
+    /// Fails if the transfer has expired, or the relay says that it has deleted it.
+    pub(super) async fn check_not_gone(&self) -> Result<(), Failure> {
+        if self.is_expired() {
+            return Err(Failure::Expired);
+        }
+        let (id, index) = (*self.offer.access.id(), 0);
+        let ask = async {
+            let (mut session, _) = self.group.connect().await?;
+            Ok::<_, Fault>(session.request(&Request::GetChunk { id, index }).await?)
+        };
+        match timeout(PROBE_MAX, ask).await {
+            Ok(Ok(Response::Rejected(Rejection::TransferReleased))) => Err(Failure::Released),
+            Ok(Ok(Response::Rejected(Rejection::TransferCancelled))) => Err(Failure::Cancelled),
+            _ => Ok(()),
+        }
     }
 
     /// A transfer whose sender has left the group can't be released, and expires instead.

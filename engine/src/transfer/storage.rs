@@ -49,6 +49,8 @@ pub(super) struct Record {
     pub(super) uploaded: u32,
     /// Where the running save goes.
     pub(super) destination: Option<Destination>,
+    /// Names its partial folder. Random, because other devices may save into the same folder.
+    pub(super) partial_label: String,
     /// The names of its top-level items, once all is written and they are being renamed.
     pub(super) names: Vec<String>,
     /// The first items of the last save that finished.
@@ -81,7 +83,7 @@ pub(super) fn label(author: &MemberId, id: &AppMessageId) -> String {
 #[derive(Clone)]
 pub(super) struct Storage {
     folder: PathBuf,
-    pub(super) label: String,
+    label: String,
     cipher: XChaCha20Poly1305,
     layout: Layout,
 }
@@ -205,11 +207,11 @@ impl Storage {
     }
 
     fn create_folder(&self) -> io::Result<()> {
-        let missing = self.folder.ancestors().take_while(|path| !path.exists());
-        let parents: Vec<&Path> = missing.filter_map(Path::parent).collect();
+        let parents = durable_file::parents_of_missing(&self.folder);
         durable_file::create_private_directory(&self.folder)?;
-        let mut parents = parents.into_iter().filter(|parent| parent.is_dir());
-        parents.try_for_each(durable_file::sync_directory)
+        parents
+            .into_iter()
+            .try_for_each(durable_file::sync_directory)
     }
 
     fn open_for_writing(&self, extension: &str) -> io::Result<File> {

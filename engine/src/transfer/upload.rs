@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use futures_util::future::OptionFuture;
 use rand_core::OsRng;
 use sealpost_protocol::extension::{Request, Response};
 use sealpost_protocol::transfer::PayloadKey;
 
-use super::TransferError;
 use super::handle::Transfer;
 use super::relay::unexpected;
+use super::{TransferError, joined};
 use crate::core::transfer::{Fault, Upload};
 
 impl Transfer {
@@ -17,19 +18,21 @@ impl Transfer {
         let (mut session, stored) = self.open_upload().await?;
         let mut upload = Upload::new(self.offer.access.layout().chunks(), stored)?;
         self.advance(|live| live.uploaded = stored);
-        let mut buffer = Vec::new();
+        // The next chunk is sealed in the spare buffer while this one is sent.
+        let (mut sealing, mut spare) = (None, Vec::new());
         while !upload.is_done() {
-            if let Some(index) = upload.next_chunk() {
-                let key;
-                (key, buffer) = self
-                    .on_disk(move |transfer| transfer.payload(index, buffer))
-                    .await?;
-                let request = Request::PutChunk { index, key };
+            let sealed = OptionFuture::from(sealing.map(joined)).await.transpose()?;
+            sealing = upload.next_chunk().map(|index| {
+                let buffer = std::mem::take(&mut spare);
+                self.spawn(move |transfer| transfer.payload(index, buffer))
+            });
+            if let Some((request, payload)) = sealed {
                 let on_response = |response| self.handle_response(&mut upload, response);
                 session
-                    .send_listening(&request, &buffer, on_response)
+                    .send_payload(&request, &payload, on_response)
                     .await?;
-            } else {
+                spare = payload;
+            } else if sealing.is_none() {
                 self.handle_response(&mut upload, session.response().await?)?;
             }
         }
@@ -50,8 +53,9 @@ impl Transfer {
         &self,
         index: u32,
         mut buffer: Vec<u8>,
-    ) -> Result<(PayloadKey, Vec<u8>), TransferError> {
+    ) -> Result<(Request, Vec<u8>), TransferError> {
         self.read_verified(index, &mut buffer)?;
-        Ok((PayloadKey::seal(&mut buffer, &mut OsRng)?, buffer))
+        let key = PayloadKey::seal(&mut buffer, &mut OsRng)?;
+        Ok((Request::PutChunk { index, key }, buffer))
     }
 }

@@ -221,14 +221,25 @@ impl Plan {
         Ok(())
     }
 
-    /// Gives up a running save or download. A sender that has neither withdraws the transfer.
-    pub fn handle_cancel(&mut self, held: Holdings) {
-        let is_receiving = self.wants_save || (self.wants_copy && !self.is_readable(held));
-        (self.wants_save, self.is_paused, self.failure) = (false, false, None);
-        self.wants_copy &= held.is_kept();
-        if held.is_own && !is_receiving {
-            self.upload = UploadState::Withdrawing;
-            self.handle_failure(Failure::Cancelled);
+    /// Gives up a running save or download. An own transfer stays as it is otherwise.
+    pub const fn handle_cancel_download(&mut self, held: Holdings) {
+        if !held.is_own || self.is_receiving(held) {
+            (self.wants_save, self.is_paused, self.failure) = (false, false, None);
+            self.wants_copy &= held.is_kept();
         }
+    }
+
+    /// Like [`Self::handle_cancel_download`], but a sender that has neither withdraws the transfer.
+    pub fn handle_cancel(&mut self, held: Holdings) {
+        if held.is_own && !self.is_receiving(held) {
+            (self.upload, self.is_paused) = (UploadState::Withdrawing, false);
+            self.handle_failure(Failure::Cancelled);
+        } else {
+            self.handle_cancel_download(held);
+        }
+    }
+
+    const fn is_receiving(&self, held: Holdings) -> bool {
+        self.wants_save || (self.wants_copy && !self.is_readable(held))
     }
 }

@@ -81,6 +81,8 @@ fn cancelling_a_save_of_an_own_transfer_does_not_withdraw_it() {
     };
     plan.handle_cancel(held(true, 40));
     assert_eq!(plan, Plan::default());
+    plan.handle_cancel_download(held(true, 40));
+    assert_eq!(plan, Plan::default());
     plan.handle_cancel(held(true, 40));
     assert_eq!(plan.next_task(held(true, 40)), Some(Task::Withdraw));
 }

@@ -67,7 +67,7 @@ pub(crate) fn choose_names(
 ///
 /// # Errors
 ///
-/// Any I/O error.
+/// `NotFound` if an item is in neither place. Any I/O error.
 pub(crate) fn publish(
     destination: &Destination,
     label: &str,
@@ -76,18 +76,25 @@ pub(crate) fn publish(
     let folder = destination.open()?;
     let partial_name = partial_name(label);
     let Some(partial) = if_found(open_partial(&folder, &partial_name))? else {
+        for name in names {
+            folder.symlink_metadata(&*name)?;
+        }
         return sync::folder(&folder);
     };
+    // Only a canonical path may be longer than 260 characters.
+    #[cfg(windows)]
+    let path = destination.folder.canonicalize()?;
     let mover = Mover {
         from: partial,
         to: &folder,
         #[cfg(windows)]
-        paths: (destination.folder.join(&partial_name), &destination.folder),
+        paths: (path.join(&partial_name), &path),
     };
     let mut taken = Taken::default();
     for (index, name) in names.iter_mut().enumerate() {
         let item = index.to_string();
         let Some(found) = if_found(mover.from.symlink_metadata(&item))? else {
+            folder.symlink_metadata(&*name)?;
             continue;
         };
         if may_replace(destination, &folder, name, found.is_dir()) {

@@ -16,6 +16,11 @@ use super::tree::{Cursor, Tree};
 #[cfg(target_os = "linux")]
 const SEPARATE_SYNCS_MAX: usize = 16;
 
+/// A larger file leaves the page cache as it is synced. It then displaces nothing there, and
+/// reusing its pages is faster than taking new ones, above all in a virtual machine.
+#[cfg(target_os = "linux")]
+const CACHED_BYTES_MAX: u64 = 64 << 20;
+
 pub(super) struct Syncer {
     tree: Arc<Tree>,
     /// Opened before the first write: `syncfs` reports only the errors since then.
@@ -61,7 +66,12 @@ impl Syncer {
             }
             let (parent, name) = cursor.locate(index)?;
             let file = parent.open_with(name, OpenOptions::new().write(true))?;
-            flush(&file.into_std())?;
+            let file = file.into_std();
+            flush(&file)?;
+            #[cfg(target_os = "linux")]
+            if self.tree.names.entries()[index].size > Some(CACHED_BYTES_MAX) {
+                let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+            }
         }
         for index in folders {
             on_folder(cursor.folder(index)?, flush)?;

@@ -232,6 +232,20 @@ fn publishing_numbers_names_that_are_taken_and_can_be_repeated() {
 }
 
 #[test]
+fn publishing_fails_if_what_was_written_is_gone() {
+    let (_root, destination) = destination();
+    let listing = listing(&[(None, "a.txt", Some(1))]);
+    let partial = destination.folder.join(partial_name(LABEL));
+    write_from(&destination, &listing, 0);
+    let mut names = choose_names(&destination, &listing).unwrap();
+    let mut failure = || publish(&destination, LABEL, &mut names).unwrap_err().kind();
+    fs::remove_file(partial.join("0")).unwrap();
+    assert_eq!(failure(), io::ErrorKind::NotFound);
+    fs::remove_dir(partial).unwrap();
+    assert_eq!(failure(), io::ErrorKind::NotFound);
+}
+
+#[test]
 fn only_a_file_that_the_user_named_is_replaced() {
     let (_root, mut destination) = destination();
     let file = listing(&[(None, "old", Some(2))]);

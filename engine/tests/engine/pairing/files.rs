@@ -52,8 +52,13 @@ impl Member {
     }
 
     async fn try_send(&self, content: &[u8]) -> Result<u64, TransferError> {
-        let (path, mut id) = (self.path("secret plan.bin"), [0; 16]);
+        let path = self.path("secret plan.bin");
         fs::write(&path, content).unwrap();
+        self.try_send_path(path).await
+    }
+
+    async fn try_send_path(&self, path: PathBuf) -> Result<u64, TransferError> {
+        let mut id = [0; 16];
         OsRng.fill_bytes(&mut id);
         let items = vec![Item::Path {
             path,
@@ -365,4 +370,92 @@ async fn files_without_a_message_are_removed_at_the_next_start() {
     a.restart().await;
     assert_eq!(a.transfers.space_used().await, used / 2);
     assert_eq!(a.transfers.read(kept, 1..99).await.unwrap(), b"ept");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_saved_transfer_stays_done_when_the_relay_no_longer_has_it_for_a_second_save() {
+    let relay = TestRelay::start().await;
+    let ((a, b), bytes) = (two(&relay).await, content(2));
+    a.upload(&bytes).await;
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    b.assert_saved(position, &bytes).await;
+    until_relay_holds(&relay, 0).await;
+    let destination = Destination {
+        folder: b.path("again"),
+        name: None,
+        replace: false,
+    };
+    let again = b.transfers.save(position, destination).await;
+    assert_eq!(again, Err(Failure::Released.into()));
+    b.assert_saved(position, &bytes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the_end() {
+    let mut relay = TestRelay::start().await;
+    let (a, b) = two(&relay).await;
+    fs::create_dir_all(a.path("album/z")).unwrap();
+    fs::write(a.path("album/a"), "a").unwrap();
+    let sent = a.try_send_path(a.path("album")).await.unwrap();
+    a.until(sent, State::Done).await;
+    let position = b.arrival(1).await;
+    relay.stop().await;
+    b.save(position).await;
+    // In the place of the record's temporary file, so that the chosen names can't be recorded.
+    let obstacle = entries(&b.path("files"))[0].with_extension("new");
+    fs::create_dir(&obstacle).unwrap();
+    relay.resume().await;
+    b.until(position, State::Failed(Failure::Storage)).await;
+    fs::remove_dir(obstacle).unwrap();
+    b.transfers.resume(position).await.unwrap();
+    b.until(position, State::Done).await;
+    assert!(b.path("out/album/a").is_file() && b.path("out/album/z").is_dir());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_recipients_save_into_one_folder_without_touching_each_others_work() {
+    let relay = TestRelay::start().await;
+    let (a, b) = two(&relay).await;
+    let c = Member::start(Home::new("C"), &relay).await;
+    pair(&a.device, &c.device).await;
+    a.upload(&content(3)).await;
+    edit(&chunk_file(&relay_folder(&relay)), |bytes| {
+        bytes[2 * CHUNK_BYTES] ^= 1
+    });
+    for member in [&b, &c] {
+        let destination = Destination {
+            folder: a.path("shared"),
+            name: None,
+            replace: false,
+        };
+        let position = member.arrival(1).await;
+        member.transfers.save(position, destination).await.unwrap();
+        member
+            .until(position, State::Failed(Failure::Damaged))
+            .await;
+    }
+    assert_eq!(entries(&a.path("shared")).len(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_partial_copy_is_freed_once_it_has_expired() {
+    let relay = TestRelay::start().await;
+    let clock = Arc::new(SteppedClock::new(SystemClock.now_ms()));
+    let mut home = Home::new("B");
+    home.clock = Arc::<SteppedClock>::clone(&clock);
+    let a = Member::start(Home::new("A"), &relay).await;
+    let b = Member::start(home, &relay).await;
+    pair(&a.device, &b.device).await;
+    a.upload(&content(3)).await;
+    edit(&chunk_file(&relay_folder(&relay)), |bytes| {
+        bytes[2 * CHUNK_BYTES] ^= 1
+    });
+    let position = b.arrival(1).await;
+    b.transfers.fetch(position).await.unwrap();
+    b.until(position, State::Failed(Failure::Damaged)).await;
+    assert_eq!(b.transfers.free_space().await, 0);
+    clock.advance(TRANSFER_LIFE_MS + 3_600_000);
+    assert_eq!(b.transfers.free_space().await, 2 * CHUNK_BYTES as u64);
+    assert_eq!(b.transfers.space_used().await, 0);
 }
