@@ -502,7 +502,7 @@ attach-location-shared = { $count ->
    *[other] Alle in der Gruppe können herausfinden, wo { $count } Fotos aufgenommen wurden.
 }
 attach-location-kept = Die Datei kann ihren Aufnahmeort enthalten. Videos, manche Raw-Formate und sehr große Fotos behalten ihn.
-attach-location-folder = Fotos und Videos in einem Ordner behalten ihren Aufnahmeort. Damit er aus Fotos entfernt wird, hänge sie ohne den Ordner an.
+attach-location-folder = Dateien darin können ihren Aufnahmeort behalten: Videos, manche Raw-Formate, sehr große Fotos und in Ordnern über 2 GiB alle Fotos.
 attach-outdated = { $count ->
     [one] { $names } hat vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
    *[other] { $names } haben vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.

@@ -498,7 +498,7 @@ attach-location-shared = { $count ->
    *[other] Everyone in the group can find out where { $count } photos were taken.
 }
 attach-location-kept = It may record where it was taken. Videos, some raw formats and very large photos keep their location.
-attach-location-folder = Photos and videos in a folder keep their location. To have it removed from photos, attach them without the folder.
+attach-location-folder = Files in it may keep their location: videos, some raw formats, very large photos, and all photos if the folder is above 2 GiB.
 attach-outdated = { $count ->
     [one] { $names } may have an older version of Sealpost, which shows only the names of files.
    *[other] { $names } may have an older version of Sealpost, which shows only the names of files.

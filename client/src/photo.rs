@@ -4,6 +4,7 @@
 //! PNG, GIF and WebP are decoded, under limits of size and memory.
 
 mod location;
+mod search;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -23,7 +24,7 @@ use sealpost_protocol::transfer::Thumbnail;
 
 use crate::context::lock;
 
-pub(crate) use self::location::{is_video_or_raw, location_patches, may_hold_location};
+pub(crate) use self::search::Locations;
 
 /// The largest image file that is decoded.
 pub(crate) const IMAGE_BYTES_MAX: u64 = 64 * 1024 * 1024;

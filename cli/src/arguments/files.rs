@@ -15,7 +15,7 @@ pub(crate) struct Attachments {
     /// Name of the file that `--file -` reads.
     #[arg(long, requires = "files", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub(crate) name: Option<String>,
-    /// Remove location data from the photos named by --file; videos and folders keep theirs.
+    /// Remove location data from photos, also inside folders; videos keep theirs.
     #[arg(long, requires = "files", conflicts_with = "name")]
     pub(crate) remove_location: bool,
 }

@@ -307,8 +307,7 @@ fn location_is_removed_only_on_request() {
         for name in ["photo.jpg", "album/2026/inner.jpg"] {
             let saved = fs::read(pair.path(out).join(name)).unwrap();
             let has_city = String::from_utf8_lossy(&saved).contains("Secretville");
-            let is_kept = flags.is_empty() || name.starts_with("album");
-            assert_eq!((saved.len(), has_city), (PHOTO.len(), is_kept));
+            assert_eq!((saved.len(), has_city), (PHOTO.len(), flags.is_empty()));
         }
     }
     assert!(fs::read(photo).unwrap() == PHOTO);

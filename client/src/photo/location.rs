@@ -10,25 +10,13 @@ mod exif;
 mod png;
 mod xmp;
 
-use std::path::Path;
-use std::{fs, io};
-
 use sealpost_engine::transfer::Patch;
-
-use super::{open_if, read_if};
-
-/// The largest photo that is searched. It is in memory twice meanwhile.
-const PHOTO_BYTES_MAX: u64 = 128 * 1024 * 1024;
 
 /// How many EXIF blocks of one file are edited; a camera writes a handful.
 const EXIF_BLOCKS_MAX: usize = 256;
 
 /// Changes that are at most this many bytes apart become one patch.
 const PATCH_GAP_MAX: usize = 64;
-
-/// How many photos, and how many entries, of a folder are searched before giving up.
-const FOLDER_PHOTOS_MAX: usize = 50;
-const FOLDER_ENTRIES_MAX: usize = 20_000;
 
 /// IPTC datasets of record 2 that name a place: content location (code and name), city,
 /// sublocation, state, and country (code and name).
@@ -61,45 +49,13 @@ impl Container {
     }
 }
 
-/// The patches that remove a photo's location. Empty if it has none, or is no photo.
-///
-/// # Errors
-///
-/// Those of reading the file, and `FileTooLarge` for a photo of more than 128 MiB.
-pub(crate) fn location_patches(path: &Path) -> io::Result<Vec<Patch>> {
-    Ok(read_photo(path)?.map_or_else(Vec::new, |photo| patches(&photo)))
+/// Whether a file that starts so is a photo whose location [`patches`] removes.
+pub(super) fn is_photo(start: &[u8]) -> bool {
+    Container::of(start).is_some()
 }
 
-/// Whether a folder holds a video or a photo with a location, or too much to rule that out quickly.
-pub(crate) fn may_hold_location(folder: &Path) -> bool {
-    let (mut folders, mut photos, mut entries) = (vec![folder.to_owned()], 0, 0);
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-            entries += 1;
-            match entry.file_type() {
-                Ok(kind) if kind.is_dir() => folders.push(entry.path()),
-                Ok(kind) if kind.is_file() => match read_photo(&entry.path()) {
-                    Ok(None) if !is_video_or_raw(&entry.path()) => {}
-                    Ok(Some(photo)) if patches(&photo).is_empty() => photos += 1,
-                    _ => return true,
-                },
-                _ => {}
-            }
-            if photos > FOLDER_PHOTOS_MAX || entries > FOLDER_ENTRIES_MAX {
-                return true;
-            }
-        }
-    }
-    false
-}
-
-/// Whether a file is a video, or in a camera format whose location [`location_patches`] leaves.
-pub(crate) fn is_video_or_raw(path: &Path) -> bool {
-    let is_wanted = |start: &[u8]| Container::of(start).is_none() && has_camera_signature(start);
-    matches!(open_if(path, u64::MAX, is_wanted), Ok(Some(_)))
-}
-
-fn has_camera_signature(start: &[u8]) -> bool {
+/// Whether a file that starts so, and is no such photo, is a video or another camera format.
+pub(super) fn may_keep_location(start: &[u8]) -> bool {
     const SIGNATURES: [(usize, &[u8]); 12] = [
         // MP4, QuickTime and Canon's CR3, then older QuickTime.
         (4, b"ftyp"),
@@ -121,12 +77,6 @@ fn has_camera_signature(start: &[u8]) -> bool {
     let has =
         |(at, signature): (usize, &[u8])| start.get(at..at + signature.len()) == Some(signature);
     SIGNATURES.into_iter().any(has) && !has((4, b"ftypM4A")) && !has((4, b"ftypM4B"))
-}
-
-fn read_photo(path: &Path) -> io::Result<Option<Vec<u8>>> {
-    read_if(path, PHOTO_BYTES_MAX, |start| {
-        Container::of(start).is_some()
-    })
 }
 
 /// Patches in ascending order that don't overlap.

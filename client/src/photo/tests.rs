@@ -133,32 +133,38 @@ fn files_without_a_location_get_no_patches() {
 }
 
 #[test]
-fn folder_is_searched_for_located_photos_at_any_depth() {
+fn folder_is_searched_at_any_depth_unless_it_is_too_large() {
     let folder = tempfile::tempdir().unwrap();
+    let search = |bytes_max| {
+        let found = Locations::search(folder.path(), bytes_max).unwrap();
+        (found.removable(), found.may_remain())
+    };
     let inner = folder.path().join("a/b");
     fs::create_dir_all(&inner).unwrap();
+    fs::write(inner.join("notes.txt"), "text").unwrap();
+    assert_eq!(search(1), (0, false));
     fs::write(inner.join("plain.jpg"), without_location(LOCATED_JPEG)).unwrap();
-    assert!(!may_hold_location(folder.path()));
+    assert_eq!(search(u64::MAX), (0, false));
     fs::write(inner.join("no extension"), LOCATED_JPEG).unwrap();
-    assert!(may_hold_location(folder.path()));
+    assert_eq!(search(u64::MAX), (1, false));
+    assert_eq!(search(1), (0, true));
 }
 
 #[test]
 fn videos_and_raw_formats_may_keep_a_location() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("file");
-    for (start, may_keep) in [
+    let file = tempfile::NamedTempFile::new().unwrap();
+    for (start, may_remain) in [
         (VIDEO, true),
         (b"\0\0\0\x14ftypqt  ", true),
         (b"RIFF\0\0\0\0AVI LIST", true),
         (b"FUJIFILMCCD-RAW ", true),
         (b"\0\0\0\x20ftypM4A ", false),
-        (b"\0\0\0\x18ftypheic", false),
+        (include_bytes!("samples/located.heic"), false),
         (b"", false),
     ] {
         fs::write(&file, start).unwrap();
-        assert_eq!(is_video_or_raw(&file), may_keep, "{start:?}");
-        assert_eq!(may_hold_location(folder.path()), may_keep, "{start:?}");
+        let found = Locations::search(file.path(), 0).unwrap();
+        assert_eq!(found.may_remain(), may_remain, "{start:?}");
     }
 }
 

@@ -88,17 +88,19 @@ async fn image_goes_alone_with_the_caption_and_the_rest_as_one_transfer() {
     let fake = file_in(folder, "fake.png", b"<svg/>");
     let photo = file_in(folder, "photo.jpg", LOCATED_JPEG);
     file_in(folder, "album/inner.jpg", LOCATED_JPEG);
+    file_in(folder, "album/clip.mp4", VIDEO);
     let dropped: [&Path; 3] = [&fake, &photo, &folder.join("album")];
     let ids = pair.laptop.drop_files(&dropped).await;
     let expected = [
-        (6, false, PhotoLocation::None),
-        (LOCATED_JPEG.len(), true, PhotoLocation::Removable),
-        (LOCATED_JPEG.len(), false, PhotoLocation::Kept),
+        (6, false, (0, false)),
+        (LOCATED_JPEG.len(), true, (1, false)),
+        (LOCATED_JPEG.len() + VIDEO.len(), false, (1, true)),
     ];
     for (id, expected) in ids.iter().zip(expected) {
         let preview = pair.laptop.preview_of(*id).await.unwrap();
         let (bytes, has_thumbnail) = (preview.bytes as usize, preview.thumbnail.is_some());
-        assert_eq!((bytes, has_thumbnail, preview.location), expected);
+        let location = (preview.located_photos, preview.may_keep_location);
+        assert_eq!((bytes, has_thumbnail, location), expected);
     }
 
     let outcome = pair.send_attached(&ids, false).await;
@@ -125,6 +127,12 @@ async fn image_goes_alone_with_the_caption_and_the_rest_as_one_transfer() {
     assert_eq!(fs::read(photo).unwrap(), LOCATED_JPEG, "the original");
     receiver.save_as(rest, &folder.join("saved")).await;
     assert_eq!(fs::read(folder.join("saved/fake.png")).unwrap(), b"<svg/>");
+    let inner = fs::read(folder.join("saved/album/inner.jpg")).unwrap();
+    assert!(inner == saved, "a photo in a folder loses its location too");
+    assert_eq!(
+        fs::read(folder.join("saved/album/clip.mp4")).unwrap(),
+        VIDEO
+    );
 
     let show = || receiver.controller.show_in_folder(image.clone());
     show().await.unwrap();
@@ -223,16 +231,6 @@ async fn clipboard_gives_files_before_text_before_an_image() {
     let target = folder.path().join("text");
     pair.phone.save_as(&fetched[1].0, &target).await;
     assert!(fs::read_to_string(target).unwrap() == long);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn preview_says_that_a_video_keeps_its_location() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let video = file_in(data.path(), "clip", VIDEO);
-    let ids = app.drop_files(&[&video]).await;
-    let preview = app.preview_of(ids[0]).await.unwrap();
-    assert_eq!(preview.location, PhotoLocation::Kept);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -149,7 +149,7 @@ pub struct SendFiles {
     /// A text to go with them.
     #[serde(default)]
     pub caption: String,
-    /// Whether to remove location data from the photos among `items`. Folders go as they are.
+    /// Whether to remove location data from photos, also inside folders. Videos keep theirs.
     #[serde(default)]
     pub remove_location: bool,
     /// An id of 32 hexadecimal digits that the caller chose. A retry with it sends nothing new.

@@ -26,6 +26,10 @@ pub(super) use self::preview::PreviewQueue;
 /// How many attachments are held at once. More files can be sent as a folder.
 const ATTACHMENTS_MAX: usize = 1_000;
 
+/// The photos in a larger folder keep their location: removing it means reading them all for the
+/// preview, and again before sending.
+const SEARCHED_FOLDER_BYTES_MAX: u64 = 2 << 30;
+
 /// A longer text on the clipboard is attached as a file, because it would slow the page down.
 const CLIPBOARD_TEXT_BYTES_MAX: usize = 256 * 1024;
 

@@ -28,6 +28,7 @@ pub struct Attached {
 
 /// What sending an attachment would send.
 #[derive(Clone, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
 pub struct AttachmentPreview {
     /// Its size; for a folder, that of its contents.
     pub bytes: u64,
@@ -37,20 +38,10 @@ pub struct AttachmentPreview {
     pub skipped: u64,
     /// The `data:` URL of a small JPEG, for an image.
     pub thumbnail: Option<String>,
-    /// Whether it reveals where a photo was taken.
-    pub location: PhotoLocation,
-}
-
-/// What happens to the location data of an attachment's photos.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, TS)]
-#[serde(rename_all = "camelCase")]
-pub enum PhotoLocation {
-    /// None was found.
-    None,
-    /// It is removed, unless the user keeps it.
-    Removable,
-    /// There is or may be some, and it stays: in a folder, a video, some raw formats or a huge photo.
-    Kept,
+    /// How many of its photos have a location that is removed, unless the user keeps it.
+    pub located_photos: u64,
+    /// Whether a location may stay: in a video, some raw formats, or what is too large to search.
+    pub may_keep_location: bool,
 }
 
 /// The arguments of `preview_attachment`.

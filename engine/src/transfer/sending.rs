@@ -62,7 +62,7 @@ impl Transfers {
     /// Offers files to the group and starts their upload. Durable on return.
     ///
     /// Large files are read where they are, and must stay unchanged until the upload ends. Small
-    /// ones, and any transfer with a spool or a patch, are first sealed into the profile.
+    /// ones, and any transfer with a spool, are first sealed into the profile.
     ///
     /// # Errors
     ///

@@ -5,9 +5,11 @@
 
 mod scan;
 mod spool;
+mod stored;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::fs::{File, Metadata};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
@@ -15,7 +17,6 @@ use std::time::UNIX_EPOCH;
 
 use cap_std::ambient_authority;
 use cap_std::fs::Dir;
-use prost::Message;
 use sealpost_protocol::transfer::Listing;
 
 use self::scan::Scan;
@@ -98,6 +99,13 @@ pub enum Item {
         /// Applied to a file, ignored for a folder.
         patches: Vec<Patch>,
     },
+    /// A folder in which some files are patched.
+    Folder {
+        /// Where it is.
+        path: PathBuf,
+        /// By the file's path relative to the folder.
+        patches: BTreeMap<PathBuf, Vec<Patch>>,
+    },
     /// Bytes that have no file.
     Spooled {
         /// The name that recipients see.
@@ -107,7 +115,19 @@ pub enum Item {
     },
 }
 
-redacted_debug!(Item: Path, Spooled);
+redacted_debug!(Item: Path, Folder, Spooled);
+
+impl Item {
+    /// A file or a folder with patches by each file's path within it, which is empty for `path`.
+    #[must_use]
+    pub fn patched(path: PathBuf, mut patches: BTreeMap<PathBuf, Vec<Patch>>) -> Self {
+        let own = patches.remove(Path::new("")).unwrap_or_default();
+        match patches.is_empty() {
+            true => Self::Path { path, patches: own },
+            false => Self::Folder { path, patches },
+        }
+    }
+}
 
 /// What sending a path would transfer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -151,22 +171,6 @@ pub(crate) struct Source {
     ends: Vec<u64>,
     skipped: u64,
 }
-
-/// What [`Source::encode`] stores.
-#[derive(Message)]
-#[prost(skip_debug)]
-struct StoredSource {
-    #[prost(bytes = "vec", tag = "1")]
-    listing: Vec<u8>,
-    #[prost(bytes = "vec", repeated, tag = "2")]
-    roots: Vec<Vec<u8>>,
-    #[prost(sfixed64, repeated, tag = "3")]
-    modified_ns: Vec<i64>,
-    #[prost(uint64, tag = "4")]
-    skipped: u64,
-}
-
-redacted_debug!(StoredSource(..));
 
 impl Source {
     /// Lists the items, and checks that every file can be opened. Links and special files
@@ -216,34 +220,6 @@ impl Source {
         self.skipped
     }
 
-    /// What is needed to read the source again after a restart. `None` if it has spools or
-    /// patches, which exist only in memory.
-    pub(crate) fn encode(&self) -> Option<Vec<u8>> {
-        let roots = self.roots.iter().map(|(_, item)| match item {
-            Item::Path { path, patches } if patches.is_empty() => path_to_bytes(path),
-            Item::Path { .. } | Item::Spooled { .. } => None,
-        });
-        let stored = StoredSource {
-            roots: roots.collect::<Option<_>>()?,
-            listing: self.listing.encode(),
-            modified_ns: self.modified_ns.clone(),
-            skipped: self.skipped,
-        };
-        Some(stored.encode_to_vec())
-    }
-
-    /// The inverse of [`Self::encode`]. It touches no file.
-    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
-        let stored = StoredSource::decode(bytes).ok()?;
-        let roots = stored.roots.into_iter().map(|bytes| {
-            let (path, patches) = (path_from_bytes(bytes)?, Vec::new());
-            Some(Item::Path { path, patches })
-        });
-        let roots = roots.collect::<Option<_>>()?;
-        let listing = Listing::decode(&stored.listing).ok()?;
-        Self::new(listing, roots, stored.modified_ns, stored.skipped)
-    }
-
     /// Fills `buffer` from the content stream.
     ///
     /// # Errors
@@ -278,8 +254,10 @@ impl Source {
         open_root: &mut Option<(usize, Dir)>,
     ) -> Result<(), SourceError> {
         let (root, inner) = self.locate(index);
+        let is_top_level = inner.as_os_str().is_empty();
         let (root_path, patches) = match &self.roots[root].1 {
-            Item::Path { path, patches } => (path, patches),
+            Item::Path { path, patches } => (path, is_top_level.then_some(patches)),
+            Item::Folder { path, patches } => (path, patches.get(&inner)),
             Item::Spooled { name, spool } => {
                 let read = spool.read_at(offset, buffer);
                 return read.map_err(|error| SourceError::Unreadable(name.into(), error.kind()));
@@ -287,7 +265,6 @@ impl Source {
         };
         let path = || root_path.iter().chain(&inner).collect::<PathBuf>();
         let failed = |error| SourceError::from_io(&path(), &error);
-        let is_top_level = inner.as_os_str().is_empty();
         let mut file = if is_top_level {
             open_file(root_path).map_err(failed)?
         } else {
@@ -314,7 +291,7 @@ impl Source {
         let read = (file.seek(SeekFrom::Start(offset))).and_then(|_| file.read_exact(buffer));
         check(&file)?;
         read.map_err(failed)?;
-        for patch in patches.iter().filter(|_| is_top_level) {
+        for patch in patches.into_iter().flatten() {
             patch.apply(offset, buffer);
         }
         Ok(())
@@ -362,20 +339,4 @@ fn read_options() -> cap_std::fs::OpenOptions {
     cap_std::fs::OpenOptionsExt::custom_flags(&mut options, OPEN_FLAGS);
     options.read(true);
     options
-}
-
-fn path_to_bytes(path: &Path) -> Option<Vec<u8>> {
-    let is_decodable = cfg!(unix) || path.to_str().is_some();
-    is_decodable.then(|| path.as_os_str().as_encoded_bytes().to_vec())
-}
-
-#[cfg(unix)]
-fn path_from_bytes(bytes: Vec<u8>) -> Option<PathBuf> {
-    use std::os::unix::ffi::OsStringExt;
-    Some(std::ffi::OsString::from_vec(bytes).into())
-}
-
-#[cfg(not(unix))]
-fn path_from_bytes(bytes: Vec<u8>) -> Option<PathBuf> {
-    String::from_utf8(bytes).ok().map(PathBuf::from)
 }

@@ -101,7 +101,6 @@ export type * from "./PhoneState";
 export type * from "./PhoneTrouble";
 export type * from "./PhoneView";
 export type * from "./PhonesView";
-export type * from "./PhotoLocation";
 export type * from "./Place";
 export type * from "./ReadCode";
 export type * from "./ReadEntries";

@@ -64,7 +64,7 @@ export class Outgoing {
     const ids = this.rows.map(({ id }) => id);
     const unmeasured = this.rows.filter(({ preview }) => preview === null);
     await Promise.all(unmeasured.map((row) => this.#measuring.get(row)));
-    if (unmeasured.some(({ preview }) => preview === null || preview.location === "kept")) return [];
+    if (unmeasured.some(({ preview }) => preview === null || preview.mayKeepLocation)) return [];
     const { group, caption, keepLocation } = this;
     const { sent, error } = await this.#api
       .send({ group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation })

@@ -161,7 +161,8 @@ export class SampleFiles {
 
 function preview(name: string): AttachmentPreview {
   if (name.startsWith("Missing")) throw refusal("file-source-unusable", { kind: "missing" });
-  if (name.endsWith("/")) return { bytes: 880_000_000, files: 214, skipped: 2, thumbnail: null, location: "kept" };
+  const plain = { bytes: FILE_BYTES, files: 1, skipped: 0, thumbnail: null, locatedPhotos: 0, mayKeepLocation: false };
+  if (name.endsWith("/")) return { ...plain, bytes: 880_000_000, files: 214, skipped: 2, mayKeepLocation: true };
   const thumbnail = IMAGE.test(name) ? drawImage(...IMAGE_SIZE, 320) : null;
-  return { bytes: FILE_BYTES, files: 1, skipped: 0, thumbnail, location: name.endsWith(".jpg") ? "removable" : "none" };
+  return { ...plain, thumbnail, locatedPhotos: Number(name.endsWith(".jpg")) };
 }

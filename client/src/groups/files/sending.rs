@@ -3,13 +3,13 @@
 use std::io;
 use std::path::Path;
 
-use sealpost_engine::transfer::{Item, Outgoing, Patch, SourceError, Spool};
+use sealpost_engine::transfer::{Item, Outgoing, SourceError, Spool};
 
 use super::absolute;
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode, spool_lost, write_error};
 use crate::groups::Groups;
-use crate::photo;
+use crate::photo::{self, Locations};
 use crate::spools::Spools;
 use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
 
@@ -27,6 +27,10 @@ impl Groups {
     ) -> Result<SentFiles, Error> {
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
         let (sources, remove_location) = (args.items, args.remove_location);
+        if remove_location {
+            // Searching reads every photo.
+            self.check_files(&args.group).await?;
+        }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
             let items = read_sources(sources, &spools, remove_location)?;
             let thumbnail = match items.as_deref() {
@@ -82,11 +86,11 @@ fn read_sources(
     let items = sources.into_iter().map(|source| match source {
         FileSource::Path { path } => {
             let path = absolute(path)?;
-            let patches = match remove_location && path.is_file() {
-                true => location_patches(&path)?,
-                false => Vec::new(),
-            };
-            Ok(Some(Item::Path { path, patches }))
+            let patches = Vec::new();
+            Ok(Some(match remove_location {
+                true => without_location(&path)?,
+                false => Item::Path { path, patches },
+            }))
         }
         // A spool can't be read before it is sent, and ignoring the option would leak a location.
         FileSource::Spooled { .. } if remove_location => {
@@ -100,9 +104,11 @@ fn read_sources(
     items.collect()
 }
 
-fn location_patches(path: &Path) -> Result<Vec<Patch>, SourceError> {
-    photo::location_patches(path).map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => SourceError::Missing(path.to_owned()),
-        kind => SourceError::Unreadable(path.to_owned(), kind),
-    })
+/// Nobody sees a preview here, so a photo that can't be searched is an error.
+fn without_location(path: &Path) -> Result<Item, SourceError> {
+    let found = Locations::search(path, u64::MAX)?;
+    match found.too_large {
+        Some(photo) => Err(SourceError::Unreadable(photo, io::ErrorKind::FileTooLarge)),
+        None => Ok(found.into_item()),
+    }
 }

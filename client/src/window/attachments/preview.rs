@@ -1,17 +1,15 @@
 //! What the window shows of an attachment before it is sent.
 
-use std::path::Path;
-
 use sealpost_engine::transfer::measure;
 use sealpost_protocol::transfer::Thumbnail;
 use tokio::sync::Semaphore;
 
-use super::Source;
+use super::{SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
-use crate::photo;
+use crate::photo::{self, Locations};
 use crate::window::WindowSession;
-use crate::window::view::{AttachmentPreview, PhotoLocation};
+use crate::window::view::AttachmentPreview;
 
 /// Bounds the memory of many dropped photos, while a large folder doesn't hold up the others.
 const PREVIEWS_AT_ONCE: usize = 2;
@@ -48,31 +46,21 @@ impl Source {
     }
 
     fn preview(&self) -> Result<AttachmentPreview, Error> {
-        let (bytes, files, skipped, location) = match self {
+        let (bytes, files, skipped, locations) = match self {
             Self::Path(path) => {
                 let size = measure(path)?;
-                let location = location(path, size.is_folder);
-                (size.bytes, size.files, size.skipped, location)
+                let locations = Locations::search(path, SEARCHED_FOLDER_BYTES_MAX)?;
+                (size.bytes, size.files, size.skipped, locations)
             }
-            Self::Memory { bytes, .. } => (bytes.len() as u64, 1, 0, PhotoLocation::None),
+            Self::Memory { bytes, .. } => (bytes.len() as u64, 1, 0, Locations::default()),
         };
         Ok(AttachmentPreview {
             bytes,
             files,
             skipped,
             thumbnail: self.thumbnail().map(|small| photo::data_url(&small.jpeg)),
-            location,
+            located_photos: locations.removable(),
+            may_keep_location: locations.may_remain(),
         })
-    }
-}
-
-fn location(path: &Path, is_folder: bool) -> PhotoLocation {
-    if photo::is_video_or_raw(path) || (is_folder && photo::may_hold_location(path)) {
-        return PhotoLocation::Kept;
-    }
-    match photo::location_patches(path) {
-        Ok(patches) if patches.is_empty() => PhotoLocation::None,
-        Ok(_) => PhotoLocation::Removable,
-        Err(_) => PhotoLocation::Kept,
     }
 }

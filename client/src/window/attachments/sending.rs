@@ -1,16 +1,15 @@
 //! Turns attachments into messages.
 
-use std::io;
 use std::sync::Arc;
 
 use rand_core::{OsRng, RngCore as _};
-use sealpost_engine::transfer::{Item, Outgoing, SourceError};
+use sealpost_engine::transfer::{Item, Outgoing};
 
-use super::Source;
+use super::{SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode, write_error};
 use crate::groups::Groups;
-use crate::photo;
+use crate::photo::{self, Locations};
 use crate::window::WindowSession;
 use crate::window::view::{SendAttachments, SentAttachments};
 
@@ -97,14 +96,7 @@ impl Source {
                 patches: Vec::new(),
             }),
             Self::Path(path) => {
-                let patches =
-                    photo::location_patches(&path).or_else(|error| match error.kind() {
-                        // The preview says that its location is kept.
-                        io::ErrorKind::FileTooLarge => Ok(Vec::new()),
-                        io::ErrorKind::NotFound => Err(SourceError::Missing(path.clone())),
-                        kind => Err(SourceError::Unreadable(path.clone(), kind)),
-                    })?;
-                Ok(Item::Path { path, patches })
+                Ok(Locations::search(&path, SEARCHED_FOLDER_BYTES_MAX)?.into_item())
             }
             Self::Memory { name, bytes } => {
                 let mut spool = groups.new_spool()?;

@@ -87,12 +87,32 @@ fn patches_overwrite_any_range_without_changing_the_size() {
     });
     let patches = patches.to_vec();
     let source = Source::scan(vec![Item::Path { path, patches }]).unwrap();
-    assert!(source.encode().is_none());
-    for start in 0..10 {
-        for end in start..=10 {
-            let bytes = read(&source, start as u64, end - start).unwrap();
-            assert_eq!(bytes, b"01abc567xy"[start..end]);
+    let restarted = Source::decode(&source.encode().unwrap()).unwrap();
+    for source in [source, restarted] {
+        for start in 0..10 {
+            for end in start..=10 {
+                let bytes = read(&source, start as u64, end - start).unwrap();
+                assert_eq!(bytes, b"01abc567xy"[start..end]);
+            }
         }
+    }
+}
+
+#[test]
+fn a_patch_in_a_folder_applies_to_its_file_alone_also_after_a_restart() {
+    let folder = tempdir().unwrap();
+    let album = folder.path().join("album");
+    fs::create_dir_all(album.join("inner")).unwrap();
+    for name in ["a", "album/a", "album/inner/a"] {
+        fs::write(folder.path().join(name), "00").unwrap();
+    }
+    let (offset, bytes) = (1, b"x".to_vec());
+    let patches = [("inner/a".into(), vec![Patch { offset, bytes }])].into();
+    let items = vec![item(folder.path().join("a")), Item::patched(album, patches)];
+    let source = Source::scan(items).unwrap();
+    let restarted = Source::decode(&source.encode().unwrap()).unwrap();
+    for source in [source, restarted] {
+        assert_eq!(read(&source, 0, 6).unwrap(), b"00000x");
     }
 }
 

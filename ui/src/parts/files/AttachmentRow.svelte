@@ -22,7 +22,7 @@
 
   /** What can hold up the whole preview must not be scrolled out of sight. */
   function showProblem(element: HTMLElement): void {
-    if (failure !== null || preview?.location === "kept") element.scrollIntoView({ block: "nearest" });
+    if (failure !== null || preview?.mayKeepLocation) element.scrollIntoView({ block: "nearest" });
   }
 </script>
 
@@ -51,7 +51,7 @@
             {t("attach-skipped", { count: preview.skipped })}
           </span>
         {/if}
-        {#if preview.location === "kept"}
+        {#if preview.mayKeepLocation}
           <span class="hint note" role="alert" data-testid="attachment-location">
             {t(isFolder ? "attach-location-folder" : "attach-location-kept")}
           </span>

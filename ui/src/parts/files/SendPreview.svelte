@@ -33,7 +33,7 @@
   const hasRows = $derived(rows.length > 0);
   const group = $derived(files.groups.find(({ id }) => id === outgoing.group));
   const outdated = $derived(group?.members.filter((member) => !member.receivesFiles) ?? []);
-  const located = $derived(rows.filter(({ preview }) => preview?.location === "removable").length);
+  const located = $derived(rows.reduce((all, { preview }) => all + (preview?.locatedPhotos ?? 0), 0));
   const total = $derived.by(() => {
     if (rows.length < 2 || rows.some(({ preview }) => preview === null)) return null;
     const sum = (key: "bytes" | "files"): number => rows.reduce((all, { preview }) => all + (preview?.[key] ?? 0), 0);
