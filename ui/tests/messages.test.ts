@@ -84,6 +84,21 @@ describe("a list of 10,000 messages", () => {
     await at(page, "jump-to-end").waitFor({ state: "detached" });
   });
 
+  it("follows new messages again once a taller window shows its end", async () => {
+    const page = await openMany();
+    await scroll(page, -100);
+    await at(page, "jump-to-end").waitFor();
+    await settled(page);
+    // Exactly so much taller that the list need not scroll.
+    const { width = 0, height = 0 } = page.viewportSize() ?? {};
+    await page.setViewportSize({ width, height: height + (await distanceToEnd(page)) });
+    await at(page, "jump-to-end").waitFor({ state: "detached" });
+    await play(page, "receive", "many", "Fresh", 3);
+    await page.locator('[data-position="10003"]').waitFor();
+    await settled(page);
+    expect(await distanceToEnd(page)).toBeLessThan(2);
+  });
+
   itFull("stays at its end while messages arrive and the window changes its size", async () => {
     const page = await openMany();
     for (let index = 1; index <= 5; index += 1) await play(page, "receive", "many", `A longer one\n${"word ".repeat(80)}`, 3);

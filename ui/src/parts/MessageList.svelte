@@ -116,7 +116,16 @@
       changed = true;
     }
     if (changed) measured += 1;
-    void tick().then(holdAnchor);
+    void tick().then(() => {
+      holdAnchor();
+      if (!changed) noticeEnd();
+    });
+  }
+
+  /** A taller list or shorter rows can bring the end into view without any scrolling. */
+  function noticeEnd(): void {
+    if (!scroller || anchor === null || newer) return;
+    if (scroller.scrollHeight - scroller.clientHeight - scroller.scrollTop <= 1) handleScroll();
   }
 
   function size(): string {
