@@ -239,6 +239,10 @@ async fn picked_and_copied_files_are_saved_byte_for_byte() -> anyhow::Result<()>
     desktop.choose_file(&target)?;
     desktop.until("shown('file-show').length === 2").await?;
     assert_eq!(names_in(&target)?, ["album", "my notes"]);
+    let photo = fs::read(target.join("album/photo.jpg"))?;
+    assert!(photo.len() == PHOTO.len() && !reveals_city(&photo));
+    // Apart from the location, the folder is the sender's.
+    fs::write(album.join("photo.jpg"), photo)?;
     assert_eq!(digest(&target.join("album"))?, digest(&album)?);
     assert_eq!(digest(&target.join("my notes"))?, digest(&notes)?);
     desktop.check_fit("saved").await?;
