@@ -25,9 +25,12 @@ pub(crate) const IMAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// The longest side of an image that is decoded, in pixels.
 const IMAGE_SIDE_MAX: u32 = 12_000;
 
-/// The largest image that is also searched at twice its size: a 4K screenshot. Resizing takes
+/// The largest image that is also searched enlarged: a 4K screenshot. Resizing takes up to
 /// 32 bytes for each pixel.
-const DOUBLED_PIXELS_MAX: usize = 3840 * 2160;
+const ENLARGED_PIXELS_MAX: usize = 3840 * 2160;
+
+/// The sizes that are tried, in percent. Which of them works depends on the code's data.
+const ENLARGEMENTS: [u32; 2] = [200, 150];
 
 /// The memory that decoding an image may take.
 const IMAGE_MEMORY_MAX: u64 = 512 * 1024 * 1024;
@@ -140,7 +143,7 @@ pub(crate) fn read_image(image: &DynamicImage) -> Result<String, Error> {
     let image = on_white(image);
     find_code(&image)
         .or_else(|| find_code(&inverted(&image)))
-        .or_else(|| find_code(&doubled(&image)?))
+        .or_else(|| enlarged(&image).find_map(|larger| find_code(&larger)))
         .ok_or_else(|| ErrorCode::ImageHoldsNoCode.into())
 }
 
@@ -174,11 +177,14 @@ fn inverted(image: &GrayImage) -> GrayImage {
 }
 
 /// The decoder misses some codes whose modules are only a few pixels wide, as in a screenshot,
-/// and finds them at twice the size.
-fn doubled(image: &GrayImage) -> Option<GrayImage> {
-    let (width, height) = image.dimensions();
-    (image.len() <= DOUBLED_PIXELS_MAX)
-        .then(|| imageops::resize(image, width * 2, height * 2, FilterType::Triangle))
+/// and finds them at a larger size.
+fn enlarged(image: &GrayImage) -> impl Iterator<Item = GrayImage> {
+    let is_small = image.len() <= ENLARGED_PIXELS_MAX;
+    let sizes = ENLARGEMENTS.into_iter().filter(move |_| is_small);
+    sizes.map(|percent| {
+        let [width, height] = [image.width(), image.height()].map(|side| side * percent / 100);
+        imageops::resize(image, width, height, FilterType::Triangle)
+    })
 }
 
 fn find_code(image: &GrayImage) -> Option<String> {
@@ -281,6 +287,14 @@ mod tests {
             .find(|(_, small)| find_code(small).is_none())
             .expect("a code that the decoder misses at this size");
         assert_eq!(read_image(&small.into()), Ok(text));
+    }
+
+    #[test]
+    fn screenshot_is_read_although_the_decoder_misses_it_at_twice_the_size() {
+        let image = decode(include_bytes!("qr_code/screenshot.png")).unwrap();
+        let doubled = enlarged(&on_white(&image)).next().unwrap();
+        assert_eq!(find_code(&doubled), None);
+        assert!(read_image(&image).unwrap().ends_with("ewI8VbYYWUA"));
     }
 
     #[test]
