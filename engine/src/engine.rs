@@ -10,6 +10,7 @@
 //! - a handler or listener may call the engine without a deadlock.
 
 use std::collections::BTreeSet;
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 use sealpost_protocol::control_message::RefusalReason;
@@ -89,7 +90,8 @@ redacted_debug!(LeavingWarning(..));
 #[derive(Clone)]
 pub struct Engine {
     actor: Arc<ActorHandle>,
-    clock: Arc<dyn Clock>,
+    /// Wrapped because callers rely on `Engine` being unwind safe. A clock is only read.
+    clock: Arc<AssertUnwindSafe<Arc<dyn Clock>>>,
 }
 
 impl Engine {
@@ -102,7 +104,7 @@ impl Engine {
     ///
     /// Any [`OpenError`].
     pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
-        let clock = Arc::clone(&options.clock);
+        let clock = Arc::new(AssertUnwindSafe(Arc::clone(&options.clock)));
         let actor = actor::start(options).await?;
         Ok(Self {
             actor: Arc::new(actor),
