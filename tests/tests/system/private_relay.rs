@@ -35,6 +35,11 @@ async fn exchange(first: &EngineDevice, second: &EngineDevice, text: &str) {
 async fn a_revoked_token_stops_at_once_and_a_new_one_releases_what_waited() {
     let (relay, alice, bob) = private_group().await;
     exchange(&alice, &bob, "before").await;
+    // The answer to an announcement may still wait.
+    for device in [&alice, &bob] {
+        let is_empty = async || device.engine.outbox_copies().await == Ok(0);
+        wait::until_async("the outbox is empty", is_empty).await;
+    }
 
     relay.operator().revoke(TOKEN_NAME).unwrap();
     for device in [&alice, &bob] {

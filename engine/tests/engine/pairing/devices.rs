@@ -141,6 +141,15 @@ impl Device {
         let what = format!("{count} messages have arrived");
         until_async(&what, async || self.history().await.1.len() >= count).await;
     }
+
+    /// Waits until this device has received the other member's announcement and has answered it.
+    /// From then on, its outbox holds only what a test sends.
+    pub(crate) async fn until_announced(&self) {
+        let has_arrived = async || !self.engine.capabilities().await.unwrap().is_empty();
+        until_async("the announcement has arrived", has_arrived).await;
+        let is_empty = async || self.engine.outbox_copies().await == Ok(0);
+        until_async("the outbox is empty", is_empty).await;
+    }
 }
 
 /// Pairs two devices: `admitter` shows a token, `joiner` takes it, both people say yes.

@@ -80,6 +80,7 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
     let a = home_a.start(Some(relay.address())).await;
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;
+    a.until_announced().await;
     relay.stop().await;
     let failed = a.engine.send_text("once more").await.unwrap();
     let early = a.engine.retry(failed).await;

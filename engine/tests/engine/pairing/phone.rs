@@ -38,6 +38,7 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
         );
     }
     // And not after a restart either.
+    a.until_announced().await;
     a.engine.close().await;
     let again = home_a.start(Some(relay.address())).await;
     let sent = again
