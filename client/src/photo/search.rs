@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use sealpost_engine::transfer::{Item, Patch, SourceError, measure};
+use sealpost_engine::transfer::{Item, Measure, Patch, SourceError, measure};
 
 use super::location::{is_photo, may_keep_location, patches};
 use super::{open_if, read_if};
@@ -30,7 +30,15 @@ impl Locations {
     ///
     /// Whatever would prevent sending `path`.
     pub(crate) fn search(path: &Path, folder_bytes_max: u64) -> Result<Self, SourceError> {
-        let size = measure(path)?;
+        Self::search_measured(path, measure(path)?, folder_bytes_max)
+    }
+
+    /// Like [`Self::search`], for a caller that has measured `path`.
+    pub(crate) fn search_measured(
+        path: &Path,
+        size: Measure,
+        folder_bytes_max: u64,
+    ) -> Result<Self, SourceError> {
         let mut found = Self {
             path: path.to_owned(),
             ..Self::default()
@@ -57,13 +65,14 @@ impl Locations {
 
     /// The file or folder without the locations that can be removed.
     pub(crate) fn into_item(self) -> Item {
-        Item::patched(self.path, self.patches)
+        let Self { path, patches, .. } = self;
+        Item::Path { path, patches }
     }
 
     /// Skips links and special files, as sending does.
     fn add_folder(&mut self, inner: &Path, photo_bytes_max: u64) -> Result<(), SourceError> {
         let folder = self.path.join(inner);
-        let failed = |error| source_error(&folder, &error);
+        let failed = |error| SourceError::from_io(&folder, &error);
         for child in fs::read_dir(&folder).map_err(failed)? {
             let child = child.map_err(failed)?;
             let (name, kind) = (child.file_name(), child.file_type().map_err(failed)?);
@@ -77,7 +86,7 @@ impl Locations {
     }
 
     fn add_file(&mut self, path: &Path, inner: PathBuf, bytes_max: u64) -> Result<(), SourceError> {
-        let failed = |error| source_error(path, &error);
+        let failed = |error| SourceError::from_io(path, &error);
         match read_if(path, bytes_max, is_photo) {
             Ok(Some(photo)) => {
                 let found = Some(patches(&photo)).filter(|found| !found.is_empty());
@@ -93,12 +102,5 @@ impl Locations {
             Err(error) => return Err(failed(error)),
         }
         Ok(())
-    }
-}
-
-fn source_error(path: &Path, error: &io::Error) -> SourceError {
-    match error.kind() {
-        io::ErrorKind::NotFound => SourceError::Missing(path.to_owned()),
-        kind => SourceError::Unreadable(path.to_owned(), kind),
     }
 }

@@ -58,7 +58,9 @@ pub enum SourceError {
 redacted_debug!(SourceError: Missing, Unreadable, Changed, NameNotUnicode, NotAFile, TooManyEntries, TooLarge, TooDeep, Empty);
 
 impl SourceError {
-    fn from_io(path: &Path, error: &io::Error) -> Self {
+    /// The error for a file or a folder that couldn't be read.
+    #[must_use]
+    pub fn from_io(path: &Path, error: &io::Error) -> Self {
         match error.kind() {
             io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => Self::Missing(path.into()),
             kind => Self::Unreadable(path.into(), kind),
@@ -96,14 +98,7 @@ pub enum Item {
     Path {
         /// Where it is. A link is followed here, but not inside a folder.
         path: PathBuf,
-        /// Applied to a file, ignored for a folder.
-        patches: Vec<Patch>,
-    },
-    /// A folder in which some files are patched.
-    Folder {
-        /// Where it is.
-        path: PathBuf,
-        /// By the file's path relative to the folder.
+        /// By each file's path within `path`, which is empty for `path` itself.
         patches: BTreeMap<PathBuf, Vec<Patch>>,
     },
     /// Bytes that have no file.
@@ -115,17 +110,14 @@ pub enum Item {
     },
 }
 
-redacted_debug!(Item: Path, Folder, Spooled);
+redacted_debug!(Item: Path, Spooled);
 
 impl Item {
-    /// A file or a folder with patches by each file's path within it, which is empty for `path`.
+    /// A file or a folder that is sent as it is.
     #[must_use]
-    pub fn patched(path: PathBuf, mut patches: BTreeMap<PathBuf, Vec<Patch>>) -> Self {
-        let own = patches.remove(Path::new("")).unwrap_or_default();
-        match patches.is_empty() {
-            true => Self::Path { path, patches: own },
-            false => Self::Folder { path, patches },
-        }
+    pub const fn unpatched(path: PathBuf) -> Self {
+        let patches = BTreeMap::new();
+        Self::Path { path, patches }
     }
 }
 
@@ -149,8 +141,7 @@ pub struct Measure {
 ///
 /// Whatever would prevent sending it.
 pub fn measure(path: &Path) -> Result<Measure, SourceError> {
-    let (path, patches) = (path.to_owned(), Vec::new());
-    let source = Source::scan(vec![Item::Path { path, patches }])?;
+    let source = Source::scan(vec![Item::unpatched(path.to_owned())])?;
     let entries = source.listing.entries();
     Ok(Measure {
         bytes: source.listing.content_bytes(),
@@ -256,8 +247,7 @@ impl Source {
         let (root, inner) = self.locate(index);
         let is_top_level = inner.as_os_str().is_empty();
         let (root_path, patches) = match &self.roots[root].1 {
-            Item::Path { path, patches } => (path, is_top_level.then_some(patches)),
-            Item::Folder { path, patches } => (path, patches.get(&inner)),
+            Item::Path { path, patches } => (path, patches.get(&inner)),
             Item::Spooled { name, spool } => {
                 let read = spool.read_at(offset, buffer);
                 return read.map_err(|error| SourceError::Unreadable(name.into(), error.kind()));

@@ -86,10 +86,9 @@ fn read_sources(
     let items = sources.into_iter().map(|source| match source {
         FileSource::Path { path } => {
             let path = absolute(path)?;
-            let patches = Vec::new();
             Ok(Some(match remove_location {
                 true => without_location(&path)?,
-                false => Item::Path { path, patches },
+                false => Item::unpatched(path),
             }))
         }
         // A spool can't be read before it is sent, and ignoring the option would leak a location.

@@ -242,10 +242,7 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
     for (number, (jpeg, width, is_shown)) in (0..).zip(cases) {
         let outgoing = Outgoing {
             id: [number; 16],
-            items: vec![Item::Path {
-                path: path.clone(),
-                patches: Vec::new(),
-            }],
+            items: vec![Item::unpatched(path.clone())],
             caption: String::new(),
             thumbnail: Some(Thumbnail {
                 jpeg,

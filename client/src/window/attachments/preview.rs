@@ -49,7 +49,7 @@ impl Source {
         let (bytes, files, skipped, locations) = match self {
             Self::Path(path) => {
                 let size = measure(path)?;
-                let locations = Locations::search(path, SEARCHED_FOLDER_BYTES_MAX)?;
+                let locations = Locations::search_measured(path, size, SEARCHED_FOLDER_BYTES_MAX)?;
                 (size.bytes, size.files, size.skipped, locations)
             }
             Self::Memory { bytes, .. } => (bytes.len() as u64, 1, 0, Locations::default()),

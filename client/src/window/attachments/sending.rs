@@ -91,10 +91,7 @@ impl Source {
 
     fn into_item(self, groups: &Groups, keep_location: bool) -> Result<Item, Error> {
         match self {
-            Self::Path(path) if keep_location => Ok(Item::Path {
-                path,
-                patches: Vec::new(),
-            }),
+            Self::Path(path) if keep_location => Ok(Item::unpatched(path)),
             Self::Path(path) => {
                 Ok(Locations::search(&path, SEARCHED_FOLDER_BYTES_MAX)?.into_item())
             }

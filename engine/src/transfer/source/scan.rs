@@ -29,10 +29,6 @@ impl Scan {
                 let path = self.add_path(&path)?;
                 Ok(Item::Path { path, patches })
             }
-            Item::Folder { path, patches } => {
-                let path = self.add_path(&path)?;
-                Ok(Item::Folder { path, patches })
-            }
             Item::Spooled { name, spool } => {
                 let entry = Entry {
                     parent: None,

@@ -52,16 +52,11 @@ impl Source {
             ..StoredSource::default()
         };
         for (root, (_, item)) in (0..).zip(&self.roots) {
-            let (path, files): (_, Vec<(&Path, _)>) = match item {
-                Item::Path { path, patches } => (path, vec![(Path::new(""), patches)]),
-                Item::Folder { path, patches } => {
-                    let files = patches.iter().map(|(inner, own)| (inner.as_path(), own));
-                    (path, files.collect())
-                }
-                Item::Spooled { .. } => return None,
+            let Item::Path { path, patches } = item else {
+                return None;
             };
             stored.roots.push(path_to_bytes(path)?);
-            for (inner, patches) in files {
+            for (inner, patches) in patches {
                 let inner = path_to_bytes(inner)?;
                 stored
                     .patches
@@ -89,8 +84,8 @@ impl Source {
                 .push(Patch { offset, bytes });
         }
         let roots = stored.roots.into_iter().zip(by_root);
-        let roots =
-            roots.map(|(path, patches)| Some(Item::patched(path_from_bytes(path)?, patches)));
+        let roots = roots
+            .map(|(path, patches)| path_from_bytes(path).map(|path| Item::Path { path, patches }));
         let roots = roots.collect::<Option<_>>()?;
         let listing = Listing::decode(&stored.listing).ok()?;
         Self::new(listing, roots, stored.modified_ns, stored.skipped)

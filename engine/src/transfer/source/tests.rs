@@ -8,8 +8,7 @@ use super::spool::BLOCK_BYTES;
 use super::*;
 
 fn item(path: impl Into<PathBuf>) -> Item {
-    let (path, patches) = (path.into(), Vec::new());
-    Item::Path { path, patches }
+    Item::unpatched(path.into())
 }
 
 fn read(source: &Source, offset: u64, length: usize) -> Result<Vec<u8>, SourceError> {
@@ -85,7 +84,7 @@ fn patches_overwrite_any_range_without_changing_the_size() {
         offset,
         bytes: text.into(),
     });
-    let patches = patches.to_vec();
+    let patches = [(PathBuf::new(), patches.to_vec())].into();
     let source = Source::scan(vec![Item::Path { path, patches }]).unwrap();
     let restarted = Source::decode(&source.encode().unwrap()).unwrap();
     for source in [source, restarted] {
@@ -108,7 +107,8 @@ fn a_patch_in_a_folder_applies_to_its_file_alone_also_after_a_restart() {
     }
     let (offset, bytes) = (1, b"x".to_vec());
     let patches = [("inner/a".into(), vec![Patch { offset, bytes }])].into();
-    let items = vec![item(folder.path().join("a")), Item::patched(album, patches)];
+    let path = album;
+    let items = vec![item(folder.path().join("a")), Item::Path { path, patches }];
     let source = Source::scan(items).unwrap();
     let restarted = Source::decode(&source.encode().unwrap()).unwrap();
     for source in [source, restarted] {

@@ -60,10 +60,7 @@ impl Member {
     async fn try_send_path(&self, path: PathBuf) -> Result<u64, TransferError> {
         let mut id = [0; 16];
         OsRng.fill_bytes(&mut id);
-        let items = vec![Item::Path {
-            path,
-            patches: Vec::new(),
-        }];
+        let items = vec![Item::unpatched(path)];
         let outgoing = Outgoing {
             id,
             items,
