@@ -8,9 +8,15 @@ function links(line: string): string[] {
 describe("links", () => {
   it("are http and https only", () => {
     expect(links("see https://example.org/a?b=1#c and HTTP://EXAMPLE.ORG")).toEqual(["https://example.org/a?b=1#c", "HTTP://EXAMPLE.ORG"]);
-    for (const line of ["javascript:alert(1)", "file:///etc/passwd", "trueseal://key@host", "data:text/html,x", "ftp://example.org", "www.example.org", "xhttps:/example.org"]) {
+    for (const line of ["javascript:alert(1)", "file:///etc/passwd", "trueseal://key@host", "data:text/html,x", "ftp://example.org", "xhttps:/example.org"]) {
       expect([line, links(line)]).toEqual([line, []]);
     }
+  });
+
+  it("may begin with www, which opens https", () => {
+    expect(linkPieces("(WWW.example.org/a).")[1]).toEqual({ text: "WWW.example.org/a", url: "https://www.example.org/a" });
+    const others = ["www.", "www.example", "awww.so.cute", "me@www.example.org", "ftp://www.example.org", "/var/www.old.d", "www.bank.example@evil.example", "example.org"];
+    for (const line of others) expect([line, links(line)]).toEqual([line, []]);
   });
 
   it("leave the signs that end a sentence outside", () => {

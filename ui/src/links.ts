@@ -1,5 +1,5 @@
-// Addresses within a message that may be opened: http and https only. Whatever else looks
-// like an address stays text. Pure; nothing is ever opened from here.
+// Addresses within a message that may be opened: http, https, and `www.` as short for https.
+// Whatever else looks like an address stays text. Pure; nothing is ever opened from here.
 
 export interface TextPiece {
   text: string;
@@ -7,7 +7,7 @@ export interface TextPiece {
   url: string | null;
 }
 
-const CANDIDATE = /\bhttps?:\/\/[^\s<>"“”„«»\u2066-\u2069\u202a-\u202e]+/giu;
+const CANDIDATE = /\b(?:https?:\/\/|www\.)[^\s<>"“”„«»\u2066-\u2069\u202a-\u202e]+/giu;
 /** Signs that belong to the sentence when they end an address. */
 const SENTENCE_END = new Set(".,;:!?'’…]}*_~，。；：！？、）」』");
 const URL_SIGNS_MAX = 2048;
@@ -18,7 +18,7 @@ export function linkPieces(line: string): TextPiece[] {
   let done = 0;
   for (const { 0: found, index } of line.matchAll(CANDIDATE)) {
     const text = withoutSentenceEnd(found);
-    const url = readLink(text);
+    const url = /^www/i.test(text) ? readWwwLink(text, line.charAt(index - 1)) : readLink(text);
     if (url === null) continue;
     if (index > done) pieces.push({ text: line.slice(done, index), url: null });
     pieces.push({ text, url });
@@ -36,6 +36,12 @@ export function readLink(text: string): string | null {
   if (protocol !== "http:" && protocol !== "https:") return null;
   // A name before an @ only serves to make another host look familiar.
   return hostname === "" || username !== "" || password !== "" ? null : href;
+}
+
+/** Not a link inside a longer name, such as `me@www.example.org` or `/var/www.old.d`. */
+function readWwwLink(text: string, before: string): string | null {
+  const hasDomain = /^www\.[^./?#:]+\.[^./?#:]/i.test(text);
+  return hasDomain && !/[@./\\-]/.test(before) ? readLink(`https://${text}`) : null;
 }
 
 /** `URL.parse`, which the oldest browsers that this is built for don't have. */

@@ -6,6 +6,7 @@ import "./styles/tokens.css";
 import "./styles/base.css";
 import "./styles/controls.css";
 import "./styles/layout.css";
+import "./styles/message_text.css";
 
 const target = document.getElementById("app");
 if (target === null) throw new Error("index.html has no #app");

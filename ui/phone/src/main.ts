@@ -3,6 +3,7 @@ import { App } from "./app";
 import "../../src/styles/tokens.css";
 import "../../src/styles/base.css";
 import "../../src/styles/controls.css";
+import "../../src/styles/message_text.css";
 import "./phone.css";
 import "./screens.css";
 import "./conversation.css";

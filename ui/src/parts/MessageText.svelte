@@ -1,8 +1,8 @@
-<!-- The text of a message: text only. Each paragraph finds its own direction, nothing is
-     read as markup, and an address leads out of the window, never somewhere within it. -->
+<!-- The text of a message. Each paragraph finds its own direction, nothing is read as HTML,
+     and an address leads out of the window, never somewhere within it. -->
 <script lang="ts">
   import { useDesk } from "../desk";
-  import { linkPieces } from "../links";
+  import { formatText, preview, type Span } from "../formatting";
   import { t } from "../text";
 
   interface Props {
@@ -10,18 +10,11 @@
   }
   const { text }: Props = $props();
 
-  const SIGNS_SHOWN = 2400;
-  const LINES_SHOWN = 30;
   const desk = useDesk();
   let isWhole = $state(false);
 
-  const shown = $derived.by(() => {
-    const lines = text.split("\n");
-    if (isWhole || (text.length <= SIGNS_SHOWN && lines.length <= LINES_SHOWN)) return { lines, isCut: false };
-    const cut = lines.slice(0, LINES_SHOWN).join("\n").slice(0, SIGNS_SHOWN);
-    // Half of a sign outside the basic plane would show as a damaged one.
-    return { lines: cut.replace(/[\ud800-\udbff]$/, "").split("\n"), isCut: true };
-  });
+  const blocks = $derived(formatText(text));
+  const beginning = $derived(isWhole ? null : preview(blocks));
 
   function handleLink(event: MouseEvent, url: string): void {
     event.preventDefault();
@@ -29,23 +22,30 @@
   }
 </script>
 
-<div class="text" data-testid="message-text">
-  {#each shown.lines as line, index (index)}
-    <p dir="auto">{#each linkPieces(line) as { text: piece, url }, at (at)}{#if url === null}{piece}{:else}<a href={url} draggable="false" onclick={(event) => handleLink(event, url)} onauxclick={(event) => handleLink(event, url)}>{piece}</a>{/if}{/each}</p>
+{#snippet inline(span: Span)}
+  {#if span.kind === "link"}
+    <a href={span.url} draggable="false" onclick={(event) => handleLink(event, span.url)} onauxclick={(event) => handleLink(event, span.url)}>{span.text}</a>
+  {:else if span.kind === "code"}
+    <code>{span.text}</code>
+  {:else}
+    {span.text}
+  {/if}
+{/snippet}
+
+<div class="message-text" data-testid="message-text">
+  {#each beginning ?? blocks as block, index (index)}
+    {#if block.kind === "code"}
+      <pre>{#if block.language !== ""}<small>{block.language}</small>{/if}<code>{block.lines.join("\n")}</code></pre>
+    {:else}
+      <p dir="auto">{#each block.spans as span, at (at)}{@render inline(span)}{/each}</p>
+    {/if}
   {/each}
 </div>
-{#if shown.isCut}
+{#if beginning !== null}
   <button type="button" class="more" onclick={() => (isWhole = true)}>{t("message-show-all")}</button>
 {/if}
 
 <style>
-  p {
-    min-height: 1lh;
-    text-wrap: initial;
-    white-space: pre-wrap;
-    unicode-bidi: isolate;
-  }
-
   .more {
     padding: 0.25rem 0;
     border: 0;

@@ -1,33 +1,34 @@
-// A text, as text only: each paragraph finds its own direction, and an address that is one of
-// http or https leads out of the page without telling where from.
+// The text of a message. Each paragraph finds its own direction, nothing is read as HTML, and a
+// link leaves the page without a referrer.
 
-import { linkPieces } from "../../../src/links";
+import { type Block, formatText, preview, type Span } from "../../../src/formatting";
 import { t } from "../../../src/text";
-import { h } from "../dom";
-
-const SIGNS_SHOWN = 2400;
-const LINES_SHOWN = 30;
+import { type Child, h } from "../dom";
 
 /** `ongrow` is called after somebody asked for all of a long text. */
 export function messageText(text: string, ongrow: () => void): HTMLElement {
-  const lines = text.split("\n");
-  const isCut = text.length > SIGNS_SHOWN || lines.length > LINES_SHOWN;
-  if (!isCut) return block(lines);
-  // Half of a sign outside the basic plane would show as a damaged one.
-  const shown = block(lines.slice(0, LINES_SHOWN).join("\n").slice(0, SIGNS_SHOWN).replace(/[\ud800-\udbff]$/, "").split("\n"));
+  const blocks = formatText(text);
+  const beginning = preview(blocks);
+  if (beginning === null) return render(blocks);
   const whole = h("button", { type: "button", class: "button quiet", test: "show-all" }, t("message-show-all"));
-  const both = h("div", {}, shown, whole);
+  const both = h("div", {}, render(beginning), whole);
   whole.onclick = () => {
-    both.replaceChildren(block(lines));
+    both.replaceChildren(render(blocks));
     ongrow();
   };
   return both;
 }
 
-function block(lines: readonly string[]): HTMLElement {
-  return h("div", { class: "text", test: "message-text" }, lines.map((line) => h("p", { dir: "auto" }, linkPieces(line).map(({ text, url }) => (url === null ? text : link(text, url))))));
+function render(blocks: readonly Block[]): HTMLElement {
+  return h("div", { class: "message-text", test: "message-text" }, blocks.map(renderBlock));
 }
 
-function link(text: string, url: string): HTMLElement {
-  return h("a", { href: url, target: "_blank", rel: "noopener noreferrer" }, text);
+function renderBlock(block: Block): HTMLElement {
+  if (block.kind === "line") return h("p", { dir: "auto" }, block.spans.map(renderSpan));
+  return h("pre", {}, block.language !== "" && h("small", {}, block.language), h("code", {}, block.lines.join("\n")));
+}
+
+function renderSpan(span: Span): Child {
+  if (span.kind === "link") return h("a", { href: span.url, target: "_blank", rel: "noopener noreferrer" }, span.text);
+  return span.kind === "code" ? h("code", {}, span.text) : span.text;
 }
