@@ -11,11 +11,11 @@
 //! | 3 | group name | in use |
 //! | 4 | [file offer](crate::transfer::FileOffer) | in use, beside 2 |
 //! | 5 | file chunk | reserved |
-//! | 6 | receipt | reserved |
-//! | 7 | reaction | reserved |
+//! | 6, 7 | [receipt and reaction](crate::conversation) | in use, beside an empty 3 |
 //! | 8 | version of the group name | in use, beside 3 |
 //! | 9 | via: the phone that it was written on | in use, beside 2 |
 //! | 10 to 12 | [control messages](crate::control_message) | in use, beside an empty 3 |
+//! | 13 to 21 | [attributes and actions](crate::conversation) | in use |
 
 use core::fmt;
 

@@ -230,9 +230,16 @@ impl Capabilities {
     /// The member can receive [files](crate::transfer).
     pub const FILES: u64 = 1 << 1;
 
+    /// The member applies [replies, reactions, edits, deletions and timers](crate::conversation),
+    /// and takes a history from its admitter.
+    pub const CONVERSATION: u64 = 1 << 2;
+
+    /// The member sends delivery receipts. Its user can switch that off.
+    pub const RECEIPTS: u64 = 1 << 3;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
-        features: Self::DELIVERY_TOKENS | Self::FILES,
+        features: Self::DELIVERY_TOKENS | Self::FILES | Self::CONVERSATION | Self::RECEIPTS,
         end_to_end_version: END_TO_END_VERSION as u32,
     };
 }

@@ -33,6 +33,9 @@ pub const PAIRING_SALT: &[u8] = b"trueseal-sync pairing salt v1\0";
 /// In front of the pairing secret in the hash that names a refused invitation.
 pub const JOIN_REFUSAL: &[u8] = b"sealpost join refusal v1\0";
 
+/// In front of an author and an app id in the Message ID of a passed-on message.
+pub const PASSED_ON_ID: &[u8] = b"sealpost passed-on message id v1\0";
+
 /// In front of a token in the hash that a relay stores.
 pub const TOKEN_HASH: &[u8] = b"sealpost token hash v1\0";
 
@@ -146,6 +149,7 @@ mod tests {
             PAIRING_WORDS,
             PAIRING_SALT,
             JOIN_REFUSAL,
+            PASSED_ON_ID,
             TOKEN_HASH,
             MEMBER_TOKEN,
             DELIVERY_TOKEN,

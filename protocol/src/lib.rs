@@ -73,6 +73,7 @@ pub mod announcement;
 pub mod app_message;
 pub mod channel;
 pub mod control_message;
+pub mod conversation;
 pub mod envelope;
 pub mod extension;
 pub mod frame;

@@ -98,6 +98,21 @@ pub const DEVICE_INFO_PHONES_MAX: usize = 32;
 /// The longest text of one application message: the body without its id and its headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 
+/// The longest reaction. The longest emoji of Unicode 16 has 35 bytes.
+pub const REACTION_BYTES_MAX: usize = 64;
+
+/// The shortest lifetime of a disappearing message, in seconds.
+pub const LIFETIME_S_MIN: u32 = 5;
+
+/// The longest lifetime of a disappearing message, in seconds.
+pub const LIFETIME_S_MAX: u32 = 365 * 24 * 60 * 60;
+
+/// How many ranges a receipt names.
+pub const RECEIPT_RANGES_MAX: usize = 128;
+
+/// How many messages are passed on to a new device.
+pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
+
 /// The version of a link's envelopes that this build writes and reads.
 pub const LINK_ENVELOPE_VERSION: u8 = 1;
 

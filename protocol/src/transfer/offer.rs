@@ -7,6 +7,7 @@ use prost::Message as _;
 
 use super::{ContentKey, Listing, TransferAccess, TransferId, safe_name};
 use crate::app_message::{AppMessage, AppMessageKind};
+use crate::conversation::hidden_body;
 use crate::key::SigningPublic;
 use crate::limit::{
     APP_MESSAGE_ID_BYTES, CAPTION_BYTES_MAX, OFFER_ITEMS_MAX, THUMBNAIL_BYTES_MAX,
@@ -137,6 +138,13 @@ impl FileOffer {
         };
         body.splice(ID_FIELD_BYTES..ID_FIELD_BYTES, field.encode_to_vec());
         body
+    }
+
+    /// An app message with the offer that release 0.1 ignores.
+    #[must_use]
+    pub fn to_hidden_body(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
+        let offer = self.encode();
+        hidden_body(id, &WireBody { offer }.encode_to_vec())
     }
 
     /// The offer in an app message; `None` if it has none, or a malformed one.

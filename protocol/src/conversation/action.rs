@@ -1,0 +1,169 @@
+//! Messages that change the conversation instead of adding to it.
+
+use prost::Message as _;
+use unicode_properties::UnicodeEmoji as _;
+use unicode_segmentation::UnicodeSegmentation as _;
+
+use super::{AppMessageId, Attributes, MessageRef, WireRef, hidden_body, is_hidden, lifetime};
+use crate::app_message::{AppMessage, AppMessageKind};
+use crate::key::SigningPublic;
+use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
+use crate::transfer::FileOffer;
+
+/// A change to the conversation. An edit and a deletion name no author, so they can only reach a
+/// message of their sender.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Action {
+    /// Sets the sender's one reaction to a message.
+    React {
+        /// The message.
+        target: MessageRef,
+        /// One [emoji](is_emoji), or `None` to take the reaction back.
+        emoji: Option<String>,
+    },
+    /// Replaces the text of one of the sender's messages.
+    Edit {
+        /// The id in that message's body.
+        id: AppMessageId,
+        /// The new text.
+        text: String,
+    },
+    /// Deletes one of the sender's messages for everyone.
+    Delete {
+        /// The id in that message's body.
+        id: AppMessageId,
+    },
+    /// Sets the lifetime of the group's future messages.
+    SetTimer {
+        /// `None` switches disappearing messages off.
+        lifetime_s: Option<u32>,
+    },
+}
+
+redacted_debug!(Action);
+
+impl Action {
+    /// The app message that carries the action, without [`Attributes`].
+    #[must_use]
+    pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
+        let kind = match self.clone() {
+            Self::React { target, emoji } => WireKind::Reaction(WireReaction {
+                target: Some(target.into()),
+                emoji: emoji.unwrap_or_default(),
+            }),
+            Self::Edit { id, text } => WireKind::Edit(WireEdit {
+                id: id.to_vec(),
+                text,
+            }),
+            Self::Delete { id } => WireKind::Deletion(id.to_vec()),
+            Self::SetTimer { lifetime_s } => WireKind::Timer(lifetime_s.unwrap_or(0)),
+        };
+        hidden_body(id, &WireAction { kind: Some(kind) }.encode_to_vec())
+    }
+
+    /// The action in an app message; `None` if it has none, or a malformed one.
+    #[must_use]
+    pub fn of_body(body: &[u8]) -> Option<Self> {
+        let kind = WireAction::decode(body).ok()?.kind;
+        Some(match kind.filter(|_| is_hidden(body))? {
+            WireKind::Reaction(WireReaction { target, emoji }) => Self::React {
+                target: target?.decoded()?,
+                emoji: match emoji.is_empty() {
+                    true => None,
+                    false => Some(Some(emoji).filter(|emoji| is_emoji(emoji))?),
+                },
+            },
+            WireKind::Edit(WireEdit { id, text }) => Self::Edit {
+                id: id.try_into().ok()?,
+                text,
+            },
+            WireKind::Deletion(id) => Self::Delete {
+                id: id.try_into().ok()?,
+            },
+            WireKind::Timer(seconds) => Self::SetTimer {
+                lifetime_s: lifetime(seconds),
+            },
+        })
+    }
+
+    /// The message that the action concerns, if `sender` sent it.
+    #[must_use]
+    pub const fn target(&self, sender: SigningPublic) -> Option<MessageRef> {
+        match self {
+            Self::React { target, .. } => Some(*target),
+            Self::Edit { id, .. } | Self::Delete { id } => Some(MessageRef {
+                author: sender,
+                id: *id,
+            }),
+            Self::SetTimer { .. } => None,
+        }
+    }
+}
+
+/// Whether `text` is one emoji, including those that a later Unicode version adds.
+#[must_use]
+pub fn is_emoji(text: &str) -> bool {
+    let is_part =
+        |c: char| c.is_emoji_char_or_emoji_component() || ('\u{1f900}'..='\u{1faff}').contains(&c);
+    let is_keycap = text.ends_with('\u{20e3}');
+    // Digits count as emoji, and joiners and tags as components.
+    let is_base = |c: char| match c.is_ascii() {
+        true => is_keycap,
+        false => c.is_emoji_char() || !c.is_emoji_component(),
+    };
+    text.len() <= REACTION_BYTES_MAX
+        && text.chars().all(is_part)
+        && text.starts_with(is_base)
+        && text.graphemes(true).count() == 1
+}
+
+/// The body of a text message after an edit with `version`. `None` if the message isn't a text, or
+/// would exceed the size limit.
+#[must_use]
+pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
+    let mut message = AppMessage::decode(body).ok()?;
+    if !matches!(message.kind, AppMessageKind::Text(_)) || FileOffer::of_body(body).is_some() {
+        return None;
+    }
+    message.kind = AppMessageKind::Text(text.to_owned());
+    let attributes = Attributes {
+        version,
+        ..Attributes::of_body(body)
+    };
+    Some(attributes.add_to(&message.encode())).filter(|body| body.len() <= BODY_BYTES_MAX)
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireAction {
+    #[prost(oneof = "WireKind", tags = "7, 17, 18, 19")]
+    kind: Option<WireKind>,
+}
+
+#[derive(Clone, PartialEq, prost::Oneof)]
+enum WireKind {
+    #[prost(message, tag = "7")]
+    Reaction(WireReaction),
+    #[prost(message, tag = "17")]
+    Edit(WireEdit),
+    #[prost(bytes = "vec", tag = "18")]
+    Deletion(Vec<u8>),
+    #[prost(uint32, tag = "19")]
+    Timer(u32),
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireReaction {
+    #[prost(message, optional, tag = "1")]
+    target: Option<WireRef>,
+    #[prost(string, tag = "2")]
+    emoji: String,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireEdit {
+    #[prost(bytes = "vec", tag = "1")]
+    id: Vec<u8>,
+    #[prost(string, tag = "2")]
+    text: String,
+}
