@@ -21,6 +21,7 @@ mod runs;
 mod sessions;
 mod start;
 mod thread;
+mod upkeep;
 mod view;
 
 #[cfg(test)]
@@ -129,6 +130,8 @@ impl Actor {
     /// Runs until the group is closed.
     fn run(mut self) {
         self.commit(Vec::new());
+        // No query sees what expired while the group was closed.
+        while self.expire() {}
         let end = loop {
             let first = self.wait();
             if let Some(end) = self.turn(first) {
@@ -218,6 +221,7 @@ impl Actor {
             self.group.device.handle_wakeup(now_ms, &mut OsRng);
         }
         self.commit(answers);
+        self.expire();
         self.tidy();
         None
     }
@@ -274,20 +278,6 @@ impl Actor {
             .start(runtime, shared, self.generation, run, message)
         {
             self.group.device.handle_handler_missing(run);
-        }
-    }
-
-    /// Once nothing was written for a while, does step by step what waited for that, and gives
-    /// the WAL of the store back, so that a group in the tray neither holds space nor writes.
-    fn tidy(&mut self) {
-        if self.tidy_at.is_none_or(|due| due > Instant::now()) {
-            return;
-        }
-        // One that fails is taken up again after the next write.
-        let is_done = self.group.store.tidy_step().unwrap_or(true);
-        self.tidy_at = (!is_done).then(Instant::now);
-        if is_done {
-            self.group.store.truncate_wal();
         }
     }
 
@@ -537,6 +527,7 @@ impl Actor {
                 Effect::RestartIdentity | Effect::Acknowledge { .. } => {}
             }
         }
+        self.shared.notices.report(applied);
         if has_stored_issue {
             self.report_issues();
         }
@@ -681,7 +672,10 @@ impl Actor {
         let now_ms = self.clock.now_ms();
         let due = match self.backoff {
             Some(backoff) if backoff.lasts(now_ms) => Some(backoff.until_ms),
-            _ => self.group.device.next_wakeup(),
+            _ => {
+                let wakeup = self.group.device.next_wakeup();
+                wakeup.into_iter().chain(self.next_expiry_ms()).min()
+            }
         };
         let wait = timeout_until(due, now_ms, Duration::from_millis(1));
         let tidy = self.tidy_at.map(|due| {

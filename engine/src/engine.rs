@@ -38,6 +38,7 @@ use crate::store::Store;
 use crate::subscription::Subscription;
 
 mod catch_up;
+mod conversation;
 mod device_info;
 mod junk;
 mod offers;
@@ -657,7 +658,16 @@ impl Engine {
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn mark_read(&self, position: u64) -> Result<(), EngineError> {
         self.actor
-            .change_store(move |store| store.mark_read(position))
+            .call_with(
+                move |store| {
+                    let counters = store.unread_counters(position)?;
+                    store.mark_read(position).map(|()| counters)
+                },
+                |device, counters, now_ms| {
+                    device.handle_read(counters, now_ms);
+                    Ok(())
+                },
+            )
             .await
     }
 

@@ -4,6 +4,7 @@
 //! own database: what it reads is a copy in a folder that the caller gives and removes, so
 //! that nothing of a damaged store changes, and the disk that it lies on may be full.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -13,7 +14,7 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 
 use crate::engine::OpenError;
-use crate::history::{PAGE_ROWS_MAX, StoredMessage};
+use crate::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
 use crate::namespace::Namespace;
 use crate::profile::{Profile, database_path};
@@ -69,6 +70,15 @@ impl Export {
     /// [`OpenError::Storage`].
     pub fn messages_after(&self, position: u64) -> Result<Vec<StoredMessage>, OpenError> {
         Ok(self.store.messages_after(position, PAGE_ROWS_MAX)?)
+    }
+
+    /// The details of the messages at `positions`.
+    ///
+    /// # Errors
+    ///
+    /// [`OpenError::Storage`].
+    pub fn details(&self, positions: Vec<u64>) -> Result<BTreeMap<u64, Details>, OpenError> {
+        Ok(self.store.details(positions)?)
     }
 
     /// How many of the messages offer files, whose contents an export lacks.

@@ -62,6 +62,56 @@ pub struct StoredMessage {
     pub deliveries: Vec<Delivery>,
 }
 
+/// What is known of a message beside its [`StoredMessage`], whose text includes all edits.
+#[derive(Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Details {
+    /// Whether it answers another message.
+    pub is_reply: bool,
+    /// That message, without its deliveries, if this device has it.
+    pub quoted: Option<StoredMessage>,
+    /// Whether its author has changed the text.
+    pub is_edited: bool,
+    /// One per member at most, oldest first.
+    pub reactions: Vec<Reaction>,
+    /// When this device deletes it.
+    pub expires_at_ms: Option<u64>,
+    /// The name of the admitter that passed it on. Only that device vouches for it.
+    pub passed_on_by: Option<String>,
+    /// Whether recipients can confirm it. A text at the size limit has no room to ask for that.
+    pub wants_receipt: bool,
+    /// For an own message, the recipients that have confirmed it.
+    pub receipts: Vec<Receipt>,
+}
+
+redacted_debug!(Details(..));
+
+/// A member's reaction to a message.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reaction {
+    /// The member.
+    pub member: MemberId,
+    /// Its name at the time.
+    pub name: String,
+    /// One emoji.
+    pub emoji: String,
+}
+
+redacted_debug!(Reaction(..));
+
+/// A recipient has stored an own message. The times are those at which its receipts arrived.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Receipt {
+    /// The recipient.
+    pub member: MemberId,
+    /// When it confirmed the message.
+    pub delivered_at_ms: u64,
+    /// When it said that the message was read, if it did.
+    pub read_at_ms: Option<u64>,
+}
+
 /// What a message says.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Content {

@@ -17,12 +17,15 @@ use std::thread;
 
 use sealpost_protocol::message_id::MessageId;
 
+use crate::core::conversation::ConversationEvent;
 use crate::core::event::Event;
 use crate::core::issue::DeliveryIssue;
 use crate::mutex::lock;
+use crate::store::Applied;
 use crate::subscription::Subscription;
 
 type EventListener = Arc<dyn Fn(Event) + Send + Sync>;
+type ConversationListener = Arc<dyn Fn(ConversationEvent) + Send + Sync>;
 type IssueListener = Arc<dyn Fn(DeliveryIssue) + Send + Sync>;
 
 /// The way from the actor to the listeners. Cheap to clone.
@@ -45,6 +48,7 @@ struct State {
     changed: BTreeSet<MessageId>,
     event_listeners: BTreeMap<u64, EventListener>,
     issue_listeners: BTreeMap<u64, IssueListener>,
+    conversation_listeners: BTreeMap<u64, ConversationListener>,
     listeners_made: u64,
     /// Events wait until there was a first listener.
     had_event_listener: bool,
@@ -54,6 +58,7 @@ struct State {
 enum Notice {
     Event(Event),
     Issue(DeliveryIssue),
+    Conversation(ConversationEvent),
 }
 
 impl Notices {
@@ -73,6 +78,35 @@ impl Notices {
     pub(crate) fn emit(&self, event: Event) {
         self.shared.lock().add_event(event);
         self.shared.changed.notify_one();
+    }
+
+    /// Emits what a commit changed in the history, to those who listen now.
+    pub(crate) fn report(&self, applied: &Applied) {
+        if applied.changed.is_empty() && applied.events.is_empty() {
+            return;
+        }
+        let mut state = self.shared.lock();
+        if !state.conversation_listeners.is_empty() {
+            let events = applied.events.iter().cloned();
+            state.queue.extend(events.map(Notice::Conversation));
+        }
+        for &id in &applied.changed {
+            state.add_event(Event::MessageChanged { id });
+        }
+        drop(state);
+        self.shared.changed.notify_one();
+    }
+
+    /// Adds a listener of changes to the history.
+    pub(crate) fn listen_to_conversation(
+        &self,
+        listener: impl Fn(ConversationEvent) + Send + Sync + 'static,
+    ) -> Subscription {
+        let mut state = self.shared.lock();
+        let id = state.next_id();
+        state.conversation_listeners.insert(id, Arc::new(listener));
+        drop(state);
+        self.subscription(move |state| state.conversation_listeners.remove(&id))
     }
 
     /// Tells a delivery issue to those who listen now.
@@ -142,12 +176,13 @@ impl Shared {
         }
         // What the listeners hold, perhaps the group itself, is let go.
         let mut state = self.lock();
-        let (events, issues) = (
+        let listeners = (
             take(&mut state.event_listeners),
             take(&mut state.issue_listeners),
+            take(&mut state.conversation_listeners),
         );
         drop(state);
-        drop((events, issues));
+        drop(listeners);
     }
 
     /// Waits for something to tell; `None` when nothing will come any more.
@@ -205,7 +240,7 @@ impl State {
             let kind = discriminant(&event);
             self.queue.retain(|waiting| match waiting {
                 Notice::Event(of) => discriminant(of) != kind,
-                Notice::Issue(_) => true,
+                Notice::Issue(_) | Notice::Conversation(_) => true,
             });
         }
         self.queue.push_back(Notice::Event(event));
@@ -215,7 +250,7 @@ impl State {
     fn take(&mut self) -> Option<Box<dyn FnOnce()>> {
         let may_emit = |notice: &Notice| match notice {
             Notice::Event(_) => self.had_event_listener,
-            Notice::Issue(_) => true,
+            Notice::Issue(_) | Notice::Conversation(_) => true,
         };
         let place = self.queue.iter().position(may_emit)?;
         match self.queue.remove(place)? {
@@ -224,6 +259,12 @@ impl State {
                     self.changed.remove(id);
                 }
                 let listeners: Vec<_> = self.event_listeners.values().cloned().collect();
+                Some(Box::new(move || {
+                    listeners.iter().for_each(|emit| emit(event.clone()))
+                }))
+            }
+            Notice::Conversation(event) => {
+                let listeners: Vec<_> = self.conversation_listeners.values().cloned().collect();
                 Some(Box::new(move || {
                     listeners.iter().for_each(|emit| emit(event.clone()))
                 }))

@@ -13,6 +13,7 @@ mod error;
 mod file_name;
 mod folder;
 mod handle;
+mod history;
 mod job;
 mod reading;
 mod relay;
@@ -28,7 +29,7 @@ use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinError;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -36,6 +37,7 @@ use tokio_util::task::TaskTracker;
 pub use self::error::TransferError;
 pub use self::folder::Destination;
 use self::handle::Transfer;
+pub use self::history::HistoryStatus;
 pub use self::sending::{Outgoing, Sent};
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
 use crate::Engine;
@@ -98,6 +100,10 @@ struct Group {
     engine: Engine,
     folder: PathBuf,
     on_change: Box<dyn Fn(u64) + Send + Sync>,
+    /// Changes whenever `on_change` is called.
+    changes: watch::Sender<()>,
+    /// The positions of the histories that a task sees through.
+    followed: Mutex<BTreeSet<u64>>,
     auto_fetch_bytes: AtomicU64,
     small_slots: Semaphore,
     large_slots: Semaphore,
@@ -124,6 +130,8 @@ impl Transfers {
             engine,
             folder,
             on_change: Box::new(on_change),
+            changes: watch::Sender::default(),
+            followed: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
             small_slots: Semaphore::new(RUNNING_MAX),
             large_slots: Semaphore::new(RUNNING_MAX),
@@ -192,7 +200,7 @@ impl Transfers {
         let _ = self
             .unseen
             .compare_exchange(from, next, Ordering::Relaxed, Ordering::Relaxed);
-        Ok(())
+        self.follow_histories().await
     }
 
     /// Stops all work. What is unfinished continues after the next start.

@@ -12,6 +12,7 @@ use super::view::View;
 use crate::BoxFuture;
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
+use crate::core::event::Event;
 use crate::core::finding::RelayPlaces;
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::Message;
@@ -216,6 +217,12 @@ impl ActorHandle {
     /// Events and their listeners.
     pub(crate) fn events(&self) -> &Notices {
         &self.shared.notices
+    }
+
+    /// Reports that the member history has a new line.
+    pub(crate) fn report_members(&self) {
+        self.events()
+            .emit(Event::MembersChanged(self.view().members.clone()));
     }
 
     /// Why the last attempt to push found no relay.

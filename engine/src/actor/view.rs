@@ -3,6 +3,7 @@
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
 
+use crate::core::conversation::Options;
 use crate::core::device::Device;
 use crate::core::error::StorageFault;
 use crate::core::event::{Member, PairingState};
@@ -28,6 +29,7 @@ pub(crate) struct View {
     pub(crate) max_payload_bytes: usize,
     /// How often what the device sent to itself came back.
     pub(crate) own_returns: u64,
+    pub(crate) options: Options,
 }
 
 impl View {
@@ -46,6 +48,7 @@ impl View {
             relay,
             max_payload_bytes: device.max_payload_bytes(),
             own_returns: device.own_returns(),
+            options: device.options(),
         }
     }
 }

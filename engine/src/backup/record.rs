@@ -94,6 +94,40 @@ pub(crate) struct MessagePart {
     /// The ids under which it was sent once more.
     #[prost(bytes = "vec", repeated, tag = "11")]
     pub(crate) resent: Vec<Vec<u8>>,
+    #[prost(uint64, optional, tag = "12")]
+    pub(crate) expires_at_ms: Option<u64>,
+    #[prost(string, optional, tag = "13")]
+    pub(crate) passed_on_by: Option<String>,
+    #[prost(message, repeated, tag = "14")]
+    pub(crate) reactions: Vec<ReactionPart>,
+}
+
+impl MessagePart {
+    /// Without what only this device knows of it.
+    pub(crate) fn for_new_device(self) -> Self {
+        Self {
+            author: self.author,
+            author_name: self.author_name,
+            body: self.body,
+            sent_at_ms: self.sent_at_ms,
+            stored_at_ms: self.stored_at_ms,
+            expires_at_ms: self.expires_at_ms,
+            reactions: self.reactions,
+            ..Self::default()
+        }
+    }
+}
+
+/// A member's reaction to a message.
+#[derive(Clone, PartialEq, prost::Message)]
+#[prost(skip_debug)]
+pub(crate) struct ReactionPart {
+    #[prost(string, tag = "1")]
+    pub(crate) member: String,
+    #[prost(string, tag = "2")]
+    pub(crate) name: String,
+    #[prost(string, tag = "3")]
+    pub(crate) emoji: String,
 }
 
 /// How far an own message got to one recipient.
@@ -111,6 +145,10 @@ pub(crate) struct DeliveryPart {
     pub(crate) failure: Option<String>,
     #[prost(uint64, optional, tag = "5")]
     pub(crate) at_ms: Option<u64>,
+    #[prost(uint64, optional, tag = "6")]
+    pub(crate) delivered_at_ms: Option<u64>,
+    #[prost(uint64, optional, tag = "7")]
+    pub(crate) read_at_ms: Option<u64>,
 }
 
 /// A delivery issue.
@@ -169,6 +207,7 @@ redacted_debug!(ProfilePart(..));
 redacted_debug!(GroupPart(..));
 redacted_debug!(MessagePart(..));
 redacted_debug!(DeliveryPart(..));
+redacted_debug!(ReactionPart(..));
 redacted_debug!(IssuePart(..));
 redacted_debug!(NotePart(..));
 redacted_debug!(EndPart(..));

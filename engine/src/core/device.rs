@@ -50,10 +50,12 @@ use super::step::{
 use super::timing;
 
 mod announcing;
+mod conversing;
 mod ending;
 mod joining;
 mod membering;
 mod naming;
+mod receipting;
 mod receiving;
 mod relaying;
 mod sending;
@@ -89,6 +91,9 @@ pub struct Device {
     roster: Option<Roster>,
     /// Whether some member may lack this device's announcement.
     may_announce: bool,
+    /// The members whose state of receipts has changed since the last drain.
+    changed_peers: BTreeSet<SigningPublic>,
+    untracked_pushes: usize,
     registration_rejection: Option<Rejection>,
     /// The author of each `Sync` of this session that waits on the relay for the admission.
     deferred: Vec<SigningPublic>,
@@ -210,6 +215,8 @@ impl Device {
             membership,
             roster,
             may_announce: false,
+            changed_peers: BTreeSet::new(),
+            untracked_pushes: 0,
             registration_rejection: None,
             deferred: Vec::new(),
             was_drained: false,
@@ -335,6 +342,9 @@ impl Device {
         rng: &mut impl CryptoRngCore,
     ) {
         self.follow_version(outcome);
+        if push == PushId::UNTRACKED {
+            self.untracked_pushes = self.untracked_pushes.saturating_sub(1);
+        }
         let asks = |device: &Self| {
             device.phase == Phase::PendingJoin && device.outbox.pair_in_flight().is_some()
         };
@@ -420,6 +430,7 @@ impl Device {
         // Only now: an end that is over within the step is told as one change.
         self.emit_status(None);
         self.push_ready(now_ms, rng, lookup);
+        self.push_receipts(now_ms, rng);
         self.push_marker(now_ms, rng);
         self.push_refusals(now_ms, rng);
         self.emit_join_progress();
@@ -451,6 +462,7 @@ impl Device {
             self.inbox.next_wakeup().filter(|_| self.has_handler),
             membership,
             self.runs.next_wakeup(),
+            self.next_receipt_ms(),
             self.withdraws.then_some(0),
             Some(self.next_sweep_ms),
         ]

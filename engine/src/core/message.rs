@@ -71,8 +71,8 @@ pub struct MessageHandle {
 
 redacted_debug!(MessageHandle(..));
 
-/// How far an own message got on its way to one recipient. Says only what is known:
-/// nothing tells a sender that a message was received.
+/// How far an own message got on its way to one recipient. This is what the relay
+/// confirms; the recipient's own receipts are in [`crate::history::Details`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum DeliveryState {
     /// In the outbox.

@@ -15,6 +15,8 @@
 //! | registration and delivery tokens | [`relay_access`] |
 //! | how long there was no relay | `absence` |
 //! | what the group is called | [`group_name`] |
+//! | replies, reactions, edits, deletions and timers | [`conversation`] |
+//! | what a member has, and what it is sent again | [`receipts`] |
 //! | uploading and downloading files | [`transfer`] |
 //! | what a phone is shown, and what it sends | [`phone_feed`] |
 //! | what each change means, in memory | [`rows`] |
@@ -28,6 +30,7 @@
 //! | what crosses the edge | [`step`], [`event`], [`message`], [`issue`], [`error`], [`status`] |
 
 mod absence;
+pub mod conversation;
 pub mod device;
 pub mod diagnosis;
 pub(crate) mod dialling;
@@ -46,6 +49,7 @@ pub mod neighbourhood;
 mod outbox;
 mod pairing;
 pub mod phone_feed;
+pub mod receipts;
 pub mod relay_access;
 #[cfg(test)]
 pub(crate) mod rig;

@@ -439,15 +439,21 @@ impl Outbox {
     /// flight or was taken by the relay.
     pub(super) fn cancel(&mut self, ids: &[MessageId], step: &mut Step) {
         let is_it = |message: &MessageId| ids.contains(message);
-        let queued = self.messages.iter().filter(|(_, queued)| is_it(&queued.id));
-        let queued: Vec<(u64, bool)> = queued
-            .map(|(sequence, queued)| (*sequence, queued.has_left))
-            .collect();
+        let has_left = |queued: &Queued| queued.has_left && is_it(&queued.id);
         let is_flying = |flight: &InFlight| flight.message.as_ref().is_some_and(is_it);
-        if queued.iter().any(|(_, has_left)| *has_left) || self.in_flight.values().any(is_flying) {
-            return;
+        if !self.messages.values().any(has_left) && !self.in_flight.values().any(is_flying) {
+            self.withdraw_messages(ids, step);
         }
-        for (sequence, _) in queued {
+    }
+
+    /// Takes back all waiting copies of the messages with these ids.
+    pub(super) fn withdraw_messages(&mut self, ids: &[MessageId], step: &mut Step) {
+        let queued = self
+            .messages
+            .iter()
+            .filter(|(_, queued)| ids.contains(&queued.id));
+        let sequences: Vec<u64> = queued.map(|(sequence, _)| *sequence).collect();
+        for sequence in sequences {
             let lanes = self.lanes.iter();
             let holding = lanes.filter(|(_, lane)| lane.sync.contains(&sequence));
             let recipients: Vec<NoisePublic> = holding.map(|(noise, _)| *noise).collect();

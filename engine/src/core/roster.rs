@@ -14,6 +14,7 @@ use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
+use super::conversation::Conversation;
 use super::step::{Change, Step};
 
 /// Above this many pins, those of former members are deleted.
@@ -22,7 +23,7 @@ const PINS_MAX: usize = 256;
 /// The members according to the manifests.
 pub(super) type Listed = BTreeMap<SigningPublic, Member>;
 
-/// The stored rows of a group's pins, and its access token.
+/// The stored rows that release 0.1 lacks: a group's pins, its access token and its conversation.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Roster {
@@ -30,6 +31,8 @@ pub struct Roster {
     pub pins: BTreeMap<SigningPublic, Pin>,
     /// A private relay's key and the token for it. It outlives the group.
     pub access: Option<(NoisePublic, AccessToken)>,
+    /// The timer, and the state of receipts.
+    pub conversation: Conversation,
 }
 
 /// What this device holds to be true of one member.
@@ -67,7 +70,8 @@ impl Pin {
     }
 }
 
-/// A line of the history: a member's key or name changed, or somebody tried to change it.
+/// A line of the history: a member's key or name changed, somebody tried to change it, or a member
+/// changed the conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MemberChange {
@@ -94,6 +98,14 @@ pub enum MemberChangeKind {
     NameIgnored(DeviceName),
     /// A key is not used: a manifest gave it, or it belongs to another member.
     KeyIgnored,
+    /// The member set the lifetime of messages to these seconds, or switched it off.
+    TimerSet(Option<u32>),
+    /// This device passed so many earlier messages on to the member.
+    HistorySent(u32),
+    /// The member passed so many earlier messages on to this device.
+    HistoryReceived(u32),
+    /// The history from or for the member couldn't be transferred.
+    HistoryFailed,
 }
 
 impl MemberChangeKind {
@@ -105,6 +117,10 @@ impl MemberChangeKind {
             Self::KeyChanged => "keyChanged",
             Self::NameIgnored(_) => "nameIgnored",
             Self::KeyIgnored => "keyIgnored",
+            Self::TimerSet(_) => "timerSet",
+            Self::HistorySent(_) => "historySent",
+            Self::HistoryReceived(_) => "historyReceived",
+            Self::HistoryFailed => "historyFailed",
         }
     }
 
@@ -113,12 +129,30 @@ impl MemberChangeKind {
     pub const fn other_name(&self) -> Option<&DeviceName> {
         match self {
             Self::Renamed(name) | Self::NameIgnored(name) => Some(name),
-            Self::KeyChanged | Self::KeyIgnored => None,
+            _ => None,
         }
     }
 
-    pub(crate) fn from_columns(code: &str, other_name: Option<DeviceName>) -> Option<Self> {
+    /// The seconds of a timer, or the messages of a history.
+    #[must_use]
+    pub const fn number(&self) -> Option<u32> {
+        match self {
+            Self::TimerSet(seconds) => *seconds,
+            Self::HistorySent(count) | Self::HistoryReceived(count) => Some(*count),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn from_columns(
+        code: &str,
+        other_name: Option<DeviceName>,
+        number: Option<u32>,
+    ) -> Option<Self> {
         match code {
+            "timerSet" => Some(Self::TimerSet(number)),
+            "historySent" => number.map(Self::HistorySent),
+            "historyReceived" => number.map(Self::HistoryReceived),
+            "historyFailed" => Some(Self::HistoryFailed),
             "renamed" => other_name.map(Self::Renamed),
             "keyChanged" => Some(Self::KeyChanged),
             "nameIgnored" => other_name.map(Self::NameIgnored),
@@ -150,6 +184,15 @@ impl<'a> Update<'a> {
     pub(super) fn pin_joiner(&mut self, me: Member) {
         let pin = Pin::new(me.clone(), me);
         self.roster.pins.insert(pin.member.keys.signing, pin);
+    }
+
+    /// Gives this device another name.
+    pub(super) fn rename(&mut self, me: SigningPublic, name: DeviceName) {
+        let pin = self.roster.pins.get_mut(&me);
+        if let Some(pin) = pin.filter(|pin| pin.member.name != name) {
+            let earlier = std::mem::replace(&mut pin.member.name, name);
+            self.noted.push((me, MemberChangeKind::Renamed(earlier)));
+        }
     }
 
     /// Pins new members, and notes each new entry that contradicts a pin.

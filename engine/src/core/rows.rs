@@ -4,15 +4,20 @@
 //! machines and the simulation of whole groups share it, so a change means the same in all of them.
 //! The program itself keeps its rows in [`crate::store`].
 //!
+//! Of the actions it applies only deletions: no decision of a machine depends on a reaction or an
+//! edit.
+//!
 //! It never validates its input and never fails: the machines' own tests do the first, and the disk
 //! simulations the second.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::conversation::Action;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
+use super::conversation::{Confirmation, Conversation, HiddenMessage, Resendable, counted};
 use super::group_name::GroupName;
 use super::issue::DeliveryIssue;
 use super::membership::MembershipSnapshot;
@@ -75,6 +80,10 @@ pub struct Rows {
     pub roster: Roster,
     /// The history of pins, oldest first.
     pub member_changes: Vec<MemberChange>,
+    /// The checksum and content of each own message and action, by counter.
+    pub counted: BTreeMap<u64, (u32, Resendable)>,
+    /// The own messages that a member has confirmed, by position and member.
+    pub delivered: BTreeSet<(u64, MemberId)>,
 }
 
 impl Rows {
@@ -107,8 +116,11 @@ impl Rows {
             roster: Roster {
                 pins: BTreeMap::new(),
                 access: None,
+                conversation: Conversation::NEW,
             },
             member_changes: Vec::new(),
+            counted: BTreeMap::new(),
+            delivered: BTreeSet::new(),
         }
     }
 
@@ -253,6 +265,50 @@ impl Rows {
             }
             Change::MemberChangeNoted(change) => self.member_changes.push(change),
             Change::AccessTokenSaved(access) => self.roster.access = Some(access),
+            Change::ConversationSaved(options) => self.roster.conversation.options = options,
+            Change::ActionStored(action) => self.act(&action),
+            Change::HistoryOffered(_) => {}
+            Change::Confirmed(confirmation) => self.confirm(confirmation),
+            Change::PeerSaved(member, peer) => {
+                let peers = &mut self.roster.conversation.peers;
+                match peer {
+                    Some(peer) => peers.insert(member, *peer),
+                    None => peers.remove(&member),
+                };
+            }
+        }
+    }
+
+    fn act(&mut self, action: &HiddenMessage) {
+        if action.is_own {
+            self.count(None, &action.body);
+        }
+        if let Some(Action::Delete { id }) = Action::of_body(&action.body) {
+            let author = &action.member.id;
+            let is_it = |row: &NewMessage| row.author == *author && row.app_id == Some(id);
+            if let Some((&position, _)) = self.rows.iter().find(|(_, row)| is_it(row)) {
+                self.delete(position);
+            }
+            self.deleted.insert((author.clone(), id));
+        }
+    }
+
+    fn count(&mut self, position: Option<u64>, body: &[u8]) {
+        if let Some((counter, checksum)) = counted(body) {
+            let body = body.to_vec();
+            self.counted
+                .insert(counter, (checksum, Resendable { position, body }));
+            self.roster.conversation.last_counted = (counter, checksum);
+        }
+    }
+
+    fn confirm(&mut self, confirmation: Confirmation) {
+        let counted = self.counted.range(confirmation.counters);
+        for position in counted.filter_map(|(_, (_, message))| message.position) {
+            let key = (position, confirmation.member.clone());
+            if !confirmation.is_read && self.deliveries.contains_key(&key) {
+                self.delivered.insert(key);
+            }
         }
     }
 
@@ -261,10 +317,14 @@ impl Rows {
             let has_same_app_id = known.app_id.is_some() && known.app_id == row.app_id;
             known.id == row.id || (known.author == row.author && has_same_app_id)
         };
-        if self.rows.values().any(is_it) {
+        let is_deleted = |id| self.deleted.contains(&(row.author.clone(), id));
+        if self.rows.values().any(is_it) || (!row.own && row.app_id.is_some_and(is_deleted)) {
             return;
         }
         self.last_position = self.last_position.saturating_add(1);
+        if row.own {
+            self.count(Some(self.last_position), &row.body);
+        }
         for recipient in &row.recipients {
             let delivery = (self.last_position, recipient.id.clone());
             self.deliveries.insert(delivery, DeliveryState::Waiting);
@@ -308,6 +368,8 @@ impl Rows {
         self.held.clear();
         self.membership = None;
         self.roster.pins.clear();
+        self.roster.conversation.wipe();
+        self.counted.clear();
         for state in self.deliveries.values_mut() {
             if *state == DeliveryState::Waiting {
                 *state = DeliveryState::Withdrawn;
@@ -340,6 +402,29 @@ impl Lookup for Rows {
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
         Ok(self.deleted.contains(&(author.clone(), *app_id)))
+    }
+
+    fn counted_checksum(&self, counter: u64) -> Result<Option<u32>, LookupError> {
+        Ok(self.counted.get(&counter).map(|(checksum, _)| *checksum))
+    }
+
+    fn resendable(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        let is_unconfirmed = |position| {
+            let key = (position, member.clone());
+            matches!(
+                self.deliveries.get(&key),
+                Some(DeliveryState::OnRelay { .. })
+            ) && !self.delivered.contains(&key)
+        };
+        let message = self
+            .counted
+            .get(&counter)
+            .map(|(_, message)| message.clone());
+        Ok(message.filter(|message| message.position.is_none_or(is_unconfirmed)))
     }
 }
 

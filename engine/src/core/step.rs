@@ -21,11 +21,13 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
+use super::conversation::{Confirmation, HiddenMessage, Options, Resendable};
 use super::event::{Event, JoinRequestId};
 use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::membership::{Attribution, MembershipChange, MembershipSnapshot};
 use super::message::{AppMessageId, DeliveryState, Message, NewMessage};
+use super::receipts::Peer;
 use super::roster::{MemberChange, Pin};
 use super::status::Phase;
 
@@ -222,6 +224,17 @@ pub enum Change {
     MemberChangeNoted(MemberChange),
     /// A private relay's key and the access token for it; replaces an earlier one.
     AccessTokenSaved((NoisePublic, AccessToken)),
+    /// The group's settings for the conversation; replace the earlier ones.
+    ConversationSaved(Options),
+    /// A reaction, edit or deletion is merged with the history, or kept until its target arrives.
+    /// An own action, a timer too, is also kept to be sent again.
+    ActionStored(Box<HiddenMessage>),
+    /// A history was offered. One from another member reserves positions for its messages.
+    HistoryOffered(Box<HiddenMessage>),
+    /// A member has own messages, or has read them.
+    Confirmed(Confirmation),
+    /// The state of receipts with a member; `None` deletes it.
+    PeerSaved(SigningPublic, Option<Box<Peer>>),
 }
 
 redacted_debug!(
@@ -230,7 +243,8 @@ redacted_debug!(
     OutboxMessageRemoved, OutboxFailureReported, MessageHandled, HandledPurged, MessageStored,
     MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
-    PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved
+    PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
+    HistoryOffered, Confirmed, PeerSaved
 );
 
 /// What to do once the changes are durable.
@@ -546,6 +560,29 @@ pub trait Lookup {
     ///
     /// If the store can't be read.
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError>;
+
+    /// The checksum of the own message or action with this counter.
+    ///
+    /// # Errors
+    ///
+    /// If the store can't be read.
+    fn counted_checksum(&self, _counter: u64) -> Result<Option<u32>, LookupError> {
+        Ok(None)
+    }
+
+    /// The own message or action with this counter, unless it is deleted. A message must also be
+    /// on the relay for the member, and unconfirmed.
+    ///
+    /// # Errors
+    ///
+    /// If the store can't be read.
+    fn resendable(
+        &self,
+        _counter: u64,
+        _member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        Ok(None)
+    }
 }
 
 /// What makes a message of the history the same as another one.

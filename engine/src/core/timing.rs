@@ -193,6 +193,34 @@ pub(crate) const TRANSFER_PROGRESS_MS: u64 = 200;
 /// The time over which a transfer's speed is averaged.
 pub(crate) const TRANSFER_SPEED_WINDOW_MS: u64 = 5_000;
 
+/// How long a receipt waits for further messages.
+pub(crate) const RECEIPT_DELAY_MS: u64 = 200;
+
+/// The shortest time between two receipts to one author.
+pub(crate) const RECEIPT_INTERVAL_MS: u64 = 2_000;
+
+/// How many ranges of a receipt the next one repeats, in case it was lost.
+pub(crate) const RECEIPT_RANGES_REPEATED: usize = 16;
+
+/// How long an author waits before it asks for a receipt. The delay grows fourfold with each
+/// unanswered request.
+pub(crate) const RECEIPT_REQUEST_FIRST_MS: u64 = 5_000;
+
+/// The longest delay between two requests for a receipt.
+pub(crate) const RECEIPT_REQUEST_MAX_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// How many messages one read receipt marks.
+pub(crate) const READ_RECEIPT_MESSAGES_MAX: u64 = 1_000;
+
+/// How often a lost message is sent again.
+pub(crate) const RESEND_ATTEMPTS_MAX: u32 = 8;
+
+/// How many lost messages are on their way to one member at once.
+pub(crate) const RESENDS_AT_ONCE_MAX: usize = 128;
+
+/// How many of the latest messages are sent again if they are lost.
+pub(crate) const RESEND_HISTORY_MAX: u64 = 10_000;
+
 /// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);

@@ -33,8 +33,8 @@ impl Engine {
         self.send(body_of(text)).await
     }
 
-    /// Takes what the person writes: queues it as [`Self::send_text`] does, or keeps it in a
-    /// group of one. Durable on return.
+    /// Queues a text with a request for receipts and the group's timer, or keeps it in a group of
+    /// one. Durable on return.
     ///
     /// # Errors
     ///
@@ -42,7 +42,7 @@ impl Engine {
     pub async fn write_text(&self, text: &str) -> Result<MessageId, EngineError> {
         let body = body_of(text);
         self.actor()
-            .call(move |device, now_ms, _| device.handle_write(body, now_ms))
+            .call(move |device, now_ms, _| device.handle_compose(body, None, now_ms))
             .await
     }
 
@@ -88,7 +88,7 @@ impl Engine {
                 move |store| store.message_of_app_id(&me, &id),
                 move |device, taken, now_ms| match taken {
                     Some(taken) => Ok(taken),
-                    None => device.handle_write(body, now_ms),
+                    None => device.handle_compose(body, None, now_ms),
                 },
             )
             .await

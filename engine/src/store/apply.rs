@@ -2,11 +2,16 @@
 
 use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::conversation::Attributes;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
-use super::{Queries, Store, begin, integer, issues, membership, roster, wipe};
+use super::{
+    Queries, Store, actions, begin, erasure, integer, issues, membership, number, passed_on,
+    receipts, roster, search, wipe,
+};
+use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
 use crate::core::message::{DeliveryState, NewMessage};
 use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
@@ -25,6 +30,11 @@ pub(crate) struct Applied {
     pub(crate) stored: Vec<(MessageId, u64)>,
     /// Whether any row was added, changed or removed.
     pub(crate) has_written: bool,
+    /// The messages that were confirmed, edited, reacted to or deleted.
+    pub(crate) changed: Vec<MessageId>,
+    pub(crate) events: Vec<ConversationEvent>,
+    /// Whether a text was deleted, of which the WAL still has copies.
+    pub(super) has_erased: bool,
 }
 
 impl Store {
@@ -60,6 +70,9 @@ impl Store {
         }
         applied.has_written = rows_written(&transaction)? != written;
         transaction.commit().map_err(fault)?;
+        if applied.has_erased {
+            self.truncate_wal();
+        }
         Ok(applied)
     }
 
@@ -134,12 +147,15 @@ fn write(
              ON CONFLICT (id) DO UPDATE SET keep_until_ms = max(keep_until_ms, ?2)",
             &[id.as_bytes(), &integer(*keep_until_ms)],
         ),
-        Change::HandledPurged { before_ms } => run(
-            "DELETE FROM handled WHERE keep_until_ms < ?1",
-            &[&integer(*before_ms)],
-        ),
+        Change::HandledPurged { before_ms } => {
+            actions::purge_early(transaction, *before_ms)?;
+            run(
+                "DELETE FROM handled WHERE keep_until_ms < ?1",
+                &[&integer(*before_ms)],
+            )
+        }
         Change::MessageStored(message) => store_message(transaction, message, applied),
-        Change::MessageDeleted { position } => delete_message(transaction, *position),
+        Change::MessageDeleted { position } => erasure::delete(transaction, *position, applied),
         Change::MessageResent {
             position,
             id,
@@ -170,6 +186,13 @@ fn write(
             "UPDATE device SET access_relay = ?1, access_token = ?2",
             &[relay.as_bytes(), token.as_bytes()],
         ),
+        Change::ConversationSaved(options) => receipts::save_options(transaction, options),
+        Change::ActionStored(action) => actions::store(transaction, action, applied),
+        Change::HistoryOffered(offer) => passed_on::store_offer(transaction, offer, applied),
+        Change::Confirmed(confirmation) => receipts::confirm(transaction, confirmation, applied),
+        Change::PeerSaved(member, peer) => {
+            receipts::save_peer(transaction, member, peer.as_deref())
+        }
         Change::GroupWiped => wipe::wipe(transaction),
         Change::IdentityReplaced(_) => match identity {
             Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),
@@ -225,30 +248,35 @@ fn add_outbox(
     )
 }
 
-/// Adds a row of the history with its deliveries, unless it is there under either id.
+/// Adds a row of the history with its deliveries, unless it is there under either id or was
+/// deleted. It replaces a passed-on copy.
 fn store_message(
     transaction: &Transaction<'_>,
     message: &NewMessage,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let added = transaction.run(
-        "INSERT INTO message
-                 (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)
-             ON CONFLICT DO NOTHING",
-        params![
-            message.id.as_bytes(),
-            message.own,
-            message.author.as_str(),
-            message.author_name.as_str(),
-            message.app_id,
-            message.body,
-            integer(message.sent_at_ms),
-            integer(message.stored_at_ms),
-        ],
-    )?;
-    if added == 0 {
-        return Ok(());
+    let attributes = Attributes::of_body(&message.body);
+    // A message without a counter may be from release 0.1, which states no lifetime.
+    let sql = "INSERT INTO message
+                   (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
+               SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8,
+                   ?8 + 1000 * coalesce(?9, (SELECT lifetime_s FROM device WHERE ?10))
+               WHERE NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?3 AND app_id = ?5)
+               ON CONFLICT DO NOTHING";
+    let values = params![
+        message.id.as_bytes(),
+        message.own,
+        message.author.as_str(),
+        message.author_name.as_str(),
+        message.app_id,
+        message.body,
+        integer(message.sent_at_ms),
+        integer(message.stored_at_ms),
+        attributes.lifetime_s,
+        attributes.serial.is_none(),
+    ];
+    if transaction.run(sql, values)? == 0 {
+        return replace_passed_on(transaction, message, applied);
     }
     let position = transaction.last_insert_rowid();
     let sql = "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
@@ -258,25 +286,50 @@ fn store_message(
         let (id, name) = (member.id.as_str(), member.name.as_str());
         transaction.run(sql, params![position, id, name, place, waiting])?;
     }
-    applied
-        .stored
-        .push((message.id, u64::try_from(position).unwrap_or_default()));
-    Ok(())
+    applied.stored.push((message.id, number(position)?));
+    match &message.app_id {
+        Some(_) if message.own => {
+            receipts::count_message(transaction, &message.body, number(position)?)
+        }
+        Some(app_id) => actions::apply_early(transaction, &message.author, app_id, applied),
+        None => Ok(()),
+    }
 }
 
-/// Deletes a row of the history. Of a message of another member its name stays: sent once more
-/// it is not shown again.
-fn delete_message(transaction: &Transaction<'_>, position: u64) -> Result<(), StorageFault> {
-    for sql in [
-        "INSERT OR IGNORE INTO deleted (author, app_id)
-         SELECT author, app_id FROM message
-         WHERE position = ?1 AND own = 0 AND app_id IS NOT NULL",
-        "DELETE FROM search WHERE rowid = ?1",
-        "DELETE FROM message WHERE position = ?1",
-    ] {
-        transaction.run(sql, [integer(position)])?;
-    }
-    Ok(())
+/// An edit that the author has sent meanwhile stays.
+fn replace_passed_on(
+    transaction: &Transaction<'_>,
+    message: &NewMessage,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let sql = "SELECT position, body FROM message
+               WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NOT NULL";
+    let key = params![message.author.as_str(), message.app_id];
+    let Some((position, body)): Option<(i64, Vec<u8>)> =
+        transaction.first(sql, key, |row| row.try_into())?
+    else {
+        return Ok(());
+    };
+    let attributes = Attributes::of_body(&message.body);
+    let is_edited = Attributes::of_body(&body).version > attributes.version.max(1);
+    transaction.write(
+        "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
+             expires_at_ms = ?6 + 1000 * ?7, passed_on_by = NULL
+         WHERE position = ?1",
+        params![
+            position,
+            message.id.as_bytes(),
+            message.author_name.as_str(),
+            if is_edited { &body } else { &message.body },
+            integer(message.sent_at_ms),
+            integer(message.stored_at_ms),
+            attributes.lifetime_s,
+        ],
+    )?;
+    applied
+        .events
+        .push(ConversationEvent::PassedOn(number(position)?));
+    search::reindex(transaction, number(position)?)
 }
 
 fn resend_message(

@@ -14,13 +14,14 @@ use sealpost_protocol::name::{self, DeviceName};
 
 use super::fault::fault;
 use super::history::delivery_state;
-use super::{OpenFault, Queries as _, Store, integer, number};
-use crate::backup::{DeliveryPart, IssuePart, Kind, MessagePart, NotePart};
+use super::{OpenFault, Queries as _, Store, integer, number, passed_on};
+use crate::backup::{DeliveryPart, IssuePart, Kind, MessagePart, NotePart, ReactionPart};
 use crate::core::error::StorageFault;
 use crate::core::group_name::GroupName;
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::DeliveryState;
 use crate::durable_file;
+use crate::history::{Delivery, Receipt};
 use crate::keys::IdentityId;
 
 /// How many rows a page has, and how many bytes of bodies: it is what a question of the window
@@ -83,7 +84,7 @@ impl Store {
             .connection
             .prepare_cached(
                 "SELECT position, id, own, author, author_name, app_id, body, sent_at_ms,
-                     stored_at_ms
+                     stored_at_ms, expires_at_ms, passed_on_by
                  FROM message WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
             )
             .map_err(fault)?;
@@ -94,12 +95,21 @@ impl Store {
             && let Some(row) = rows.next().map_err(fault)?
         {
             let mut message = read_message(row).map_err(fault)?;
+            let position = message.position;
+            let reactions = self.reactions(position)?.into_iter();
+            message
+                .reactions
+                .extend(reactions.map(|reaction| ReactionPart {
+                    member: reaction.member.as_str().to_owned(),
+                    name: reaction.name,
+                    emoji: reaction.emoji,
+                }));
             if message.own {
-                let position = message.position;
+                let receipts = self.receipts(position)?;
                 message.deliveries = self
                     .deliveries(position)?
                     .into_iter()
-                    .map(|delivery| delivery_part(&delivery))
+                    .map(|delivery| delivery_part(&delivery, &receipts))
                     .collect();
                 message.resent = self
                     .resent_ids(position)?
@@ -188,10 +198,14 @@ fn read_message(row: &Row<'_>) -> rusqlite::Result<MessagePart> {
         stored_at_ms: unsigned(row, 8)?,
         deliveries: Vec::new(),
         resent: Vec::new(),
+        expires_at_ms: row.get::<_, Option<i64>>(9)?.map(i64::unsigned_abs),
+        passed_on_by: row.get(10)?,
+        reactions: Vec::new(),
     })
 }
 
-fn delivery_part(delivery: &crate::history::Delivery) -> DeliveryPart {
+fn delivery_part(delivery: &Delivery, receipts: &[Receipt]) -> DeliveryPart {
+    let receipt = receipts.iter().find(|one| one.member == delivery.member);
     let (failure, at_ms) = match delivery.state {
         DeliveryState::Failed(failure) => (Some(failure.code().to_owned()), None),
         DeliveryState::OnRelay { at_ms } => (None, Some(at_ms)),
@@ -203,6 +217,8 @@ fn delivery_part(delivery: &crate::history::Delivery) -> DeliveryPart {
         state: delivery.state.code().to_owned(),
         failure,
         at_ms,
+        delivered_at_ms: receipt.map(|receipt| receipt.delivered_at_ms),
+        read_at_ms: receipt.and_then(|receipt| receipt.read_at_ms),
     }
 }
 
@@ -283,8 +299,8 @@ impl HistoryWriter {
         let position = self.last_here.saturating_add(1);
         let added = self.store.connection.run(
             "INSERT OR IGNORE INTO message (position, id, own, author, author_name, app_id,
-                     body, sent_at_ms, stored_at_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
+                     body, sent_at_ms, stored_at_ms, expires_at_ms, passed_on_by)
+                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
             params![
                 integer(position),
                 id.as_bytes(),
@@ -295,6 +311,8 @@ impl HistoryWriter {
                 message.body,
                 moment(message.sent_at_ms),
                 moment(message.stored_at_ms),
+                message.expires_at_ms.map(moment),
+                message.passed_on_by.as_deref().and_then(name::clean),
             ],
         )?;
         if added == 0 {
@@ -308,6 +326,7 @@ impl HistoryWriter {
         for (place, delivery) in message.deliveries.iter().enumerate() {
             self.delivery(position, place, delivery)?;
         }
+        passed_on::add_reactions(&self.store.connection, position, message)?;
         for resent in &message.resent {
             let sql = "INSERT OR IGNORE INTO resend (id, position) VALUES (?1, ?2)";
             let resent = id_bytes::<32>(resent)?;
@@ -330,8 +349,9 @@ impl HistoryWriter {
             state => state,
         };
         self.store.connection.write(
-            "INSERT OR IGNORE INTO delivery (position, member, name, place, state, failure, at_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+            "INSERT OR IGNORE INTO delivery
+                     (position, member, name, place, state, failure, at_ms, delivered_ms, read_ms)
+                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
             params![
                 integer(position),
                 member.as_str(),
@@ -340,6 +360,8 @@ impl HistoryWriter {
                 state.code(),
                 part.failure,
                 at_ms,
+                part.delivered_at_ms.map(moment),
+                part.read_at_ms.map(moment),
             ],
         )?;
         Ok(())
@@ -436,7 +458,7 @@ fn id(bytes: &[u8]) -> Result<MessageId, NotTaken> {
 }
 
 /// A time that has a date.
-fn moment(ms: u64) -> i64 {
+pub(super) fn moment(ms: u64) -> i64 {
     integer(ms.min(TIME_MS_MAX))
 }
 
@@ -455,7 +477,7 @@ fn tamed(issue: DeliveryIssue) -> DeliveryIssue {
 }
 
 /// A name as this program would have stored it.
-fn clean_name(raw: &str, owner: &MemberId) -> String {
+pub(super) fn clean_name(raw: &str, owner: &MemberId) -> String {
     let derived = || owner.as_str().chars().take(NAME_OF_ID_CHARS).collect();
     name::clean(raw).unwrap_or_else(derived)
 }

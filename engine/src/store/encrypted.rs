@@ -28,7 +28,7 @@ use crate::durable_file;
 const BUSY_TIMEOUT: Duration = Duration::from_millis(if cfg!(test) { 20 } else { 5_000 });
 
 /// How many statements stay prepared: about as many as there are.
-const STATEMENTS_KEPT: usize = 64;
+const STATEMENTS_KEPT: usize = 96;
 
 /// The WAL file is cut back to this size after a checkpoint.
 const WAL_BYTES_MAX: i64 = 4 * 1024 * 1024;

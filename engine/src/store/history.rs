@@ -2,6 +2,7 @@
 
 use rusqlite::{Row, params};
 use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::conversation::{Action, Attributes};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
@@ -89,13 +90,16 @@ impl Store {
         position: u64,
     ) -> Result<Option<MessageHandle>, StorageFault> {
         let sql = "SELECT id, body FROM message WHERE position = ?1";
-        let read = |row: &Row<'_>| Ok((row.get(0)?, row.get(1)?));
+        let read = |row: &Row<'_>| Ok((row.get(0)?, row.get::<_, Vec<u8>>(1)?));
         let found = self.connection.first(sql, [integer(position)], read)?;
         let Some((id, body)) = found else {
             return Ok(None);
         };
         let mut ids = vec![MessageId::from_bytes(id)];
         ids.extend(self.resent_ids(position)?);
+        if Attributes::of_body(&body).version > 0 {
+            ids.extend(self.waiting_edits(position)?);
+        }
         let deliveries = self.deliveries(position)?;
         let is_failed = |delivery: &&Delivery| matches!(delivery.state, DeliveryState::Failed(_));
         let failed = deliveries.iter().filter(is_failed);
@@ -108,6 +112,21 @@ impl Store {
                 .iter()
                 .any(|delivery| matches!(delivery.state, DeliveryState::OnRelay { .. })),
         }))
+    }
+
+    /// The Message IDs of a message's edits in the outbox, which hold its text too.
+    fn waiting_edits(&self, position: u64) -> Result<Vec<MessageId>, StorageFault> {
+        let Some(message) = self.reference(position)? else {
+            return Ok(Vec::new());
+        };
+        let sql = "SELECT sequence, body FROM outbox_message WHERE instr(body, ?1)";
+        let edits = self.connection.all(sql, [message.id], |row| {
+            let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+            let is_edit =
+                matches!(Action::of_body(&body), Some(Action::Edit { id, .. }) if id == message.id);
+            Ok(is_edit.then_some(MessageId::derive(&message.author, number(sequence)?)))
+        })?;
+        Ok(edits.into_iter().flatten().collect())
     }
 
     /// The Message IDs under which a message was sent once more.
@@ -151,7 +170,8 @@ impl Store {
     /// How many messages of others were not read.
     pub(crate) fn unread(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM message
-                 WHERE own = 0 AND position > (SELECT read_position FROM device)";
+                 WHERE own = 0 AND position > (SELECT read_position FROM device)
+                     AND passed_on_by IS NULL";
         number(self.connection.value(sql, [])?)
     }
 

@@ -12,16 +12,21 @@
 //! - a wrong key or a damaged file is an error and never causes a reset;
 //! - the message history, the issues and the label survive a wipe.
 
+mod actions;
 mod apply;
 mod backup;
+mod details;
 mod device_info;
 pub(crate) mod encrypted;
+mod erasure;
 mod fault;
 mod history;
 mod issues;
 mod membership;
 pub(crate) mod offers;
+mod passed_on;
 mod query;
+mod receipts;
 mod reset;
 mod restore;
 mod roster;
@@ -37,6 +42,7 @@ mod wipe;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::address::RelayAddress;
@@ -49,9 +55,11 @@ pub(crate) use self::backup::{HistoryWriter, NotTaken, TIME_MS_MAX};
 use self::encrypted::key_text;
 use self::encrypted::{configure, connect, integer, number};
 pub(crate) use self::fault::{OpenFault, fault, io_fault};
+pub(crate) use self::passed_on::HistoryOffer;
 pub(crate) use self::query::{Queries, begin};
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
+use crate::core::conversation::Resendable;
 use crate::core::error::StorageFault;
 use crate::core::message::AppMessageId;
 use crate::core::step::{Lookup, LookupError, StoredContent};
@@ -64,6 +72,8 @@ pub(crate) struct Store {
     /// Whether a `send` may have left its row in `sent`: what follows goes before every other
     /// write of the machine.
     has_left: bool,
+    /// The earliest time for the next VACUUM.
+    next_vacuum: Option<Instant>,
 }
 
 impl Store {
@@ -94,6 +104,7 @@ impl Store {
             connection,
             path: path.to_owned(),
             has_left: true,
+            next_vacuum: None,
         };
         schema::migrate(&mut store.connection, found, first)?;
         match store.finish_sends_left() {
@@ -217,7 +228,8 @@ impl Lookup for Store {
         app_id: &AppMessageId,
     ) -> Result<Option<StoredContent>, LookupError> {
         self.content(
-            "SELECT sent_at_ms, body FROM message WHERE author = ?1 AND app_id = ?2",
+            "SELECT sent_at_ms, body FROM message
+             WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NULL",
             &[&author.as_str(), app_id],
         )
     }
@@ -226,6 +238,18 @@ impl Lookup for Store {
         let sql = "SELECT EXISTS (SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2)";
         let found = self.connection.value(sql, params![author.as_str(), app_id]);
         found.map_err(|_| LookupError)
+    }
+
+    fn counted_checksum(&self, counter: u64) -> Result<Option<u32>, LookupError> {
+        self.checksum_of(counter).map_err(|_| LookupError)
+    }
+
+    fn resendable(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.unconfirmed(counter, member).map_err(|_| LookupError)
     }
 }
 

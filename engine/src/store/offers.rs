@@ -1,4 +1,4 @@
-//! The messages that offer files.
+//! The messages that offer files, and the offers of histories.
 
 use rusqlite::{Row, params};
 use sealpost_protocol::key::MemberId;
@@ -12,12 +12,13 @@ use crate::core::message::AppMessageId;
 use crate::history::{PAGE_ROWS_MAX, StoredMessage};
 
 /// The condition of the index `message_offers`, which a query must repeat to use it.
-const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
+pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 
 /// What identifies an offer, without its body.
 pub(crate) struct OfferRow {
     pub(crate) position: u64,
     pub(crate) is_own: bool,
+    /// For an own history, its recipient.
     pub(crate) author: MemberId,
     pub(crate) app_id: AppMessageId,
     pub(crate) stored_at_ms: u64,
@@ -32,7 +33,10 @@ impl Store {
     ) -> Result<Vec<OfferRow>, StorageFault> {
         let sql = format!(
             "SELECT position, own, author, app_id, stored_at_ms FROM message
-             WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL ORDER BY position LIMIT ?2"
+             WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
+             UNION ALL
+             SELECT position, own, member, app_id, stored_at_ms FROM history_offer WHERE position >= ?1
+             ORDER BY position LIMIT ?2"
         );
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection
@@ -47,7 +51,10 @@ impl Store {
 
     /// The offer at `position`, if that message is one.
     pub(crate) fn offer(&self, position: u64) -> Result<Option<FileOffer>, StorageFault> {
-        let sql = format!("SELECT body FROM message WHERE {IS_OFFER} AND position = ?1");
+        let sql = format!(
+            "SELECT body FROM message WHERE {IS_OFFER} AND position = ?1
+             UNION ALL SELECT body FROM history_offer WHERE position = ?1"
+        );
         let body: Option<Vec<u8>> = self.connection.optional(&sql, [integer(position)])?;
         Ok(body.and_then(|body| FileOffer::of_body(&body)))
     }

@@ -45,14 +45,15 @@ pub(super) fn note(
     change: &MemberChange,
 ) -> Result<(), StorageFault> {
     transaction.run(
-        "INSERT INTO member_change (seen_ms, member, name, kind, other_name)
-         VALUES (?1, ?2, ?3, ?4, ?5)",
+        "INSERT INTO member_change (seen_ms, member, name, kind, other_name, number)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
         params![
             integer(change.seen_ms),
             change.member.as_bytes(),
             change.name.as_str(),
             change.kind.code(),
             change.kind.other_name().map(DeviceName::as_str),
+            change.kind.number(),
         ],
     )?;
     let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
@@ -81,20 +82,27 @@ impl Store {
             access: relay
                 .map(NoisePublic::from_bytes)
                 .zip(token.map(AccessToken::from_bytes)),
+            conversation: self.conversation()?,
         })
     }
 
     /// The newest `limit` lines of the history of pins, but a page at most, newest first.
     pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
-        let sql = "SELECT seen_ms, member, name, kind, other_name FROM member_change
+        let sql = "SELECT seen_ms, member, name, kind, other_name, number FROM member_change
                    ORDER BY id DESC LIMIT ?1";
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection.all(sql, [limit], |row| {
-            let (seen_ms, member, name, code, other_name): (_, _, String, String, Option<String>) =
-                row.try_into().map_err(fault)?;
+            let (seen_ms, member, name, code, other_name, count): (
+                _,
+                _,
+                String,
+                String,
+                Option<String>,
+                _,
+            ) = row.try_into().map_err(fault)?;
             let member = SigningPublic::from_bytes(member);
             let other_name = other_name.map(|name| DeviceName::clean(&name, &member));
-            let kind = MemberChangeKind::from_columns(&code, other_name);
+            let kind = MemberChangeKind::from_columns(&code, other_name, count);
             Ok(MemberChange {
                 seen_ms: number(seen_ms)?,
                 member,

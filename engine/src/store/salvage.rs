@@ -158,6 +158,7 @@ fn take_over(
         .connection
         .execute_batch(
             "DELETE FROM resend WHERE position NOT IN (SELECT position FROM message);
+             DELETE FROM reaction WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM delivery WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM outbox_entry WHERE sequence NOT IN (SELECT sequence FROM outbox_message);
              DELETE FROM outbox_message WHERE sequence NOT IN (SELECT sequence FROM outbox_entry);
@@ -215,6 +216,7 @@ const KEEP_POSITIONS: &str = "
     UPDATE sqlite_sequence SET seq = max(seq,
         (SELECT coalesce(max(max(read_position, withdrawn_to)), 0) FROM device),
         (SELECT coalesce(max(position), 0) FROM delivery),
+        (SELECT coalesce(max(position), 0) FROM counted),
         (SELECT coalesce(max(position), 0) FROM resend)) WHERE name = 'message';";
 
 /// A table and how its rows are reached.

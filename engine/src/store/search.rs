@@ -11,7 +11,7 @@
 
 use std::collections::BTreeSet;
 
-use rusqlite::{Row, params};
+use rusqlite::{Connection, Row, params};
 
 use super::fault::fault;
 use super::history::{COLUMNS, read_message};
@@ -129,6 +129,32 @@ fn pieces_of(term: &str) -> Vec<String> {
         .collect()
 }
 
+fn index(connection: &Connection, message: &StoredMessage) -> Result<(), StorageFault> {
+    let text = message.content.text().unwrap_or_default();
+    let folded = Folded::of(&format!("{text}\n{}", sender(message)));
+    let sql = "INSERT OR REPLACE INTO search (rowid, text) VALUES (?1, ?2)";
+    connection.write(sql, params![integer(message.position), folded.text()])
+}
+
+/// Brings the index up to date with a message that was edited or added among older ones, unless the
+/// index has yet to reach it.
+pub(super) fn reindex(connection: &Connection, position: u64) -> Result<(), StorageFault> {
+    let sql = format!(
+        "SELECT {COLUMNS} FROM message
+         WHERE position = ?1 AND position <= (SELECT max(id) FROM search_docsize)"
+    );
+    let found = connection.all(&sql, [integer(position)], read_message)?;
+    found
+        .iter()
+        .try_for_each(|message| index(connection, message))
+}
+
+/// Empties the index, which is then refilled in the background.
+pub(super) fn empty(connection: &Connection) -> Result<(), StorageFault> {
+    let sql = "DELETE FROM search_content; INSERT INTO search (search) VALUES ('rebuild')";
+    connection.execute_batch(sql).map_err(fault)
+}
+
 impl Store {
     /// Adds the next texts to the index. Returns whether it holds all of them now.
     pub(crate) fn index_step(&self) -> Result<bool, StorageFault> {
@@ -137,11 +163,8 @@ impl Store {
             return Ok(true);
         }
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
-        let sql = "INSERT INTO search (rowid, text) VALUES (?1, ?2)";
         for message in next {
-            let text = message.content.text().unwrap_or_default();
-            let folded = Folded::of(&format!("{text}\n{}", sender(&message)));
-            transaction.write(sql, params![integer(message.position), folded.text()])?;
+            index(&transaction, &message)?;
         }
         transaction.commit().map_err(fault)?;
         Ok(false)

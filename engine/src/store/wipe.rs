@@ -27,6 +27,11 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
         "DELETE FROM draft;
          DELETE FROM device_info;
          DELETE FROM pin;
+         DELETE FROM peer;
+         DELETE FROM counted;
+         DELETE FROM early_action;
+         DELETE FROM history_offer;
+         UPDATE device SET lifetime_s = NULL, timer_version = 0, history_from = NULL;
          DELETE FROM sent;
          DELETE FROM deleted;
          DELETE FROM pending_join;

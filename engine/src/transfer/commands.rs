@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
+use std::sync::Arc;
 
 use tokio::time::timeout;
 
@@ -152,7 +153,45 @@ impl Transfers {
     ///
     /// As [`Self::fetch`].
     pub async fn delete(&self, position: u64) -> Result<(), TransferError> {
-        let transfer = self.load(position).await?;
+        self.remove(self.load(position).await?).await
+    }
+
+    /// Like [`Self::delete`], and also deletes a finished upload on the relay, if that answers.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::fetch`].
+    pub async fn withdraw(&self, position: u64) -> Result<(), TransferError> {
+        // The first gives up a download of the own transfer, if there is one.
+        self.cancel_download(position).await?;
+        self.cancel(position).await?;
+        self.delete(position).await
+    }
+
+    /// Does what [`Self::delete`] does for all transfers whose messages are gone. What can't be
+    /// removed now is removed after the next start.
+    pub async fn delete_orphans(&self) {
+        // Neither a download nor a send begins meanwhile, whose files would look like orphans.
+        let _refreshing = self.group.refreshing.lock().await;
+        let _creating = self.group.creating.lock().await;
+        let mut gone = lock(&self.loaded).clone();
+        let Ok(rows) = self.rows_from(0).await else {
+            return;
+        };
+        for row in &rows {
+            gone.remove(&row.position);
+        }
+        for transfer in gone.into_values() {
+            drop(self.remove(transfer).await);
+        }
+        let (folder, labels) = (
+            self.group.folder.clone(),
+            rows.iter().map(label_of).collect(),
+        );
+        blocking(move || storage::remove_orphans(&folder, &labels)).await;
+    }
+
+    pub(super) async fn remove(&self, transfer: Arc<Transfer>) -> Result<(), TransferError> {
         let _stopped = transfer.stop().await?;
         let (plan, held) = transfer.plan();
         let removed = transfer.on_disk(|transfer| {
@@ -165,13 +204,13 @@ impl Transfers {
         });
         removed.await?;
         transfer.live().is_deleted = true;
-        lock(&self.loaded).remove(&position);
+        lock(&self.loaded).remove(&transfer.position);
         let task = match plan.upload {
             UploadState::Pending | UploadState::Withdrawing => Task::Withdraw,
             _ if !held.is_own && !plan.is_released => Task::Release,
             _ => return Ok(()),
         };
-        let (transfer, closing) = (std::sync::Arc::clone(&transfer), self.group.closing.clone());
+        let (transfer, closing) = (Arc::clone(&transfer), self.group.closing.clone());
         self.group.background.spawn(async move {
             closing
                 .run_until_cancelled(timeout(PROBE_MAX, transfer.attempt(task)))

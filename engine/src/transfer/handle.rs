@@ -178,6 +178,7 @@ impl Transfer {
     }
 
     pub(super) fn report(&self) {
+        self.group.changes.send_replace(());
         (self.group.on_change)(self.position);
     }
 

@@ -76,10 +76,14 @@ impl Transfer {
         let engine = &self.group.engine;
         let message = engine.messages_after(self.position - 1, 1).await?.pop();
         let deliveries = message
+            .filter(|message| message.position == self.position)
             .map(|message| message.deliveries)
             .unwrap_or_default();
         let mut members = engine.members();
-        members.retain(|member| deliveries.iter().any(|copy| copy.member == member.id));
+        // A history is filed under its one recipient.
+        members.retain(|member| {
+            member.id == self.author || deliveries.iter().any(|copy| copy.member == member.id)
+        });
         Ok(members.iter().map(|member| member.keys.noise).collect())
     }
 

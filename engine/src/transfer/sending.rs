@@ -208,16 +208,16 @@ impl Transfers {
 }
 
 /// A transfer that lacks only its record and its message.
-struct Prepared {
-    offer: FileOffer,
-    storage: Storage,
-    record: Record,
+pub(super) struct Prepared {
+    pub(super) offer: FileOffer,
+    pub(super) storage: Storage,
+    pub(super) record: Record,
     skipped: u64,
 }
 
 impl Group {
     /// `None` if the relay isn't needed or can't be reached.
-    async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
+    pub(super) async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
         if self.engine.members().is_empty() {
             return Ok(None);
         }
@@ -254,7 +254,7 @@ impl Group {
     }
 
     /// Scans the items, and stores their chunks or where to read them. It blocks.
-    fn prepare(
+    pub(super) fn prepare(
         &self,
         label: String,
         items: Vec<Item>,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
+use sealpost_engine::core::conversation::Resendable;
 use sealpost_engine::core::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
 use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::step::{
@@ -182,6 +183,18 @@ impl Lookup for Disk {
             return Ok(None);
         }
         self.tables.stored_app_message(author, app_id)
+    }
+
+    fn counted_checksum(&self, counter: u64) -> Result<Option<u32>, LookupError> {
+        self.tables.counted_checksum(counter)
+    }
+
+    fn resendable(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.tables.resendable(counter, member)
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {

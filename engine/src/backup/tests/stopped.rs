@@ -236,8 +236,7 @@ fn message_part(position: u64) -> MessagePart {
         body: stored.body,
         sent_at_ms: 1,
         stored_at_ms: 2,
-        deliveries: Vec::new(),
-        resent: Vec::new(),
+        ..MessagePart::default()
     }
 }
 

@@ -8,9 +8,11 @@ use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
 use sealpost_protocol::manifest::Member;
+use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
 use super::Device;
+use crate::core::conversation::{ConversationError, Receipts};
 use crate::core::event::Event;
 use crate::core::roster::{Pin, Update};
 use crate::core::status::Phase;
@@ -26,6 +28,41 @@ impl Device {
             Some((member.keys.signing.member_id(), stated.capabilities))
         };
         self.view().filter_map(announced).collect()
+    }
+
+    /// Checks that no other member's name looks like `name`, since members would ignore it.
+    ///
+    /// # Errors
+    ///
+    /// [`ConversationError::NameTaken`].
+    pub fn check_name(&self, name: &str) -> Result<(), ConversationError> {
+        let name = DeviceName::clean(name, &self.keys.signing);
+        let is_taken = self
+            .members()
+            .iter()
+            .any(|other| other.name.looks_like(&name));
+        (!is_taken)
+            .then_some(())
+            .ok_or(ConversationError::NameTaken)
+    }
+
+    /// Renames this device, and announces the name to the members.
+    ///
+    /// # Errors
+    ///
+    /// As [`Device::check_name`].
+    pub fn handle_rename(&mut self, name: &str, now_ms: u64) -> Result<(), ConversationError> {
+        self.check_name(name)?;
+        let (me, name) = (
+            self.keys.signing,
+            DeviceName::clean(name, &self.keys.signing),
+        );
+        self.name = name.clone();
+        if self.phase == Phase::Member && self.update_pins(now_ms, |update| update.rename(me, name))
+        {
+            self.emit(Event::MembersChanged(self.members()));
+        }
+        Ok(())
     }
 
     pub(super) fn pin(&self, member: &SigningPublic) -> Option<&Pin> {
@@ -86,6 +123,9 @@ impl Device {
         }
         let mut stated = MemberAnnouncement::new(self.keys.noise, self.me().name);
         stated.member_token = self.own_member_token();
+        if self.options().receipts == Receipts::Off {
+            stated.capabilities.features &= !Capabilities::RECEIPTS;
+        }
         let message = ControlMessage::Announcement(stated);
         let digest = Some(Sha256::digest(message.encode_with_id([0; _])).into());
         let members = self.members().into_iter().map(|member| member.keys);
@@ -122,6 +162,7 @@ impl Device {
         let has_noted = update.finish(now_ms, &mut self.step);
         let pinned = |member: &_| Some(roster.pins.get(member)?.member.keys);
         self.outbox.redirect(pinned, &mut self.step);
+        self.follow_members();
         has_noted
     }
 }

@@ -97,7 +97,9 @@ impl Device {
         self.membership = None;
         if let Some(roster) = &mut self.roster {
             roster.pins.clear();
+            roster.conversation.wipe();
         }
+        self.changed_peers.clear();
         self.registration_rejection = None;
         self.buffered.clear();
         self.bodies.clear();
@@ -114,6 +116,8 @@ impl Device {
     pub(super) fn replace_identity(&mut self, rng: &mut impl CryptoRngCore) {
         self.secrets = DeviceSecrets::generate(rng);
         self.keys = self.secrets.keys();
+        // Their sessions end without an outcome.
+        self.untracked_pushes = 0;
         // A joiner accepts a refusal only from the keys in its invitation.
         self.pairing.take_refusals();
         let changes = &mut self.step.changes;

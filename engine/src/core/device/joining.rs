@@ -68,6 +68,7 @@ impl Device {
         self.pairing.close_accepted(keys);
         self.emit(Event::PairingChanged);
         self.send_group_name(&[keys], now_ms);
+        self.send_timer(&[keys], now_ms);
         Ok(())
     }
 
@@ -350,6 +351,12 @@ impl Device {
         let membership = Membership::anchored(self.keys, anchor, buffered, now_ms);
         self.membership = Some(membership);
         self.pin_joiner(now_ms);
+        let admitter = self.pairing.join_record().map(|join| join.admitter.signing);
+        // A timer from before the join must not outrank the group's.
+        self.change_options(|options| {
+            (options.lifetime_s, options.timer_version) = (None, 0);
+            options.history_from = admitter;
+        });
         if !std::mem::take(&mut self.deferred).is_empty() {
             self.inbox.restart_session(&mut self.step);
         }

@@ -105,8 +105,8 @@ impl Device {
     }
 }
 
-/// The id of a name among the messages of the app: no other message has its Message ID.
-fn app_id(id: &MessageId) -> [u8; APP_MESSAGE_ID_BYTES] {
+/// An app id for a message that the machine writes itself. No other message has its Message ID.
+pub(super) fn app_id(id: &MessageId) -> [u8; APP_MESSAGE_ID_BYTES] {
     let mut short = [0; APP_MESSAGE_ID_BYTES];
     for (to, from) in short.iter_mut().zip(id.as_bytes()) {
         *to = *from;

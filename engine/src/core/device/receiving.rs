@@ -11,6 +11,7 @@ use sealpost_protocol::pair::PairBody;
 use sha2::{Digest, Sha256};
 
 use super::Device;
+use crate::core::conversation::is_same_message;
 use crate::core::event::Event;
 use crate::core::inbox::{self, Blob, BlobRef, Handled, Reading, acknowledge, reject};
 use crate::core::issue::{DeliveryIssue, Unreadable};
@@ -88,17 +89,20 @@ impl Device {
                 };
                 inbox::raise(issue, now_ms, &mut self.step);
             }
-            None => self.store_message(NewMessage {
-                id: message.id,
-                own: false,
-                author: message.from.id,
-                author_name: message.from.name,
-                app_id: None,
-                body: message.body,
-                sent_at_ms: message.sent_at_ms,
-                stored_at_ms: now_ms,
-                recipients: Vec::new(),
-            }),
+            None => {
+                self.note_stored(&message.from.keys.signing, &message.body, true, now_ms);
+                self.store_message(NewMessage {
+                    id: message.id,
+                    own: false,
+                    author: message.from.id,
+                    author_name: message.from.name,
+                    app_id: None,
+                    body: message.body,
+                    sent_at_ms: message.sent_at_ms,
+                    stored_at_ms: now_ms,
+                    recipients: Vec::new(),
+                });
+            }
         }
         if let Some(at) = at {
             acknowledge(at, &mut self.step);
@@ -120,7 +124,10 @@ impl Device {
         if self.defers_sync(&opened) {
             return;
         }
-        if self.receive_refusal(&opened) || self.receive_announcement(&opened, now_ms) {
+        if self.receive_refusal(&opened)
+            || self.receive_announcement(&opened, now_ms)
+            || self.receive_receipt(&opened, now_ms, lookup)
+        {
             acknowledge(at, &mut self.step);
             return;
         }
@@ -128,7 +135,7 @@ impl Device {
             reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
             return;
         };
-        if self.phase != Phase::Member {
+        if self.phase != Phase::Member || self.receive_action(&from, &opened, now_ms) {
             acknowledge(at, &mut self.step);
             return;
         }
@@ -136,6 +143,7 @@ impl Device {
             Err(_) => self.inbox.restart_session(&mut self.step),
             Ok(Meeting::Again) => acknowledge(at, &mut self.step),
             Ok(Meeting::SameContent) => {
+                self.note_stored(&opened.author, &opened.body, false, now_ms);
                 self.inbox
                     .record(id, opened.timestamp_ms, now_ms, &mut self.step);
                 acknowledge(at, &mut self.step);
@@ -187,7 +195,8 @@ impl Device {
             };
             // Without a row there is nothing to compare: the handler gave it up, say.
             let is_other = stored.is_some_and(|stored| {
-                stored.body != opened.body || stored.sent_at_ms != opened.timestamp_ms
+                !is_same_message(&stored.body, &opened.body)
+                    || stored.sent_at_ms != opened.timestamp_ms
             });
             return Ok(if is_other {
                 Meeting::OtherContent
@@ -207,7 +216,7 @@ impl Device {
             // Shown once, and not again because the person deleted it.
             None if lookup.is_deleted(author, &app_id)? => Meeting::SameContent,
             None => Meeting::New,
-            Some(stored) if stored.body == opened.body => Meeting::SameContent,
+            Some(stored) if is_same_message(&stored.body, &opened.body) => Meeting::SameContent,
             Some(_) => Meeting::OtherContent,
         })
     }

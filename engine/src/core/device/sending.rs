@@ -73,7 +73,7 @@ impl Device {
         }
     }
 
-    const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
+    pub(super) const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
         let max = self.body_bytes_max;
         if body.len() > max {
             return Err(EngineError::PayloadTooLarge { max });
@@ -269,6 +269,7 @@ impl Device {
             body,
         };
         let envelope = seal(&sealing, rng).ok()?;
+        self.untracked_pushes = self.untracked_pushes.saturating_add(1);
         self.step.effects.push(Effect::Push(Push {
             id: PushId::UNTRACKED,
             recipient,

@@ -12,6 +12,13 @@ impl Outbox {
         self.in_flight.get(&push).map(|flight| flight.recipient)
     }
 
+    /// Whether a copy for the recipient waits or is in flight.
+    pub(in crate::core) fn has_copies_for(&self, recipient: &NoisePublic) -> bool {
+        self.lanes
+            .get(recipient)
+            .is_some_and(|lane| !lane.is_idle())
+    }
+
     /// Replaces the reason for a temporary refusal with a more specific one.
     pub(in crate::core) fn refine_rejection(
         &mut self,

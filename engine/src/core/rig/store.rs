@@ -6,6 +6,7 @@ use sealpost_protocol::key::{DeviceSecrets, MemberId};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
+use crate::core::conversation::Resendable;
 use crate::core::message::{AppMessageId, DeliveryState};
 use crate::core::rows::Rows;
 use crate::core::step::{Change, Lookup, LookupError, StoredContent};
@@ -105,6 +106,18 @@ impl Lookup for Store {
         app_id: &AppMessageId,
     ) -> Result<Option<StoredContent>, LookupError> {
         self.readable()?.stored_app_message(author, app_id)
+    }
+
+    fn counted_checksum(&self, counter: u64) -> Result<Option<u32>, LookupError> {
+        self.readable()?.counted_checksum(counter)
+    }
+
+    fn resendable(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.readable()?.resendable(counter, member)
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {

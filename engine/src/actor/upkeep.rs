@@ -1,0 +1,46 @@
+//! What the actor does to its store between inputs: expiring messages, and tidying when idle.
+
+use std::time::Instant;
+
+use super::Actor;
+
+impl Actor {
+    /// When the next message expires. If the store can't be read, the next commit reports that.
+    pub(super) fn next_expiry_ms(&self) -> Option<u64> {
+        self.group.store.next_expiry_ms().ok().flatten()
+    }
+
+    /// Deletes the next messages that have expired, and returns whether there were any.
+    pub(super) fn expire(&mut self) -> bool {
+        if self.stale.is_some() || self.is_backing_off() {
+            return false;
+        }
+        let expired = self.group.store.expired(self.clock.now_ms());
+        let positions = expired.unwrap_or_else(|fault| {
+            self.rebuild(fault);
+            Vec::new()
+        });
+        if positions.is_empty() {
+            return false;
+        }
+        self.group.device.handle_expired(positions);
+        self.commit(Vec::new());
+        true
+    }
+
+    /// Once nothing was written for a while, does step by step what waited for that, and gives
+    /// the WAL of the store back, so that a group in the tray neither holds space nor writes.
+    pub(super) fn tidy(&mut self) {
+        let now = Instant::now();
+        if self.tidy_at.is_none_or(|due| due > now) {
+            return;
+        }
+        // One that fails is taken up again after the next write.
+        if self.group.store.tidy_step().unwrap_or(true) {
+            self.tidy_at = self.group.store.vacuum(now).unwrap_or(None);
+            self.group.store.truncate_wal();
+        } else {
+            self.tidy_at = Some(now);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+//! The rows and events behind replies, reactions, edits, deletions, timers and receipts.
+//!
+//! The machine checks who sent an [`Action`] and hands it to the store, which merges it with the
+//! history. The rules are in `docs/wire/conversation.md`.
+//!
+//! [`Action`]: sealpost_protocol::conversation::Action
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::conversation::{Attributes, checksum};
+use sealpost_protocol::key::{MemberId, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
+
+use super::error::EngineError;
+use super::event::Member;
+use super::receipts::Peer;
+
+/// What the machine keeps of the conversation.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Conversation {
+    /// What is written as [`Change::ConversationSaved`](super::step::Change::ConversationSaved).
+    pub options: Options,
+    /// The counter and checksum of this device's last counted message.
+    pub last_counted: (u64, u32),
+    /// The receipts exchanged with each other member.
+    pub peers: BTreeMap<SigningPublic, Peer>,
+}
+
+impl Conversation {
+    pub(super) const NEW: Self = Self {
+        options: Options::NEW,
+        last_counted: (0, 0),
+        peers: BTreeMap::new(),
+    };
+
+    /// The group has ended. The user's choice of receipts outlives it.
+    pub(super) fn wipe(&mut self) {
+        let receipts = self.options.receipts;
+        *self = Self::NEW;
+        self.options.receipts = receipts;
+    }
+}
+
+/// A group's settings for the conversation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Options {
+    /// Which receipts this device sends.
+    pub receipts: Receipts,
+    /// The lifetime of new messages, if they disappear.
+    pub lifetime_s: Option<u32>,
+    /// Of two timers, the one with the higher version wins.
+    pub timer_version: u64,
+    /// This device's admitter, until it has offered a history.
+    pub history_from: Option<SigningPublic>,
+}
+
+impl Options {
+    const NEW: Self = Self {
+        receipts: Receipts::Delivery,
+        lifetime_s: None,
+        timer_version: 0,
+        history_from: None,
+    };
+}
+
+/// Which receipts a device sends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Receipts {
+    /// None. Members then can't resend what the relay loses.
+    Off,
+    /// That a message is stored.
+    #[default]
+    Delivery,
+    /// Also that it was read.
+    Read,
+}
+
+impl Receipts {
+    /// The stable name, for the store.
+    pub(crate) const fn code(self) -> &'static str {
+        match self {
+            Self::Off => "off",
+            Self::Delivery => "delivery",
+            Self::Read => "read",
+        }
+    }
+
+    pub(crate) fn from_code(code: &str) -> Option<Self> {
+        let all = [Self::Off, Self::Delivery, Self::Read];
+        all.into_iter().find(|receipts| receipts.code() == code)
+    }
+}
+
+/// A message that has no row in the history: an action, or the offer of a history.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct HiddenMessage {
+    /// Its author; for an own offer of a history, its recipient.
+    pub member: Member,
+    /// Whether this device sent it.
+    pub is_own: bool,
+    /// The body as it was sent.
+    pub body: Vec<u8>,
+    /// When this device stored it.
+    pub stored_at_ms: u64,
+}
+
+redacted_debug!(HiddenMessage(..));
+
+/// A member's receipt for some of this device's messages.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Confirmation {
+    /// The member.
+    pub member: MemberId,
+    /// The messages' counters.
+    pub counters: RangeInclusive<u64>,
+    /// Whether they were read. That counts only for those that are confirmed as delivered.
+    pub is_read: bool,
+    /// When the receipt arrived.
+    pub at_ms: u64,
+}
+
+/// A counted message that can be sent again.
+#[derive(Clone)]
+pub struct Resendable {
+    /// Its place in the history, unless it is an action.
+    pub position: Option<u64>,
+    /// Its body, with all edits.
+    pub body: Vec<u8>,
+}
+
+redacted_debug!(Resendable(..));
+
+/// A change to the history other than a new message. Each follows its commit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ConversationEvent {
+    /// A message was deleted, by this device's user, by its author or by its timer.
+    Deleted {
+        /// The place that it had.
+        position: u64,
+        /// Its Message ID.
+        id: MessageId,
+        /// Whether it offered files; see [`crate::transfer::Transfers::delete_orphans`].
+        had_files: bool,
+    },
+    /// The text of the message at this position changed.
+    Edited(u64),
+    /// The reactions to the message at this position changed.
+    Reacted(u64),
+    /// A recipient confirmed the own message at this position, or said that it was read.
+    Confirmed(u64),
+    /// Passed-on messages were added from this position on, or one was replaced by its author's.
+    PassedOn(u64),
+    /// A history was offered, by this device or to it.
+    HistoryOffered,
+}
+
+/// Why a reply, reaction, edit, deletion or rename was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum ConversationError {
+    /// The message is gone, or has no id that other devices know.
+    #[error("no such message")]
+    MessageUnknown,
+    /// Only its author can edit a message or delete it for everyone.
+    #[error("the message has another author")]
+    NotAuthor,
+    /// Only a text can be edited.
+    #[error("the message is not a text")]
+    NotText,
+    /// A reaction is one emoji.
+    #[error("the reaction is not one emoji")]
+    NotEmoji,
+    /// The lifetime is outside the protocol's limits.
+    #[error("the lifetime is out of range")]
+    LifetimeOutOfRange,
+    /// The name looks like another member's.
+    #[error("another member has that name")]
+    NameTaken,
+    /// The group refuses it, or is closed.
+    #[error(transparent)]
+    Engine(#[from] EngineError),
+}
+
+/// The counter and checksum of a message that carries a serial.
+pub(crate) fn counted(body: &[u8]) -> Option<(u64, u32)> {
+    let serial = Attributes::of_body(body).serial?;
+    Some((serial.counter, checksum(&AppMessage::decode(body).ok()?.id)))
+}
+
+/// Whether two bodies with the same id can be the same message: equal, or one of them edited.
+pub(super) fn is_same_message(one: &[u8], other: &[u8]) -> bool {
+    one == other
+        || [one, other]
+            .iter()
+            .any(|body| Attributes::of_body(body).version > 0)
+}

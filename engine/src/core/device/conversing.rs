@@ -1,0 +1,320 @@
+//! Sending and receiving replies, reactions, edits, deletions, timers and offers of a history.
+//!
+//! The rules are in `docs/wire/conversation.md`.
+
+use sealpost_protocol::conversation::{
+    Action, Attributes, MessageRef, Serial, is_emoji, is_hidden, with_text,
+};
+use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::key::{DeviceKeys, MemberId};
+use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
+use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::transfer::FileOffer;
+
+use super::Device;
+use super::naming::app_id;
+use crate::core::conversation::{Conversation, ConversationError, HiddenMessage, Options, counted};
+use crate::core::error::EngineError;
+use crate::core::event::{Event, Member};
+use crate::core::message::MessageHandle;
+use crate::core::roster::{MemberChange, MemberChangeKind};
+use crate::core::status::Phase;
+use crate::core::step::{Change, OutboxKind};
+use crate::core::timing::GROUP_NAME_VERSION_MAX;
+
+impl Device {
+    /// Like [`Device::handle_write`], for an app message that gets a receipt and follows the
+    /// group's timer. A body that leaves no room for that is sent as it is, unless it is a reply.
+    ///
+    /// # Errors
+    ///
+    /// As [`Device::handle_send`].
+    pub fn handle_compose(
+        &mut self,
+        body: Vec<u8>,
+        reply_to: Option<MessageRef>,
+        now_ms: u64,
+    ) -> Result<MessageId, EngineError> {
+        let mut attributes = Attributes::default();
+        attributes.serial = self.next_serial();
+        attributes.reply_to = reply_to;
+        attributes.lifetime_s = self.options().lifetime_s;
+        let full = attributes.add_to(&body);
+        if full.len() > self.body_bytes_max && reply_to.is_none() {
+            return self.handle_write(body, now_ms);
+        }
+        let serial = counted(&full);
+        let id = self.handle_write(full, now_ms)?;
+        self.count(serial);
+        Ok(id)
+    }
+
+    /// Sets this device's reaction to a message, or with `None` takes it back.
+    ///
+    /// # Errors
+    ///
+    /// [`ConversationError::NotEmoji`], or as [`Device::handle_send`].
+    pub fn handle_react(
+        &mut self,
+        target: MessageRef,
+        emoji: Option<String>,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
+        if emoji.as_deref().is_some_and(|emoji| !is_emoji(emoji)) {
+            return Err(ConversationError::NotEmoji);
+        }
+        Ok(self.act(&Action::React { target, emoji }, None, now_ms)?)
+    }
+
+    /// Replaces the text of an own message, whose stored body is `body`.
+    ///
+    /// # Errors
+    ///
+    /// [`ConversationError::NotAuthor`], [`ConversationError::NotText`], or as
+    /// [`Device::handle_send`].
+    pub fn handle_edit(
+        &mut self,
+        target: MessageRef,
+        body: &[u8],
+        text: String,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
+        self.check_author(target)?;
+        with_text(body, "", 0).ok_or(ConversationError::NotText)?;
+        let max = self.body_bytes_max;
+        with_text(body, &text, self.next_sequence(now_ms)?)
+            .filter(|edited| edited.len() <= max)
+            .ok_or(EngineError::PayloadTooLarge { max })?;
+        let id = target.id;
+        Ok(self.act(&Action::Edit { id, text }, None, now_ms)?)
+    }
+
+    /// Deletes an own message for everyone, and takes back its copies that still wait.
+    ///
+    /// # Errors
+    ///
+    /// [`ConversationError::NotAuthor`], or as [`Device::handle_send`].
+    pub fn handle_delete_for_everyone(
+        &mut self,
+        target: MessageRef,
+        message: &MessageHandle,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
+        self.check_author(target)?;
+        self.act(&Action::Delete { id: target.id }, None, now_ms)?;
+        self.outbox.withdraw_messages(&message.ids, &mut self.step);
+        Ok(())
+    }
+
+    /// Deletes messages whose lifetime is over. Their copies in the outbox are still sent.
+    pub fn handle_expired(&mut self, positions: impl IntoIterator<Item = u64>) {
+        let deleted = positions.into_iter();
+        let deleted = deleted.map(|position| Change::MessageDeleted { position });
+        self.step.changes.extend(deleted);
+    }
+
+    /// Sets the lifetime of the group's future messages, for everybody.
+    ///
+    /// # Errors
+    ///
+    /// [`ConversationError::LifetimeOutOfRange`], or as [`Device::handle_send`].
+    pub fn handle_set_timer(
+        &mut self,
+        lifetime_s: Option<u32>,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
+        if lifetime_s.is_some_and(|seconds| !(LIFETIME_S_MIN..=LIFETIME_S_MAX).contains(&seconds)) {
+            return Err(ConversationError::LifetimeOutOfRange);
+        }
+        let options = self.options();
+        if options.lifetime_s != lifetime_s {
+            let version = options.timer_version.saturating_add(1);
+            self.act(&Action::SetTimer { lifetime_s }, Some(version), now_ms)?;
+            self.take_timer(&self.me(), (version, lifetime_s), now_ms);
+        }
+        Ok(())
+    }
+
+    /// Queues the offer of a history for one member.
+    ///
+    /// # Errors
+    ///
+    /// `memberNotFound`, or as [`Device::handle_send`].
+    pub fn handle_offer_history(
+        &mut self,
+        to: &MemberId,
+        body: Vec<u8>,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
+        if self.phase != Phase::Member {
+            return Err(self.not_member());
+        }
+        let member = self.members().into_iter().find(|member| member.id == *to);
+        let member = member.ok_or(EngineError::MemberNotFound)?;
+        self.next_sequence(now_ms)?;
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        self.queue_control(kind, None, body.clone(), &[member.keys], now_ms);
+        self.step
+            .changes
+            .push(Change::HistoryOffered(Box::new(HiddenMessage {
+                member,
+                is_own: true,
+                body,
+                stored_at_ms: now_ms,
+            })));
+        Ok(())
+    }
+
+    /// The group's settings for the conversation.
+    #[must_use]
+    pub fn options(&self) -> Options {
+        self.conversation().map(|of| of.options).unwrap_or_default()
+    }
+
+    /// Handles a member's `Sync` if it is an action or the offer of a history, and returns whether
+    /// it was. Handling one twice changes nothing, so they need no record.
+    pub(super) fn receive_action(
+        &mut self,
+        from: &Member,
+        opened: &OpenedEnvelope,
+        now_ms: u64,
+    ) -> bool {
+        let body = &opened.body;
+        if self.conversation().is_none() || !is_hidden(body) {
+            return false;
+        }
+        let attributes = Attributes::of_body(body);
+        let hidden = Box::new(HiddenMessage {
+            member: from.clone(),
+            is_own: false,
+            body: body.clone(),
+            stored_at_ms: now_ms,
+        });
+        match Action::of_body(body) {
+            Some(Action::SetTimer { lifetime_s }) => {
+                self.take_timer(from, (attributes.version, lifetime_s), now_ms);
+            }
+            Some(_) => self.step.changes.push(Change::ActionStored(hidden)),
+            None if attributes.history_messages.is_some() => {
+                let is_admitter = self.options().history_from == Some(from.keys.signing);
+                if is_admitter && FileOffer::of_body(body).is_some() {
+                    self.change_options(|options| options.history_from = None);
+                    self.step.changes.push(Change::HistoryOffered(hidden));
+                }
+            }
+            None => return false,
+        }
+        self.note_stored(&from.keys.signing, body, false, now_ms);
+        true
+    }
+
+    /// Tells newcomers the timer, if the group ever had one.
+    pub(super) fn send_timer(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
+        let Options {
+            lifetime_s,
+            timer_version,
+            ..
+        } = self.options();
+        if let (1.., Ok(sequence)) = (timer_version, self.next_sequence(now_ms)) {
+            let mut attributes = Attributes::default();
+            attributes.version = timer_version;
+            let id = app_id(&MessageId::derive(&self.keys.signing, sequence));
+            let body = attributes.add_to(&Action::SetTimer { lifetime_s }.to_body(id));
+            let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+            self.queue_control(kind, None, body, recipients, now_ms);
+        }
+    }
+
+    pub(super) fn conversation(&self) -> Option<&Conversation> {
+        Some(&self.roster.as_ref()?.conversation)
+    }
+
+    pub(super) fn change_options(&mut self, change: impl FnOnce(&mut Options)) {
+        let before = self.options();
+        let Some(roster) = &mut self.roster else {
+            return;
+        };
+        let options = &mut roster.conversation.options;
+        change(options);
+        if *options != before {
+            self.step.changes.push(Change::ConversationSaved(*options));
+        }
+    }
+
+    /// Stores an action and queues it for the other members. Without a `version` it gets its
+    /// sequence number, which is above those of this device's earlier actions.
+    fn act(
+        &mut self,
+        action: &Action,
+        version: Option<u64>,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
+        if self.phase != Phase::Member && !self.is_group_of_one() {
+            return Err(self.not_member());
+        }
+        let sequence = self.next_sequence(now_ms)?;
+        let mut attributes = Attributes::default();
+        attributes.serial = self.next_serial();
+        attributes.version = version.unwrap_or(sequence);
+        let id = app_id(&MessageId::derive(&self.keys.signing, sequence));
+        let body = attributes.add_to(&action.to_body(id));
+        self.check_size(&body)?;
+        self.take_sequence(sequence);
+        self.count(counted(&body));
+        let recipients: Vec<DeviceKeys> = self.members().iter().map(|to| to.keys).collect();
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        self.queue(sequence, kind, None, body.clone(), &recipients);
+        self.step
+            .changes
+            .push(Change::ActionStored(Box::new(HiddenMessage {
+                member: self.me(),
+                is_own: true,
+                body,
+                stored_at_ms: now_ms,
+            })));
+        Ok(())
+    }
+
+    /// Timers are ordered like group names, so no member can take the last version.
+    fn take_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
+        let (known, (version, lifetime_s)) = (self.options(), timer);
+        let is_newer = timer > (known.timer_version, known.lifetime_s);
+        if !is_newer || version > GROUP_NAME_VERSION_MAX.saturating_add(now_ms) {
+            return;
+        }
+        self.change_options(|options| (options.timer_version, options.lifetime_s) = timer);
+        if lifetime_s != known.lifetime_s {
+            self.step
+                .changes
+                .push(Change::MemberChangeNoted(MemberChange {
+                    seen_ms: now_ms,
+                    member: from.keys.signing,
+                    name: from.name.clone(),
+                    kind: MemberChangeKind::TimerSet(lifetime_s),
+                }));
+            self.emit(Event::MembersChanged(self.members()));
+        }
+    }
+
+    fn check_author(&self, target: MessageRef) -> Result<(), ConversationError> {
+        let is_own = target.author == self.keys.signing;
+        is_own.then_some(()).ok_or(ConversationError::NotAuthor)
+    }
+
+    /// `None` if the message goes to nobody.
+    fn next_serial(&self) -> Option<Serial> {
+        let conversation = self
+            .conversation()
+            .filter(|_| self.phase == Phase::Member)?;
+        let mut serial = Serial::after(conversation.last_counted);
+        // Receipts would fill the inbox of a program that only sends.
+        serial.defers_receipt = !self.has_handler;
+        Some(serial)
+    }
+
+    fn count(&mut self, counted: Option<(u64, u32)>) {
+        if let (Some(roster), Some(counted)) = (&mut self.roster, counted) {
+            roster.conversation.last_counted = counted;
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! Receipts as the device sends and takes them. The rules are in [`crate::core::receipts`].
+
+use std::collections::BTreeMap;
+
+use rand_core::CryptoRngCore;
+use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::conversation::{
+    Attributes, Receipt, ReceiptMessage, ReceiptRequest, checksum,
+};
+use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::key::{DeviceKeys, SigningPublic};
+
+use super::Device;
+use crate::core::conversation::{Confirmation, Conversation, Receipts};
+use crate::core::receipts::Peer;
+use crate::core::status::{Connection, Phase};
+use crate::core::step::{Change, Lookup, LookupError, OutboxKind};
+
+impl Device {
+    /// Sets which receipts this device sends, and tells the members.
+    pub fn handle_receipts(&mut self, receipts: Receipts) {
+        self.change_options(|options| options.receipts = receipts);
+        self.may_announce = true;
+    }
+
+    /// The user has read each author's messages up to its counter.
+    pub fn handle_read(&mut self, counters: BTreeMap<SigningPublic, u64>, now_ms: u64) {
+        if self.options().receipts == Receipts::Read {
+            for (author, counter) in counters {
+                self.change_peer(&author, |peer| peer.incoming.handle_read(counter, now_ms));
+            }
+        }
+    }
+
+    /// Sends the receipts that are owed without waiting for more. Returns whether there are any.
+    pub fn handle_flush_receipts(&mut self) -> bool {
+        let mut is_any = false;
+        for to in self.reachable() {
+            is_any |= self.change_peer(&to.signing, |peer| peer.incoming.hurry()) == Some(true);
+        }
+        is_any
+    }
+
+    /// How many pushes outside the outbox, such as receipts, the relay hasn't answered.
+    #[must_use]
+    pub const fn untracked_pushes(&self) -> usize {
+        self.untracked_pushes
+    }
+
+    /// Notes that a member's message is stored. `is_unread` says that it is new to the user.
+    pub(super) fn note_stored(
+        &mut self,
+        author: &SigningPublic,
+        body: &[u8],
+        is_unread: bool,
+        now_ms: u64,
+    ) {
+        if let Some(serial) = Attributes::of_body(body).serial
+            && let Ok(message) = AppMessage::decode(body)
+        {
+            self.change_peer(author, |peer| {
+                let checksum = checksum(&message.id);
+                peer.incoming
+                    .handle_message(serial, checksum, is_unread, now_ms);
+                peer.outgoing.handle_activity();
+            });
+        }
+    }
+
+    /// Handles a `Sync` if it is a receipt or a request, and returns whether it was. One from a
+    /// device that isn't a member is dropped without an issue, because no message is lost.
+    pub(super) fn receive_receipt(
+        &mut self,
+        opened: &OpenedEnvelope,
+        now_ms: u64,
+        lookup: &impl Lookup,
+    ) -> bool {
+        let message = self
+            .conversation()
+            .and_then(|_| ReceiptMessage::of_body(&opened.body));
+        let Some(message) = message else {
+            return false;
+        };
+        match message {
+            _ if self.phase != Phase::Member => {}
+            ReceiptMessage::Receipt(receipt) => {
+                // If the store can't be read, the next request gets another receipt.
+                let _ = self.take_receipt(&opened.author, receipt, now_ms, lookup);
+            }
+            ReceiptMessage::Request(request) => {
+                self.change_peer(&opened.author, |peer| {
+                    peer.incoming.handle_request(request, now_ms);
+                    peer.outgoing.handle_activity();
+                });
+            }
+            _ => {}
+        }
+        true
+    }
+
+    fn take_receipt(
+        &mut self,
+        from: &SigningPublic,
+        mut receipt: Receipt,
+        now_ms: u64,
+        lookup: &impl Lookup,
+    ) -> Result<(), LookupError> {
+        for range in std::mem::take(&mut receipt.ranges) {
+            if lookup.counted_checksum(range.last)? == Some(range.checksum) {
+                receipt.ranges.push(range);
+            }
+        }
+        let last_counter = self.last_counter();
+        let take = |peer: &mut Peer| peer.outgoing.handle_receipt(&receipt, last_counter);
+        let (Some(verdict), Some(member)) = (self.change_peer(from, take), self.member(from))
+        else {
+            return Ok(());
+        };
+        let delivered = verdict.delivered.into_iter().map(|range| (range, false));
+        for (counters, is_read) in delivered.chain(verdict.read.map(|range| (range, true))) {
+            self.step.changes.push(Change::Confirmed(Confirmation {
+                member: member.id.clone(),
+                counters,
+                is_read,
+                at_ms: now_ms,
+            }));
+        }
+        // The store doesn't show this step's deletions yet, and nothing may revive them.
+        let deletes = |change: &Change| match change {
+            Change::ActionStored(action) => action.is_own,
+            other => matches!(other, Change::MessageDeleted { .. }),
+        };
+        if !self.step.changes.iter().any(deletes) {
+            for counter in verdict.lost {
+                let sequence = self.resend(counter, member.keys, now_ms, lookup)?;
+                self.change_peer(from, |peer| peer.outgoing.handle_resent(counter, sequence));
+            }
+        }
+        Ok(())
+    }
+
+    /// Queues a lost message for one member, and returns its new sequence number.
+    fn resend(
+        &mut self,
+        counter: u64,
+        to: DeviceKeys,
+        now_ms: u64,
+        lookup: &impl Lookup,
+    ) -> Result<Option<u64>, LookupError> {
+        let member = to.signing.member_id();
+        let message = lookup.resendable(counter, &member)?;
+        let Some((message, sequence)) = message.zip(self.next_sequence(now_ms).ok()) else {
+            return Ok(None);
+        };
+        let id = self.take_sequence(sequence);
+        if let Some(position) = message.position {
+            let members = vec![member];
+            self.step.changes.push(Change::MessageResent {
+                position,
+                id,
+                members,
+            });
+        }
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        self.queue(sequence, kind, None, message.body, &[to]);
+        Ok(Some(sequence))
+    }
+
+    /// Pushes the receipts and requests that are due, and writes the peers that changed.
+    pub(super) fn push_receipts(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+        let (receipts, counter) = (self.options().receipts, self.last_counter());
+        for to in self.reachable() {
+            let may_request = self.may_request(&to);
+            let request = ReceiptRequest {
+                counter,
+                sequence: self.last_sequence,
+            };
+            let due = self.change_peer(&to.signing, |peer| {
+                let receipt = peer
+                    .incoming
+                    .take_receipt(receipts == Receipts::Read, now_ms);
+                let receipt = receipt.filter(|_| receipts != Receipts::Off);
+                let asks = may_request && peer.outgoing.take_request(counter, now_ms);
+                [
+                    receipt.map(ReceiptMessage::Receipt),
+                    asks.then_some(ReceiptMessage::Request(request)),
+                ]
+            });
+            for message in due.into_iter().flatten().flatten() {
+                let mut id = [0; _];
+                rng.fill_bytes(&mut id);
+                self.push_untracked(to.noise, &message.to_body(id), now_ms, rng);
+            }
+        }
+        for member in std::mem::take(&mut self.changed_peers) {
+            let peer = self.conversation().and_then(|of| of.peers.get(&member));
+            let change = Change::PeerSaved(member, peer.cloned().map(Box::new));
+            self.step.changes.push(change);
+        }
+    }
+
+    /// When the next receipt or request is due.
+    pub(super) fn next_receipt_ms(&self) -> Option<u64> {
+        let peers = &self.conversation()?.peers;
+        let due = |to: DeviceKeys| {
+            let peer = peers.get(&to.signing)?;
+            let request = peer.outgoing.next_request_ms(self.last_counter());
+            let request = request.filter(|_| self.may_request(&to));
+            request
+                .into_iter()
+                .chain(peer.incoming.next_receipt_ms())
+                .min()
+        };
+        self.reachable().into_iter().filter_map(due).min()
+    }
+
+    /// Forgets former members, and starts counting for new ones.
+    pub(super) fn follow_members(&mut self) {
+        let (Some(roster), Some(membership)) = (&mut self.roster, &self.membership) else {
+            return;
+        };
+        let Conversation {
+            peers,
+            last_counted,
+            ..
+        } = &mut roster.conversation;
+        let view = membership.view();
+        let former = peers.extract_if(.., |member, _| !view.contains_key(member));
+        self.changed_peers.extend(former.map(|(member, _)| member));
+        for member in view.keys().filter(|member| **member != self.keys.signing) {
+            peers.entry(*member).or_insert_with(|| {
+                self.changed_peers.insert(*member);
+                Peer::new(last_counted.0)
+            });
+        }
+    }
+
+    fn last_counter(&self) -> u64 {
+        self.conversation().map_or(0, |of| of.last_counted.0)
+    }
+
+    /// The members that a push outside the outbox can go to now.
+    fn reachable(&self) -> Vec<DeviceKeys> {
+        if self.phase != Phase::Member || self.connection != Connection::Connected {
+            return Vec::new();
+        }
+        let members = self.view().map(|member| member.keys);
+        members
+            .filter(|to| to.signing != self.keys.signing && !self.holds_sync(to))
+            .collect()
+    }
+
+    /// A request must not overtake a copy in the outbox, which would then look lost.
+    fn may_request(&self, to: &DeviceKeys) -> bool {
+        let announcement = self
+            .pin(&to.signing)
+            .and_then(|pin| pin.announcement.as_ref());
+        let features = announcement.map_or(0, |(_, stated)| stated.capabilities.features);
+        features & Capabilities::RECEIPTS != 0 && !self.outbox.has_copies_for(&to.noise)
+    }
+
+    fn change_peer<T>(
+        &mut self,
+        member: &SigningPublic,
+        change: impl FnOnce(&mut Peer) -> T,
+    ) -> Option<T> {
+        let peer = self.roster.as_mut()?.conversation.peers.get_mut(member)?;
+        let before = peer.clone();
+        let result = change(peer);
+        if *peer != before {
+            self.changed_peers.insert(*member);
+        }
+        Some(result)
+    }
+}

@@ -1,0 +1,129 @@
+//! Deletes messages so that nothing of their text is left in the file.
+//!
+//! `secure_delete` zeroes a deleted row, the search index erases its entries, and the WAL is
+//! truncated after the commit. One trace can remain: when SQLite moves a row to another page, it
+//! sometimes leaves a copy in the old page's unused space. A VACUUM removes those once the group is
+//! idle, unless the file is too large to be rewritten unnoticed.
+
+use std::time::{Duration, Instant};
+
+use rusqlite::{Connection, params};
+use sealpost_protocol::message_id::MessageId;
+
+use super::apply::Applied;
+use super::fault::fault;
+use super::offers::IS_OFFER;
+use super::{Queries as _, Store, integer, number, search};
+use crate::core::conversation::ConversationEvent;
+use crate::core::error::StorageFault;
+
+/// How many messages are deleted in one transaction.
+const MESSAGES_AT_ONCE: i64 = 200;
+
+/// The largest file that is vacuumed, not counting free pages. The WAL grows to this size.
+const VACUUM_BYTES_MAX: i64 = 32 << 20;
+
+/// The shortest time between two VACUUMs.
+const VACUUM_INTERVAL: Duration = Duration::from_secs(600);
+
+/// Deletes a message. One of another member leaves a tombstone, so that no copy revives it.
+pub(super) fn delete(
+    connection: &Connection,
+    position: u64,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let key = [integer(position)];
+    let sql = format!("SELECT id, {IS_OFFER} FROM message WHERE position = ?1");
+    let Some((id, had_files)) = connection.first(&sql, key, |row| row.try_into())? else {
+        return Ok(());
+    };
+    for sql in [
+        "INSERT OR IGNORE INTO deleted (author, app_id)
+         SELECT author, app_id FROM message
+         WHERE position = ?1 AND own = 0 AND app_id IS NOT NULL",
+        "UPDATE counted SET position = NULL, body = NULL WHERE position = ?1",
+        "DELETE FROM search WHERE rowid = ?1",
+        "DELETE FROM message WHERE position = ?1",
+    ] {
+        connection.write(sql, key)?;
+    }
+    connection.write(
+        "UPDATE device SET wants_vacuum = 1 WHERE NOT wants_vacuum",
+        [],
+    )?;
+    let id = MessageId::from_bytes(id);
+    applied.stored.retain(|(_, stored)| *stored != position);
+    applied.changed.push(id);
+    applied.events.push(ConversationEvent::Deleted {
+        position,
+        id,
+        had_files,
+    });
+    applied.has_erased = true;
+    Ok(())
+}
+
+impl Store {
+    /// When the next message expires.
+    pub(crate) fn next_expiry_ms(&self) -> Result<Option<u64>, StorageFault> {
+        let sql = "SELECT min(expires_at_ms) FROM message WHERE expires_at_ms IS NOT NULL";
+        let found: Option<i64> = self.connection.value(sql, [])?;
+        found.map(number).transpose()
+    }
+
+    /// The next positions of messages that have expired.
+    pub(crate) fn expired(&self, now_ms: u64) -> Result<Vec<u64>, StorageFault> {
+        self.positions(
+            "SELECT position FROM message WHERE expires_at_ms <= ?1 LIMIT ?2",
+            now_ms,
+        )
+    }
+
+    /// The next positions of messages up to `last`.
+    pub(crate) fn positions_through(&self, last: u64) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position FROM message WHERE position <= ?1 ORDER BY position LIMIT ?2";
+        self.positions(sql, last)
+    }
+
+    /// Begins to clear the history, and returns the last position that is to go.
+    pub(crate) fn begin_clearing(&self, now_ms: u64) -> Result<u64, StorageFault> {
+        let transaction = self.connection.unchecked_transaction().map_err(fault)?;
+        // Erasing the index entry by entry would take far longer.
+        search::empty(&transaction)?;
+        transaction.write("DELETE FROM early_action WHERE NOT is_deletion", [])?;
+        transaction.write("UPDATE device SET cleared_ms = ?1", [integer(now_ms)])?;
+        let last = transaction.value("SELECT coalesce(max(position), 0) FROM message", [])?;
+        transaction.commit().map_err(fault)?;
+        number(last)
+    }
+
+    /// When the history was last cleared; 0 if it never was.
+    pub(crate) fn cleared_ms(&self) -> Result<u64, StorageFault> {
+        number(self.connection.value("SELECT cleared_ms FROM device", [])?)
+    }
+
+    /// Vacuums the file if a deletion asks for that. Returns when to call it again, if it is too soon.
+    pub(crate) fn vacuum(&mut self, now: Instant) -> Result<Option<Instant>, StorageFault> {
+        let sql = "SELECT wants_vacuum AND (page_count - freelist_count) * page_size <= ?1
+                   FROM device, pragma_page_count, pragma_freelist_count, pragma_page_size";
+        if !self.connection.value(sql, [VACUUM_BYTES_MAX])? {
+            return Ok(None);
+        }
+        if self.next_vacuum.is_some_and(|next| now < next) {
+            return Ok(self.next_vacuum);
+        }
+        self.next_vacuum = now.checked_add(VACUUM_INTERVAL);
+        let sql = "VACUUM; UPDATE device SET wants_vacuum = 0";
+        self.connection.execute_batch(sql).map_err(fault)?;
+        Ok(None)
+    }
+
+    fn positions(&self, sql: &str, bound: u64) -> Result<Vec<u64>, StorageFault> {
+        let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
+        self.connection
+            .all(sql, params![integer(bound), MESSAGES_AT_ONCE], read)
+    }
+}
+
+#[cfg(test)]
+mod tests;

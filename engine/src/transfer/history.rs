@@ -1,0 +1,253 @@
+//! Passes a group's history on to a new device, as a transfer that only that device can open.
+//!
+//! Its one file holds length-delimited [`MessagePart`]s, oldest first. Both sides delete their copy
+//! and its key when they are done with it, so that it keeps no message that is deleted later.
+
+use std::sync::Arc;
+
+use prost::Message as _;
+use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::limit::BODY_BYTES_MAX;
+use sealpost_protocol::name::DeviceName;
+
+use super::sending::Prepared;
+use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
+use crate::backup::MessagePart;
+use crate::core::roster::MemberChangeKind;
+use crate::core::transfer::Failure;
+use crate::store::HistoryOffer;
+
+/// How much of the file is read at once, and so the longest record.
+const READ_BYTES: u64 = 1 << 20;
+
+/// How many messages share a commit. A query of the window may have to wait for one.
+const MESSAGES_AT_ONCE: usize = 500;
+
+/// The most that an admitter can make this device download unasked.
+const HISTORY_BYTES_MAX: u64 = 2 << 30;
+
+const _: () = assert!(READ_BYTES > 2 * BODY_BYTES_MAX as u64);
+
+/// A history on its way from or to this device.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HistoryStatus {
+    /// The position of its transfer, which no message has.
+    pub position: u64,
+    /// The other device's name.
+    pub name: DeviceName,
+    /// How many messages it has.
+    pub messages: u32,
+    /// Its transfer.
+    pub transfer: Status,
+}
+
+redacted_debug!(HistoryStatus { transfer });
+
+impl Transfers {
+    /// Offers the messages that were stored since `since_ms` to a device that this one has
+    /// admitted. Durable on return; [`Self::refresh`] finishes it. Returns how many there are.
+    ///
+    /// The member accepts one history, and only from its admitter. Release 0.1 ignores it.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send`].
+    pub async fn send_history(&self, to: MemberId, since_ms: u64) -> Result<u32, TransferError> {
+        let (this, group) = (self.clone(), Arc::clone(&self.group));
+        let send = self.group.background.spawn(async move {
+            let limits = group.relay_limits().await?;
+            let (spool, messages) = this.export(since_ms).await?;
+            if messages == 0 {
+                return Ok(0);
+            }
+            let mut id = [0; _];
+            OsRng.fill_bytes(&mut id);
+            let creating = group.creating.lock().await;
+            let (label, name) = (storage::label(&to, &id), "history".to_owned());
+            let (items, owner) = (vec![Item::Spooled { name, spool }], Arc::clone(&group));
+            let Prepared {
+                offer,
+                storage,
+                record,
+                ..
+            } = blocking(move || owner.prepare(label, items, limits)).await?;
+            blocking(move || storage.set_record(&record))
+                .await
+                .map_err(TransferError::storage)?;
+            let mut attributes = Attributes::default();
+            attributes.history_messages = Some(messages);
+            let body = attributes.add_to(&offer.to_hidden_body(id));
+            let actor = group.engine.actor();
+            actor
+                .call(move |device, now_ms, _| device.handle_offer_history(&to, body, now_ms))
+                .await?;
+            drop(creating);
+            this.refresh().await;
+            Ok(messages)
+        });
+        joined(send).await
+    }
+
+    /// The histories that are on their way.
+    ///
+    /// # Errors
+    ///
+    /// The group is closed, or its store can't be read.
+    pub async fn histories(&self) -> Result<Vec<HistoryStatus>, TransferError> {
+        let mut found = Vec::new();
+        for HistoryOffer {
+            position,
+            name,
+            messages,
+            ..
+        } in self.history_offers().await?
+        {
+            if let Ok(transfer) = self.status(position).await {
+                found.push(HistoryStatus {
+                    position,
+                    name,
+                    messages,
+                    transfer,
+                });
+            }
+        }
+        Ok(found)
+    }
+
+    pub(super) async fn history_offers(&self) -> Result<Vec<HistoryOffer>, TransferError> {
+        Ok(self
+            .group
+            .engine
+            .actor()
+            .query(|store, _| store.history_offers())
+            .await?)
+    }
+
+    /// Starts to see each history through that nobody follows yet.
+    pub(super) async fn follow_histories(&self) -> Result<(), TransferError> {
+        for offer in self.history_offers().await? {
+            if crate::mutex::lock(&self.group.followed).insert(offer.position) {
+                let (this, closing) = (self.clone(), self.group.closing.clone());
+                tokio::spawn(async move {
+                    if let Some(Err(error)) = closing.run_until_cancelled(this.follow(&offer)).await
+                    {
+                        tracing::debug!(%error, "a history continues after the next start");
+                    }
+                });
+            }
+        }
+        Ok(())
+    }
+
+    async fn follow(&self, offer: &HistoryOffer) -> Result<(), TransferError> {
+        let kind = match self.complete(offer).await {
+            Ok(kind) => kind,
+            Err(TransferError::Failed(_) | TransferError::Unknown) => {
+                MemberChangeKind::HistoryFailed
+            }
+            Err(error) => return Err(error),
+        };
+        let transfer = self.load(offer.position).await;
+        let (finished, engine) = (offer.clone(), &self.group.engine);
+        let now_ms = engine.now_ms();
+        engine
+            .actor()
+            .change_store(move |store| store.finish_history(&finished, kind, now_ms))
+            .await?;
+        engine.actor().report_members();
+        self.remove(transfer?).await
+    }
+
+    async fn complete(&self, offer: &HistoryOffer) -> Result<MemberChangeKind, TransferError> {
+        let mut changes = self.group.changes.subscribe();
+        if self.status(offer.position).await?.total_bytes > HISTORY_BYTES_MAX && !offer.is_own {
+            return Err(Failure::TooLarge.into());
+        }
+        self.fetch(offer.position).await?;
+        loop {
+            let status = self.status(offer.position).await?;
+            match status.state {
+                State::Failed(failure) => return Err(failure.into()),
+                _ if offer.is_own && status.is_uploaded => {
+                    return Ok(MemberChangeKind::HistorySent(offer.messages));
+                }
+                _ if !offer.is_own && status.is_kept => {
+                    return self
+                        .import(offer)
+                        .await
+                        .map(MemberChangeKind::HistoryReceived);
+                }
+                // The group holds the sender.
+                _ => drop(changes.changed().await),
+            }
+        }
+    }
+
+    async fn export(&self, since_ms: u64) -> Result<(Spool, u32), TransferError> {
+        let (actor, folder) = (self.group.engine.actor(), self.group.folder.clone());
+        let (mut after, last) = actor
+            .query(move |store, _| store.history_range(since_ms))
+            .await?;
+        let mut spool = blocking(move || Spool::new(folder))
+            .await
+            .map_err(TransferError::storage)?;
+        let mut messages = 0;
+        loop {
+            self.group.check_open()?;
+            let page = actor
+                .query(move |store, _| store.backup_messages(after, last))
+                .await?;
+            let Some(newest) = page.last() else {
+                return Ok((spool, messages));
+            };
+            after = newest.position;
+            let mut bytes = Vec::new();
+            for part in page.into_iter().filter(|part| part.app_id.is_some()) {
+                bytes.extend(part.for_new_device().encode_length_delimited_to_vec());
+                messages += 1;
+            }
+            let append = blocking(move || spool.append(&bytes).map(|()| spool));
+            spool = append.await.map_err(TransferError::storage)?;
+        }
+    }
+
+    /// Returns how many messages the file holds, up to the number in its offer.
+    async fn import(&self, offer: &HistoryOffer) -> Result<u32, TransferError> {
+        let engine = &self.group.engine;
+        let (mut offset, mut done) = (0, 0);
+        while done < offer.messages {
+            let bytes = self
+                .read(offer.position, offset..offset + READ_BYTES)
+                .await?;
+            let (messages, length) = records(&bytes);
+            if messages.is_empty() {
+                return Err(Failure::Damaged.into());
+            }
+            let (count, offer) = (messages.len() as u32, offer.clone());
+            let (me, now_ms) = (engine.me().id, engine.now_ms());
+            let actor = engine.actor();
+            let import = actor
+                .change_store(move |store| store.import(&offer, done, &messages, (&me, now_ms)));
+            actor.events().report(&import.await?);
+            (offset, done) = (offset + length as u64, done.saturating_add(count));
+        }
+        Ok(offer.messages)
+    }
+}
+
+/// The first whole records of `bytes`, and their length.
+fn records(bytes: &[u8]) -> (Vec<MessagePart>, usize) {
+    let (mut found, mut rest) = (Vec::new(), bytes);
+    while found.len() < MESSAGES_AT_ONCE {
+        let mut next = rest;
+        let Ok(part) = MessagePart::decode_length_delimited(&mut next) else {
+            break;
+        };
+        found.push(part);
+        rest = next;
+    }
+    (found, bytes.len() - rest.len())
+}
