@@ -102,7 +102,9 @@ api! {
             let profile = this.client.context.opened_data()?.0;
             Ok(ProfileView { device_name: profile.device_name(), key_store: KeyStoreChoice::of(Some(&profile)) })
         };
-        /// Sets the device's name.
+        /// Renames this device in all its groups, and for future ones.
+        rename_device(args: SetDeviceName) -> () = this.client.rename_device(&args.name).await;
+        /// Sets the name with which this device starts or joins groups.
         set_device_name(args: SetDeviceName) -> () = this.client.set_device_name(&args.name).await;
 
         /// The ids of the groups, in the order of their creation.
@@ -138,6 +140,16 @@ api! {
         outbox(args: ReadOutbox) -> OutboxView = this.client.groups.outbox(args).await;
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.delete_message(args).await;
+        /// A message by its Message ID or its position.
+        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await;
+        /// Sets or takes back this device's reaction to a message.
+        react(args: React) -> () = this.client.groups.react(args).await;
+        /// Replaces the text of an own message, for everyone.
+        edit_message(args: EditMessage) -> () = this.client.groups.edit_message(args).await;
+        /// Sets how long every member keeps a group's future messages.
+        set_timer(args: SetTimer) -> () = this.client.groups.set_timer(args).await;
+        /// Sets which receipts this device sends.
+        set_receipts(args: SetReceipts) -> () = this.client.groups.set_receipts(args.receipts).await;
         /// Marks everything up to a position as read.
         mark_read(args: MarkRead) -> () = this.client.groups.mark_read(args).await;
         /// Stores what was typed and not sent.
@@ -266,8 +278,12 @@ api! {
         words_different(args: InGroup) -> () = this.client.groups.words_different(args).await;
         /// Takes a group off the list if this device isn't in it and it has no message.
         discard_group(args: InGroup) -> () = this.client.groups.discard(&args.group).await;
-        /// Admits the device that made a request.
-        accept_request(args: JoinRequestIn) -> () = this.client.groups.accept_request(args).await;
+        /// Deletes an own message on all devices.
+        delete_for_everyone(args: MessageIn) -> () = this.client.groups.delete_for_everyone(args).await;
+        /// Deletes all messages of a group on this device.
+        clear_history(args: InGroup) -> () = this.client.groups.clear_history(&args.group).await;
+        /// Admits the device that made a request, and passes earlier messages on to it.
+        accept_request(args: AcceptRequest) -> Accepted = this.client.groups.accept_request(args).await;
         /// Declines a request.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.dismiss_request(args).await;
         /// Removes a member.

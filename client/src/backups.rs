@@ -61,8 +61,18 @@ impl OpenedExport {
                 groups.message_views(group, rows).await
             }
             Self::Copy(copy) => {
-                let rows = lock(copy).0.messages_after(position)?;
-                Ok(rows.into_iter().map(message_view).collect())
+                let export = &lock(copy).0;
+                let rows = export.messages_after(position)?;
+                let mut details = export.details(rows.iter().map(|row| row.position).collect())?;
+                let mut views: Vec<_> = rows.into_iter().map(message_view).collect();
+                for view in &mut views {
+                    view.add_details(
+                        details.remove(&view.position).unwrap_or_default(),
+                        None,
+                        |_| false,
+                    );
+                }
+                Ok(views)
             }
         }
     }

@@ -188,6 +188,16 @@ pub enum ErrorCode {
     MessageTooLarge,
     /// There is no such message in the group any more.
     MessageUnknown,
+    /// Only its author can edit a message or delete it for everyone.
+    MessageNotOwn,
+    /// Only a text can be edited.
+    MessageNotText,
+    /// A reaction is one emoji.
+    ReactionInvalid,
+    /// A timer has at least `min` and at most `max` seconds.
+    TimerInvalid,
+    /// Another member has that name, or one that looks like it.
+    NameTaken,
     /// The device's name is empty.
     NameEmpty,
     /// This version can't do that yet.

@@ -20,10 +20,22 @@ use crate::view::{
 pub enum Event {
     /// A message was stored. On the socket, `params.message` holds it.
     Message { group: String, position: u64 },
-    /// The delivery state of an own message changed.
+    /// Anything about a message changed, such as its delivery state.
     MessageChanged { group: String, id: String },
-    /// A message was deleted on this device.
-    MessageDeleted { group: String, position: u64 },
+    /// A message was deleted: on this device, by its author or by its timer.
+    MessageDeleted {
+        group: String,
+        position: u64,
+        id: String,
+    },
+    /// A message's text changed. On the socket, `params.message` holds the message.
+    MessageEdited { group: String, position: u64 },
+    /// The reactions to a message changed. On the socket, `params.message` holds the message.
+    MessageReacted { group: String, position: u64 },
+    /// A receipt for an own message arrived. No [`Event::Changed`] follows.
+    MessageConfirmed { group: String, position: u64 },
+    /// Earlier messages that another device passed on were added, from a position on.
+    HistoryAdded { group: String, from: u64 },
     /// A transfer advanced or changed its state. No [`Event::Changed`] follows.
     Transfer(TransferChanged),
     /// Everything up to a position was read.
@@ -88,6 +100,10 @@ impl Event {
             Self::Message { group, .. }
             | Self::MessageChanged { group, .. }
             | Self::MessageDeleted { group, .. }
+            | Self::MessageEdited { group, .. }
+            | Self::MessageReacted { group, .. }
+            | Self::MessageConfirmed { group, .. }
+            | Self::HistoryAdded { group, .. }
             | Self::Transfer(TransferChanged { group, .. })
             | Self::Read { group, .. }
             | Self::Issue { group, .. }

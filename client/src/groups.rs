@@ -4,6 +4,7 @@
 //! between them and the API, one topic each.
 
 mod access;
+mod conversation;
 mod deletion;
 mod device_info;
 mod events;
@@ -14,6 +15,7 @@ mod membership;
 mod messages;
 mod opening;
 mod pairing;
+mod preferences;
 mod rejoin;
 mod relay_state;
 mod search;
@@ -40,7 +42,9 @@ use self::view::Counted;
 use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::settings::GROUPS_ON_RELAY_HERE;
-use crate::view::{DroppedAdmissionView, PairingClosed, StaleRequestView, StatusReason};
+use crate::view::{
+    DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView, StatusReason,
+};
 
 pub(crate) use self::access::Grant;
 pub(crate) use self::files::count_file_messages;
@@ -84,6 +88,7 @@ impl Group {
     /// Stops the group; all that it holds is on disk then.
     async fn close(&self) {
         self.transfers.close().await;
+        self.engine.flush_receipts().await;
         self.engine.close().await;
     }
 }
@@ -131,12 +136,28 @@ struct GroupState {
     stored_from: Option<u64>,
     /// Whether messages are fetched from the relay.
     is_receiving: bool,
-    /// The members that have announced that they receive files.
-    file_members: BTreeSet<MemberId>,
+    /// The features that each member has announced.
+    features: BTreeMap<MemberId, u64>,
+    /// Counts the reports after which the member history may have a new line.
+    history_revision: u32,
+    /// The earlier messages that are on their way from or to this device.
+    history_transfer: Option<HistoryTransfer>,
+    /// Makes the transfers delete those whose messages are gone.
+    orphan_deletion: Option<tokio::sync::watch::Sender<()>>,
     /// Whether files are fetched whatever their size.
     fetches_all_files: bool,
+    /// Whether its messages raise no notification.
+    is_muted: bool,
     /// Makes the transfers look for new offers. Set while the group is receiving.
     transfer_refresh: Option<tokio::sync::watch::Sender<()>>,
+}
+
+impl GroupState {
+    fn has_announced(&self, member: &MemberId, feature: u64) -> bool {
+        self.features
+            .get(member)
+            .is_some_and(|features| features & feature != 0)
+    }
 }
 
 /// What is known of a member beside its name.

@@ -87,6 +87,8 @@ pub struct Notifications {
 #[derive(Default)]
 struct Entry {
     summary: Summary,
+    /// The oldest position that it counts.
+    first: Option<u64>,
     /// The newest position that it speaks of; zero for issues.
     position: u64,
     /// When it was last shown; not yet if nothing.
@@ -140,6 +142,7 @@ impl Notifications {
         if message.position <= entry.position {
             return;
         }
+        entry.first.get_or_insert(message.position);
         entry.position = message.position;
         entry.summary.count += 1;
         entry.summary.is_unknown = message.text.is_none();
@@ -179,7 +182,20 @@ impl Notifications {
         }
     }
 
-    /// Handles that a message is gone: a notification may repeat its text no longer.
+    /// Withdraws the notification that covers an edited or deleted message.
+    pub fn handle_outdated(&mut self, group: &str, position: u64) {
+        let subject = Subject::Group(group.to_owned());
+        let covers = |entry: &Entry| {
+            entry
+                .first
+                .is_some_and(|first| (first..=entry.position).contains(&position))
+        };
+        if self.entries.get(&subject).is_some_and(covers) {
+            self.withdraw(&subject);
+        }
+    }
+
+    /// Withdraws the notification of a deleted group.
     pub fn handle_deleted(&mut self, group: &str) {
         self.withdraw(&Subject::Group(group.to_owned()));
     }
@@ -229,7 +245,8 @@ impl Notifications {
         now_ms < self.muted_until_ms
     }
 
-    fn withdraw(&mut self, subject: &Subject) {
+    /// Withdraws the notification about `subject`, shown or still due.
+    pub(crate) fn withdraw(&mut self, subject: &Subject) {
         let entry = self.entries.remove(subject);
         if entry.is_some_and(|entry| entry.shown_at_ms.is_some()) {
             self.withdrawn.push(subject.clone());

@@ -12,7 +12,9 @@ use sealpost_engine::profile::{Profile, ProfileError};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::view::{AutoLock, LanguageChoice, LostCode, NotificationPrivacy, StatusReason, Theme};
+use crate::view::{
+    AutoLock, LanguageChoice, LostCode, NotificationPrivacy, ReceiptChoice, StatusReason, Theme,
+};
 
 /// A key of `profile.json`, and the type of its value.
 pub(crate) struct Key<T>(&'static str, PhantomData<T>);
@@ -47,6 +49,9 @@ pub(crate) const GROUPS_ON_RELAY_HERE: Key<BTreeSet<String>> = Key::new("groupsO
 
 /// Groups whose files are fetched whatever their size.
 pub(crate) const FETCH_ALL_GROUPS: Key<BTreeSet<String>> = Key::new("fetchAllGroups");
+
+/// Groups whose messages raise no notification.
+pub(crate) const MUTED_GROUPS: Key<BTreeSet<String>> = Key::new("mutedGroups");
 
 /// How the relay on this computer is set up. There once it has run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,6 +101,8 @@ pub(crate) struct Preferences {
     pub(crate) auto_lock_minutes: u32,
     /// The largest transfer that is fetched without being requested.
     pub(crate) auto_fetch_bytes: u64,
+    /// Which receipts this device sends.
+    pub(crate) receipts: ReceiptChoice,
 }
 
 impl Default for Preferences {
@@ -114,6 +121,7 @@ impl Default for Preferences {
             auto_lock: AutoLock::default(),
             auto_lock_minutes: AUTO_LOCK_MINUTES,
             auto_fetch_bytes: AUTO_FETCH_BYTES,
+            receipts: ReceiptChoice::default(),
         }
     }
 }

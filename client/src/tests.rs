@@ -420,6 +420,7 @@ impl App {
 
     async fn send(&self, group: &str, text: &str) {
         let args = SendMessage {
+            reply_to: None,
             id: None,
             group: group.to_owned(),
             text: text.to_owned(),
@@ -535,7 +536,8 @@ impl Pair {
             (request.name.as_str(), &request.words),
             ("Phone", &join.words)
         );
-        let accepted = JoinRequestIn {
+        let accepted = AcceptRequest {
+            history: HistoryChoice::None,
             group: laptop_group.clone(),
             request: request.id,
         };

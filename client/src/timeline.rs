@@ -5,15 +5,19 @@
 
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState as EngineState;
-use sealpost_engine::history::{self, Delivery, Progress, StoredMessage};
+use sealpost_engine::history::{self, Delivery, Details, Progress, Reaction, StoredMessage};
+use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use crate::view::{
-    DeliveryState, DeliveryView, FailureReason, FilesView, MessageView, RecipientView,
-    WithdrawnCopy,
+    DeliveryState, DeliveryView, FailureReason, FilesView, LastMessage, MessageView, Quote,
+    ReactionView, RecipientView, WithdrawnCopy,
 };
+
+/// More than the list of groups or a quote can show.
+const EXCERPT_CHARS_MAX: usize = 120;
 
 /// What a message says.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
@@ -71,7 +75,105 @@ pub(crate) fn message_view(row: StoredMessage) -> MessageView {
         delivery: delivery_view(&row.deliveries).filter(|_| row.own),
         author_name: row.author_name,
         via: row.via,
+        reply_to: None,
+        edited: false,
+        reactions: Vec::new(),
+        expires_at_ms: None,
+        passed_on_by: None,
     }
+}
+
+impl MessageView {
+    /// Adds what the engine knows beside the row. `me` is this device, if it is in the group.
+    pub(crate) fn add_details(
+        &mut self,
+        details: Details,
+        me: Option<&MemberId>,
+        sends_receipts: impl Fn(&str) -> bool,
+    ) {
+        if let Some(delivery) = &mut self.delivery {
+            for to in &mut delivery.recipients {
+                let receipt = details
+                    .receipts
+                    .iter()
+                    .find(|one| one.member.as_str() == to.member);
+                to.delivered_at_ms = receipt.map(|receipt| receipt.delivered_at_ms);
+                to.read_at_ms = receipt.and_then(|receipt| receipt.read_at_ms);
+                to.is_awaited = receipt.is_none()
+                    && details.wants_receipt
+                    && to.state != DeliveryState::Failed
+                    && sends_receipts(&to.member);
+                delivery.delivered += u32::from(receipt.is_some());
+                delivery.read += u32::from(to.read_at_ms.is_some());
+                delivery.awaited += u32::from(to.is_awaited);
+            }
+        }
+        self.reply_to = details
+            .is_reply
+            .then(|| details.quoted.map_or(Quote::Missing, quote));
+        self.edited = details.is_edited;
+        self.reactions = reaction_views(details.reactions, me);
+        self.expires_at_ms = details.expires_at_ms;
+        self.passed_on_by = details.passed_on_by;
+    }
+}
+
+fn quote(row: StoredMessage) -> Quote {
+    Quote::Message {
+        position: row.position,
+        id: row.id.to_text(),
+        own: row.own,
+        excerpt: row.content.text().map(excerpt),
+        author_name: row.author_name,
+    }
+}
+
+fn reaction_views(reactions: Vec<Reaction>, me: Option<&MemberId>) -> Vec<ReactionView> {
+    // Keyboards differ in whether they add the selector for emoji presentation.
+    let plain = |emoji: &str| emoji.replace('\u{fe0f}', "");
+    let mut views: Vec<ReactionView> = Vec::new();
+    for Reaction {
+        member,
+        name,
+        emoji,
+        ..
+    } in reactions
+    {
+        let own = Some(&member) == me;
+        match views
+            .iter_mut()
+            .find(|view| plain(&view.emoji) == plain(&emoji))
+        {
+            Some(view) => {
+                view.names.push(name);
+                view.own |= own;
+            }
+            None => views.push(ReactionView {
+                emoji,
+                names: vec![name],
+                own,
+            }),
+        }
+    }
+    views
+}
+
+pub(crate) fn last_message(row: StoredMessage) -> LastMessage {
+    LastMessage {
+        excerpt: row.content.text().map(excerpt),
+        author: if row.own {
+            row.via
+        } else {
+            Some(row.author_name)
+        },
+        stored_at_ms: row.stored_at_ms,
+    }
+}
+
+fn excerpt(text: &str) -> String {
+    let words = text.split_whitespace();
+    let characters = words.flat_map(|word| std::iter::once(' ').chain(word.chars()));
+    characters.skip(1).take(EXCERPT_CHARS_MAX).collect()
 }
 
 /// What is known about a message on its way, or that it goes to nobody; nothing where all copies
@@ -81,6 +183,9 @@ fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
         return Some(DeliveryView {
             state: DeliveryState::Kept,
             on_relay: 0,
+            delivered: 0,
+            read: 0,
+            awaited: 0,
             total: 0,
             kept_until_ms: None,
             reason: None,
@@ -91,6 +196,9 @@ fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
     Some(DeliveryView {
         state: state_view(progress.state)?,
         on_relay: count(progress.on_relay),
+        delivered: 0,
+        read: 0,
+        awaited: 0,
         total: count(progress.total),
         // The earliest end: none of the copies is promised for longer.
         kept_until_ms: progress
@@ -123,6 +231,9 @@ fn recipient_view(delivery: &Delivery) -> Option<RecipientView> {
         state: state_view(delivery.state)?,
         reason,
         rejection: None,
+        delivered_at_ms: None,
+        read_at_ms: None,
+        is_awaited: false,
     })
 }
 
@@ -173,6 +284,12 @@ mod tests {
         assert_eq!(view.kept_until_ms, Some(31 * day));
         assert_eq!(view.recipients.len(), 3);
         assert!(view.reason.is_none());
+    }
+
+    #[test]
+    fn excerpt_is_one_short_line() {
+        assert_eq!(excerpt("\n\n  one\r\n\ttwo "), "one two");
+        assert_eq!(excerpt(&"東".repeat(500)), "東".repeat(120));
     }
 
     #[test]

@@ -13,6 +13,7 @@ mod access;
 mod arguments;
 mod backup;
 mod codes;
+mod conversation;
 mod files;
 mod history;
 mod links;
@@ -32,6 +33,7 @@ pub use access::*;
 pub use arguments::*;
 pub use backup::*;
 pub use codes::*;
+pub use conversation::*;
 pub use files::*;
 pub use history::*;
 pub use links::*;
@@ -245,6 +247,8 @@ pub struct GroupView {
     pub unread: u64,
     /// The position of the newest message, zero when there is none.
     pub last_position: u64,
+    /// The newest message.
+    pub last_message: Option<LastMessage>,
     /// How long a text may be, in bytes of UTF-8.
     pub max_body_bytes: u32,
     /// The position up to which all was read.
@@ -258,6 +262,21 @@ pub struct GroupView {
     pub clock_off_ms: Option<i64>,
     /// Whether its files are fetched automatically whatever their size.
     pub fetches_all_files: bool,
+    /// Whether its messages raise no notification and leave the tray icon unmarked.
+    #[serde(default)]
+    pub muted: bool,
+    /// How long new messages are kept, in seconds; null if they don't disappear.
+    #[serde(default)]
+    pub timer_seconds: Option<u32>,
+    /// When its messages were last cleared on this device; zero if they never were.
+    #[serde(default)]
+    pub cleared_at_ms: u64,
+    /// Changes whenever `membership_history` may have a new line.
+    #[serde(default)]
+    pub history_revision: u32,
+    /// Earlier messages on their way to a new device, which may be this one.
+    #[serde(default)]
+    pub history_transfer: Option<HistoryTransfer>,
 }
 
 /// Identifies a group's member list. Devices that agree have the same.
@@ -381,6 +400,10 @@ pub struct MemberView {
     pub last_message_at_ms: Option<u64>,
     /// Whether it has announced that it receives files. If not, it sees a text in their place.
     pub receives_files: bool,
+    /// Whether it has announced that it applies edits, deletions, reactions, timers and new names.
+    /// If not, it keeps every message as it first arrived.
+    #[serde(default)]
+    pub applies_changes: bool,
 }
 
 /// An open pairing window.

@@ -193,7 +193,7 @@ pub struct TrayView {
     pub relay_on: bool,
     /// Whether it can be switched now.
     pub relay_ready: bool,
-    /// How many messages were not read yet, in all groups.
+    /// How many messages were not read yet, in all groups that aren't muted.
     pub unread: u64,
     /// How many delivery issues there are, in all groups.
     pub issues: u64,

@@ -37,9 +37,11 @@ macro_rules! export {
 /// Writes the definition of each type that crosses the border, its parts included.
 fn export_types(directory: &Path) {
     let config = config(directory);
-    export!(config; view::LookForRelays, view::NetworkView);
+    export!(config; view::LookForRelays, view::NetworkView, view::SetAccessToken, view::SetRelayPrivate);
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
-    export!(config; view::SetAccessToken, view::SetRelayPrivate);
+    export!(config; view::Accepted, view::AcceptRequest, view::EditMessage, view::React);
+    export!(config; view::MessageText, view::SendMessage, view::SentMessage);
+    export!(config; view::Mute, view::MuteGroup, view::SetDeviceName, view::SetReceipts, view::SetTimer);
     export!(config;
         sealpost_client::Error,
         view::AppView,
@@ -65,19 +67,17 @@ fn export_types(directory: &Path) {
         view::MessageIn,
         view::MessagePage,
         view::MessagesChanged,
-        view::MessageText,
-        view::Mute,
         view::NotePassedOver,
-        view::OpenedGroup,
         view::OfPhone,
+        view::OpenedGroup,
         view::OpenLink,
         view::Passphrase,
         view::ReadHistory,
         view::ReadInvitation,
         view::ReadInvitationImage,
-        view::RejoinGroup,
         view::ReadIssues,
         view::ReadMessages,
+        view::RejoinGroup,
         view::RelayCode,
         view::RelayOf,
         view::RelayTestStarted,
@@ -90,11 +90,9 @@ fn export_types(directory: &Path) {
         view::SaveDraft,
         view::Search,
         view::SearchPage,
-        view::SendMessage,
-        view::SentMessage,
         view::SetGroupRelay,
-        view::SetPhonesOn,
         view::SetPhoneSharing,
+        view::SetPhonesOn,
         view::SetRelayPorts,
         view::SetRelayRunning,
         view::SetSettings,

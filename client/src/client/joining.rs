@@ -112,6 +112,14 @@ impl Client {
         Ok(())
     }
 
+    /// Like [`Self::set_device_name`], and also in the groups that this device is in.
+    pub(crate) async fn rename_device(&self, name: &str) -> Result<(), Error> {
+        self.groups.rename_device(&device_name(name)?).await?;
+        self.set_device_name(name).await?;
+        self.context.changed();
+        Ok(())
+    }
+
     /// If the first group fails for the keychain, the window goes back to the screen that offers a
     /// passphrase instead.
     async fn add_group(

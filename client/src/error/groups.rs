@@ -1,5 +1,6 @@
 //! Errors of groups, their invitations and their relays.
 
+use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::{EngineError, StorageFault};
 use sealpost_engine::core::status::ConnectFailure;
 use sealpost_engine::engine::OpenError;
@@ -66,6 +67,23 @@ impl From<EngineError> for Error {
             EngineError::InvalidNamespace | EngineError::MessageHandlerAlreadySet => {
                 Self::new(ErrorCode::Internal).caused_by(error)
             }
+        }
+    }
+}
+
+impl From<ConversationError> for Error {
+    fn from(error: ConversationError) -> Self {
+        match error {
+            ConversationError::Engine(error) => error.into(),
+            ConversationError::MessageUnknown => ErrorCode::MessageUnknown.into(),
+            ConversationError::NotAuthor => ErrorCode::MessageNotOwn.into(),
+            ConversationError::NotText => ErrorCode::MessageNotText.into(),
+            ConversationError::NotEmoji => ErrorCode::ReactionInvalid.into(),
+            ConversationError::NameTaken => ErrorCode::NameTaken.into(),
+            ConversationError::LifetimeOutOfRange => Self::new(ErrorCode::TimerInvalid)
+                .with_number("min", limit::LIFETIME_S_MIN)
+                .with_number("max", limit::LIFETIME_S_MAX),
+            _ => Self::new(ErrorCode::Internal).caused_by(error),
         }
     }
 }

@@ -15,7 +15,7 @@ use super::files::{discard_saves, files_folder};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
-use crate::settings::{ENDED_GROUPS, FETCH_ALL_GROUPS, GROUPS_ON_RELAY_HERE};
+use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 
 /// What SQLite keeps beside a database.
@@ -64,7 +64,7 @@ impl Groups {
             keys.remove(&KeyItemName::group(&profile.id(), &namespace))?;
             ENDED_GROUPS.update(&profile, |ends| ends.remove(&group))?;
             GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
-            FETCH_ALL_GROUPS.update(&profile, |all| all.remove(&group))?;
+            super::preferences::forget(&profile, &group)?;
             Ok(())
         })
         .await??;

@@ -52,20 +52,28 @@ impl Groups {
         }
     }
 
-    /// Asks which members receive files, as long as one isn't known to.
+    /// Asks what the members support, as long as one isn't known to be up to date.
     pub(crate) async fn read_capabilities(&self, group: &str, engine: &Engine) {
-        let Some(known) = self.with(group, |group| group.file_members.clone()) else {
-            return;
+        let members = engine.members();
+        let is_known = |group: &mut GroupState| {
+            members
+                .iter()
+                .all(|one| group.has_announced(&one.id, Capabilities::CONVERSATION))
         };
-        if engine.members().iter().all(|one| known.contains(&one.id)) {
+        if self.with(group, is_known) != Some(false) {
             return;
         }
-        let mut announced = engine.capabilities().await.unwrap_or_default();
-        announced.retain(|id, one| one.features & Capabilities::FILES != 0 && !known.contains(id));
-        if !announced.is_empty() {
-            self.with(group, |group| {
-                group.file_members.extend(announced.into_keys())
-            });
+        let Ok(announced) = engine.capabilities().await else {
+            return;
+        };
+        let features = announced
+            .into_iter()
+            .map(|(id, one)| (id, one.features))
+            .collect();
+        let replace = |group: &mut GroupState| {
+            std::mem::replace(&mut group.features, features) != group.features
+        };
+        if self.with(group, replace) == Some(true) {
             self.context.changed();
         }
     }

@@ -18,8 +18,10 @@ impl Groups {
     pub(super) fn listen(&self, group: &str, engine: &Engine) {
         // Dropping a subscription ends nothing; closing the engine does.
         engine.on_event(self.callback(group, Self::handle_event));
+        engine.on_conversation_event(self.callback(group, Self::handle_conversation_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
         self.follow_relay_state(group, engine);
+        self.follow_deletions(group);
         if self.context.is_resident() {
             self.start_receiving(group, engine);
         }
@@ -172,6 +174,7 @@ impl Groups {
             EngineEvent::MembersChanged(_) => {
                 self.with(id, |group| {
                     group.members_known = false;
+                    group.history_revision = group.history_revision.wrapping_add(1);
                     group.issues.is_counted = false;
                 });
                 return self.recount(id);

@@ -18,19 +18,14 @@ use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 
 use self::reading::file_positions;
-use self::view::transfer_view;
 use super::Groups;
 use super::messages::message_at;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
 use crate::event::Event;
-use crate::settings::FETCH_ALL_GROUPS;
-use crate::view::{
-    FilePath, FileSpace, MessageIn, SaveFile, SetFetchAll, TransferChanged, TransferView,
-};
+use crate::view::{FilePath, FileSpace, MessageIn, SaveFile, TransferChanged, TransferView};
 
 pub(crate) use self::reading::count_file_messages;
-pub(super) use self::view::{add_files, files_at, upload_state};
+pub(super) use self::view::{add_files, files_at, transfer_view, upload_state};
 
 /// The folder in the profile that holds one folder of transfers for each group.
 const FILES_FOLDER: &str = "files";
@@ -104,6 +99,29 @@ impl Groups {
         });
     }
 
+    /// From now on, deletes a group's transfers whose messages are gone when asked to.
+    pub(super) fn follow_deletions(&self, group: &str) {
+        let (sender, mut requests) = watch::channel(());
+        self.with(group, |group| group.orphan_deletion = Some(sender));
+        let (this, group) = (self.this.clone(), group.to_owned());
+        tokio::spawn(async move {
+            while requests.changed().await.is_ok()
+                && let Some(Ok(transfers)) = this.upgrade().map(|this| this.transfers(&group))
+            {
+                transfers.delete_orphans().await;
+            }
+        });
+    }
+
+    pub(super) fn delete_orphans(&self, group: &str) {
+        self.with(group, |group| {
+            group
+                .orphan_deletion
+                .as_ref()
+                .map(|requests| requests.send_replace(()))
+        });
+    }
+
     /// A group's transfers, with the present limit for automatic fetching applied.
     fn limited(&self, group: &str) -> Option<Transfers> {
         let (transfers, engine) = (self.transfers(group).ok()?, self.engine(group).ok()?);
@@ -123,24 +141,6 @@ impl Groups {
         for group in self.ids() {
             self.refresh_transfers(&group);
         }
-        Ok(())
-    }
-
-    pub(crate) async fn set_fetch_all(&self, args: SetFetchAll) -> Result<(), Error> {
-        let _lifecycle = self.context.lifecycle.lock().await;
-        let SetFetchAll { group, on } = args;
-        self.engine(&group)?;
-        let (profile, id) = (self.context.opened()?.0, group.clone());
-        blocking(move || {
-            FETCH_ALL_GROUPS.update(&profile, |all| match on {
-                true => all.insert(id),
-                false => all.remove(&id),
-            })
-        })
-        .await??;
-        self.with(&group, |group| group.fetches_all_files = on);
-        self.refresh_transfers(&group);
-        self.context.changed();
         Ok(())
     }
 
@@ -234,7 +234,13 @@ async fn publish_changes(
         let (Ok(transfers), Ok(engine)) = (this.transfers(&group), this.engine(&group)) else {
             return;
         };
-        for position in positions.drain(..).collect::<BTreeSet<_>>() {
+        let mut changed: BTreeSet<u64> = positions.drain(..).collect();
+        // A history has no message. The group's view shows it.
+        for history in transfers.histories().await.unwrap_or_default() {
+            changed.remove(&history.position);
+            this.context.changed();
+        }
+        for position in changed {
             // A deleted message has no status, and its own event.
             let Ok(status) = transfers.status(position).await else {
                 continue;

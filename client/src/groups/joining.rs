@@ -15,7 +15,7 @@ use sealpost_protocol::token::PairingToken;
 use super::{Groups, fingerprint, read_address};
 use crate::error::{Error, ErrorCode};
 use crate::invitation::parse_invitation;
-use crate::settings::{ENDED_GROUPS, FETCH_ALL_GROUPS, SPARE_GROUPS};
+use crate::settings::{ENDED_GROUPS, SPARE_GROUPS};
 use crate::view::{InGroup, InvitationPreview};
 
 impl Groups {
@@ -225,7 +225,7 @@ impl Groups {
     pub(super) async fn retire_group(&self, group: &str) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
         SPARE_GROUPS.update(&profile, |all| all.insert(group.to_owned()))?;
-        FETCH_ALL_GROUPS.update(&profile, |all| all.remove(group))?;
+        super::preferences::forget(&profile, group)?;
         let retired = self.state().open.remove(group);
         if let Some(retired) = retired {
             retired.close().await;

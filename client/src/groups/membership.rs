@@ -206,6 +206,7 @@ fn history_entry(stored: StoredNote) -> HistoryEntry {
             .unwrap_or_default(),
         by_is_me: note.by_me,
         other_name: None,
+        number: None,
         is_warning: false,
         details,
     }
@@ -227,6 +228,10 @@ fn change_entry(change: &MemberChange, me: &MemberId) -> HistoryEntry {
         MemberChangeKind::Renamed(_) => (HistoryKind::Renamed, false),
         MemberChangeKind::KeyChanged => (HistoryKind::KeyChanged, false),
         MemberChangeKind::NameIgnored(_) => (HistoryKind::NameIgnored, true),
+        MemberChangeKind::TimerSet(_) => (HistoryKind::TimerSet, false),
+        MemberChangeKind::HistorySent(_) => (HistoryKind::HistorySent, false),
+        MemberChangeKind::HistoryReceived(_) => (HistoryKind::HistoryReceived, false),
+        MemberChangeKind::HistoryFailed => (HistoryKind::HistoryFailed, false),
         _ => (HistoryKind::KeyIgnored, true),
     };
     HistoryEntry {
@@ -241,6 +246,7 @@ fn change_entry(change: &MemberChange, me: &MemberId) -> HistoryEntry {
             .kind
             .other_name()
             .map(|name| name.as_str().to_owned()),
+        number: change.kind.number(),
         is_warning,
         details: HistoryDetails {
             position: 0,

@@ -1,11 +1,12 @@
 //! The messages of a group, in the order of their arrival.
 
 use rand_core::OsRng;
+use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::engine::Engine;
 use sealpost_engine::history::StoredMessage;
-use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Groups;
@@ -23,6 +24,29 @@ use crate::view::{
 
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
 const TEXT_OVERHEAD_BYTES: usize = 22;
+
+/// The most that a reply's or an edit's own fields add to that.
+const ATTRIBUTE_BYTES_MAX: usize = 170;
+
+/// Adds the size and the limit to the error for a text that is too large.
+pub(super) fn too_large(
+    error: ConversationError,
+    size: usize,
+    engine: &Engine,
+    has_attributes: bool,
+) -> Error {
+    let reserved = if has_attributes {
+        ATTRIBUTE_BYTES_MAX
+    } else {
+        0
+    };
+    match error {
+        ConversationError::Engine(EngineError::PayloadTooLarge { .. }) => Error::from(error)
+            .with_number("size", size)
+            .with_number("max", max_text_bytes(engine).saturating_sub(reserved)),
+        _ => error.into(),
+    }
+}
 
 /// The size limit of a text in this group, in bytes of UTF-8.
 pub(super) fn max_text_bytes(engine: &Engine) -> usize {
@@ -47,6 +71,19 @@ impl Groups {
     ) -> Result<Vec<MessageView>, Error> {
         let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
         let mut views = views_with_rejections(&engine, rows);
+        let positions = views.iter().map(|view| view.position).collect();
+        let (mut details, announced) =
+            tokio::try_join!(engine.details(positions), engine.capabilities())?;
+        // A member that has announced nothing runs release 0.1.
+        let sends_receipts = |member: &str| {
+            let found = announced.iter().find(|(id, _)| id.as_str() == member);
+            found.is_some_and(|(_, one)| one.features & Capabilities::RECEIPTS != 0)
+        };
+        let me = engine.me().id;
+        for view in &mut views {
+            let details = details.remove(&view.position).unwrap_or_default();
+            view.add_details(details, Some(&me), sends_receipts);
+        }
         add_files(&engine, &transfers, &mut views).await?;
         Ok(views)
     }
@@ -66,15 +103,12 @@ impl Groups {
         if let Some(id) = &args.id {
             message.id = read_client_id(id)?;
         }
-        let id = engine
-            .write_once(message)
-            .await
-            .map_err(|error| match error {
-                EngineError::PayloadTooLarge { .. } => Error::from(error)
-                    .with_number("size", size)
-                    .with_number("max", max_text_bytes(&engine)),
-                _ => error.into(),
-            })?;
+        let written = match args.reply_to {
+            Some(position) => engine.reply(position, message).await,
+            None => engine.write_once(message).await.map_err(Into::into),
+        };
+        let id =
+            written.map_err(|error| too_large(error, size, &engine, args.reply_to.is_some()))?;
         Ok(SentMessage { id: id.to_text() })
     }
 
@@ -167,25 +201,6 @@ impl Groups {
             retried => drop(retried?),
         }
         self.context.changed();
-        Ok(())
-    }
-
-    /// Deletes a message on this device, with its transfer. Files that were saved stay.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
-    pub(crate) async fn delete_message(&self, args: MessageIn) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        match self.transfers(&args.group)?.delete(args.position).await {
-            Ok(()) | Err(TransferError::Unknown) => {}
-            Err(error) => return Err(error.into()),
-        }
-        engine.delete_message(args.position).await?;
-        self.recount(&args.group);
-        let MessageIn { group, position } = args;
-        self.context
-            .publish(&Event::MessageDeleted { group, position });
         Ok(())
     }
 

@@ -15,7 +15,9 @@ use sealpost_protocol::name;
 use super::{Group, GroupState, Groups};
 use crate::context::{Stage, Unlocked, blocking};
 use crate::error::{Error, ErrorCode};
-use crate::settings::{ENDED_GROUPS, FETCH_ALL_GROUPS, RETIRED_GROUPS, stored_groups};
+use crate::settings::{
+    ENDED_GROUPS, FETCH_ALL_GROUPS, MUTED_GROUPS, RETIRED_GROUPS, stored_groups,
+};
 use crate::view::GroupView;
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);
@@ -140,10 +142,13 @@ impl Groups {
         })
         .await?;
         self.grant_as_owner(unlocked, &engine).await;
+        // On a full disk the group opens all the same, with the choice that it has stored.
+        let _ = self.apply_receipts(&engine).await;
         let state = GroupState {
             status_reason: ENDED_GROUPS.get(profile).remove(&id),
             finder: self.finder(&id, &engine),
             fetches_all_files: FETCH_ALL_GROUPS.get(profile).contains(&id),
+            is_muted: MUTED_GROUPS.get(profile).contains(&id),
             ..GroupState::default()
         };
         let transfers = self.open_transfers(profile, &id, &engine);

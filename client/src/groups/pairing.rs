@@ -12,7 +12,7 @@ use sealpost_protocol::invitation::Invitation;
 use super::Groups;
 use crate::error::{Error, ErrorCode};
 use crate::qr_code;
-use crate::view::{InGroup, JoinRequestIn, PairingClosed};
+use crate::view::{AcceptRequest, Accepted, InGroup, JoinRequestIn, PairingClosed};
 
 /// The code of an open window and its picture.
 pub(crate) struct DrawnCode {
@@ -58,13 +58,16 @@ impl Groups {
     ///
     /// `group-unknown`, `request-unknown`, `pairing-closed`, `removed-before`, `keys-mismatch`,
     /// `group-full`.
-    pub(crate) async fn accept_request(&self, args: JoinRequestIn) -> Result<(), Error> {
+    pub(crate) async fn accept_request(&self, args: AcceptRequest) -> Result<Accepted, Error> {
         let engine = self.engine(&args.group)?;
-        engine.accept(request_id(&engine, &args.request)?).await?;
+        let member = engine.admit(request_id(&engine, &args.request)?).await?;
         if engine.pairing().window.is_none() {
             self.note_closed(&args.group, PairingClosed::Accepted);
         }
-        Ok(())
+        Ok(match member {
+            Some(member) => self.send_history(&args.group, member, args.history).await,
+            None => Accepted::default(),
+        })
     }
 
     /// Declines a request.

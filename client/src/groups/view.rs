@@ -12,7 +12,7 @@ use sealpost_engine::engine::Engine;
 use sealpost_engine::history::StoredMessage;
 use sealpost_engine::namespace::Namespace;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::control_message::{Capabilities, RefusalReason};
 
 use super::membership::known_members;
 use super::messages::max_text_bytes;
@@ -20,21 +20,24 @@ use super::pairing::{DrawnCode, request_text};
 use super::relay_state::waiting_views;
 use super::{Group, GroupState, Groups, fingerprint};
 use crate::error::{Error, ErrorCode, connection_error};
+use crate::timeline::last_message;
 use crate::view::{
     CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,
-    JoinProgress, JoinRefusal, JoinRequestView, JoinView, ManifestView, MemberView, PairingView,
-    StatusReason,
+    JoinProgress, JoinRefusal, JoinRequestView, JoinView, LastMessage, ManifestView, MemberView,
+    PairingView, StatusReason,
 };
 
 /// How many of the newest messages are looked at after a burst.
 const NEW_MESSAGES_MAX: usize = 500;
 
 /// What of a group has to be asked from its store.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Counted {
     unread: u64,
     read_position: u64,
     last_position: u64,
+    last_message: Option<LastMessage>,
+    cleared_at_ms: u64,
     pub(crate) cohesion: CohesionView,
 }
 
@@ -92,6 +95,8 @@ impl Groups {
         self.load_details(id, engine).await;
         self.count_issues(id, engine).await;
         self.read_capabilities(id, engine).await;
+        let history = self.history_transfer(id).await;
+        self.with(id, |group| group.history_transfer = history);
         if self.set_flag(id, |group| &mut group.members_known) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);
@@ -185,11 +190,17 @@ fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
 async fn count(engine: &Engine) -> Counted {
     // In this order, so that reading up to `last_position` clears every message that was counted.
     let unread = engine.unread().await.unwrap_or_default();
-    let newest = engine.messages_before(None, 1).await.unwrap_or_default();
+    let newest = engine
+        .messages_before(None, 1)
+        .await
+        .unwrap_or_default()
+        .pop();
     Counted {
         unread,
         read_position: engine.read_position().await.unwrap_or_default(),
-        last_position: newest.last().map_or(0, |message| message.position),
+        last_position: newest.as_ref().map_or(0, |message| message.position),
+        last_message: newest.map(last_message),
+        cleared_at_ms: engine.cleared_at_ms().await.unwrap_or_default(),
         cohesion: cohesion_view(engine.cohesion().await.ok().flatten()),
     }
 }
@@ -214,7 +225,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
     } = group;
     let clock_off_ms = group.clock.off_ms(now_ms);
     group.clock_shown_off = clock_off_ms.is_some();
-    let counted = group.counted;
+    let counted = group.counted.clone();
     let (relay, relay_state) = (engine.relay(), engine.relay_state());
     let PairingState { window, join } = engine.pairing();
     GroupView {
@@ -250,11 +261,17 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
         max_body_bytes: u32::try_from(max_text_bytes(engine)).unwrap_or(u32::MAX),
         unread: counted.unread,
         last_position: counted.last_position,
+        last_message: counted.last_message,
         read_position: counted.read_position,
         issue_count: group.issues.count,
         draft: group.draft.clone(),
         clock_off_ms,
         fetches_all_files: group.fetches_all_files,
+        muted: group.is_muted,
+        timer_seconds: engine.options().lifetime_s,
+        cleared_at_ms: counted.cleared_at_ms,
+        history_revision: group.history_revision,
+        history_transfer: group.history_transfer.clone(),
         cohesion: counted.cohesion,
         pairing_closed: group.pairing_closed,
         stale_request: group.stale_request.clone(),
@@ -330,7 +347,8 @@ fn member_view(member: &Member, is_me: bool, group: &GroupState) -> MemberView {
         added_by: known.added_by,
         added_at_ms: known.added_at_ms,
         last_message_at_ms: known.last_message_at_ms,
-        receives_files: is_me || group.file_members.contains(&member.id),
+        receives_files: is_me || group.has_announced(&member.id, Capabilities::FILES),
+        applies_changes: is_me || group.has_announced(&member.id, Capabilities::CONVERSATION),
     }
 }
 

@@ -331,7 +331,9 @@ impl Peer {
 
     async fn notification(&self, event: &Event) -> Value {
         let mut notification = json!(event);
-        if let Event::Message { group, position } = event
+        if let Event::Message { group, position }
+        | Event::MessageEdited { group, position }
+        | Event::MessageReacted { group, position } = event
             && !self.omits_messages.load(Ordering::SeqCst)
         {
             let next = MessagesAfter {

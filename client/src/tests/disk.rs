@@ -91,6 +91,7 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart() {
     let ballast = disk.join("ballast");
     fill(&ballast);
     let args = SendMessage {
+        reply_to: None,
         id: None,
         group: group.clone(),
         text: "x".repeat(60_000),

@@ -109,6 +109,7 @@ async fn who_is_let_in_later_gets_what_is_written_from_then_on() {
         })
         .await;
     let args = SendMessage {
+        reply_to: None,
         id: None,
         group: its_group.clone(),
         text: "too late".to_owned(),

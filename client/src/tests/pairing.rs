@@ -4,8 +4,8 @@ use sealpost_protocol::name::DeviceName;
 
 use super::*;
 use crate::view::{
-    ConnectionState, DeliveryState, DroppedReason, GroupStatus, MarkRead, PairingClosed,
-    ReadInvitation, Screen, StatusReason,
+    AcceptRequest, ConnectionState, DeliveryState, DroppedReason, GroupStatus, HistoryChoice,
+    MarkRead, PairingClosed, ReadInvitation, Screen, StatusReason,
 };
 
 #[tokio::test(flavor = "multi_thread")]
@@ -277,7 +277,12 @@ async fn a_dismissed_request_is_gone_and_an_unknown_one_is_named() {
         .window
         .until("no request", |view| requests(view) == 0)
         .await;
-    let gone = laptop.controller.accept_request(dismissed).await.err();
+    let accepted = AcceptRequest {
+        group: dismissed.group,
+        request: dismissed.request,
+        history: HistoryChoice::None,
+    };
+    let gone = laptop.controller.accept_request(accepted).await.err();
     assert_eq!(gone, Some(ErrorCode::RequestUnknown.into()));
 }
 
@@ -286,6 +291,7 @@ async fn what_can_not_be_sent_is_said_with_its_numbers() {
     let pair = Pair::new().await;
     let send = |text: String| {
         let args = SendMessage {
+            reply_to: None,
             id: None,
             group: pair.laptop_group.clone(),
             text,

@@ -139,7 +139,8 @@ async fn a_device_whose_admitter_left_sees_that_it_heard_of_nobody_else() {
         .window
         .until("a request", |view| group_is(view, group, asks));
     let pairing = find(&asked.await, group).pairing.clone().unwrap();
-    let request = JoinRequestIn {
+    let request = AcceptRequest {
+        history: HistoryChoice::None,
         group: group.clone(),
         request: pairing.requests[0].id.clone(),
     };

@@ -115,7 +115,7 @@ pub struct InGroup {
     pub group: String,
 }
 
-/// The arguments of `accept_request` and `dismiss_request`.
+/// The arguments of `dismiss_request`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct JoinRequestIn {
@@ -136,6 +136,9 @@ pub struct SendMessage {
     /// An id of 32 hexadecimal digits that the caller chose. A retry with it sends nothing new.
     #[ts(skip)]
     pub id: Option<String>,
+    /// The position of the message that it answers.
+    #[ts(optional)]
+    pub reply_to: Option<u64>,
 }
 
 /// The answer of `send_message`.
@@ -404,6 +407,16 @@ pub struct Mute {
     pub until_ms: Option<u64>,
 }
 
+/// The arguments of `mute_group`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct MuteGroup {
+    /// The group.
+    pub group: String,
+    /// Whether it is muted from now on.
+    pub on: bool,
+}
+
 /// The answer of `support_bundle`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
@@ -472,8 +485,8 @@ pub struct Receive {
     pub group: Option<String>,
 }
 
-/// The arguments of `set_device_name`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+/// The arguments of `set_device_name` and `rename_device`.
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct SetDeviceName {
     /// The name that groups joined from now on will show.
     pub name: String,

@@ -42,6 +42,9 @@ pub struct HistoryEntry {
     pub by_is_me: bool,
     /// The earlier name for `renamed`, and the ignored one for `nameIgnored`.
     pub other_name: Option<String>,
+    /// The seconds for `timerSet`, null if it was switched off; the messages of a history.
+    #[serde(default)]
+    pub number: Option<u32>,
     /// Whether it is an attempted change that was ignored.
     pub is_warning: bool,
     /// What the window doesn't show.
@@ -74,6 +77,14 @@ pub enum HistoryKind {
     NameIgnored,
     /// An encryption key for a device was ignored.
     KeyIgnored,
+    /// A device set how long messages are kept.
+    TimerSet,
+    /// This device passed earlier messages on to a new one.
+    HistorySent,
+    /// A device passed earlier messages on to this one.
+    HistoryReceived,
+    /// Earlier messages from or for a device couldn't be transferred.
+    HistoryFailed,
     /// The group was destroyed.
     Destroyed,
 }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-use super::RelayRejection;
+use super::{Quote, ReactionView, RelayRejection};
 use crate::error::Error;
 use crate::timeline::Content;
 
@@ -52,20 +52,56 @@ pub struct MessageView {
     pub stored_at_ms: u64,
     /// What is known about an own message on its way.
     pub delivery: Option<DeliveryView>,
+    /// The message that it answers.
+    #[serde(default)]
+    pub reply_to: Option<Quote>,
+    /// Whether its author has changed the text.
+    #[serde(default)]
+    pub edited: bool,
+    /// The reactions, by emoji, in the order of their first use.
+    #[serde(default)]
+    pub reactions: Vec<ReactionView>,
+    /// When this device deletes it.
+    #[serde(default)]
+    pub expires_at_ms: Option<u64>,
+    /// The name of the device that passed it on when this one joined. Only that device vouches for it.
+    #[serde(default)]
+    pub passed_on_by: Option<String>,
     /// The recipients whose copies were taken back, because they or this device left the group.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[ts(skip)]
     pub withdrawn: Vec<WithdrawnCopy>,
 }
 
+/// A group's newest message, as the list of groups shows it.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct LastMessage {
+    /// The device or phone that it was written on; null for this device.
+    pub author: Option<String>,
+    /// The beginning of its text, on one line; null if this version can't show it.
+    pub excerpt: Option<String>,
+    /// This device's clock when it was stored.
+    pub stored_at_ms: u64,
+}
+
 /// What is known about an own message on its way. Never more than that.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct DeliveryView {
-    /// The state of the least advanced recipient.
+    /// How far it is on its way to the relay, for the least advanced recipient.
     pub state: DeliveryState,
     /// For how many recipients the relay has stored it.
     pub on_relay: u32,
+    /// How many recipients have confirmed that they have stored it.
+    #[serde(default)]
+    pub delivered: u32,
+    /// How many have said that it was read.
+    #[serde(default)]
+    pub read: u32,
+    /// How many more are expected to confirm it. The others send no receipts, which is no fault.
+    #[serde(default)]
+    pub awaited: u32,
     /// How many recipients there are; who left the group meanwhile isn't counted.
     pub total: u32,
     /// Until when the relay keeps it at most.
@@ -121,6 +157,15 @@ pub struct RecipientView {
     pub reason: Option<FailureReason>,
     /// Why the relay doesn't take the copy, while it waits.
     pub rejection: Option<RelayRejection>,
+    /// When its delivery receipt arrived.
+    #[serde(default)]
+    pub delivered_at_ms: Option<u64>,
+    /// When its read receipt arrived.
+    #[serde(default)]
+    pub read_at_ms: Option<u64>,
+    /// Whether its delivery receipt is still expected.
+    #[serde(default)]
+    pub is_awaited: bool,
 }
 
 /// A recipient whose copy was taken back.

@@ -5,6 +5,8 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+use super::ReceiptChoice;
+
 /// The settings of this profile.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
@@ -37,6 +39,9 @@ pub struct SettingsView {
     pub auto_lock_minutes: u32,
     /// The largest transfer that is fetched without being requested; see `set_auto_fetch`.
     pub auto_fetch_bytes: u64,
+    /// Which receipts this device sends; see `set_receipts`.
+    #[serde(default)]
+    pub receipts: ReceiptChoice,
     /// Whether this system tells the app that the screen was locked.
     pub tells_screen_lock: bool,
     /// Where the keys are.

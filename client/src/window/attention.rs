@@ -12,11 +12,12 @@ use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::session::{State, WindowSession};
+use crate::error::Error;
 use crate::event::Event;
 use crate::notification::words::words;
 use crate::notification::{Change, NewMessage, Subject};
 use crate::timeline::Content;
-use crate::view::{DestinationView, Place, Showing};
+use crate::view::{DestinationView, MuteGroup, Place, Showing};
 
 /// Links that nobody has answered yet; what comes beyond them is dropped.
 const DESTINATIONS_MAX: usize = 8;
@@ -169,9 +170,13 @@ impl WindowSession {
             Event::Read { group, position } => {
                 self.state().notifications.handle_read(group, *position)
             }
-            Event::MessageDeleted { group, .. } | Event::GroupDeleted { group } => {
-                self.state().notifications.handle_deleted(group)
+            Event::MessageDeleted {
+                group, position, ..
             }
+            | Event::MessageEdited { group, position } => {
+                self.state().notifications.handle_outdated(group, *position)
+            }
+            Event::GroupDeleted { group } => self.state().notifications.handle_deleted(group),
             // At once, because the process may exit next.
             Event::Locked => return self.show_notifications(),
             _ => return,
@@ -179,11 +184,25 @@ impl WindowSession {
         self.notifications_due.notify_one();
     }
 
+    pub(super) async fn set_group_muted(&self, args: MuteGroup) -> Result<(), Error> {
+        self.client.groups.set_muted(&args).await?;
+        if args.on {
+            self.state()
+                .notifications
+                .withdraw(&Subject::Group(args.group));
+            self.notifications_due.notify_one();
+        }
+        Ok(())
+    }
+
     /// Notifies of the messages that were stored from a position on.
     pub(crate) async fn handle_stored(&self, group: &str, from: u64) {
         let Ok(engine) = self.client.groups.engine(group) else {
             return;
         };
+        if self.client.groups.is_muted(group) {
+            return;
+        }
         let stored = engine
             .messages_after(from.saturating_sub(1), NEW_MESSAGES_MAX)
             .await;

@@ -62,6 +62,8 @@ methods! {
     set_settings(args: SetSettings) -> () = this.change_settings(args).await;
     /// Shows no notifications until a time, or shows them again.
     mute(args: Mute) -> () = this.mute_until(args.until_ms).await;
+    /// Shows no notifications for one group's messages, or shows them again.
+    mute_group(args: MuteGroup) -> () = this.set_group_muted(args).await;
 
     /// Asks the keychain once more.
     try_keychain_again() -> () = this.client.try_keychain_again().await;

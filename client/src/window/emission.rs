@@ -86,11 +86,14 @@ impl WindowSession {
                     .for_each(|id| rows.add_id(id))
             }),
             Event::RelayState { group } => change(group, &|rows| rows.add_position(0)),
-            Event::MessageDeleted { group, position } => {
-                self.window.emit_messages(&MessagesChanged {
-                    group: group.clone(),
-                    from: *position,
-                });
+            Event::MessageDeleted {
+                group, position, ..
+            }
+            | Event::HistoryAdded {
+                group,
+                from: position,
+            } => {
+                change(group, &|rows| rows.add_position(*position));
             }
             _ => {}
         }
@@ -137,12 +140,13 @@ impl WindowSession {
 impl AppView {
     /// What the tray shows of it.
     pub(crate) fn tray(&self) -> TrayView {
+        let unmuted = self.groups.iter().filter(|group| !group.muted);
         TrayView {
             status: self.tray_status(),
             relay_on: matches!(self.relay.state, RelayState::On | RelayState::Starting),
             relay_ready: matches!(self.screen, Screen::FirstStart | Screen::Ready)
                 && self.relay.state != RelayState::Starting,
-            unread: self.groups.iter().map(|group| group.unread).sum(),
+            unread: unmuted.map(|group| group.unread).sum(),
             issues: self.issue_count,
             may_pair: self.groups.iter().any(GroupView::admits),
             muted: self.settings.muted_until_ms.is_some(),

@@ -137,6 +137,7 @@ fn changed(before: Preferences, args: &SetSettings) -> Preferences {
         auto_lock: args.auto_lock.unwrap_or(before.auto_lock),
         auto_lock_minutes: minutes.clamp(*AUTO_LOCK_MINUTES.start(), *AUTO_LOCK_MINUTES.end()),
         auto_fetch_bytes: before.auto_fetch_bytes,
+        receipts: before.receipts,
     }
 }
 
@@ -176,6 +177,7 @@ pub(crate) fn settings_view(context: &Context) -> SettingsView {
         auto_lock: chosen.auto_lock,
         auto_lock_minutes: chosen.auto_lock_minutes,
         auto_fetch_bytes: chosen.auto_fetch_bytes,
+        receipts: chosen.receipts,
         tells_screen_lock: cfg!(target_os = "linux"),
         key_store: KeyStoreChoice::of(profile.as_deref()),
         data_directory: profile

@@ -8,13 +8,25 @@ import type { RecipientView } from "./RecipientView";
  */
 export type DeliveryView = { 
 /**
- * The state of the least advanced recipient.
+ * How far it is on its way to the relay, for the least advanced recipient.
  */
 state: DeliveryState, 
 /**
  * For how many recipients the relay has stored it.
  */
 onRelay: number, 
+/**
+ * How many recipients have confirmed that they have stored it.
+ */
+delivered: number, 
+/**
+ * How many have said that it was read.
+ */
+read: number, 
+/**
+ * How many more are expected to confirm it. The others send no receipts, which is no fault.
+ */
+awaited: number, 
 /**
  * How many recipients there are; who left the group meanwhile isn't counted.
  */

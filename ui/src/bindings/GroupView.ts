@@ -3,7 +3,9 @@ import type { CohesionView } from "./CohesionView";
 import type { ConnectionView } from "./ConnectionView";
 import type { DroppedAdmissionView } from "./DroppedAdmissionView";
 import type { GroupStatus } from "./GroupStatus";
+import type { HistoryTransfer } from "./HistoryTransfer";
 import type { JoinView } from "./JoinView";
+import type { LastMessage } from "./LastMessage";
 import type { MemberView } from "./MemberView";
 import type { PairingClosed } from "./PairingClosed";
 import type { PairingView } from "./PairingView";
@@ -106,6 +108,10 @@ unread: number,
  */
 lastPosition: number, 
 /**
+ * The newest message.
+ */
+lastMessage: LastMessage | null, 
+/**
  * How long a text may be, in bytes of UTF-8.
  */
 maxBodyBytes: number, 
@@ -129,4 +135,24 @@ clockOffMs: number | null,
 /**
  * Whether its files are fetched automatically whatever their size.
  */
-fetchesAllFiles: boolean, };
+fetchesAllFiles: boolean, 
+/**
+ * Whether its messages raise no notification and leave the tray icon unmarked.
+ */
+muted: boolean, 
+/**
+ * How long new messages are kept, in seconds; null if they don't disappear.
+ */
+timerSeconds: number | null, 
+/**
+ * When its messages were last cleared on this device; zero if they never were.
+ */
+clearedAtMs: number, 
+/**
+ * Changes whenever `membership_history` may have a new line.
+ */
+historyRevision: number, 
+/**
+ * Earlier messages on their way to a new device, which may be this one.
+ */
+historyTransfer: HistoryTransfer | null, };

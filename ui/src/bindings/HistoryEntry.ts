@@ -38,6 +38,10 @@ byIsMe: boolean,
  */
 otherName: string | null, 
 /**
+ * The seconds for `timerSet`, null if it was switched off; the messages of a history.
+ */
+number: number | null, 
+/**
  * Whether it is an attempted change that was ignored.
  */
 isWarning: boolean, };

@@ -3,4 +3,4 @@
 /**
  * What a line of the membership history says.
  */
-export type HistoryKind = "created" | "joined" | "added" | "present" | "removed" | "left" | "renamed" | "keyChanged" | "nameIgnored" | "keyIgnored" | "destroyed";
+export type HistoryKind = "created" | "joined" | "added" | "present" | "removed" | "left" | "renamed" | "keyChanged" | "nameIgnored" | "keyIgnored" | "timerSet" | "historySent" | "historyReceived" | "historyFailed" | "destroyed";

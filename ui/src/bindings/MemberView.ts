@@ -43,4 +43,9 @@ lastMessageAtMs: number | null,
 /**
  * Whether it has announced that it receives files. If not, it sees a text in their place.
  */
-receivesFiles: boolean, };
+receivesFiles: boolean, 
+/**
+ * Whether it has announced that it applies edits, deletions, reactions, timers and new names.
+ * If not, it keeps every message as it first arrived.
+ */
+appliesChanges: boolean, };

@@ -22,4 +22,16 @@ reason: FailureReason | null,
 /**
  * Why the relay doesn't take the copy, while it waits.
  */
-rejection: RelayRejection | null, };
+rejection: RelayRejection | null, 
+/**
+ * When its delivery receipt arrived.
+ */
+deliveredAtMs: number | null, 
+/**
+ * When its read receipt arrived.
+ */
+readAtMs: number | null, 
+/**
+ * Whether its delivery receipt is still expected.
+ */
+isAwaited: boolean, };

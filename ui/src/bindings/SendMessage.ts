@@ -11,4 +11,8 @@ group: string,
 /**
  * What the person wrote.
  */
-text: string, };
+text: string, 
+/**
+ * The position of the message that it answers.
+ */
+replyTo?: number, };

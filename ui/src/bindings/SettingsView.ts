@@ -3,6 +3,7 @@ import type { AutoLock } from "./AutoLock";
 import type { KeyStoreChoice } from "./KeyStoreChoice";
 import type { LanguageChoice } from "./LanguageChoice";
 import type { NotificationPrivacy } from "./NotificationPrivacy";
+import type { ReceiptChoice } from "./ReceiptChoice";
 import type { Theme } from "./Theme";
 
 /**
@@ -65,6 +66,10 @@ autoLockMinutes: number,
  * The largest transfer that is fetched without being requested; see `set_auto_fetch`.
  */
 autoFetchBytes: number, 
+/**
+ * Which receipts this device sends; see `set_receipts`.
+ */
+receipts: ReceiptChoice, 
 /**
  * Whether this system tells the app that the screen was locked.
  */
