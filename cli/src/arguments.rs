@@ -3,6 +3,7 @@
 //! Owns names, defaults and help texts. Checks only what the shape of the command line
 //! says; whether a value can be used is decided where it is used, with a text of its own.
 
+mod conversation;
 mod files;
 mod kept_wormhole;
 mod link;
@@ -14,6 +15,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use sealpost_client::log::LogLevel;
 use sealpost_protocol::limit;
 
+pub(crate) use self::conversation::{
+    Delete, Edit, GroupTimer, History, Lifetime, OfMessage, React, ReceiptKind,
+};
 pub(crate) use self::files::{Attachments, Files, FilesCommand, Save, is_stream};
 pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
@@ -94,6 +98,22 @@ pub(crate) enum Command {
     Join(Join),
     /// Send a text, files or folders to the group.
     Send(Send),
+    /// React to a message with an emoji, or take the reaction back.
+    React(React),
+    /// Replace the text of an own message, for everybody.
+    Edit(Edit),
+    /// Delete an own message for everybody, or any message on this device.
+    Delete(Delete),
+    /// Print or set which receipts this device sends.
+    Receipts {
+        /// The new setting, for all groups.
+        kind: Option<ReceiptKind>,
+    },
+    /// Give this device another name, in all its groups.
+    Rename {
+        /// The new name.
+        name: String,
+    },
     /// Save the files that arrived last, or those of a chosen message.
     Save(Save),
     /// List the group's file transfers, or pause, resume or cancel one.
@@ -199,6 +219,10 @@ pub(crate) enum Group {
     List,
     /// Give a group another name, for everybody.
     Rename(GroupRename),
+    /// Print or set after how long new messages disappear, for everybody.
+    Timer(GroupTimer),
+    /// Delete all messages of a group on this device.
+    Clear(Confirmed),
     /// Let this device reach the group's relay at another address, or move to another relay.
     Relay(GroupRelay),
     /// Give a group the access token for its private relay. One member does that for all.
@@ -312,6 +336,9 @@ pub(crate) struct Pair {
     /// Accept the first device that asks, without comparing words: for scripts.
     #[arg(long)]
     pub(crate) accept: bool,
+    /// Which earlier messages the new device gets.
+    #[arg(long, value_name = "RANGE", default_value = "none")]
+    pub(crate) history: History,
     /// Draw no QR code.
     #[arg(long)]
     pub(crate) no_qr: bool,
@@ -326,7 +353,7 @@ pub(crate) struct Pair {
           value_parser = clap::value_parser!(u64).range(1..=WINDOW_SECONDS))]
     pub(crate) good_for: u64,
     /// Cancel the invitation that a running `pair` of this profile shows.
-    #[arg(long, conflicts_with_all = ["group", "accept", "no_qr", "code", "good_for"])]
+    #[arg(long, conflicts_with_all = ["group", "accept", "no_qr", "code", "good_for", "history"])]
     pub(crate) cancel: bool,
 }
 
@@ -371,10 +398,16 @@ pub(crate) struct Send {
     pub(crate) attachments: Attachments,
     #[command(flatten)]
     pub(crate) group: InGroup,
-    /// Wait up to this many seconds for the relay to have it, and fail if it hasn't. Without it,
-    /// files are waited for as long as their upload advances.
-    #[arg(long, value_name = "SECONDS")]
+    /// Answer this message, named by its Message ID or its position in `messages`.
+    #[arg(long, value_name = "ID", conflicts_with = "files")]
+    pub(crate) reply: Option<String>,
+    /// Wait up to this many seconds (60 when left out) for the relay to have it, and fail if it
+    /// hasn't. Without it, files are waited for as long as their upload advances.
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60")]
     pub(crate) wait: Option<u32>,
+    /// Also wait until each member that sends receipts has confirmed it.
+    #[arg(long, requires = "wait")]
+    pub(crate) delivered: bool,
 }
 
 // Arguments of `tail`.

@@ -2,6 +2,7 @@
 
 mod backup;
 mod code_relay;
+mod conversation;
 pub(crate) mod doctor;
 mod export;
 mod files;
@@ -44,6 +45,11 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Join(join) => join::run(cli, join).await,
         Command::Send(send) if send.attachments.files.is_empty() => send::run(cli, send).await,
         Command::Send(send) => files::send::run(cli, send).await,
+        Command::React(react) => conversation::react(cli, react).await,
+        Command::Edit(edit) => conversation::edit(cli, edit).await,
+        Command::Delete(delete) => conversation::delete(cli, delete).await,
+        Command::Receipts { kind } => profile::receipts(cli, *kind).await,
+        Command::Rename { name } => profile::rename(cli, name).await,
         Command::Save(save) => files::save::run(cli, save).await,
         Command::Files(files) => files::run(cli, files).await,
         Command::Tail(tail) => tail::run(cli, tail).await,

@@ -5,7 +5,7 @@ use std::time::Duration;
 use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{self, GroupView, OutboxView};
+use sealpost_client::view::{self, GroupView, MessageView, OutboxView};
 use tokio::time::{Instant, sleep};
 
 use crate::failure::Failure;
@@ -39,6 +39,12 @@ impl OpenGroup<'_> {
 
     pub(crate) async fn view(&self) -> Result<GroupView, Error> {
         self.api.group(self.args()).await
+    }
+
+    /// A message by its Message ID or its position.
+    pub(crate) async fn message(&self, id: &str) -> Result<MessageView, Error> {
+        let (group, id) = (self.id.clone(), id.to_owned());
+        self.api.find_message(view::FindMessage { group, id }).await
     }
 
     pub(crate) async fn receive(&self) -> Result<(), Error> {

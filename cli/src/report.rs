@@ -4,21 +4,22 @@
 //! fields: its value goes to stdout and its `.status` to stderr.
 
 mod files;
+mod messages;
 
 use sealpost_client::ErrorArgument;
-use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    AllowedGroup, CohesionView, ConnectReason, DeliveryState, DroppedReason, FailureReason,
-    GroupStatus, HistoryEntry, IssueView, JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary,
-    MessageView, OwnGroups, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState,
-    RelayTestStep, RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage,
-    WormholeSummary,
+    AllowedGroup, CohesionView, ConnectReason, DroppedReason, GroupStatus, HistoryEntry, IssueView,
+    JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OwnGroups, ReceiptChoice,
+    RelayCheck, RelayRejection, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
+    SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use self::files::FilesReport;
 pub(crate) use self::files::{TransferReport, progress_text, size_text};
+use self::messages::MessageReport;
+pub(crate) use self::messages::ReceiptReport;
+use crate::arguments::Lifetime;
 use crate::output::to_json;
 use crate::texts::{self, Fields, issue_text};
 
@@ -94,7 +95,8 @@ pub(crate) enum Report {
         cohesion: CohesionView,
     },
     MembershipNote(NoteReport),
-    /// A member's key or name changed, or an attempt to change it was ignored.
+    /// A member's key or name changed, an attempt at that was ignored, a member set the timer, or a
+    /// history was passed on.
     MemberChange {
         seen_at_ms: u64,
         what: String,
@@ -102,6 +104,9 @@ pub(crate) enum Report {
         name: String,
         is_me: bool,
         other_name: Option<String>,
+        /// The seconds of a timer, or the messages of a history.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        number: Option<u32>,
         warning: bool,
     },
     CompareCode {
@@ -180,7 +185,52 @@ pub(crate) enum Report {
         failed: usize,
         of: u32,
     },
+    Delivered(ReceiptReport),
     Message(MessageReport),
+    MessageEdited(MessageReport),
+    MessageReacted(MessageReport),
+    MessageDeleted {
+        position: u64,
+        message_id: String,
+    },
+    Reacted {
+        message_id: String,
+        emoji: Option<String>,
+        told: bool,
+    },
+    /// `kept_by` names the members whose version ignores the change.
+    Edited {
+        message_id: String,
+        told: bool,
+        kept_by: Vec<String>,
+    },
+    Deleted {
+        message_id: String,
+        local: bool,
+        told: bool,
+        kept_by: Vec<String>,
+    },
+    Timer {
+        group: String,
+        seconds: Option<u32>,
+        told: bool,
+        kept_by: Vec<String>,
+    },
+    Cleared {
+        group: String,
+    },
+    Receipts {
+        receipts: ReceiptChoice,
+    },
+    DeviceRenamed {
+        name: String,
+        told: bool,
+    },
+    HistorySent {
+        name: String,
+        messages: u32,
+        uploaded: bool,
+    },
     Transfer(Box<TransferReport>),
     /// A top-level file or folder; `already` if an earlier run saved it.
     Saved {
@@ -412,36 +462,6 @@ pub(crate) struct StatusReport {
 }
 
 #[derive(Clone, PartialEq, Serialize)]
-pub(crate) struct MessageReport {
-    position: u64,
-    message_id: String,
-    own: bool,
-    author: String,
-    author_name: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    via: Option<String>,
-    /// Null for a kind of message that this version can't show.
-    text: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    files: Option<Box<FilesReport>>,
-    sent_at_ms: u64,
-    stored_at_ms: u64,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    deliveries: Vec<DeliveryReport>,
-}
-
-#[derive(Clone, PartialEq, Serialize)]
-struct DeliveryReport {
-    member: String,
-    name: String,
-    state: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<FailureReason>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rejection: Option<RelayRejection>,
-}
-
-#[derive(Clone, PartialEq, Serialize)]
 pub(crate) struct NoteReport {
     position: u64,
     seen_at_ms: u64,
@@ -553,6 +573,14 @@ impl Report {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })
             }
             Self::Transfer(report) => report.text_fields(),
+            Self::Delivered(report) => json!({ "silent": names(&report.no_receipts) }),
+            Self::Edited { kept_by, .. } | Self::Deleted { kept_by, .. } => {
+                json!({ "keepers": names(kept_by) })
+            }
+            Self::Timer {
+                seconds, kept_by, ..
+            } => json!({ "lifetime": seconds.map(lifetime_text), "keepers": names(kept_by) }),
+            Self::MemberChange { number, .. } => json!({ "lifetime": number.map(lifetime_text) }),
             Self::FilesFreed {
                 freed_bytes,
                 used_bytes,
@@ -581,41 +609,7 @@ impl Report {
 
 impl From<MessageView> for Report {
     fn from(message: MessageView) -> Self {
-        let recipients = message
-            .delivery
-            .into_iter()
-            .flat_map(|delivery| delivery.recipients);
-        let sent = recipients.map(|copy| DeliveryReport {
-            member: copy.member,
-            name: copy.name,
-            state: state_name(copy.state),
-            reason: copy.reason,
-            rejection: copy.rejection,
-        });
-        let withdrawn = message.withdrawn.into_iter();
-        let withdrawn = withdrawn.map(|copy| DeliveryReport {
-            member: copy.member,
-            name: copy.name,
-            state: "withdrawn",
-            reason: None,
-            rejection: None,
-        });
-        Self::Message(MessageReport {
-            position: message.position,
-            message_id: message.id,
-            own: message.own,
-            author: message.author_id,
-            author_name: message.author_name,
-            via: message.via,
-            text: message.content.plain_text().map(str::to_owned),
-            files: match &message.content {
-                Content::Files(files) => Some(Box::new(files.as_ref().into())),
-                Content::Text { .. } | Content::Unknown => None,
-            },
-            sent_at_ms: message.sent_at_ms,
-            stored_at_ms: message.stored_at_ms,
-            deliveries: sent.chain(withdrawn).collect(),
-        })
+        Self::Message(message.into())
     }
 }
 
@@ -629,6 +623,7 @@ impl From<HistoryEntry> for Report {
                 name: entry.who,
                 is_me: entry.who_is_me,
                 other_name: entry.other_name,
+                number: entry.number,
                 warning: entry.is_warning,
             };
         }
@@ -713,11 +708,11 @@ pub(crate) const fn script_status(status: GroupStatus) -> GroupStatus {
     }
 }
 
-const fn state_name(state: DeliveryState) -> &'static str {
-    match state {
-        DeliveryState::Kept | DeliveryState::Waiting => "waiting",
-        DeliveryState::Sending => "sending",
-        DeliveryState::OnRelay => "on_relay",
-        DeliveryState::Failed => "failed",
-    }
+fn names(all: &[String]) -> Option<String> {
+    (!all.is_empty()).then(|| all.join(", "))
+}
+
+fn lifetime_text(seconds: u32) -> String {
+    let (count, unit) = Lifetime::in_units(seconds);
+    texts::text(&format!("lifetime-{unit}"), &json!({ "count": count }))
 }

@@ -119,6 +119,7 @@ usage-name-unused = `--name` is only for `--file -`.
 ## Questions and prompts
 
 question-accept = Does the other device show the same four words?
+question-clear = Delete all messages of this group on this device? The other members keep theirs.
 question-code-relay = { $relays_count ->
         [0] No relay that takes codes announces itself here.
             Name or address of the relay that the code is from:
@@ -252,6 +253,13 @@ report-member = { $name }  { $id }{ $is_me ->
 report-member-change = { $seen_at_ms }  { $what ->
         [renamed] { $other_name } is now called { $name }
         [keyChanged] { $name } announced a new encryption key; earlier messages may not have reached it
+        [timerSet] { $has_lifetime ->
+            [yes] { $name } set new messages to disappear after { $lifetime }
+           *[no] { $name } switched disappearing messages off
+        }
+        [historySent] { $number } earlier messages were passed on to { $name }
+        [historyReceived] { $name } passed on { $number } earlier messages
+        [historyFailed] The earlier messages from or for { $name } couldn't be transferred
         [nameIgnored] Warning: an attempt to rename { $name } to { $other_name } was ignored
        *[keyIgnored] Warning: an attempt to replace the encryption key of { $name } was ignored
     }
@@ -354,12 +362,99 @@ report-message = { $position }  { $sent_at_ms }  { $own ->
     }{ $has_files ->
         [yes] {" "}[files]
        *[no] {""}
+    }{ $has_reply_to ->
+        [yes] {" "}[{ $reply_to }]
+       *[no] {""}
+    }{ $has_edited ->
+        [yes] {" "}[edited]
+       *[no] {""}
+    }{ $has_passed_on_by ->
+        [yes] {" "}[passed on by { $passed_on_by }]
+       *[no] {""}
+    }{ $has_expires_at_ms ->
+        [yes] {" "}[disappears { $expires_at_ms }]
+       *[no] {""}
     }: { $has_text ->
         [yes] { $text }
        *[no] (a message that this version can't show)
+    }{ $has_reactions ->
+        [yes] { $reactions }
+       *[no] {""}
     }{ $has_deliveries ->
         [yes] { $deliveries }
        *[no] {""}
+    }
+report-message-reply_to = reply to { $has_position ->
+        [yes] { $position }
+       *[no] a message that isn't here
+    }
+report-message-reactions = {"\u000A  "}{ $emoji } { $name }
+report-message-edited = { $position }  edited: { $text }
+report-message-reacted = { $position }  { $has_reactions ->
+        [yes] reactions:{ $reactions }
+       *[no] no reactions any more
+    }
+report-message-reacted-reactions = {"  "}{ $emoji } { $name }
+report-message-deleted = { $position }  deleted
+report-delivered =
+    .status = delivered to { $delivered } of { $of }{ $has_silent ->
+            [yes] ; no receipt will come from { $silent }
+           *[no] {""}
+        }
+report-reacted = { $has_emoji ->
+        [yes] Reacted with { $emoji }
+       *[no] The reaction was taken back
+    }{ change-told }
+report-edited = The message was edited{ change-told }{ change-kept }
+report-deleted = { $local ->
+        [yes] The message was deleted on this device.
+       *[no] The message was deleted for everybody{ change-told }{ change-kept }
+    }
+report-timer = { $has_lifetime ->
+        [yes] New messages disappear after { $lifetime }
+       *[no] Messages don't disappear
+    }{ change-told }{ change-kept }
+report-cleared = The group's messages were deleted on this device.
+report-receipts = { $receipts ->
+        [off] This device sends no receipts.
+        [read] This device sends delivery and read receipts.
+       *[delivery] This device sends delivery receipts, and no read receipts.
+    }
+report-device-renamed = This device is now called { $name }{ change-told }
+report-history-sent = { $messages ->
+        [0] There are no earlier messages to pass on.
+       *[other] { $uploaded ->
+            [yes] The earlier messages ({ $messages }) are on the relay. { $name } gets them when it next receives.
+           *[no] The earlier messages ({ $messages }) aren't on the relay yet. They go out while `sealpost tail` or `sealpost daemon` runs.
+        }
+    }
+change-told = { $told ->
+        [yes] .
+       *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
+    }
+change-kept = { $has_keepers ->
+        [yes] {" "}These members aren't known to run a version that applies this, and may keep the original: { $keepers }.
+       *[no] {""}
+    }
+lifetime-seconds = { $count ->
+        [one] 1 second
+       *[other] { $count } seconds
+    }
+lifetime-minutes = { $count ->
+        [one] 1 minute
+       *[other] { $count } minutes
+    }
+lifetime-hours = { $count ->
+        [one] 1 hour
+       *[other] { $count } hours
+    }
+lifetime-days = { $count ->
+        [one] 1 day
+       *[other] { $count } days
+    }
+lifetime-weeks = { $count ->
+        [one] 1 week
+       *[other] { $count } weeks
     }
 report-transfer =
     { $position }  { $sent_at_ms }  { $own ->
@@ -386,7 +481,13 @@ report-transfer =
 report-saved = { $path }
 report-files-freed = Freed { $freed }. Unfinished transfers take { $used }.
 report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
-        [on_relay] on the relay
+        [on_relay] { $has_delivered_at_ms ->
+            [yes] { $has_read_at_ms ->
+                [yes] read
+               *[no] delivered
+            }
+           *[no] on the relay
+        }
         [withdrawn] taken back, no longer in the group together
        *[other] { $state }
     }{ reason-suffix }{ rejection-suffix }
@@ -853,6 +954,24 @@ error-still-waiting = { $target ->
             [link] It goes out while any `sealpost link` command runs; `sealpost link outbox` shows how far it is.
            *[group] { -goes-later }
         }
+error-not-confirmed-yet = The message is on the relay, but not everybody has confirmed it yet.
+    .why = { $has_names ->
+            [yes] No receipt has come from { $names }, which may be offline.
+           *[no] The receipts couldn't be fetched from the relay.
+        }
+    .action = Don't send it again: it arrives when they connect. `sealpost tail --json` prints the receipts.
+error-history-not-sent = The device is in the group, but gets no earlier messages.
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] The relay refused the upload.
+        }
+    .action = The relay has to accept files. To try again, let the device leave, and pair it again.
+error-message-unknown = There is no such message.
+    .why = It was deleted or has disappeared, or the ID is from another group.
+    .action = Give a position from `sealpost messages`, or a whole Message ID.
+error-message-not-own = Another device wrote this message.
+    .why = Only its author can edit a message or delete it for everybody.
+    .action = `sealpost delete --local` deletes it on this device.
 error-words-open = The message is not on the relay yet.
     .why = { -held }
     .action = { -held-action }

@@ -160,7 +160,7 @@ fn files_of(message: &MessageView) -> Option<&FilesView> {
 
 /// Whether a message came from another device, which may be this one's phone.
 pub(super) fn is_incoming(message: &MessageView) -> bool {
-    !message.own || message.via.is_some()
+    message.passed_on_by.is_none() && (!message.own || message.via.is_some())
 }
 
 fn unknown() -> Failure {

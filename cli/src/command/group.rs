@@ -54,6 +54,8 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
                 told,
             })
         }
+        Group::Timer(timer) => super::conversation::timer(cli, timer).await,
+        Group::Clear(confirmed) => super::conversation::clear(cli, confirmed).await,
         Group::Relay(moved) => move_to_relay(cli, moved).await,
         Group::Token(args) => set_token(cli, args).await,
         Group::Destroy(confirmed) => super::leave::destroy(cli, confirmed).await,

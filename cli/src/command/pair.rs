@@ -4,7 +4,7 @@
 //! whenever this command ends.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use sealpost_client::event::Event;
 use sealpost_client::rpc::socket_path;
@@ -13,16 +13,20 @@ use sealpost_client::{Error, ErrorCode};
 use tokio::time::sleep;
 
 use super::hand_over::HandOver;
-use crate::arguments::Pair;
+use crate::arguments::{History, Pair};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, POLL_INTERVAL};
+use crate::invocation::{Invocation, POLL_INTERVAL, pause};
 use crate::open_group::{OpenGroup, check_connection};
 use crate::open_invitation::{OpenInvitation, withdraw};
+use crate::progress::Progress;
 use crate::question::Question;
 use crate::report::Report;
 
 const ACCEPT: Question = Question::new("accept");
+
+/// How long the upload of a history may stand still before it is left to a later command.
+const UPLOAD_STALL: Duration = Duration::from_secs(30);
 
 /// An invitation while this command shows it.
 struct Invitation<'a> {
@@ -170,9 +174,72 @@ impl Invitation<'_> {
     }
 
     async fn accept(&self, request: JoinRequestView) -> Result<(), Failure> {
-        let args = self.request_args(request.id);
-        self.group.api.accept_request(args).await?;
-        self.print_accepted(request.name).await
+        let args = view::AcceptRequest {
+            group: self.group.id.clone(),
+            request: request.id,
+            history: match self.args.history {
+                History::None => view::HistoryChoice::None,
+                History::Month => view::HistoryChoice::Month,
+                History::All => view::HistoryChoice::All,
+            },
+        };
+        let accepted = self.group.api.accept_request(args).await?;
+        self.print_accepted(request.name.clone()).await?;
+        if let Some(error) = accepted.history_error {
+            let failure = Failure::from(error);
+            return Err(
+                Failure::new("history-not-sent", failure.exit).with("cause", failure.cause())
+            );
+        }
+        if self.args.history == History::None {
+            return Ok(());
+        }
+        let (messages, uploaded) = (accepted.history_messages, self.upload_history().await?);
+        self.group.output.print(Report::HistorySent {
+            name: request.name,
+            messages,
+            uploaded,
+        })
+    }
+
+    /// Shows the upload's progress for as long as it advances. Returns whether it is complete.
+    async fn upload_history(&self) -> Result<bool, Failure> {
+        let (mut progress, mut end) = (Progress::new(self.group.output, 0), interrupted());
+        let (mut done_bytes, mut advanced) = (0, Instant::now());
+        while let Some(history) = self
+            .group
+            .view()
+            .await?
+            .history_transfer
+            .filter(|history| history.own)
+        {
+            progress.show(&history.transfer);
+            if std::mem::replace(&mut done_bytes, history.transfer.done_bytes) != done_bytes {
+                advanced = Instant::now();
+            } else if advanced.elapsed() > UPLOAD_STALL {
+                return Ok(false);
+            }
+            tokio::select! {
+                () = pause(self.group.api) => {}
+                () = &mut end => return Ok(false),
+            }
+        }
+        let (group, before, limit) = (self.group.id.clone(), None, 1);
+        let lines = self
+            .group
+            .api
+            .membership_history(view::ReadHistory {
+                group,
+                before,
+                limit,
+            })
+            .await?;
+        match lines.entries.first().map(|line| line.kind) {
+            Some(view::HistoryKind::HistoryFailed) => {
+                Err(Failure::new("history-not-sent", Exit::Relay))
+            }
+            _ => Ok(self.group.flush().await),
+        }
     }
 
     async fn print_accepted(&self, name: String) -> Result<(), Failure> {
@@ -182,16 +249,12 @@ impl Invitation<'_> {
 
     async fn dismiss(&self, request: JoinRequestView) -> Result<(), Failure> {
         let JoinRequestView { id, name, .. } = request;
+        let group = self.group.id.clone();
         self.group
             .api
-            .dismiss_request(self.request_args(id))
+            .dismiss_request(view::JoinRequestIn { group, request: id })
             .await?;
         self.group.output.print(Report::Dismissed { name })
-    }
-
-    fn request_args(&self, request: String) -> view::JoinRequestIn {
-        let group = self.group.id.clone();
-        view::JoinRequestIn { group, request }
     }
 }
 

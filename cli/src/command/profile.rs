@@ -1,9 +1,9 @@
-//! `init` and `daemon`: creating a profile, and holding it without a window.
+//! `init`, `rename`, `receipts` and `daemon`: the commands about a whole profile.
 
 use sealpost_client::rpc::socket_path;
 use sealpost_client::{Setup, view};
 
-use crate::arguments::{Daemon, Init, KeyStoreChoice};
+use crate::arguments::{Daemon, Init, KeyStoreChoice, ReceiptKind};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
@@ -42,6 +42,38 @@ pub(super) async fn init(cli: &Invocation, init: &Init) -> Result<(), Failure> {
             view::KeyStoreChoice::File => "key file",
         },
     })
+}
+
+pub(super) async fn rename(cli: &Invocation, name: &str) -> Result<(), Failure> {
+    let (api, name) = (cli.api().await?, name.to_owned());
+    api.rename_device(view::SetDeviceName { name }).await?;
+    let name = api.profile().await?.device_name.unwrap_or_default();
+    let told = flush_all(cli).await?;
+    cli.output.print(Report::DeviceRenamed { name, told })
+}
+
+pub(super) async fn receipts(cli: &Invocation, kind: Option<ReceiptKind>) -> Result<(), Failure> {
+    let api = cli.api().await?;
+    if let Some(kind) = kind {
+        let receipts = match kind {
+            ReceiptKind::Off => view::ReceiptChoice::Off,
+            ReceiptKind::Delivery => view::ReceiptChoice::Delivery,
+            ReceiptKind::Read => view::ReceiptChoice::Read,
+        };
+        api.set_receipts(view::SetReceipts { receipts }).await?;
+        flush_all(cli).await?;
+    }
+    let receipts = api.state().await?.settings.receipts;
+    cli.output.print(Report::Receipts { receipts })
+}
+
+/// Returns whether the relays have everything that waits in any group.
+async fn flush_all(cli: &Invocation) -> Result<bool, Failure> {
+    let mut is_flushed = true;
+    for group in cli.groups(None).await? {
+        is_flushed &= group.flush().await;
+    }
+    Ok(is_flushed)
 }
 
 pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failure> {

@@ -17,7 +17,7 @@ use crate::interrupt::interrupted;
 use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::OpenGroup;
 use crate::output::Output;
-use crate::report::Report;
+use crate::report::{ReceiptReport, Report};
 
 /// How long a text without `--wait` may take to reach a relay that answers.
 pub(super) const DEFAULT_WAIT: Duration = Duration::from_secs(5);
@@ -25,7 +25,14 @@ pub(super) const DEFAULT_WAIT: Duration = Duration::from_secs(5);
 pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let text = input::message(send.text.as_deref().unwrap_or_default()).map_err(suggest_file)?;
     let group = cli.group(send.group.group.as_ref()).await?;
-    let (message_id, outbox) = queue(&group, text).await.map_err(suggest_file)?;
+    let reply_to = match &send.reply {
+        Some(id) => Some(group.message(id).await?.position),
+        None => None,
+    };
+    if send.delivered {
+        group.receive().await?;
+    }
+    let (message_id, outbox) = queue(&group, text, reply_to).await.map_err(suggest_file)?;
     if outbox.is_kept {
         return Ok(());
     }
@@ -35,7 +42,43 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let (mut end, deadline) = (interrupted(), deadline(send.wait));
     // Until the first attempt, the outbox shows the error of an earlier one.
     delivery_changed(&group, &mut end).await?;
-    wait_for_relay(&group, message_id, (send.wait, deadline), &mut end).await
+    wait_for_relay(&group, message_id.clone(), (send.wait, deadline), &mut end).await?;
+    match send.delivered {
+        true => wait_for_receipts(&group, &message_id, deadline, &mut end).await,
+        false => Ok(()),
+    }
+}
+
+/// Waits until each member that sends receipts has confirmed a message, and prints who has.
+pub(super) async fn wait_for_receipts(
+    group: &OpenGroup<'_>,
+    message_id: &str,
+    deadline: Instant,
+    end: &mut (impl Future<Output = ()> + Unpin),
+) -> Result<(), Failure> {
+    // Until the members' announcements are read, none of them seems to send receipts.
+    let mut is_current = false;
+    loop {
+        is_current = is_current || group.api.catch_up(group.args()).await?;
+        let report = ReceiptReport::from(group.message(message_id).await?);
+        let awaited = report.awaited.clone();
+        if is_current && awaited.is_empty() {
+            return group.output.print(Report::Delivered(report));
+        }
+        let failure = |exit| {
+            Failure::new("not-confirmed-yet", exit).with(
+                "names",
+                Some(awaited.join(", ")).filter(|names| !names.is_empty()),
+            )
+        };
+        if Instant::now() >= deadline {
+            group.output.print(Report::Delivered(report))?;
+            return Err(failure(Exit::TimedOut));
+        }
+        delivery_changed(group, end)
+            .await
+            .map_err(|_| failure(Exit::Interrupted))?;
+    }
 }
 
 /// Makes the advice for a text that is too long name `--file`, which only groups have.
@@ -119,11 +162,13 @@ async fn delivery_changed(
 pub(super) async fn queue(
     group: &OpenGroup<'_>,
     text: String,
+    reply_to: Option<u64>,
 ) -> Result<(String, OutboxView), Failure> {
     let args = view::SendMessage {
         group: group.id.clone(),
         text,
         id: Some(view::new_client_id()),
+        reply_to,
     };
     let id = group.api.send_message(args).await?.id;
     let outbox = print_queued(group, id.clone()).await?;

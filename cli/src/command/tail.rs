@@ -2,6 +2,7 @@
 //!
 //! Invariant: each message is printed once and in order, because it is read by the position of the
 //! last one printed, whatever the events say. That also holds across a change of the holder.
+//! Changes to messages and a passed-on history are printed as their events arrive.
 
 use sealpost_client::event::Event;
 use sealpost_client::profile::APP_PROFILE;
@@ -33,6 +34,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         group: &group,
         args,
         printed: args.after,
+        passed_on: args.after,
         marks_read: cli.profile != APP_PROFILE,
         members: None,
         connection: None,
@@ -47,7 +49,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         tokio::select! {
             event = group.next_event() => follower.handle(event).await?,
             line = next_text(&mut lines, output) => {
-                let queued = skip_too_large(queue(&group, line).await, output)?;
+                let queued = skip_too_large(queue(&group, line, None).await, output)?;
                 if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
                     output.note("words-open", "held", &Value::Null);
                 }
@@ -65,6 +67,8 @@ struct Follower<'a> {
     group: &'a OpenGroup<'a>,
     args: &'a Tail,
     printed: u64,
+    /// The last passed-on message. Those are added in order, but below messages that came earlier.
+    passed_on: u64,
     /// Not in the app's profile, whose unread counts are the window's.
     marks_read: bool,
     members: Option<Report>,
@@ -82,33 +86,35 @@ impl Follower<'_> {
     async fn handle(&mut self, event: Event) -> Result<(), Failure> {
         let output = self.group.output;
         match event {
-            Event::Resync => {
-                self.group.receive().await?;
-                self.print_members().await?;
-                self.print_messages().await?;
-                if let Some(saver) = &mut self.saver {
-                    saver.update_all().await?;
-                }
-                // A holder that was connected before reports no change.
-                let GroupView {
-                    connection,
-                    connection_error,
-                    ..
-                } = self.group.view().await?;
-                match connection.state == ConnectionState::Connected || connection_error.is_some() {
-                    true => self.print_connection(connection, connection_error),
-                    false => Ok(()),
-                }
-            }
+            Event::Resync => self.resync().await,
             Event::Changed => self.print_members().await,
             Event::Message { position, .. } if position > self.printed => {
                 self.print_messages().await
             }
-            Event::Transfer(view::TransferChanged { position, .. })
-            | Event::MessageDeleted { position, .. } => match &mut self.saver {
-                Some(saver) => saver.update(position).await,
-                None => Ok(()),
-            },
+            Event::HistoryAdded { from, .. } => self.print_passed_on(from).await,
+            Event::MessageEdited { position, .. } => {
+                self.print_change(position, |message| Report::MessageEdited(message.into()))
+                    .await
+            }
+            Event::MessageReacted { position, .. } => {
+                self.print_change(position, |message| Report::MessageReacted(message.into()))
+                    .await
+            }
+            Event::MessageConfirmed { position, .. } if output.json => {
+                self.print_change(position, |message| Report::Delivered(message.into()))
+                    .await
+            }
+            Event::MessageDeleted { position, id, .. } => {
+                let deleted = Report::MessageDeleted {
+                    position,
+                    message_id: id,
+                };
+                output.print_all((position <= self.printed).then_some(deleted))?;
+                self.update_saver(position).await
+            }
+            Event::Transfer(view::TransferChanged { position, .. }) => {
+                self.update_saver(position).await
+            }
             Event::Connection {
                 connection, error, ..
             } => self.print_connection(connection, error),
@@ -131,6 +137,70 @@ impl Follower<'_> {
             }
             event => output.print_all(admission_report(event)),
         }
+    }
+
+    async fn resync(&mut self) -> Result<(), Failure> {
+        self.group.receive().await?;
+        self.print_members().await?;
+        self.print_messages().await?;
+        if let Some(saver) = &mut self.saver {
+            saver.update_all().await?;
+        }
+        // A holder that was connected before reports no change.
+        let GroupView {
+            connection,
+            connection_error,
+            ..
+        } = self.group.view().await?;
+        match connection.state == ConnectionState::Connected || connection_error.is_some() {
+            true => self.print_connection(connection, connection_error),
+            false => Ok(()),
+        }
+    }
+
+    async fn update_saver(&mut self, position: u64) -> Result<(), Failure> {
+        match &mut self.saver {
+            Some(saver) => saver.update(position).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Prints a change to a message, unless that is gone or has yet to be printed.
+    async fn print_change(
+        &self,
+        position: u64,
+        report: fn(view::MessageView) -> Report,
+    ) -> Result<(), Failure> {
+        if position > self.printed {
+            return Ok(());
+        }
+        match self.group.message(&position.to_string()).await {
+            Ok(message) => self.group.output.print(report(message)),
+            Err(error) if error.code == ErrorCode::MessageUnknown => Ok(()),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    async fn print_passed_on(&mut self, from: u64) -> Result<(), Failure> {
+        let mut after = self.passed_on.max(from.saturating_sub(1));
+        while after < self.printed {
+            let mut page = page_after(self.group, after).await?;
+            after = page.last().map_or(self.printed, |last| last.position);
+            page.retain(|message| {
+                message.passed_on_by.is_some() && message.position <= self.printed
+            });
+            self.print(page)?;
+        }
+        self.print_messages().await
+    }
+
+    fn print(&mut self, page: Vec<view::MessageView>) -> Result<(), Failure> {
+        if let Some(last) = page.iter().rfind(|message| message.passed_on_by.is_some()) {
+            self.passed_on = last.position;
+        }
+        self.group
+            .output
+            .print_all(page.into_iter().map(Report::from))
     }
 
     async fn print_messages(&mut self) -> Result<(), Failure> {
@@ -172,9 +242,7 @@ impl Follower<'_> {
             .filter(has_files)
             .map(|message| message.position)
             .collect();
-        self.group
-            .output
-            .print_all(page.into_iter().map(Report::from))?;
+        self.print(page)?;
         if let Some(saver) = &mut self.saver {
             for position in to_save {
                 saver.add(position).await?;

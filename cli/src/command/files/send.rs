@@ -14,7 +14,7 @@ use tokio::time::timeout;
 use super::follow::{Limit, follow};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
-use crate::command::send::{deadline, note_held, print_queued, wait_for_relay};
+use crate::command::send::{deadline, note_held, print_queued, wait_for_receipts, wait_for_relay};
 use crate::failure::{Exit, Failure};
 use crate::input;
 use crate::invocation::Invocation;
@@ -49,6 +49,9 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         group.api.check_files(group.args()).await?;
         spool_input(&group, &spool, &mut Limit::new(None)).await?;
     }
+    if args.delivered {
+        group.receive().await?;
+    }
     let mut limit = Limit::new(args.wait);
     let sent = group.api.send_files(view::SendFiles {
         group: group.id.clone(),
@@ -68,9 +71,13 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     }
     let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
     follow(&group, sent.position, &mut limit, is_done).await?;
-    match outbox.is_kept {
-        true => Ok(()),
-        false => wait_for_offer(&group, sent.id, &mut limit).await,
+    if outbox.is_kept {
+        return Ok(());
+    }
+    wait_for_offer(&group, sent.id.clone(), &mut limit).await?;
+    match limit.deadline.filter(|_| args.delivered) {
+        Some(until) => wait_for_receipts(&group, &sent.id, until, &mut limit.interrupt).await,
+        None => Ok(()),
     }
 }
 
