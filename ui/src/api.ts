@@ -144,6 +144,7 @@ export interface Api {
   removePassphrase(passphrase: string): Promise<void>;
   lock(): Promise<void>;
   mute(untilMs: number | null): Promise<void>;
+  muteGroup(group: string, on: boolean): Promise<void>;
   supportBundle(): Promise<SupportBundle>;
   saveSupportBundle(): Promise<SavedFile>;
   backUp(passphrase: string): Promise<BackedUp>;
@@ -255,6 +256,7 @@ export function makeApi(channel: Channel): Api {
     removePassphrase: (passphrase) => call("remove_passphrase", { passphrase }),
     lock: () => call("lock"),
     mute: (untilMs) => call("mute", { untilMs }),
+    muteGroup: (group, on) => call("mute_group", { group, on }),
     supportBundle: () => call("support_bundle"),
     saveSupportBundle: () => call("save_support_bundle"),
     backUp: (passphrase) => call("back_up", { passphrase }),

@@ -16,6 +16,18 @@ export function plainText(message: MessageView): string | null {
   }
 }
 
+/** What the copy button takes: the words that the author wrote. Empty if there are none. */
+export function copiedText(message: MessageView): string {
+  switch (message.kind) {
+    case "text":
+      return message.text;
+    case "files":
+      return message.caption;
+    case "unknown":
+      return "";
+  }
+}
+
 /** What a screen reader announces for the message's body. */
 export function spokenText(message: MessageView): string {
   switch (message.kind) {

@@ -138,6 +138,14 @@ export function groupLine(group: GroupView): string {
   return t(state === "unsupported" ? "connection-short-unsupported" : "connection-short-none");
 }
 
+/** The newest message, which the list shows in place of {@link groupLine} while all is well. */
+export function lastMessageLine(group: GroupView): { author: string | null; text: string } | null {
+  const { lastMessage } = group;
+  if (lastMessage === null || !canWrite(group) || isJoining(group) || connectionMood(group) !== "good") return null;
+  const { author, excerpt } = lastMessage;
+  return { author: author === null ? null : cleanName(author), text: excerpt ?? t("message-unknown") };
+}
+
 /** How many members there are, this device included. */
 export function memberCount(group: GroupView): number {
   return group.members.filter((member) => !member.isMe).length + 1;

@@ -15,8 +15,8 @@ function openMenu(change: Partial<GroupView>) {
 
 describe("a group's menu", () => {
   it.each<[string, Partial<GroupView>, string[]]>([
-    ["has unread messages", { unread: 2 }, ["mark-read", "add-device", "members", "rename", "end"]],
-    ["is new", { status: "new" }, ["add-device", "members", "rename", "end"]],
+    ["has unread messages", { unread: 2 }, ["mark-read", "mute", "add-device", "members", "rename", "end"]],
+    ["is new", { status: "new" }, ["mute", "add-device", "members", "rename", "end"]],
     ["removed this device", { status: "notJoined", statusReason: "removed" }, ["rejoin", "members", "end"]],
     ["was destroyed", { status: "notJoined", statusReason: "destroyed" }, ["members", "end"]],
     ["is being left", { status: "leaving" }, ["members"]],
@@ -35,6 +35,12 @@ describe("a group's menu", () => {
     choose("end");
     expect([desk.place, desk.panel, desk.groupAction]).toEqual([{ at: "group", group: "a" }, "members", "end"]);
     expect(call).not.toHaveBeenCalled();
+  });
+
+  it.each([false, true])("toggles muted from %s", (muted) => {
+    const { call, choose } = openMenu({ muted });
+    choose("mute");
+    expect(call).toHaveBeenCalledWith("mute_group", { group: "a", on: !muted });
   });
 
   it("marks all messages as read, and shows a refusal", async () => {

@@ -7,7 +7,7 @@ import type { MenuItem } from "./context_menu.svelte";
 import { controls } from "./files/actions";
 import { type FileMessage, isFileMessage } from "./files/offer";
 import { actionsOf } from "./files/status";
-import { canPair, canRejoin } from "./groups";
+import { canPair, canRejoin, canWrite } from "./groups";
 import { isJoining } from "./joining";
 import { attempt, type Desk } from "./state.svelte";
 import { t } from "./text";
@@ -62,6 +62,7 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const isEnding = status === "leaving" || status === "destroying";
   return [
     group.unread > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
+    canWrite(group) && muteItem(desk, group),
     canPair(group) && {
       id: "add-device",
       label: t("pair-device"),
@@ -103,6 +104,11 @@ function fileItems(desk: Desk, group: string, message: FileMessage): MenuItem[] 
     const work = (): Promise<unknown> => run(desk.api.files, { group, position: message.position });
     return { id: testid, label: t(label), run: command(desk, work) };
   });
+}
+
+function muteItem(desk: Desk, { id, muted }: GroupView): MenuItem {
+  const run = command(desk, () => desk.api.muteGroup(id, !muted));
+  return { id: "mute", label: t(muted ? "menu-unmute" : "menu-mute"), run };
 }
 
 function copyableText(target: EventTarget | null): string {

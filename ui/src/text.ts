@@ -164,6 +164,15 @@ export function formatDay(ms: number, nowMs: number): string {
   }).format(inCalendar(ms));
 }
 
+/** A past moment in few characters: today's time, a weekday within a week, or a date. */
+export function formatRecent(ms: number, nowMs: number): string {
+  const daysAgo = Math.round((startOfDay(nowMs) - startOfDay(ms)) / 86_400_000);
+  if (daysAgo === 0) return formatTime(ms);
+  if (daysAgo > 0 && daysAgo < 7) return dateFormat({ weekday: "short" }).format(inCalendar(ms));
+  const sameYear = new Date(inCalendar(ms)).getFullYear() === new Date(nowMs).getFullYear();
+  return dateFormat(sameYear ? { day: "numeric", month: "short" } : { dateStyle: "short" }).format(inCalendar(ms));
+}
+
 export function formatBytes(bytes: number): string {
   const units = ["byte", "kilobyte", "megabyte", "gigabyte"] as const;
   const step = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(bytes, 1)) / 3));

@@ -70,6 +70,6 @@ describe("a name in another direction than the language", () => {
     const page = await open("?lang=pseudo-rtl");
     const names = await starts(page, '[data-testid="group"] .name');
     expect(names.length).toBeGreaterThan(5);
-    expect(names).toEqual(await starts(page, '[data-testid="group"] .sentence'));
+    expect(names).toEqual(await starts(page, '[data-testid="group"] :is(.sentence, .preview)'));
   });
 });

@@ -1,19 +1,17 @@
-<!-- A group's or member's sign: its first letter on a seal whose colour comes from the id,
-     so that it stays the same for good. Decoration only; the name stands beside it. -->
+<!-- A group's or member's first letter on a coloured seal. Decoration only; the name stands beside it. -->
 <script lang="ts">
+  import { avatarLetter, avatarTint } from "../avatar";
+
   interface Props {
+    /** What chooses the colour. */
     id: string;
     name: string;
     shape: "group" | "member";
   }
   const { id, name, shape }: Props = $props();
-
-  const TINTS = 6;
-  const tint = $derived([...id].reduce((sum, sign) => (sum * 31 + sign.charCodeAt(0)) % 9973, 7) % TINTS);
-  const letter = $derived([...name.trim()][0]?.toUpperCase() ?? "•");
 </script>
 
-<svg viewBox="0 0 40 40" class="tint-{tint}" aria-hidden="true" focusable="false">
+<svg viewBox="0 0 40 40" class="tint-{avatarTint(id)}" aria-hidden="true" focusable="false">
   {#if shape === "group"}
     <path
       d="M20 2.4A5.2 5.2 0 0 1 28.8 4.76A5.2 5.2 0 0 1 35.24 11.2A5.2 5.2 0 0 1 37.6 20A5.2 5.2 0 0 1 35.24 28.8A5.2 5.2 0 0 1 28.8 35.24A5.2 5.2 0 0 1 20 37.6A5.2 5.2 0 0 1 11.2 35.24A5.2 5.2 0 0 1 4.76 28.8A5.2 5.2 0 0 1 2.4 20A5.2 5.2 0 0 1 4.76 11.2A5.2 5.2 0 0 1 11.2 4.76A5.2 5.2 0 0 1 20 2.4Z"
@@ -21,7 +19,7 @@
   {:else}
     <circle cx="20" cy="20" r="18" />
   {/if}
-  <text x="20" y="20" dy="0.35em" text-anchor="middle">{letter}</text>
+  <text x="20" y="20" dy="0.35em" text-anchor="middle">{avatarLetter(name)}</text>
 </svg>
 
 <style>

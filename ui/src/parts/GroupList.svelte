@@ -1,12 +1,9 @@
-<!-- The groups of this profile: name, one sentence about the connection, unread count. -->
+<!-- The groups of this profile, and the buttons for everything beside them. -->
 <script lang="ts">
-  import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
-  import { connectionMood, groupLine, groupName } from "../groups";
-  import { groupMenu } from "../menus";
   import { phonesToLookAt } from "../phones";
   import { t } from "../text";
-  import Avatar from "./Avatar.svelte";
+  import GroupEntry from "./GroupEntry.svelte";
   import Icon from "./Icon.svelte";
   import RelayLine from "./RelayLine.svelte";
   import Seal from "./Seal.svelte";
@@ -42,23 +39,7 @@
   </header>
   <ul bind:this={list} data-testid="groups">
     {#each groups as group (group.id)}
-      {@const name = groupName(group)}
-      <li>
-        <button type="button" class="group" aria-current={group.id === chosen ? "page" : undefined} onclick={() => desk.openGroup(group.id)}
-          oncontextmenu={(event) => contextMenu.open(event, groupMenu(desk, group))} data-testid="group" data-group={group.id}>
-          <Avatar id={group.id} {name} shape="group" />
-          <span class="words">
-            <bdi class="name">{name}</bdi>
-            <span class="sentence {connectionMood(group)}">{groupLine(group)}</span>
-          </span>
-          {#if group.issueCount > 0}
-            <span class="trouble"><Icon name="failed" size="small" /><span class="visually-hidden">{t("issues-count", { count: group.issueCount })}</span></span>
-          {/if}
-          {#if group.unread > 0}
-            <span class="badge unread"><span aria-hidden="true">{group.unread > 999 ? "999+" : group.unread}</span><span class="visually-hidden">{t("unread", { count: group.unread })}</span></span>
-          {/if}
-        </button>
-      </li>
+      <li><GroupEntry {group} isChosen={group.id === chosen} /></li>
     {/each}
   </ul>
   <footer>
@@ -116,64 +97,6 @@
     padding: 0.1875rem 0.5rem;
   }
 
-  .group {
-    display: flex;
-    align-items: center;
-    gap: 0.75rem;
-    width: 100%;
-    min-height: 3.75rem;
-    padding: 0.5rem 0.625rem;
-    border: 1px solid transparent;
-    border-radius: var(--radius);
-    background: none;
-    text-align: start;
-  }
-
-  .group:hover {
-    background: var(--paper);
-  }
-
-  .group[aria-current] {
-    border-color: var(--line);
-    background: var(--sheet);
-  }
-
-  .group[aria-current]::before {
-    content: "";
-    align-self: stretch;
-    width: 0.1875rem;
-    margin-block: 0.375rem;
-    margin-inline: -0.375rem -0.5625rem;
-    border-radius: 0.125rem;
-    background: var(--wax);
-  }
-
-  .words {
-    display: grid;
-    flex: 1;
-    min-width: 0;
-  }
-
-  .name,
-  .sentence {
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
-
-  .name {
-    font-weight: 600;
-  }
-
-  .sentence {
-    color: var(--ink-soft);
-    font-size: 0.8125rem;
-  }
-
-  .trouble {
-    color: var(--caution);
-  }
-
   .tools {
     margin-inline-start: auto;
     display: flex;
@@ -194,11 +117,5 @@
     gap: 0.125rem;
     border-top: 1px solid var(--line);
     padding: 0.5rem;
-  }
-
-  @media (forced-colors: active) {
-    .group[aria-current] {
-      border: 0.125rem solid Highlight;
-    }
   }
 </style>

@@ -2,9 +2,11 @@
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
   import { clock } from "../clock.svelte";
+  import { copiedText } from "../content";
   import type { Row } from "../list/rows";
   import { cleanName } from "../names";
   import { formatDay, formatMoment, formatTime, isoTime, t } from "../text";
+  import CopyMessage from "./CopyMessage.svelte";
   import DeliveryState from "./DeliveryState.svelte";
   import FailedActions from "./FailedActions.svelte";
   import MessageBody from "./MessageBody.svelte";
@@ -26,6 +28,7 @@
   const LATE_MS = 10 * 60_000;
 
   const message = $derived(row.message);
+  const text = $derived(copiedText(message));
   const name = $derived(cleanName(message.authorName));
   const via = $derived(message.via === null ? null : t("message-via", { phone: cleanName(message.via) }));
   const isLate = $derived(!message.own && Math.abs(message.storedAtMs - message.sentAtMs) > LATE_MS);
@@ -54,11 +57,13 @@
     {/if}
     <MessageBody {group} {message} />
     <footer>
+      {#if text !== "" && message.own}<CopyMessage {text} />{/if}
       <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
       {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
       {#if message.delivery}
         <DeliveryState delivery={message.delivery} onclick={() => ondetail(message.id)} />
       {/if}
+      {#if text !== "" && !message.own}<CopyMessage {text} />{/if}
     </footer>
     <!-- A failed upload has its actions on the file's card. -->
     {#if message.own && message.delivery?.state === "failed" && message.delivery.reason !== "upload"}<FailedActions {group} {message} />{/if}

@@ -11,6 +11,7 @@ import type { EventName } from "../bindings/names";
 import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
+import { plainText } from "../content";
 import { everydayFiles, filesInEveryState } from "./files";
 import { sampleIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages } from "./messages";
@@ -113,7 +114,7 @@ export class SampleState {
     const fresh = Array.from({ length: count }, (_, index) => this.newRow(from + index, author.id, author.name, count > 1 ? `${text} ${index + 1}` : text));
     this.messages.set(id, [...rows, ...fresh]);
     this.emit("messages", { group: id, from });
-    this.change(id, { unread: this.group(id).unread + count, lastPosition: from + count - 1 });
+    this.change(id, { unread: this.group(id).unread + count, lastPosition: from + count - 1, lastMessage: lastMessage(fresh) });
   }
 
   /** Another device has used the code and asks to join. */
@@ -147,6 +148,7 @@ export class SampleState {
       const rows = this.#sampleRows(one, counts[one.id] ?? 0, nowMs);
       this.messages.set(one.id, rows);
       one.lastPosition = rows.at(-1)?.position ?? 0;
+      one.lastMessage = lastMessage(rows);
       one.readPosition = readBefore(rows, one.unread);
       if (one.issueCount > 0) this.issues = sampleIssues(one, nowMs).slice(0, one.issueCount);
     }
@@ -171,4 +173,10 @@ function readBefore(rows: MessageView[], unread: number): number {
   if (unread === 0) return rows.at(-1)?.position ?? 0;
   const others = rows.filter((row) => !row.own);
   return Math.max(0, (others[others.length - unread]?.position ?? 1) - 1);
+}
+
+function lastMessage(rows: MessageView[]): GroupView["lastMessage"] {
+  const row = rows.at(-1);
+  if (row === undefined) return null;
+  return { author: row.own ? row.via : row.authorName, excerpt: plainText(row)?.slice(0, 120) ?? null, storedAtMs: row.storedAtMs };
 }

@@ -40,6 +40,7 @@ export function appCommands(app: SampleState) {
     test_relay: () => testRelay(app),
     set_settings: (args: Args) => setSettings(args),
     mute: ({ untilMs }: Args) => setSettings({ mutedUntilMs: untilMs === null ? null : Number(untilMs) }),
+    mute_group: ({ group, on }: Args) => app.change(String(group), { muted: on === true }),
     try_keychain_again: () => {
       throw refusal("keychain-unusable", { kind: app.view.keychain?.kind ?? "missing" });
     },

@@ -70,6 +70,7 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     join: null,
     unread: 0,
     lastPosition: 0,
+    lastMessage: null,
     maxBodyBytes: MAX_BODY_BYTES,
     readPosition: 0,
     issueCount: 0,
@@ -81,6 +82,7 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     rejection: null,
     waiting: [],
     fetchesAllFiles: false,
+    muted: false,
   };
 }
 

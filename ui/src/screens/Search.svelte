@@ -74,7 +74,7 @@
           {#each groups as group (group.id)}
             <li>
               <button type="button" class="bare hit group" data-hit onclick={() => desk.openGroup(group.id)}>
-                <Avatar id={group.id} name={groupName(group)} shape="group" /><bdi class="name">{groupName(group)}</bdi>
+                <Avatar id={group.name} name={groupName(group)} shape="group" /><bdi class="name">{groupName(group)}</bdi>
               </button>
             </li>
           {/each}

@@ -7,6 +7,7 @@ import { bdi, button, type Child, h } from "../dom";
 import type { Phone } from "../phone";
 import type { ConversationRow } from "../rows";
 import { deliveryLine, desktopName, textLine } from "../words";
+import { copyButton } from "./copy";
 import { filesCard } from "./files";
 import { sign, type Sign } from "./signs";
 import { messageText } from "./text";
@@ -17,9 +18,11 @@ export function messageRow(row: ConversationRow, place: number, count: number, p
   const text = files?.caption ?? plainText(message);
   const body = text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, ongrow);
   const origin = { group: kept?.group ?? own?.group ?? "", position: kept?.position ?? null, isOwn: message.own, isFromPhone: message.own && kept?.via !== null };
+  // A part of a text on the clipboard would pass for all of it.
+  const copy = text !== null && text !== "" && kept?.cut !== true && copyButton(text);
   return h(
     "li",
-    { "data-message-id": row.id, "aria-posinset": place, "aria-setsize": count, class: `${message.own ? "own" : ""}${isFirstOfRun ? " first" : ""}`, test: "message" },
+    { "data-message-id": row.id, "aria-posinset": place, "aria-setsize": count, class: `${isFromHere(row, phone) ? "own" : ""}${isFirstOfRun ? " first" : ""}`, test: "message" },
     kept?.afterGap === true && gap(phone),
     dayMs !== null && h("h2", { class: "day" }, h("span", {}, formatDay(dayMs, Date.now()))),
     isFirstNew && h("p", { class: "new" }, h("span", {}, t("new-messages"))),
@@ -29,7 +32,7 @@ export function messageRow(row: ConversationRow, place: number, count: number, p
       author(row, phone),
       files === undefined || phone.transfers === null ? body : filesCard(files, origin, { transfers: phone.transfers, desktop: desktopName(phone.desktop) }, text !== "" && body),
       kept?.cut === true && files === undefined && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop: desktopName(phone.desktop) })),
-      h("footer", {}, h("time", { datetime: isoTime(message.storedAtMs) }, formatTime(message.storedAtMs)), state(row, phone)),
+      h("footer", {}, h("time", { datetime: isoTime(message.storedAtMs) }, formatTime(message.storedAtMs)), state(row, phone), copy),
       own?.state === "failed" && h("p", { class: "row" }, files === undefined && button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own)), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),
     ),
   );
@@ -41,12 +44,19 @@ function gap(phone: Phone): HTMLElement {
   return h("p", { class: "gap", test: "gap" }, t(isReached ? "page-older-asked" : "page-older-waiting", { desktop }));
 }
 
-/** Who wrote it, and on which phone; said again only where another one begins. */
-function author({ message, kept, own, isFirstOfRun }: ConversationRow, phone: Phone): HTMLElement {
+/** Whether it was written on this phone. The computer's messages look like those of other devices. */
+function isFromHere({ message, kept, own }: ConversationRow, phone: Phone): boolean {
   const via = cleanName(kept?.via ?? "");
-  const isFromHere = own !== null || (message.own && via !== "" && via === cleanName(phone.groups?.phone ?? ""));
-  const name = isFromHere ? t("page-by-this-phone") : message.own ? desktopName(phone.desktop) : cleanName(message.authorName);
-  if (isFromHere || !isFirstOfRun) return h("header", { class: "visually-hidden" }, name);
+  return own !== null || (message.own && via !== "" && via === cleanName(phone.groups?.phone ?? ""));
+}
+
+/** Who wrote it, and on which phone; said again only where another one begins. */
+function author(row: ConversationRow, phone: Phone): HTMLElement {
+  const { message, kept, isFirstOfRun } = row;
+  const via = cleanName(kept?.via ?? "");
+  const isMine = isFromHere(row, phone);
+  const name = isMine ? t("page-by-this-phone") : message.own ? desktopName(phone.desktop) : cleanName(message.authorName);
+  if (isMine || !isFirstOfRun) return h("header", { class: "visually-hidden" }, name);
   return h("header", {}, bdi(name), via !== "" && h("span", { class: "via" }, t("message-via", { phone: via })));
 }
 

@@ -1,6 +1,7 @@
 // The drawn signs, the seal and the avatars, as in the window. Always beside words or in a
 // named button, so hidden from screen readers.
 
+import { avatarLetter, avatarTint } from "../../../src/avatar";
 import { drawing } from "../dom";
 
 const shapes = {
@@ -9,6 +10,7 @@ const shapes = {
   camera: "M3 6.5h3L7.5 4h5L14 6.5h3V16H3Zm7 2a2.5 2.5 0 1 0 0 5a2.5 2.5 0 0 0 0-5Z",
   check: "m4.5 10.5 3.5 3.5 7.5-8",
   close: "m5 5 10 10M15 5 5 15",
+  copy: "M7 7V4.5h8.5V13H13M4.5 7H13v8.5H4.5Z",
   down: "M10 4v12m-5-5 5 5 5-5",
   failed: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 3.5v4m0 2.6v.4",
   file: "M5 3h6l4 4v10H5Zm6 0v4h4",
@@ -34,16 +36,14 @@ export function sign(name: Sign, size: "small" | "normal" = "normal"): SVGSVGEle
 
 const SCALLOP = "M24 3.5A8.6 8.6 0 0 1 37.18 8.3A8.6 8.6 0 0 1 44.19 20.44A8.6 8.6 0 0 1 41.75 34.25A8.6 8.6 0 0 1 31.01 43.26A8.6 8.6 0 0 1 16.99 43.26A8.6 8.6 0 0 1 6.25 34.25A8.6 8.6 0 0 1 3.81 20.44A8.6 8.6 0 0 1 10.82 8.3A8.6 8.6 0 0 1 24 3.5Z";
 const KEYHOLE = "M24 17.2a4 4 0 0 0-2.3 7.3L20.2 31h7.6l-1.5-6.5a4 4 0 0 0-2.3-7.3Z";
-const TINTS = 6;
 
 /** The mark of Sealpost: a wax seal with a keyhole. */
 export function seal(): SVGSVGElement {
   return drawing(48, "seal", [["path", { class: "wax", d: SCALLOP }], ["path", { class: "hole", d: KEYHOLE }]]);
 }
 
-/** A group's sign: its first letter on a seal whose colour comes from the id, for good. */
-export function avatar(id: string, name: string): SVGSVGElement {
-  const tint = [...id].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 7) % TINTS;
-  const text = [...name.trim()][0]?.toUpperCase() ?? "•";
-  return drawing(48, `avatar tint-${tint}`, [["path", { d: SCALLOP }], ["text", { x: "24", y: "24", dy: "0.35em", "text-anchor": "middle", text }]]);
+/** A group's first letter on a coloured seal. `key` chooses the colour. */
+export function avatar(key: string, name: string): SVGSVGElement {
+  const letter = { x: "24", y: "24", dy: "0.35em", "text-anchor": "middle", text: avatarLetter(name) };
+  return drawing(48, `avatar tint-${avatarTint(key)}`, [["path", { d: SCALLOP }], ["text", letter]]);
 }

@@ -1,7 +1,7 @@
 // The groups that the desktop shares with this phone.
 
 import { cleanName } from "../../../src/names";
-import { formatDay, formatTime, startOfDay, t } from "../../../src/text";
+import { formatRecent, t } from "../../../src/text";
 import { bdi, h, iconButton, Part, type Screen, spoken } from "../dom";
 import type { Group, GroupTrouble } from "../feed";
 import { bar, LinkLine } from "../parts/line";
@@ -17,6 +17,7 @@ const troubleKeys: Record<GroupTrouble, string> = { ended: "page-group-ended", n
 interface GroupLine {
   id: string;
   name: string;
+  avatarKey: string;
   about: string;
   isTrouble: boolean;
   when: string;
@@ -41,9 +42,8 @@ export function groupsScreen(phone: Phone): Screen {
 
 function lineOf(phone: Phone, group: Group, desktop: string): GroupLine {
   const newest = phone.newest.get(group.id);
-  const today = Date.now();
-  const when = newest === undefined ? "" : startOfDay(newest.at) === startOfDay(today) ? formatTime(newest.at) : formatDay(newest.at, today);
-  return { id: group.id, name: cleanName(group.name) || t("group-unnamed"), about: about(phone, group, desktop), isTrouble: group.trouble !== null, when, unread: phone.unread(group) };
+  const when = newest === undefined ? "" : formatRecent(newest.at, Date.now());
+  return { id: group.id, name: cleanName(group.name) || t("group-unnamed"), avatarKey: group.name, about: about(phone, group, desktop), isTrouble: group.trouble !== null, when, unread: phone.unread(group) };
 }
 
 /** What is wrong, what waits, or what was said last. */
@@ -57,14 +57,14 @@ function about(phone: Phone, group: Group, desktop: string): string {
   return newest.own ? text : t("message-spoken", { name: cleanName(newest.author), text });
 }
 
-function entry(phone: Phone, { id, name, about: second, isTrouble, when, unread }: GroupLine): HTMLElement {
+function entry(phone: Phone, { id, name, avatarKey, about: second, isTrouble, when, unread }: GroupLine): HTMLElement {
   return h(
     "li",
     {},
     h(
       "button",
       { type: "button", class: "bare entry", test: "group", onclick: () => phone.go({ is: "group", group: id }) },
-      avatar(id, name),
+      avatar(avatarKey, name),
       h(
         "span",
         { class: "words" },
