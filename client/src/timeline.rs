@@ -78,7 +78,7 @@ pub(crate) fn message_view(row: StoredMessage) -> MessageView {
         reply_to: None,
         edited: false,
         reactions: Vec::new(),
-        expires_at_ms: None,
+        disappears_at_ms: None,
         passed_on_by: None,
     }
 }
@@ -113,7 +113,7 @@ impl MessageView {
             .then(|| details.quoted.map_or(Quote::Missing, quote));
         self.edited = details.is_edited;
         self.reactions = reaction_views(details.reactions, me);
-        self.expires_at_ms = details.expires_at_ms;
+        self.disappears_at_ms = details.expires_at_ms;
         self.passed_on_by = details.passed_on_by;
     }
 }

@@ -132,7 +132,7 @@ impl From<MessageView> for MessageReport {
                 .into_iter()
                 .flat_map(reaction_reports)
                 .collect(),
-            expires_at_ms: message.expires_at_ms,
+            expires_at_ms: message.disappears_at_ms,
             passed_on_by: message.passed_on_by,
         }
     }

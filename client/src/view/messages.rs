@@ -63,7 +63,7 @@ pub struct MessageView {
     pub reactions: Vec<ReactionView>,
     /// When this device deletes it.
     #[serde(default)]
-    pub expires_at_ms: Option<u64>,
+    pub disappears_at_ms: Option<u64>,
     /// The name of the device that passed it on when this one joined. Only that device vouches for it.
     #[serde(default)]
     pub passed_on_by: Option<String>,

@@ -59,7 +59,7 @@ reactions: Array<ReactionView>,
 /**
  * When this device deletes it.
  */
-expiresAtMs: number | null, 
+disappearsAtMs: number | null, 
 /**
  * The name of the device that passed it on when this one joined. Only that device vouches for it.
  */
