@@ -6,6 +6,7 @@
 //! | a wall clock that the test moves | [`TestClock`] |
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
+//! | what is left in an encrypted database | [`sqlcipher`] |
 //! | a test in a process of its own | [`subprocess`] |
 //! | fewer rounds in the gate than in the full tier | [`tier`] |
 //!
@@ -21,6 +22,7 @@
 mod clock;
 mod log;
 mod relay;
+pub mod sqlcipher;
 pub mod subprocess;
 pub mod tier;
 pub mod wait;

@@ -1,0 +1,60 @@
+//! Reads an encrypted database without SQLite, which would hide free pages and unused space.
+
+use std::fs;
+use std::path::Path;
+
+use aws_lc_rs::cipher::{AES_256, DecryptingKey, DecryptionContext, UnboundCipherKey};
+
+const PAGE_BYTES: usize = 4096;
+/// Each page ends with its IV and its HMAC.
+const RESERVED_BYTES: usize = 16 + 64;
+/// The first page begins with the salt.
+const SALT_BYTES: usize = 16;
+const WAL_HEADER_BYTES: usize = 32;
+const FRAME_HEADER_BYTES: usize = 24;
+
+/// Whether `needle` is anywhere in the decrypted pages of the database or its WAL.
+///
+/// # Panics
+///
+/// If the file can't be read, or `key` isn't its raw key.
+#[must_use]
+pub fn contains(database: &Path, key: &[u8; 32], needle: &str) -> bool {
+    let file = fs::read(database).expect("the database can be read");
+    let mut wal = database.as_os_str().to_owned();
+    wal.push("-wal");
+    let wal = fs::read(wal).unwrap_or_default();
+    let frames = wal.get(WAL_HEADER_BYTES..).unwrap_or_default();
+    let frames = frames.chunks_exact(FRAME_HEADER_BYTES + PAGE_BYTES);
+    let logged = frames.map(|frame| {
+        (
+            frame[..4] == 1_u32.to_be_bytes(),
+            &frame[FRAME_HEADER_BYTES..],
+        )
+    });
+    let pages = file
+        .chunks_exact(PAGE_BYTES)
+        .enumerate()
+        .map(|(index, page)| (index == 0, page));
+    let plain: Vec<u8> = pages
+        .chain(logged)
+        .flat_map(|(is_first, page)| decrypt(key, page, is_first))
+        .collect();
+    let text = String::from_utf8_lossy(&plain);
+    assert!(text.contains("CREATE TABLE"), "the key is wrong");
+    text.contains(needle)
+}
+
+fn decrypt(key: &[u8; 32], page: &[u8], is_first: bool) -> Vec<u8> {
+    let (content, reserved) = page.split_at(PAGE_BYTES - RESERVED_BYTES);
+    let mut content = content[if is_first { SALT_BYTES } else { 0 }..].to_vec();
+    let iv = reserved[..16].try_into().expect("an IV has 16 bytes");
+    UnboundCipherKey::new(&AES_256, key)
+        .and_then(DecryptingKey::cbc)
+        .and_then(|key| {
+            key.decrypt(&mut content, DecryptionContext::Iv128(iv))
+                .map(drop)
+        })
+        .expect("a page is whole blocks");
+    content
+}
