@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-history bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -46,7 +46,7 @@ demo: setup ## two devices, one relay, 400 messages, everything killed on the wa
 soak: setup ## load and SIGKILL for SECONDS=60, nothing may be lost; SEED= repeats a plan
 	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak
 
-sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery or transfers; SEED= one history
+sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, transfers or receipts; SEED= one history
 	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))
 
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history
@@ -123,6 +123,10 @@ bench-app: setup ## measure start, memory, idle work and 50,000 messages of the 
 	@cargo build --quiet --release --package sealpost --bin sealpost-app
 	@cargo build --quiet --release --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost-relay --bin bench-app
 	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-app
+
+bench-history: setup ## pass 50,000 messages on to a new device; fails above 30 s
+	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools --bin sealpost --bin sealpost-relay --bin bench-history
+	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-history
 
 bench-home: setup ## what app, command line and relay cost while nothing happens, on a network of their own; about three minutes
 	@cargo build --quiet --release --package sealpost --bin sealpost-app

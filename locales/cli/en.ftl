@@ -371,8 +371,8 @@ report-message = { $position }  { $sent_at_ms }  { $own ->
     }{ $has_passed_on_by ->
         [yes] {" "}[passed on by { $passed_on_by }]
        *[no] {""}
-    }{ $has_expires_at_ms ->
-        [yes] {" "}[disappears { $expires_at_ms }]
+    }{ $has_disappears_at_ms ->
+        [yes] {" "}[disappears { $disappears_at_ms }]
        *[no] {""}
     }: { $has_text ->
         [yes] { $text }

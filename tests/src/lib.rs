@@ -32,6 +32,7 @@
 //! | [`membership_simulation`] | groups that form and lose members, without anything else |
 //! | [`wormhole_simulation`] | a lasting wormhole, its mailbox and what goes wrong with them |
 //! | [`transfer_simulation`] | a file transfer, its relay and disks, and their faults |
+//! | [`receipt_simulation`] | receipts and resending, on a relay that loses blobs |
 //! | [`simulation`] | whole groups in one thread, without a program |
 //! | [`stepped_clock`] | the wall clock that a real program sees, moved |
 //! | [`terminal`] | what the programs of this crate say |
@@ -61,6 +62,7 @@ pub mod phone;
 pub mod port;
 pub mod process;
 pub mod program;
+pub mod receipt_simulation;
 pub mod relay_process;
 pub mod relay_session;
 pub mod secret_service;

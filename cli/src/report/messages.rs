@@ -32,7 +32,7 @@ pub(crate) struct MessageReport {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     reactions: Vec<ReactionReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    expires_at_ms: Option<u64>,
+    disappears_at_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     passed_on_by: Option<String>,
 }
@@ -132,7 +132,7 @@ impl From<MessageView> for MessageReport {
                 .into_iter()
                 .flat_map(reaction_reports)
                 .collect(),
-            expires_at_ms: message.disappears_at_ms,
+            disappears_at_ms: message.disappears_at_ms,
             passed_on_by: message.passed_on_by,
         }
     }

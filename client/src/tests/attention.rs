@@ -244,3 +244,52 @@ async fn issues_that_were_seen_or_dismissed_call_no_more() {
         .until_notice("its end", |all| ends(all) == 2)
         .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_muted_group_a_reaction_and_an_edit_raise_no_notification() {
+    let pair = Pair::new().await;
+    let (phone, group) = (&pair.phone, &pair.phone_group);
+    let mute = |on| {
+        phone.controller.mute_group(MuteGroup {
+            group: group.clone(),
+            on,
+        })
+    };
+    mute(true).await.unwrap();
+    pair.laptop.send(&pair.laptop_group, "muted").await;
+    let view = phone
+        .window
+        .until("the count", |view| {
+            group_is(view, group, |group| group.unread == 1)
+        })
+        .await;
+    assert_eq!(view.tray().unread, 0);
+
+    let (laptop, position) = (&pair.laptop.controller, 1);
+    let edit = EditMessage {
+        group: pair.laptop_group.clone(),
+        position,
+        text: "edited".to_owned(),
+    };
+    laptop.edit_message(edit).await.unwrap();
+    phone
+        .until_messages(group, "the edit", |rows| rows[0].edited)
+        .await;
+    mute(false).await.unwrap();
+    let react = React {
+        group: pair.laptop_group.clone(),
+        position,
+        emoji: Some("👍".to_owned()),
+    };
+    laptop.react(react).await.unwrap();
+    phone
+        .until_messages(group, "the reaction", |rows| !rows[0].reactions.is_empty())
+        .await;
+    assert_eq!(phone.window.notice_count(), 0);
+
+    pair.laptop.send(&pair.laptop_group, "loud").await;
+    phone
+        .window
+        .until_notice("a notification", |notices| notices.len() == 1)
+        .await;
+}

@@ -1,5 +1,6 @@
 //! Files through the API, between two apps on a real relay.
 
+mod deletion;
 mod gate;
 mod interruptions;
 mod keeping;

@@ -13,9 +13,9 @@ use sealpost_protocol::conversation::{CounterRange, Receipt, ReceiptRequest, Ser
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
 use super::timing::{
-    READ_RECEIPT_MESSAGES_MAX, RECEIPT_DELAY_MS, RECEIPT_INTERVAL_MS, RECEIPT_RANGES_REPEATED,
-    RECEIPT_REQUEST_FIRST_MS, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX, RESEND_HISTORY_MAX,
-    RESENDS_AT_ONCE_MAX, doubled_ms,
+    READ_RECEIPT_MESSAGES_MAX, RECEIPT_DELAY_MS, RECEIPT_INTERVAL_MS, RECEIPT_PROBES_MAX,
+    RECEIPT_RANGES_REPEATED, RECEIPT_REQUEST_FIRST_MS, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX,
+    RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX, doubled_ms,
 };
 
 /// The state of receipts in both directions. It is stored as one protobuf value.
@@ -249,6 +249,11 @@ impl Outgoing {
         if self.requests > 0 {
             (self.requests, self.request_due_ms) = (0, None);
         }
+    }
+
+    /// Whether the member has left so many requests unanswered that it may send no receipts.
+    pub(super) const fn is_silent(&self) -> bool {
+        self.requests >= RECEIPT_PROBES_MAX
     }
 
     /// When to ask for a receipt, if a message is unconfirmed; 0 if that isn't scheduled yet.

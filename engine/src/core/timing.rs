@@ -209,6 +209,9 @@ pub(crate) const RECEIPT_REQUEST_FIRST_MS: u64 = 5_000;
 /// The longest delay between two requests for a receipt.
 pub(crate) const RECEIPT_REQUEST_MAX_MS: u64 = 24 * 60 * 60 * 1_000;
 
+/// How many requests in a row a member gets that hasn't announced whether it sends receipts.
+pub(crate) const RECEIPT_PROBES_MAX: u32 = 12;
+
 /// How many messages one read receipt marks.
 pub(crate) const READ_RECEIPT_MESSAGES_MAX: u64 = 1_000;
 

@@ -235,4 +235,4 @@ fn forget_early(
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

@@ -236,3 +236,6 @@ pub(super) fn add_reactions(
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

@@ -23,7 +23,7 @@ use crate::core::step::{
     OutboxKind, OutboxMessage, Snapshot,
 };
 
-const KEY: [u8; 32] = [7; 32];
+pub(super) const KEY: [u8; 32] = [7; 32];
 const FIRST: IdentityId = IdentityId::from_bytes([1; 16]);
 
 pub(super) struct Home {
@@ -74,7 +74,7 @@ fn name(text: &str, version: u64) -> GroupName {
     GroupName { version, text }
 }
 
-fn member(seed: u64) -> Member {
+pub(super) fn member(seed: u64) -> Member {
     let keys = keys(seed);
     let name = DeviceName::derived(&keys.signing);
     Member {

@@ -104,13 +104,12 @@ impl Action {
 /// Whether `text` is one emoji, including those that a later Unicode version adds.
 #[must_use]
 pub fn is_emoji(text: &str) -> bool {
-    let is_part =
-        |c: char| c.is_emoji_char_or_emoji_component() || ('\u{1f900}'..='\u{1faff}').contains(&c);
-    let is_keycap = text.ends_with('\u{20e3}');
-    // Digits count as emoji, and joiners and tags as components.
+    let is_future = |c: char| ('\u{1f900}'..='\u{1faff}').contains(&c);
+    let is_part = |c: char| c.is_emoji_char_or_emoji_component() || is_future(c);
+    // Digits count as emoji characters.
     let is_base = |c: char| match c.is_ascii() {
-        true => is_keycap,
-        false => c.is_emoji_char() || !c.is_emoji_component(),
+        true => text.ends_with('\u{20e3}'),
+        false => c.is_emoji_char() || is_future(c),
     };
     text.len() <= REACTION_BYTES_MAX
         && text.chars().all(is_part)

@@ -1,7 +1,7 @@
 //! `make sim`: simulated histories until the time is up.
 //!
-//! It simulates file transfers for a tenth of the time and the delivery of messages for the rest,
-//! or `--only transfers` or `--only delivery`.
+//! It simulates file transfers and receipts for a tenth of the time each, and the delivery of messages
+//! for the rest; or `--only transfers`, `--only receipts` or `--only delivery`.
 //!
 //! `--seconds N` runs that long, `--first N` begins at a seed of one's own, `--seed N` runs
 //! one history and prints its log. Says every ten seconds how far it is; each simulation ends with its
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use sealpost_tests::terminal::say;
-use sealpost_tests::{simulation, transfer_simulation};
+use sealpost_tests::{receipt_simulation, simulation, transfer_simulation};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -44,10 +44,10 @@ struct Outcome {
     log: Vec<String>,
 }
 
-const SIMULATIONS: [Simulation; 2] = [
+const SIMULATIONS: [Simulation; 3] = [
     Simulation {
         name: "delivery",
-        weight: 9,
+        weight: 8,
         run: |seed, is_logged| {
             let run = if is_logged {
                 simulation::run_logged
@@ -72,6 +72,18 @@ const SIMULATIONS: [Simulation; 2] = [
                 transfer_simulation::run
             };
             let history = run(seed);
+            Outcome {
+                steps: history.steps,
+                violation: history.violation,
+                log: history.log,
+            }
+        },
+    },
+    Simulation {
+        name: "receipts",
+        weight: 1,
+        run: |seed, _| {
+            let history = receipt_simulation::run(seed);
             Outcome {
                 steps: history.steps,
                 violation: history.violation,
@@ -119,7 +131,7 @@ fn simulate() -> anyhow::Result<u64> {
     let chosen: Vec<_> = SIMULATIONS.iter().filter(is_chosen).collect();
     let first = chosen
         .first()
-        .context("--only takes delivery or transfers")?;
+        .context("--only takes delivery, transfers or receipts")?;
     if let Some(seed) = options.single {
         let history = (first.run)(seed, true);
         for line in &history.log {
@@ -130,10 +142,24 @@ fn simulate() -> anyhow::Result<u64> {
     }
     let weights: u32 = chosen.iter().map(|one| one.weight).sum();
     let share = Duration::from_secs(options.seconds) / weights;
-    Ok(chosen
+    let has_receipts = chosen.iter().any(|one| one.name == "receipts");
+    let failed = u64::from(has_receipts && !is_burst_cheap());
+    let searches = chosen
         .iter()
-        .map(|one| search(one, options.first, share * one.weight))
-        .sum())
+        .map(|one| search(one, options.first, share * one.weight));
+    Ok(failed + searches.sum::<u64>())
+}
+
+/// Whether receipts add at most a fifth to the pushes of a burst in a full group.
+fn is_burst_cheap() -> bool {
+    let Some((copies, others)) = receipt_simulation::burst(32, 100, 100) else {
+        say("burst: not all messages were confirmed");
+        return false;
+    };
+    say(&format!(
+        "burst of 100 messages to 31 members: {copies} copies, {others} pushes for receipts"
+    ));
+    others * 5 <= copies
 }
 
 /// Runs the seeds from `first` on; returns the number of histories that failed.

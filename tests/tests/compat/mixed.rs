@@ -88,7 +88,7 @@ fn admit_and_stay_online(host: &Device, guest: &Device) {
 }
 
 /// A new device's announcement arrives before its first text, and must leave no trace.
-fn assert_only_texts(device: &Device, count: usize) {
+pub(crate) fn assert_only_texts(device: &Device, count: usize) {
     let rows = device.run_well(&["messages"]).unwrap();
     assert_eq!(rows.len(), count, "{rows:#?}");
     assert!(rows.iter().all(|row| row["text"].is_string()), "{rows:#?}");

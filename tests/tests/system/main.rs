@@ -23,6 +23,7 @@ mod membership_simulation;
 mod network_change;
 mod pairing;
 mod private_relay;
+mod receipt_simulation;
 mod relay_program;
 mod reverse_proxy;
 mod simulation;

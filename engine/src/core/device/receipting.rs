@@ -256,8 +256,15 @@ impl Device {
         let announcement = self
             .pin(&to.signing)
             .and_then(|pin| pin.announcement.as_ref());
-        let features = announcement.map_or(0, |(_, stated)| stated.capabilities.features);
-        features & Capabilities::RECEIPTS != 0 && !self.outbox.has_copies_for(&to.noise)
+        let sends_receipts = match announcement {
+            Some((_, stated)) => stated.capabilities.features & Capabilities::RECEIPTS != 0,
+            // It runs release 0.1, or the relay has lost its announcement.
+            None => {
+                let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
+                peer.is_some_and(|peer| !peer.outgoing.is_silent())
+            }
+        };
+        sends_receipts && !self.outbox.has_copies_for(&to.noise)
     }
 
     fn change_peer<T>(

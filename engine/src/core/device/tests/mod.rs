@@ -1,6 +1,7 @@
 //! The rules of the whole machine, one test each.
 
 mod absence;
+mod conversing;
 mod copies;
 mod destroying;
 mod destroying_at_random;

@@ -21,7 +21,7 @@ pub(super) fn group(count: usize, upgraded: &[usize]) -> Post {
     post
 }
 
-fn upgrade(post: &mut Post, index: usize) {
+pub(super) fn upgrade(post: &mut Post, index: usize) {
     post.rigs[index].upgrade();
     post.settle(index);
 }
@@ -67,7 +67,7 @@ fn announce(from: &Rig, to: &mut Rig, sequence: u64, stated: MemberAnnouncement)
     deliver_sync(from, to, sequence, &body)
 }
 
-fn deliver_sync(from: &Rig, to: &mut Rig, sequence: u64, body: &[u8]) -> Vec<Effect> {
+pub(super) fn deliver_sync(from: &Rig, to: &mut Rig, sequence: u64, body: &[u8]) -> Vec<Effect> {
     let sealing = Sealing {
         author: &from.store.secrets.signing,
         recipient: &to.noise(),

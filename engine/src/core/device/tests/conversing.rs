@@ -1,0 +1,185 @@
+//! Receipts, timers, renames and offers of a history, against members that don't follow the rules.
+//! `tests/src/receipt_simulation.rs` covers those that do.
+
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::conversation::{
+    Action, Attributes, CounterRange, Receipt, ReceiptMessage, ReceiptRequest,
+};
+use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
+use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
+
+use super::pins::{deliver_sync, group, upgrade};
+use crate::core::conversation::ConversationError;
+use crate::core::rig::{Post, Rig, SECOND_MS, START_MS, issues};
+use crate::core::step::{Change, Effect};
+use crate::core::timing::RESEND_ATTEMPTS_MAX;
+
+fn compose(rig: &mut Rig) {
+    let body = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut rig.rng).encode();
+    rig.device.handle_compose(body, None, rig.now_ms).unwrap();
+}
+
+/// Delivers a body from the device `from` to device 0.
+fn deliver(post: &mut Post, from: usize, sequence: u64, body: &[u8]) -> Vec<Effect> {
+    let [to, from] = post.rigs.get_disjoint_mut([0, from]).unwrap();
+    deliver_sync(from, to, START_MS + 1_000 + sequence, body)
+}
+
+fn receipt(ranges: Vec<CounterRange>, counter: u64) -> Vec<u8> {
+    let mut receipt = Receipt::default();
+    receipt.ranges = ranges;
+    receipt.request = Some(ReceiptRequest {
+        counter,
+        sequence: u64::MAX,
+    });
+    ReceiptMessage::Receipt(receipt).to_body([1; 16])
+}
+
+#[test]
+fn a_receipt_for_a_counter_from_before_a_restore_confirms_nothing() {
+    let mut post = group(2, &[0, 1]);
+    let backup = post.rigs[0].store.clone();
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    let (checksum, _) = post.rigs[0].store.counted[&1];
+    let old = CounterRange {
+        first: 1,
+        last: 1,
+        checksum,
+    };
+
+    post.rigs[0].store = backup;
+    post.rigs[0].upgrade();
+    compose(&mut post.rigs[0]);
+    post.rigs[0].drain();
+    deliver(&mut post, 1, 1, &receipt(vec![old], 0));
+    assert!(post.rigs[0].store.delivered.is_empty());
+
+    let (checksum, _) = post.rigs[0].store.counted[&1];
+    deliver(
+        &mut post,
+        1,
+        2,
+        &receipt(vec![CounterRange { checksum, ..old }], 0),
+    );
+    assert_eq!(post.rigs[0].store.delivered.len(), 1);
+}
+
+#[test]
+fn a_member_that_keeps_missing_a_message_gets_it_a_bounded_number_of_times() {
+    let mut post = group(2, &[0, 1]);
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    for sequence in 0..30 {
+        for effect in deliver(&mut post, 1, sequence, &receipt(Vec::new(), u64::MAX)) {
+            if let Effect::Push(push) = effect {
+                let rig = &mut post.rigs[0];
+                let stored = crate::core::step::PushOutcome::Stored;
+                rig.device
+                    .handle_push_outcome(push.id, stored, rig.now_ms, &mut rig.rng);
+                rig.drain();
+            }
+        }
+    }
+    assert_eq!(
+        post.rigs[0].store.resends.len(),
+        RESEND_ATTEMPTS_MAX as usize
+    );
+}
+
+#[test]
+fn a_new_member_cannot_request_what_was_written_before_it_joined() {
+    let mut post = Post::new(3);
+    (0..3).for_each(|index| upgrade(&mut post, index));
+    post.pair(0, 1);
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    post.pair(0, 2);
+    let sequence = post.rigs[0].store.sequence;
+    deliver(&mut post, 2, 1, &receipt(Vec::new(), u64::MAX));
+    assert_eq!(post.rigs[0].store.sequence, sequence);
+}
+
+#[test]
+fn concurrent_timers_converge_and_no_member_can_take_the_last_version() {
+    let mut post = group(2, &[0, 1]);
+    for (index, seconds) in [(0, 60), (1, 30)] {
+        post.rigs[index]
+            .device
+            .handle_set_timer(Some(seconds), START_MS)
+            .unwrap();
+    }
+    post.settle(0);
+    let timers = |post: &Post| [0, 1].map(|index| post.rigs[index].device.options().lifetime_s);
+    assert_eq!(timers(&post), [Some(60); 2]);
+
+    let mut attributes = Attributes::default();
+    attributes.version = u64::MAX;
+    let body = attributes.add_to(
+        &Action::SetTimer {
+            lifetime_s: Some(5),
+        }
+        .to_body([1; 16]),
+    );
+    assert_eq!(issues(&deliver(&mut post, 1, 1, &body)), []);
+    assert_eq!(timers(&post), [Some(60); 2]);
+}
+
+#[test]
+fn a_history_is_accepted_once_and_only_from_the_admitter() {
+    let mut post = Post::new(3);
+    (0..3).for_each(|index| upgrade(&mut post, index));
+    post.pair(1, 2);
+    post.pair(1, 0);
+    let mut attributes = Attributes::default();
+    attributes.history_messages = Some(1);
+    let entry = Entry { parent: None, name: "history".to_owned(), size: Some(1), modified_s: 0 };
+    let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
+    let offer = FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0);
+    let body = attributes.add_to(&offer.to_hidden_body([1; 16]));
+    let mut is_accepted = |from: usize, sequence: u64| {
+        let [to, from] = post.rigs.get_disjoint_mut([0, from]).unwrap();
+        let sealing = Sealing {
+            author: &from.store.secrets.signing,
+            recipient: &to.noise(),
+            sequence: START_MS + SECOND_MS + sequence,
+            timestamp_ms: to.now_ms,
+            tag: MessageTag::Sync,
+            body: &body,
+        };
+        let envelope = seal(&sealing, &mut to.rng).unwrap();
+        to.device.handle_deliver(to.session, sequence, envelope);
+        let changes = to.take_step().changes;
+        let is_offered = changes
+            .iter()
+            .any(|change| matches!(change, Change::HistoryOffered(_)));
+        to.store.commit(changes);
+        to.upgrade();
+        is_offered
+    };
+    assert_eq!(
+        [is_accepted(2, 1), is_accepted(1, 2), is_accepted(1, 3)],
+        [false, true, false]
+    );
+}
+
+#[test]
+fn a_rename_reaches_the_members_unless_the_name_is_taken() {
+    let mut post = group(3, &[0, 1, 2]);
+    let device = &mut post.rigs[1].device;
+    assert_eq!(
+        device.handle_rename("Device 2", START_MS),
+        Err(ConversationError::NameTaken)
+    );
+    device.handle_rename("Kitchen", START_MS).unwrap();
+    post.settle(1);
+    let key = post.rigs[1].device.keys().signing;
+    for viewer in [0, 2] {
+        assert_eq!(
+            post.rigs[viewer].device.member(&key).unwrap().name.as_str(),
+            "Kitchen"
+        );
+    }
+    post.rigs[1].restart();
+    assert_eq!(post.rigs[1].device.me().name.as_str(), "Kitchen");
+}

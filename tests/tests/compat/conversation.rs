@@ -1,0 +1,63 @@
+//! Replies, reactions, edits, deletions, timers, receipts and a history, beside a device without them.
+
+use sealpost_tests::device_process::{Device, pair};
+use serde_json::{Value, json};
+
+use crate::mixed::{assert_only_texts, exchange, wait_for_members};
+use crate::version::Version::{New, Old};
+
+fn send(device: &Device, arguments: &[&str]) -> String {
+    let said = device
+        .run_well(&[&["send", "--wait", "30"], arguments].concat())
+        .unwrap();
+    said[0]["message_id"].as_str().unwrap().to_owned()
+}
+
+/// Admits `guest` with the whole history.
+fn admit_with_history(host: &Device, guest: &Device) {
+    let mut inviting = host
+        .start(&["pair", "--accept", "--history", "all"])
+        .unwrap();
+    let invitation = inviting.wait_for("invitation").unwrap();
+    guest
+        .run_well(&["join", invitation["link"].as_str().unwrap(), "--yes"])
+        .unwrap();
+    assert_eq!(inviting.wait_for("history_sent").unwrap()["uploaded"], true);
+    assert!(inviting.wait().unwrap().success());
+}
+
+#[test]
+fn an_old_device_sees_every_text_and_reply_and_nothing_else() {
+    let relay = New.relay();
+    let (anna, ben, cleo) = (New.device("Anna"), Old.device("Ben"), New.device("Cleo"));
+    pair(&anna, &cleo, "Home", &relay.address).unwrap();
+    send(&anna, &["before Ben"]);
+    admit_with_history(&anna, &ben);
+    wait_for_members(&cleo, 3);
+    cleo.run_well(&["receipts", "read"]).unwrap();
+    let mut confirming = cleo.start(&["tail"]).unwrap();
+
+    let question = send(&anna, &["question", "--delivered"]);
+    cleo.run_well(&["react", &question, "👍"]).unwrap();
+    send(&cleo, &["answer", "--reply", &question]);
+    let edited = anna.run_well(&["edit", &question, "edited"]).unwrap();
+    assert_eq!(edited[0]["kept_by"], json!(["Ben"]));
+    anna.run_well(&["delete", &question]).unwrap();
+    anna.run_well(&["group", "timer", "1h"]).unwrap();
+    anna.run_well(&["rename", "Annabel"]).unwrap();
+    send(&anna, &["with a timer"]);
+    confirming.terminate().unwrap();
+
+    let mut tail = ben.start(&["tail"]).unwrap();
+    let texts: Vec<Value> = (0..3)
+        .map(|_| tail.wait_for("message").unwrap()["text"].clone())
+        .collect();
+    assert_eq!(texts, ["question", "answer", "with a timer"]);
+    tail.terminate().unwrap();
+    exchange(&[&anna, &ben, &cleo], "afterwards");
+    assert_only_texts(&ben, 6);
+    assert_eq!(ben.run_well(&["group", "list"]).unwrap()[0]["name"], "Home");
+    let rows = anna.run_well(&["messages"]).unwrap();
+    let from_ben = rows.iter().find(|row| row["author_name"] == "Ben").unwrap();
+    assert!(from_ben["disappears_at_ms"].is_u64(), "{from_ben}");
+}
