@@ -66,6 +66,12 @@ menu-mute = Stummschalten
 menu-unmute = Stummschaltung aufheben
 menu-members = Mitglieder
 menu-rename = Umbenennen …
+menu-react = Reagieren …
+menu-edit = Bearbeiten
+menu-delete-here = Für mich löschen …
+menu-delete-everywhere = Für alle löschen …
+menu-timer = Verschwindende Nachrichten …
+menu-clear = Verlauf leeren …
 
 ## Starting, and when nothing can be opened
 
@@ -87,6 +93,8 @@ first-title = Private Nachrichten mit eigener Post
 first-lead = Zwischen deinen Geräten und kleinen Gruppen, über ein Relay, das du selbst betreiben kannst.
 name-label = Name dieses Geräts
 name-hint = Die anderen Geräte einer Gruppe sehen diesen Namen.
+device-rename = Dieses Gerät umbenennen
+device-renamed = Dieses Gerät heißt jetzt { $name }.
 name-empty = Gib einen Namen ein.
 name-invisible = Der Name braucht mindestens ein sichtbares Zeichen.
 name-too-long = { $over ->
@@ -147,6 +155,20 @@ cohesion-unlisted = Die anderen führen dieses Gerät gerade nicht in ihrer List
 cohesion-admission-void = Das Gerät, das dieses aufgenommen hat, wurde gleichzeitig entfernt. Darum zählen die anderen dieses nicht dazu. Verlass die Gruppe und tritt neu bei, mit einem Code von einem Gerät, das in ihr ist.
 cohesion-cut-off = Das Gerät, das dieses aufgenommen hat, ist fort, und von den übrigen war noch nichts zu hören. Vielleicht sind sie offline. Bleibt es so, ist die Gruppe zerfallen: Verlass sie und tritt neu bei, mit einem Code von einem der anderen.
 request-spoken = { $name } bittet um Aufnahme. Die Wörter: { $words }
+passing-label = Frühere Nachrichten weitergeben
+passing-none = Keine
+passing-month = Letzte 30 Tage
+passing-all = Alle
+passing-to = { $count ->
+    [one] Eine frühere Nachricht wird an { $name } weitergegeben …
+   *[other] { $count } frühere Nachrichten werden an { $name } weitergegeben …
+}
+passing-from = { $count ->
+    [one] Eine frühere Nachricht kommt von { $name } …
+   *[other] { $count } frühere Nachrichten kommen von { $name } …
+}
+passing-adding = Die früheren Nachrichten von { $name } werden eingefügt …
+passing-refused = { $name } ist in der Gruppe, bekommt aber keine früheren Nachrichten. Sie werden als Datei übertragen, und das ist gescheitert:
 words-label = Vier Wörter
 code-save = Bild speichern
 code-saved = Das Bild wurde gespeichert.
@@ -376,10 +398,10 @@ day-yesterday = Gestern
 empty-alone = Bisher ist es nur dieses Gerät
 empty-alone-about = Kopple ein zweites Gerät, und was du hier schreibst, kommt dort an.
 empty-new = Bisher nur auf diesem Computer
-empty-new-about = Was du schreibst, bleibt hier und auf den Handys, die du koppelst. Geräte, die später dazukommen, sehen, was ab dann geschrieben wird.
-kept-hint = Bisher nur auf diesem Computer und seinen Handys. Geräte, die später dazukommen, sehen, was ab dann geschrieben wird.
+empty-new-about = Was du schreibst, bleibt hier und auf den Handys, die du koppelst.
+kept-hint = Bisher nur auf diesem Computer und seinen Handys. Ein Computer, der später dazukommt, bekommt sie nur, wenn du sie weitergibst.
 empty-group = Noch keine Nachrichten
-empty-group-about = Was du schreibst, geht an jedes Gerät dieser Gruppe, und sonst kann es niemand lesen. Ein Gerät, das später dazukommt, bekommt nicht, was vorher geschrieben wurde.
+empty-group-about = Was du schreibst, geht an jedes Gerät dieser Gruppe, und sonst kann es niemand lesen. Ein Gerät, das später dazukommt, bekommt frühere Nachrichten nur, wenn jemand sie weitergibt.
 empty-ended = Keine Nachrichten
 empty-ended-about = Von dieser Gruppe sind keine Nachrichten auf diesem Gerät.
 composer-label = Nachricht schreiben
@@ -402,9 +424,66 @@ message-delete-does = Die Nachricht wird auf diesem Gerät gelöscht.
 message-delete-not = Andere Geräte behalten ihre Kopie oder bekommen sie noch.
 message-deleted = Auf diesem Gerät gelöscht.
 
+## Replies, reactions, edits and timers
+
+message-reply = Antworten
+message-react = Reagieren
+message-more = Weitere Aktionen
+message-edited = bearbeitet
+message-passed-on = Weitergegeben von { $name }
+message-disappears = Verschwindet am { $moment }
+quote-label = Antwort auf
+quote-show = Ursprüngliche Nachricht zeigen
+quote-missing = Ursprüngliche Nachricht nicht verfügbar
+composer-reply = Antwort an { $name }
+composer-reply-own = Antwort auf deine Nachricht
+composer-edit = Nachricht bearbeiten
+delete-everywhere = Für alle löschen
+delete-everywhere-title = Diese Nachricht für alle löschen?
+delete-everywhere-does = Die Nachricht wird hier sofort gelöscht, auf den anderen Geräten, sobald sie online sind.
+delete-everywhere-files = Ihre Dateien werden vom Relay gelöscht, ebenso Sealposts Kopien davon.
+delete-everywhere-not = Jemand kann sie schon gelesen, kopiert oder gespeichert haben.
+delete-everywhere-done = Für alle gelöscht.
+keepers-edit = { $count ->
+    [one] { $names } hat eine ältere Version von Sealpost und behält den ursprünglichen Text.
+   *[other] { $names } haben eine ältere Version von Sealpost und behalten den ursprünglichen Text.
+}
+keepers-delete = { $count ->
+    [one] { $names } hat eine ältere Version von Sealpost und behält die Nachricht.
+   *[other] { $names } haben eine ältere Version von Sealpost und behalten die Nachricht.
+}
+keepers-timer = { $count ->
+    [one] { $names } hat eine ältere Version von Sealpost und behält alle Nachrichten.
+   *[other] { $names } haben eine ältere Version von Sealpost und behalten alle Nachrichten.
+}
+timer-title = Verschwindende Nachrichten
+timer-off = Aus
+timer-state = Verschwindende Nachrichten: { $time }
+timer-about = Jedes Gerät löscht neue Nachrichten so lange nach ihrer Ankunft dort, auch ungelesene. Jedes Mitglied kann das ändern.
+timer-limits = Frühere Nachrichten bleiben, ebenso alles, was jemand kopiert oder gespeichert hat.
+clear = Verlauf leeren
+clear-title = Den Verlauf von { $group } leeren?
+clear-does = Alle Nachrichten dieser Gruppe werden auf diesem Gerät gelöscht, samt Sealposts Kopien ihrer Dateien. Das lässt sich nicht rückgängig machen.
+clear-not-others = Die anderen Mitglieder behalten ihre Nachrichten, und dieses Gerät bleibt in der Gruppe.
+clear-not-saved = Gespeicherte Dateien und Sicherungen bleiben, wie sie sind.
+clear-done = Verlauf geleert.
+emoji-insert = Emoji einfügen
+emoji-more = Weitere Emojis
+emoji-search = Emoji suchen
+emoji-none = Kein Emoji gefunden
+emoji-tone = Hautton ändern ({ $tone } von 6)
+emoji-smileys = Smileys
+emoji-people = Menschen
+emoji-nature = Tiere und Natur
+emoji-food = Essen und Trinken
+emoji-places = Reisen und Orte
+emoji-activities = Aktivitäten
+emoji-objects = Gegenstände
+emoji-symbols = Symbole
+emoji-flags = Flaggen
+
 ## How far an own message has come
 
-delivery-open = Für jedes Gerät zeigen
 delivery-nobody = Hier aufbewahrt
 delivery-waiting = Wartet
     .count = { $count ->
@@ -418,6 +497,10 @@ delivery-sending = Wird übergeben
     }
 delivery-on-relay = Auf dem Relay für { $count } von { $total }
 delivery-on-relay-one = Auf dem Relay
+delivery-delivered = Zugestellt an { $count } von { $total }
+delivery-delivered-one = Zugestellt
+delivery-read = Gelesen von { $count } von { $total }
+delivery-read-one = Gelesen
 delivery-failed = Gescheitert
     .count = { $count ->
         [one] eine gescheitert
@@ -457,11 +540,12 @@ rejection-byte-quota = Die Gruppe hat ihren Platz auf dem Relay aufgebraucht
     .action = Sobald die anderen Geräte ihre Nachrichten abholen, ist wieder Platz. Wer das Relay betreibt, kann auch mehr erlauben.
 rejection-unavailable = Das Relay kann gerade keine Nachrichten annehmen
     .action = Sealpost versucht es weiter. Bleibt es so, sag der Person Bescheid, die das Relay betreibt.
-detail-title = Wo diese Nachricht ist
+detail-title = Details zur Nachricht
 detail-written = Geschrieben am { $moment }
-detail-nobody = Als du das geschrieben hast, war sonst niemand in der Gruppe. Es bleibt auf diesem Computer und seinen Handys; Geräte, die später dazukamen, haben es nicht.
+detail-passed-on = { $name } hat diese Nachricht weitergegeben, als dieses Gerät dazukam. Für Text und Absender steht nur { $name } ein.
+detail-nobody = Als du das geschrieben hast, war kein anderer Computer in der Gruppe. Wer später dazukommt, bekommt es nur, wenn du frühere Nachrichten weitergibst.
 detail-kept = Geräte holen sie, wenn sie online sind. Das Relay bewahrt sie höchstens bis { $date } auf.
-detail-no-receipt = „Auf dem Relay“ ist alles, was Sealpost wissen kann. Ob eine Nachricht geholt oder gelesen wurde, sagt kein Gerät.
+detail-no-receipt = Von { $names } wird keine Bestätigung erwartet: Dort sind sie ausgeschaltet, oder die Version von Sealpost ist älter. Die Nachricht kann trotzdem angekommen sein.
 
 ## Sending and receiving files
 
@@ -668,6 +752,23 @@ history-renamed = { $whom ->
     [me] Dieses Gerät heißt jetzt { $who } statt { $other }
    *[other] { $other } heißt jetzt { $who }
 }
+history-timer = { $whom ->
+    [me] Dieses Gerät hat verschwindende Nachrichten auf { $time } gestellt
+   *[other] { $who } hat verschwindende Nachrichten auf { $time } gestellt
+}
+history-timer-off = { $whom ->
+    [me] Dieses Gerät hat verschwindende Nachrichten ausgeschaltet
+   *[other] { $who } hat verschwindende Nachrichten ausgeschaltet
+}
+history-passed-to = { $count ->
+    [one] Dieses Gerät hat eine frühere Nachricht an { $who } weitergegeben
+   *[other] Dieses Gerät hat { $count } frühere Nachrichten an { $who } weitergegeben
+}
+history-passed-from = { $count ->
+    [one] { $who } hat eine frühere Nachricht weitergegeben
+   *[other] { $who } hat { $count } frühere Nachrichten weitergegeben
+}
+history-passing-failed = Frühere Nachrichten konnten zwischen diesem Gerät und { $who } nicht übertragen werden
 history-key-changed = { $whom ->
     [me] Dieses Gerät hat einen neuen Schlüssel mitgeteilt
    *[other] { $who } hat einen neuen Schlüssel mitgeteilt
@@ -1251,6 +1352,13 @@ issues-show = Nachricht zeigen
 ## Settings
 
 settings-title = Einstellungen
+receipts-label = Bestätigungen senden
+receipts-off = Aus
+    .about = Andere erfahren nicht, ob ihre Nachrichten hier ankommen, und können daher keine erneut senden, die das Relay verliert.
+receipts-delivery = Bei Zustellung
+    .about = Der Absender erfährt, dass eine Nachricht hier angekommen ist, aber nicht, ob du sie gelesen hast.
+receipts-read = Bei Zustellung und beim Lesen
+    .about = Der Absender erfährt, dass eine Nachricht hier angekommen ist und wann du sie gelesen hast.
 settings-notifications = Benachrichtigungen
 notify-label = Kommt eine Nachricht an, zeigt die Benachrichtigung
 notify-nothing = Nur, dass es etwas Neues gibt
@@ -1366,6 +1474,9 @@ shortcut-zoom-usual = Zurück zur üblichen Größe
 shortcut-sheet = Dieses Blatt
 shortcut-send = Nachricht senden
 shortcut-break = Neue Zeile in der Nachricht
+shortcut-edit = Letzte eigene Nachricht bearbeiten
+shortcut-messages = Nachricht auswählen, weiter mit ↑ und ↓
+shortcut-message-menu = Aktionen für die ausgewählte Nachricht
 shortcut-close = Schließen, was vorn offen ist
 shortcut-next = Zum nächsten Bedienelement
 

@@ -65,6 +65,12 @@ menu-mute = Mute
 menu-unmute = Unmute
 menu-members = Members
 menu-rename = Rename…
+menu-react = React…
+menu-edit = Edit
+menu-delete-here = Delete for me…
+menu-delete-everywhere = Delete for everyone…
+menu-timer = Disappearing messages…
+menu-clear = Clear history…
 
 ## Starting, and when nothing can be opened
 
@@ -86,6 +92,8 @@ first-title = Private messages, no account needed
 first-lead = For your own devices and small groups, through a relay you can run yourself.
 name-label = Name of this device
 name-hint = Other devices in your groups will see this name.
+device-rename = Rename this device
+device-renamed = This device is now called { $name }.
 name-empty = Enter a name.
 name-invisible = The name needs at least one visible character.
 name-too-long = { $over ->
@@ -146,6 +154,20 @@ cohesion-unlisted = The other devices don’t currently list this one as a membe
 cohesion-admission-void = The device that added this one was removed at the same time, so the others don’t count this one as a member. Leave the group and join again with a code from a current member.
 cohesion-cut-off = The device that added this one has left, and the others haven’t been in touch. They may be offline. If this continues, the group has split: leave it and join again with a code from one of them.
 request-spoken = { $name } wants to join. Its words are: { $words }
+passing-label = Share earlier messages with it
+passing-none = None
+passing-month = Last 30 days
+passing-all = All
+passing-to = { $count ->
+    [one] Passing 1 earlier message on to { $name }…
+   *[other] Passing { $count } earlier messages on to { $name }…
+}
+passing-from = { $count ->
+    [one] Receiving 1 earlier message from { $name }…
+   *[other] Receiving { $count } earlier messages from { $name }…
+}
+passing-adding = Adding the earlier messages from { $name }…
+passing-refused = { $name } is in the group, but gets no earlier messages. They travel as a file, which failed:
 words-label = Four words
 code-save = Save QR code
 code-saved = QR code saved.
@@ -376,9 +398,9 @@ empty-alone = It’s just this device so far
 empty-alone-about = Add another device, and your messages will appear there too.
 empty-new = It’s just this computer so far
 empty-new-about = Add your phone or another computer, or start with a note to yourself.
-kept-hint = These messages are only on this computer and its phones. Computers that join later won’t get them.
+kept-hint = These messages are only on this computer and its phones. A computer that joins later gets them only if you share them.
 empty-group = No messages yet
-empty-group-about = Only the devices in this group can read what you write. Computers that join later won’t get earlier messages.
+empty-group-about = Only the devices in this group can read what you write. A computer that joins later gets earlier messages only if someone shares them.
 empty-ended = No messages
 empty-ended-about = None of this group’s messages are on this device.
 composer-label = Write a message
@@ -407,9 +429,66 @@ message-delete-does = The message is deleted from this device.
 message-delete-not = Other devices keep their copies, or may still receive them.
 message-deleted = Deleted on this device.
 
+## Replies, reactions, edits and timers
+
+message-reply = Reply
+message-react = React
+message-more = More actions
+message-edited = edited
+message-passed-on = Passed on by { $name }
+message-disappears = Disappears on { $moment }
+quote-label = In reply to
+quote-show = Show the original message
+quote-missing = Original message not available
+composer-reply = Reply to { $name }
+composer-reply-own = Reply to your message
+composer-edit = Edit message
+delete-everywhere = Delete for everyone
+delete-everywhere-title = Delete this message for everyone?
+delete-everywhere-does = The message is deleted here now, and on the other devices when they’re next online.
+delete-everywhere-files = Its files are deleted from the relay, and so are Sealpost’s copies of them.
+delete-everywhere-not = Someone may already have read, copied or saved it.
+delete-everywhere-done = Deleted for everyone.
+keepers-edit = { $count ->
+    [one] { $names } runs an older version of Sealpost and will keep the original text.
+   *[other] { $names } run an older version of Sealpost and will keep the original text.
+}
+keepers-delete = { $count ->
+    [one] { $names } runs an older version of Sealpost and will keep the message.
+   *[other] { $names } run an older version of Sealpost and will keep the message.
+}
+keepers-timer = { $count ->
+    [one] { $names } runs an older version of Sealpost and will keep all messages.
+   *[other] { $names } run an older version of Sealpost and will keep all messages.
+}
+timer-title = Disappearing messages
+timer-off = Off
+timer-state = Disappearing messages: { $time }
+timer-about = Each device deletes new messages this long after they arrive there, whether or not they were read. Any member can change this.
+timer-limits = Earlier messages stay, and so does anything that someone has copied or saved.
+clear = Clear history
+clear-title = Clear the history of { $group }?
+clear-does = All messages of this group are deleted from this device, with Sealpost’s copies of their files. This can’t be undone.
+clear-not-others = The other members keep their messages, and this device stays in the group.
+clear-not-saved = Files that you saved, and backups, stay as they are.
+clear-done = History cleared.
+emoji-insert = Insert emoji
+emoji-more = More emoji
+emoji-search = Search emoji
+emoji-none = No emoji found
+emoji-tone = Change skin tone ({ $tone } of 6)
+emoji-smileys = Smileys
+emoji-people = People
+emoji-nature = Animals and nature
+emoji-food = Food and drink
+emoji-places = Travel and places
+emoji-activities = Activities
+emoji-objects = Objects
+emoji-symbols = Symbols
+emoji-flags = Flags
+
 ## How far an own message has come
 
-delivery-open = Show status for each device
 delivery-nobody = Saved here
 delivery-waiting = Waiting
     .count = { $count } waiting
@@ -417,6 +496,10 @@ delivery-sending = Sending
     .count = { $count } sending
 delivery-on-relay = On relay for { $count } of { $total }
 delivery-on-relay-one = On relay
+delivery-delivered = Delivered to { $count } of { $total }
+delivery-delivered-one = Delivered
+delivery-read = Read by { $count } of { $total }
+delivery-read-one = Read
 delivery-failed = Failed
     .count = { $count } failed
 delivery-too-large = too large for the relay
@@ -453,11 +536,12 @@ rejection-byte-quota = The group has used up its space on the relay
     .action = There will be room once the other devices download their messages. The person who runs the relay can also allow more.
 rejection-unavailable = The relay can’t take messages right now
     .action = Sealpost keeps trying. If this continues, tell the person who runs the relay.
-detail-title = Delivery details
+detail-title = Message details
 detail-written = Written { $moment }
-detail-nobody = No other computer was in the group when you wrote this, so it’s only on this computer and its phones.
+detail-passed-on = { $name } passed this message on when this device joined. Only { $name } vouches for its text and its author.
+detail-nobody = No other computer was in the group when you wrote this. One that joins later gets it only if you share earlier messages with it.
 detail-kept = Devices download it when they’re online. The relay keeps it until { $date } at the latest.
-detail-no-receipt = Devices don’t report whether they have received or read a message, so “On relay” is the last status.
+detail-no-receipt = No receipt is expected from { $names }: receipts are off there, or it’s an older version of Sealpost. The message may have arrived all the same.
 
 ## Sending and receiving files
 
@@ -664,6 +748,23 @@ history-renamed = { $whom ->
     [me] This device’s name changed from { $other } to { $who }
    *[other] { $other } is now called { $who }
 }
+history-timer = { $whom ->
+    [me] This device set disappearing messages to { $time }
+   *[other] { $who } set disappearing messages to { $time }
+}
+history-timer-off = { $whom ->
+    [me] This device turned off disappearing messages
+   *[other] { $who } turned off disappearing messages
+}
+history-passed-to = { $count ->
+    [one] This device passed 1 earlier message on to { $who }
+   *[other] This device passed { $count } earlier messages on to { $who }
+}
+history-passed-from = { $count ->
+    [one] { $who } passed on 1 earlier message
+   *[other] { $who } passed on { $count } earlier messages
+}
+history-passing-failed = Earlier messages couldn’t be transferred between this device and { $who }
 history-key-changed = { $whom ->
     [me] This device announced a new encryption key
    *[other] { $who } announced a new encryption key
@@ -1243,6 +1344,13 @@ issues-show = Show message
 ## Settings
 
 settings-title = Settings
+receipts-label = Send receipts
+receipts-off = Off
+    .about = Others don’t learn whether their messages arrive here, so they can’t resend one that the relay loses.
+receipts-delivery = When delivered
+    .about = The author learns that a message has arrived here, but not whether you’ve read it.
+receipts-read = When delivered and read
+    .about = The author learns that a message has arrived here, and when you’ve read it.
 settings-notifications = Notifications
 notify-label = Notifications show
 notify-nothing = No details
@@ -1358,6 +1466,9 @@ shortcut-zoom-usual = Reset zoom
 shortcut-sheet = Show shortcuts
 shortcut-send = Send message
 shortcut-break = New line
+shortcut-edit = Edit your last message
+shortcut-messages = Select a message, then move with ↑ and ↓
+shortcut-message-menu = Actions for the selected message
 shortcut-close = Back to the conversation
 shortcut-next = Next control
 

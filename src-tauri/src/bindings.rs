@@ -230,7 +230,7 @@ fn quoted_after<'a>(text: &'a str, opening: &str) -> BTreeSet<&'a str> {
 fn the_window_calls_every_command_and_no_other() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src");
     let read = |path| fs::read_to_string(folder.join(path)).expect("the file can be read");
-    let api = read("api.ts") + &read("files/api.ts");
+    let api = read("api.ts") + &read("conversation/api.ts") + &read("files/api.ts");
     assert_eq!(quoted_after(&api, "call(\""), allowed_commands());
     let events = BTreeSet::from([
         view::FILE_DRAG_EVENT,

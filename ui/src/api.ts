@@ -1,6 +1,7 @@
 // The border to the app: one typed function for each command and each event.
 // Owns no rule; what the app answers is passed on as it is.
 
+import type { Accepted, AcceptRequest } from "./bindings";
 import type { AppError } from "./bindings/AppError";
 import type { AppView } from "./bindings/AppView";
 import type { BackedUp } from "./bindings/BackedUp";
@@ -46,6 +47,7 @@ import type { SupportBundle } from "./bindings/SupportBundle";
 import type { TakeCode } from "./bindings/TakeCode";
 import type { TakenInvitation } from "./bindings/TakenInvitation";
 import type { TestRelay } from "./bindings/TestRelay";
+import { type ConversationApi, makeConversationApi } from "./conversation/api";
 import { type FilesApi, makeFilesApi } from "./files/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
@@ -55,6 +57,7 @@ export interface Channel {
 }
 
 export interface Api {
+  conversation: ConversationApi;
   files: FilesApi;
   view(): Promise<AppView>;
   onView(handler: (view: AppView) => void): Promise<void>;
@@ -83,9 +86,9 @@ export interface Api {
   cancelText(): Promise<void>;
   cancelReceiving(): Promise<void>;
   dismissLostCode(): Promise<void>;
-  acceptRequest(group: string, request: string): Promise<void>;
+  acceptRequest(args: AcceptRequest): Promise<Accepted>;
   dismissRequest(group: string, request: string): Promise<void>;
-  sendMessage(group: string, text: string): Promise<SentMessage>;
+  sendMessage(group: string, text: string, replyTo?: number): Promise<SentMessage>;
   messages(args: ReadMessages): Promise<MessagePage>;
   markRead(group: string, position: number): Promise<void>;
   setRelayRunning(on: boolean): Promise<void>;
@@ -106,6 +109,7 @@ export interface Api {
   destroyGroup(group: string): Promise<void>;
   forgetGroup(group: string): Promise<void>;
   deleteGroupHistory(group: string): Promise<void>;
+  renameDevice(name: string): Promise<void>;
   renameGroup(group: string, name: string): Promise<void>;
   setGroupRelay(group: string, relay: RelayChoice): Promise<void>;
   setAccessToken(group: string, accessToken: string): Promise<void>;
@@ -167,6 +171,7 @@ export function makeApi(channel: Channel): Api {
   const listen = <Payload>(event: EventName, handler: (payload: Payload) => void): Promise<void> =>
     channel.listen(event, (payload) => handler(payload as Payload));
   return {
+    conversation: makeConversationApi(call),
     files: makeFilesApi(call, listen),
     view: () => call("view"),
     onView: (handler) => listen("view", handler),
@@ -195,9 +200,9 @@ export function makeApi(channel: Channel): Api {
     cancelText: () => call("cancel_text"),
     cancelReceiving: () => call("cancel_receiving"),
     dismissLostCode: () => call("dismiss_lost_code"),
-    acceptRequest: (group, request) => call("accept_request", { group, request }),
+    acceptRequest: (args) => call("accept_request", args),
     dismissRequest: (group, request) => call("dismiss_request", { group, request }),
-    sendMessage: (group, text) => call("send_message", { group, text }),
+    sendMessage: (group, text, replyTo) => call("send_message", { group, text, replyTo }),
     messages: (args) => call("messages", args),
     markRead: (group, position) => call("mark_read", { group, position }),
     setRelayRunning: (on) => call("set_relay_running", { on }),
@@ -218,6 +223,7 @@ export function makeApi(channel: Channel): Api {
     destroyGroup: (group) => call("destroy_group", { group }),
     forgetGroup: (group) => call("forget_group", { group }),
     deleteGroupHistory: (group) => call("delete_group_history", { group }),
+    renameDevice: (name) => call("rename_device", { name }),
     renameGroup: (group, name) => call("rename_group", { group, name }),
     setGroupRelay: (group, relay) => call("set_group_relay", { group, relay }),
     setAccessToken: (group, accessToken) => call("set_access_token", { group, accessToken }),

@@ -1,21 +1,27 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { DeliveryView } from "./bindings/DeliveryView";
 import type { RecipientView } from "./bindings/RecipientView";
-import { deliverySummary, recipientSummary } from "./delivery";
+import { deliveryStage, deliverySummary, recipientSummary } from "./delivery";
+import { pending } from "./samples/messages";
 import { setLanguage } from "./text";
 
 function recipients(...states: RecipientView["state"][]): RecipientView[] {
-  return states.map((state, index) => ({ name: `n${index}`, state, reason: state === "failed" ? "expired" : null, rejection: null }));
+  return states.map((state, index) => ({ ...pending, name: `n${index}`, state, reason: state === "failed" ? "expired" : null, rejection: null }));
 }
 
 function rejected(name: string, rejection: RecipientView["rejection"]): RecipientView {
-  return { name, state: "sending", reason: null, rejection };
+  return { ...pending, name, state: "sending", reason: null, rejection };
 }
 
 function delivery(state: DeliveryView["state"], list: RecipientView[], reason: DeliveryView["reason"] = null): DeliveryView {
   const onRelay = list.filter((one) => one.state === "onRelay").length;
-  return { state, onRelay, total: list.length, keptUntilMs: null, reason, recipients: list };
+  const [delivered, read] = [list.filter((one) => one.deliveredAtMs !== null).length, list.filter((one) => one.readAtMs !== null).length];
+  return { state, onRelay, delivered, read, awaited: list.length - delivered, total: list.length, keptUntilMs: null, reason, recipients: list };
 }
+
+const stored: RecipientView = { ...pending, name: "Anna", state: "onRelay", deliveredAtMs: 1, isAwaited: false };
+const seen: RecipientView = { ...stored, readAtMs: 2 };
+const silent: RecipientView = { ...stored, deliveredAtMs: null };
 
 /** Without the invisible marks that keep directions apart. */
 function plain(text: string): string {
@@ -37,12 +43,24 @@ describe("the state of an own message", () => {
     ["A device’s inbox on the relay is full", delivery("sending", [rejected("", "inboxFull")])],
     ["On relay for 1 of 3 · The relay is full", delivery("waiting", [...recipients("onRelay", "waiting"), rejected("Desktop", "relayFull")])],
     ["Failed: not accepted within 30 days", delivery("failed", [...recipients("failed"), rejected("Desktop", "inboxFull")], "expired")],
+    ["On relay", delivery("onRelay", [silent])],
+    ["Delivered", delivery("onRelay", [stored])],
+    ["Read", delivery("onRelay", [seen])],
+    ["Delivered to 2 of 3", delivery("onRelay", [stored, stored, silent])],
+    ["Delivered to 2 of 2 · Read by 1 of 2", delivery("onRelay", [stored, seen])],
+    ["Read by 2 of 3", delivery("onRelay", [seen, seen, silent])],
     ["Saved here", delivery("kept", [])],
   ])("is said as %j", (text, view) => {
     expect(plain(deliverySummary(view))).toBe(text);
   });
 
-  it("never claims more than the relay for one recipient", () => {
+  it("lets no receipt hide a copy that waits or has failed", () => {
+    expect(deliveryStage(delivery("waiting", [seen, ...recipients("waiting")]))).toBe("waiting");
+    expect(deliveryStage(delivery("failed", [seen, ...recipients("failed")]))).toBe("failed");
+    expect(deliveryStage(delivery("sending", [{ ...stored, state: "sending" }]))).toBe("delivered");
+  });
+
+  it("never claims more than the relay for a recipient without a receipt", () => {
     expect(recipients("waiting", "sending", "onRelay", "failed").map((one) => plain(recipientSummary(one)))).toEqual([
       "Waiting",
       "Sending",

@@ -1,5 +1,5 @@
-// What is known about an own message on its way, in words. Says never more than the
-// relay has told: there are no receipts.
+// What is known about an own message on its way, in words. A device that sends no receipts
+// stays at "On relay", which is no fault.
 
 import type { DeliveryState } from "./bindings/DeliveryState";
 import type { DeliveryView } from "./bindings/DeliveryView";
@@ -8,10 +8,14 @@ import type { RecipientView } from "./bindings/RecipientView";
 import { rejectionAction, rejectionText } from "./rejections";
 import { t } from "./text";
 
-const stateKeys: Record<DeliveryState, string> = {
+export type Stage = DeliveryState | "delivered" | "read";
+
+const stateKeys: Record<Stage, string> = {
+  delivered: "delivery-delivered-one",
   failed: "delivery-failed",
   kept: "delivery-nobody",
   onRelay: "delivery-on-relay-one",
+  read: "delivery-read-one",
   sending: "delivery-sending",
   waiting: "delivery-waiting",
 };
@@ -23,12 +27,25 @@ const reasonKeys: Record<FailureReason, string> = {
   upload: "delivery-upload",
 };
 
+/** The mark of a message. Receipts count once no copy is left on this device. */
+export function deliveryStage({ state, delivered, read, recipients }: DeliveryView): Stage {
+  const isOut = recipients.every((one) => one.state === "onRelay" || one.deliveredAtMs !== null);
+  if (delivered === 0 || !isOut) return state;
+  return read > 0 ? "read" : "delivered";
+}
+
+export function recipientStage({ state, deliveredAtMs, readAtMs }: RecipientView): Stage {
+  return readAtMs !== null ? "read" : deliveredAtMs !== null ? "delivered" : state;
+}
+
 /** The state of a message in one short line. */
 export function deliverySummary(delivery: DeliveryView): string {
-  const { state, onRelay, total } = delivery;
+  const { onRelay, total } = delivery;
+  const state = deliveryStage(delivery);
+  if (state === "delivered" || state === "read") return total === 1 ? t(stateKeys[state]) : receiptsText(delivery);
   if (state === "kept") return t(stateKeys.kept);
   const done = onRelay > 0 ? [t("delivery-on-relay", { count: onRelay, total })] : [];
-  if (state === "onRelay") return done.join("");
+  if (state === "onRelay") return total === 1 ? t(stateKeys.onRelay) : done.join("");
   const open = delivery.recipients.filter((recipient) => recipient.state === state).length;
   if (state === "failed") return [...done, failureText(delivery.reason, onRelay > 0 ? open : 0)].join(" · ");
   const rejected = delivery.recipients.find((recipient) => recipient.rejection !== null);
@@ -39,7 +56,9 @@ export function deliverySummary(delivery: DeliveryView): string {
 
 /** The state of one recipient. */
 export function recipientSummary(recipient: RecipientView): string {
-  if (recipient.state === "failed") return failureText(recipient.reason, 0);
+  const stage = recipientStage(recipient);
+  if (stage === "delivered" || stage === "read") return t(stateKeys[stage]);
+  if (stage === "failed") return failureText(recipient.reason, 0);
   if (recipient.rejection !== null) return rejectionText(recipient.rejection, recipient.name);
   return t(stateKeys[recipient.state]);
 }
@@ -55,7 +74,12 @@ export function failureAction(reason: FailureReason | null): string | null {
 }
 
 /** The order in which the detail view lists recipients: trouble first. */
-export const stateOrder: readonly DeliveryState[] = ["failed", "waiting", "sending", "onRelay", "kept"];
+export const stateOrder: readonly Stage[] = ["failed", "waiting", "sending", "onRelay", "delivered", "read", "kept"];
+
+function receiptsText({ delivered, read, total }: DeliveryView): string {
+  const parts = [delivered > read && t("delivery-delivered", { count: delivered, total }), read > 0 && t("delivery-read", { count: read, total })];
+  return parts.filter((part) => part !== false).join(" · ");
+}
 
 function failureText(reason: FailureReason | null, count: number): string {
   const failed = count > 0 ? t("delivery-failed.count", { count }) : t("delivery-failed");

@@ -4,6 +4,7 @@ import type { Api } from "./api";
 import { asAppError } from "./api";
 import type { AppError } from "./bindings/AppError";
 import type { IssueView } from "./bindings/IssueView";
+import type { MessagesChanged } from "./bindings/MessagesChanged";
 
 const PAGE = 50;
 
@@ -33,6 +34,11 @@ export class Issues {
     if (next === null) return;
     const asked = (this.#asked += 1);
     await this.#take(asked, () => this.#api.deliveryIssues({ before: next, limit: PAGE }), list);
+  }
+
+  /** An issue quotes its message, which may have been edited or deleted. */
+  async handleMessages({ group, from }: MessagesChanged): Promise<void> {
+    if (this.list.some((issue) => issue.group === group && (issue.position ?? -1) >= from)) await this.refresh();
   }
 
   /** Takes an issue off the list at once; the app's own list follows. */

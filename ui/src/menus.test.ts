@@ -15,8 +15,12 @@ function openMenu(change: Partial<GroupView>) {
 
 describe("a group's menu", () => {
   it.each<[string, Partial<GroupView>, string[]]>([
-    ["has unread messages", { unread: 2 }, ["mark-read", "mute", "add-device", "members", "rename", "end"]],
-    ["is new", { status: "new" }, ["mute", "add-device", "members", "rename", "end"]],
+    [
+      "has unread messages",
+      { unread: 2 },
+      ["mark-read", "mute", "add-device", "members", "rename", "timer", "clear", "end"],
+    ],
+    ["is new", { status: "new" }, ["mute", "add-device", "members", "rename", "timer", "clear", "end"]],
     ["removed this device", { status: "notJoined", statusReason: "removed" }, ["rejoin", "members", "end"]],
     ["was destroyed", { status: "notJoined", statusReason: "destroyed" }, ["members", "end"]],
     ["is being left", { status: "leaving" }, ["members"]],

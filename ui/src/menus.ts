@@ -18,34 +18,14 @@ export function textMenu(desk: Desk, target: EventTarget | null): MenuItem[] {
   return text === "" ? [] : [copyItem(desk, "copy", t("copy"), text)];
 }
 
-export function messageMenu(
-  desk: Desk,
-  group: string,
-  message: MessageView,
-  target: EventTarget | null,
-  show: (dialog: "details" | "delete") => void,
-): MenuItem[] {
+/** What a message's menu offers for its text, links and files. */
+export function contentMenu(desk: Desk, group: string, message: MessageView, target: EventTarget | null): MenuItem[] {
   const text = copyableText(target) || plainText(message);
   const link = target instanceof Element ? target.closest("a")?.getAttribute("href") : null;
   return [
     text ? copyItem(desk, "copy", t("copy"), text) : null,
     link ? copyItem(desk, "copy-link", t("code-copy"), link) : null,
     ...(isFileMessage(message) ? fileItems(desk, group, message) : []),
-    message.delivery && {
-      id: "details",
-      label: t("detail-title"),
-      run: () => {
-        show("details");
-      },
-    },
-    {
-      id: "delete",
-      label: t("menu-delete"),
-      isDangerous: true,
-      run: () => {
-        show("delete");
-      },
-    },
   ].filter((item) => item !== null);
 }
 
@@ -79,6 +59,8 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
     },
     { id: "members", label: t("menu-members"), run: inPanel(null) },
     canPair(group) && { id: "rename", label: t("menu-rename"), run: inPanel("rename") },
+    canWrite(group) && { id: "timer", label: t("menu-timer"), run: inPanel("timer") },
+    canWrite(group) && { id: "clear", label: t("menu-clear"), isDangerous: true, run: inPanel("clear") },
     !isEnding && {
       id: "end",
       label: status === "member" ? t("menu-leave") : t("menu-delete"),

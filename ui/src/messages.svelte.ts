@@ -78,7 +78,9 @@ export class GroupMessages {
 
   /** Takes note that rows at `from` and after it are new or changed. */
   handleChanged(from: number): Promise<void> {
-    this.#changedFrom = Math.min(from, this.#changedFrom ?? NEWEST);
+    // A reply may have arrived before the message that it quotes.
+    const quoting = this.rows.find(({ replyTo }) => replyTo?.kind === "message" && replyTo.position >= from);
+    this.#changedFrom = Math.min(from, quoting?.position ?? NEWEST, this.#changedFrom ?? NEWEST);
     this.#refreshing ??= this.#refresh().finally(() => {
       this.#refreshing = null;
     });
@@ -147,15 +149,21 @@ export class GroupMessages {
   }
 
   async #fetchNewer(after: number): Promise<void> {
-    let step = PAGE * 2;
+    let [emptyUntil, step] = [after, PAGE * 2];
     for (;;) {
-      const [page, newest] = await Promise.all([this.#page(after + step + 1, step), this.#page(null, 1)]);
+      const [page, newest] = await Promise.all([this.#page(emptyUntil + step + 1, PAGE * 2), this.#page(null, 1)]);
       if (this.rows.at(-1)?.position !== after) return;
       const fresh = page.messages.filter((row) => row.position > after);
       const last = newest.messages.at(-1)?.position ?? after;
       // Where messages were deleted, the next one may stand further on.
       if (fresh.length === 0 && last > after) {
+        emptyUntil += step;
         step *= 4;
+        continue;
+      }
+      // A long step may have passed more messages than a page holds.
+      if (step > PAGE * 2 && page.more && fresh.length === page.messages.length) {
+        step = PAGE * 2;
         continue;
       }
       this.newer = (fresh.at(-1)?.position ?? after) < last;
@@ -185,14 +193,22 @@ export class GroupMessages {
     const newest = this.rows.at(-1)?.position ?? 0;
     const oldest = this.rows[0]?.position ?? 0;
     if (from > newest) return;
-    const limit = Math.min(PAGE_MAX, newest - Math.max(from, oldest) + 1);
+    const wanted = Math.max(from, oldest);
     const jump = this.#jumps;
-    const page = await this.#page(newest + 1, limit);
-    if (jump !== this.#jumps) return;
-    const first = page.messages[0]?.position ?? newest;
-    const kept = page.more ? this.rows.filter((row) => row.position < first) : [];
+    let fetched: MessageView[] = [];
+    for (let before = newest + 1; before > wanted; ) {
+      const page = await this.#page(before, Math.min(PAGE_MAX, before - wanted));
+      if (jump !== this.#jumps) return;
+      fetched = [...page.messages.filter((row) => row.position >= wanted), ...fetched];
+      before = page.more ? (page.messages[0]?.position ?? 0) : 0;
+    }
+    const kept = this.rows.filter((row) => row.position < wanted);
     const after = this.rows.filter((row) => row.position > newest);
-    this.rows = [...kept, ...page.messages, ...after];
+    this.rows = [...kept, ...fetched, ...after];
+    // With no row left to continue from, the newest page takes their place.
+    if (this.rows.length > 0) return;
+    this.newer = false;
+    await this.#fetchFrom(NEWEST);
   }
 
   /** Fetches backwards from the end until the changed rows are covered. */

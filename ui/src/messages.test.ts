@@ -4,6 +4,8 @@ import type { MessagePage } from "./bindings/MessagePage";
 import type { MessageView } from "./bindings/MessageView";
 import type { ReadMessages } from "./bindings/ReadMessages";
 import { GroupMessages, ROWS_MAX } from "./messages.svelte";
+import { quoteOf } from "./samples/conversation";
+import { unchanged } from "./samples/messages";
 
 /** An app with messages only, which counts what it is asked for. */
 class Store {
@@ -17,7 +19,7 @@ class Store {
   add(count: number): void {
     const from = this.rows.length + 1;
     for (let position = from; position < from + count; position += 1) {
-      this.rows.push({ position, id: `m${position}`, own: false, authorId: "a", authorName: "A", via: null, kind: "text", text: `${position}`, sentAtMs: 0, storedAtMs: 0, delivery: null });
+      this.rows.push({ ...unchanged, position, id: `m${position}`, own: false, authorId: "a", authorName: "A", via: null, kind: "text", text: `${position}`, sentAtMs: 0, storedAtMs: 0, delivery: null });
     }
   }
 
@@ -35,7 +37,8 @@ class Store {
   #page(args: ReadMessages): MessagePage {
     this.asked.push(args);
     const older = this.rows.filter((row) => row.position < (args.before ?? Number.MAX_SAFE_INTEGER));
-    return { messages: older.slice(-args.limit), more: older.length > args.limit };
+    const limit = Math.min(args.limit, 500);
+    return { messages: older.slice(-limit), more: older.length > limit };
   }
 }
 
@@ -227,5 +230,39 @@ describe("the loaded messages", () => {
     for (let step = 0; messages.newer && step < 20; step += 1) await messages.loadNewer();
     for (let step = 0; messages.more && step < 20; step += 1) await messages.loadOlder();
     expect(positions(messages)).toEqual(store.rows.map(({ position }) => position));
+  });
+
+  it("skip nothing after a long stretch of deleted ones", async () => {
+    const store = new Store(4_000);
+    store.rows = store.rows.filter(({ position }) => position <= 900 || position > 2_000);
+    const messages = new GroupMessages(store.api, "g");
+    await messages.jumpTo(800);
+    for (let step = 0; messages.newer && step < 20; step += 1) await messages.loadNewer();
+    expect(positions(messages)).toEqual([...range(701, 900), ...range(2_001, 4_000)]);
+  });
+
+  it("lose a deleted one anywhere in a long stretch of the past, and all of them when cleared", async () => {
+    const store = new Store(5_000);
+    const messages = new GroupMessages(store.api, "g");
+    await messages.jumpTo(100);
+    for (let step = 0; step < 4; step += 1) await messages.loadNewer();
+    store.rows.splice(49, 1);
+    await messages.handleChanged(50);
+    expect(positions(messages)).toEqual([...range(1, 49), ...range(51, 1_200)]);
+    store.rows = [];
+    await messages.handleChanged(1);
+    expect([messages.rows, messages.newer, messages.more]).toEqual([[], false, false]);
+  });
+
+  it("renew the quote of a reply that arrived before its original", async () => {
+    const store = new Store(300);
+    const quoting = (quote: MessageView["replyTo"]) => store.rows.map((row) => (row.position === 120 ? { ...row, replyTo: quote } : row));
+    store.rows = quoting(quoteOf(store.rows.at(-1)));
+    const messages = new GroupMessages(store.api, "g");
+    await messages.open();
+    await messages.loadOlder();
+    store.rows = quoting({ kind: "missing" }).slice(0, -1);
+    await messages.handleChanged(300);
+    expect(messages.rows[119]?.replyTo).toEqual({ kind: "missing" });
   });
 });

@@ -4,6 +4,7 @@
 import type { Api } from "./api";
 import { asAppError } from "./api";
 import type { AppError } from "./bindings/AppError";
+import type { MessagesChanged } from "./bindings/MessagesChanged";
 import type { SearchHit } from "./bindings/SearchHit";
 
 const PAGE = 40;
@@ -53,6 +54,13 @@ export class MessageSearch {
     return this.#ask(this.text.trim(), this.next, this.hits);
   }
 
+  /** Searches again if a message that was found may have been edited or deleted. */
+  async handleMessages({ group, from }: MessagesChanged): Promise<void> {
+    if (!this.hits.some((hit) => hit.group === group && hit.position >= from)) return;
+    clearTimeout(this.#timer);
+    await this.#ask(this.text.trim(), null, [], Math.max(PAGE, this.hits.length));
+  }
+
   #clear(): void {
     this.hits = [];
     this.next = null;
@@ -61,11 +69,11 @@ export class MessageSearch {
     this.failure = null;
   }
 
-  async #ask(text: string, before: number | null, kept: SearchHit[]): Promise<void> {
+  async #ask(text: string, before: number | null, kept: SearchHit[], limit = PAGE): Promise<void> {
     const asked = (this.#asked += 1);
     this.busy = true;
     try {
-      const page = await this.#api.search({ text, before, limit: PAGE });
+      const page = await this.#api.search({ text, before, limit });
       // An answer to what was typed before is no answer any more.
       if (asked !== this.#asked) return;
       this.hits = [...kept, ...page.hits];

@@ -49,6 +49,9 @@ function zoom(desk: Desk, step: -1 | 0 | 1): void {
 export const placeKeys: readonly { keys: readonly string[]; text: string }[] = [
   { keys: ["Enter"], text: "shortcut-send" },
   { keys: ["Shift", "Enter"], text: "shortcut-break" },
+  { keys: ["↑"], text: "shortcut-edit" },
+  { keys: ["Ctrl", "↑"], text: "shortcut-messages" },
+  { keys: ["Enter"], text: "shortcut-message-menu" },
   { keys: ["Esc"], text: "shortcut-close" },
   { keys: ["Tab"], text: "shortcut-next" },
 ];

@@ -1,17 +1,28 @@
 import { describe, expect, it } from "vitest";
 import type { MessageView } from "./bindings/MessageView";
-import { onRelay } from "./samples/messages";
+import { onRelay, unchanged } from "./samples/messages";
 import { MessageSpeech } from "./speech";
 import { t } from "./text";
 
 function row(position: number, own = false, state: "failed" | "onRelay" = "onRelay"): MessageView {
   const delivery = own ? { ...onRelay(["Anna"], 0), state } : null;
-  return { position, id: `m${position}`, own, authorId: "a", authorName: "Anna", via: null, kind: "text", text: `text ${position}`, sentAtMs: 0, storedAtMs: 0, delivery };
+  return { ...unchanged, position, id: `m${position}`, own, authorId: "a", authorName: "Anna", via: null, kind: "text", text: `text ${position}`, sentAtMs: 0, storedAtMs: 0, delivery };
 }
 
 const plain = (text: string): string => text.replace(/[\u2066-\u2069]/g, "");
 
 describe("what is spoken", () => {
+  it("leaves out a history that was passed on", () => {
+    expect(new MessageSpeech().take([{ ...row(1), passedOnBy: "Anna" }], false)).toEqual({ spoken: "", firstFresh: null });
+  });
+
+  it("is outdated once its message is edited or deleted", () => {
+    const speech = new MessageSpeech();
+    const { spoken } = speech.take([row(1)], false);
+    const lists: MessageView[][] = [[row(1)], [{ ...row(1), kind: "text", text: "other" }], []];
+    expect(lists.map((rows) => speech.isOutdated(spoken, rows))).toEqual([false, true, true]);
+  });
+
   it("is not what was there before, and each new message once", () => {
     const speech = new MessageSpeech();
     speech.begin([row(1), row(2)], false);

@@ -18,11 +18,19 @@ export interface Spoken {
 export class MessageSpeech {
   #newest = 0;
   #failed = new Set<string>();
+  /** The messages whose texts were spoken last. */
+  #said: MessageView[] = [];
 
   /** Takes what is there at the beginning, which is not spoken. */
   begin(rows: readonly MessageView[], newer: boolean): void {
     this.#newest = newer ? Number.MAX_SAFE_INTEGER : (rows.at(-1)?.position ?? 0);
     this.#failed = new Set(rows.filter(isFailed).map(({ id }) => id));
+  }
+
+  /** Whether `spoken` holds the text of a message that has since been edited or deleted. */
+  isOutdated(spoken: string, rows: readonly MessageView[]): boolean {
+    const isCurrent = (said: MessageView): boolean => rows.some((row) => row.id === said.id && spokenText(row) === spokenText(said));
+    return this.#said.some((said) => spoken.includes(sentence(said)) && !isCurrent(said));
   }
 
   /** What has come since the last look. `newer`: the rows end before the newest message. */
@@ -31,12 +39,13 @@ export class MessageSpeech {
     for (const row of failed) this.#failed.add(row.id);
     // A message that was sent again may fail again.
     for (const row of rows) if (!isFailed(row)) this.#failed.delete(row.id);
-    const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !row.own);
+    const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !row.own && row.passedOnBy === null);
     // Back at the end after a jump: what came meanwhile was never seen as new here.
     if (!newer) this.#newest = rows.at(-1)?.position ?? 0;
     const lines = [...failed.map((row) => t("message-failed-spoken", { text: (plainText(row) ?? "").slice(0, SPOKEN_SIGNS) }))];
     if (fresh.length > SPOKEN_AT_ONCE) lines.push(t("messages-spoken", { count: fresh.length }));
     else lines.push(...fresh.map(sentence));
+    if (fresh.length > 0) this.#said = fresh.slice(0, SPOKEN_AT_ONCE);
     return { spoken: lines.join("\n"), firstFresh: fresh[0]?.position ?? null };
   }
 }

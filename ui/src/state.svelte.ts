@@ -3,14 +3,10 @@
 // be asked of the app is asked of it.
 
 import { tick, untrack } from "svelte";
-import type { Api } from "./api";
-import { asAppError } from "./api";
-import type { AppError } from "./bindings/AppError";
-import type { AppView } from "./bindings/AppView";
-import type { DestinationView } from "./bindings/DestinationView";
-import type { FileDrag } from "./bindings/FileDrag";
-import type { GroupView } from "./bindings/GroupView";
-import type { RelayTestView } from "./bindings/RelayTestView";
+import { SvelteMap } from "svelte/reactivity";
+import { type Api, asAppError } from "./api";
+import type { AppError, AppView, DestinationView, FileDrag, GroupView, RelayTestView } from "./bindings";
+import { Composing } from "./conversation/composing.svelte";
 import { Drafts } from "./drafts";
 import { Files } from "./files/files.svelte";
 import { Issues } from "./issues.svelte";
@@ -51,7 +47,7 @@ export class Desk {
   /** Files over the start or join page; "dropped" lasts until the join form has read them. */
   fileDrag = $state<FileDrag>("left");
   /** What a group's context menu asked its members panel to begin. */
-  groupAction = $state<"rename" | "end" | null>(null);
+  groupAction = $state<"rename" | "timer" | "clear" | "end" | null>(null);
   /** The newest state of the last test of a relay. */
   relayTest = $state.raw<RelayTestView | null>(null);
 
@@ -64,6 +60,9 @@ export class Desk {
   readonly issues: Issues;
   readonly search: MessageSearch;
   readonly drafts: Drafts;
+  readonly composing: Composing;
+  /** By group: a device that was admitted but gets no earlier messages, and why. */
+  readonly refusedHistories = new SvelteMap<string, { name: string; error: AppError }>();
   readonly reception: Reception;
   readonly presence: Presence;
   readonly #isTight: () => boolean;
@@ -78,15 +77,16 @@ export class Desk {
     this.issues = new Issues(api);
     this.search = new MessageSearch(api);
     this.drafts = new Drafts(api);
+    this.composing = new Composing(api);
     this.reception = new Reception(api);
     this.presence = new Presence(api);
   }
 
   async open(): Promise<void> {
     await this.api.onView((view) => this.handleView(view));
-    await this.api.onMessages(({ group, from }) => {
-      void this.#messages.get(group)?.handleChanged(from);
-      this.files.handleMessages({ group, from });
+    await this.api.onMessages((change) => {
+      void this.#messages.get(change.group)?.handleChanged(change.from);
+      for (const part of [this.files, this.composing, this.search, this.issues]) void part.handleMessages(change);
     });
     await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));

@@ -134,7 +134,12 @@ export function formatAgo(ms: number, nowMs: number): string {
 export function formatSpan(ms: number): string {
   const units = [["day", 86_400_000], ["hour", 3_600_000], ["minute", 60_000], ["second", 1000]] as const;
   const [unit, length] = units.find((one) => Math.abs(ms) >= one[1]) ?? units[3];
-  return new Intl.NumberFormat(regional, { style: "unit", unit, unitDisplay: "long", maximumFractionDigits: 0 }).format(Math.round(Math.abs(ms) / length));
+  return formatUnit(Math.round(Math.abs(ms) / length), unit);
+}
+
+/** A number with a unit that `Intl` knows, such as "4 weeks". */
+export function formatUnit(count: number, unit: string): string {
+  return new Intl.NumberFormat(regional, { style: "unit", unit, unitDisplay: "long" }).format(count);
 }
 
 export function formatNumber(number: number): string {

@@ -25,7 +25,7 @@ describe("the admitting side", () => {
     await page.keyboard.type("Hello");
     await page.keyboard.press("Enter");
     await at(page, "delivery-state").and(page.locator('[data-state="onRelay"]')).waitFor();
-    expect(await at(page, "delivery-state").innerText()).toBe("On relay for 1 of 1");
+    expect(await at(page, "delivery-state").innerText()).toBe("On relay");
     expect(await at(page, "paired").count()).toBe(0);
   });
 

@@ -63,7 +63,7 @@ describe("a group that has no other device yet", () => {
     await page.keyboard.press("Enter");
     const state = at(page, "delivery-state").and(page.locator('[data-state="kept"]'));
     await state.getByText("Saved here").waitFor();
-    await at(page, "kept-hint").getByText("Computers that join later won’t get them").waitFor();
+    await at(page, "kept-hint").getByText("gets them only if you share them").waitFor();
     // It stays so: there is nobody to take it to.
     await settled(page);
     await expect.poll(() => state.count()).toBe(1);

@@ -5,9 +5,10 @@ import { accessScenes } from "./scenes_access";
 import { appScenes } from "./scenes_app";
 import { backupScenes } from "./scenes_backup";
 import { codeScenes } from "./scenes_codes";
+import { conversationScenes } from "./scenes_conversation";
 import { fileScenes } from "./scenes_files";
 import { groupScenes } from "./scenes_group";
 import { phoneScenes } from "./scenes_phones";
 import { startScenes } from "./scenes_start";
 
-export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...fileScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };
+export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...conversationScenes, ...fileScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };

@@ -35,11 +35,13 @@ function guessHeight({ message, isFirstOfRun, dayMs }: Row): number {
   return 46 + Math.max(1, lines) * 24 + (isFirstOfRun ? 30 : 0) + (dayMs === null ? 0 : 48);
 }
 
+const unchanged = { replyTo: null, edited: false, reactions: [], disappearsAtMs: null, passedOnBy: null };
+
 function ofMessage(message: KeptMessage): MessageView {
   const { position, id, own, author, text, at, via } = message;
-  return { position, id, own, authorId: own ? "" : author, authorName: author, ...contentFromText(text), sentAtMs: at, storedAtMs: at, via, delivery: null };
+  return { ...unchanged, position, id, own, authorId: own ? "" : author, authorName: author, ...contentFromText(text), sentAtMs: at, storedAtMs: at, via, delivery: null };
 }
 
 function ofText({ id, text, atMs }: OwnText, position: number): MessageView {
-  return { position, id, own: true, authorId: "", authorName: "", kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, via: null, delivery: null };
+  return { ...unchanged, position, id, own: true, authorId: "", authorName: "", kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, via: null, delivery: null };
 }

@@ -23,11 +23,13 @@ export interface Target {
   hasChoice: boolean;
 }
 
+const PAGE_MAX = 500;
+
 export interface Viewing {
   group: string;
   /** The images that the arrows go through, oldest first. */
   images: FileMessage[];
-  /** The position of the one to begin with. */
+  /** The position of the one that is shown. */
   position: number;
 }
 
@@ -73,6 +75,21 @@ export class Files {
   handleMessages(change: MessagesChanged): void {
     void this.statuses.handleMessages(change);
     if (this.list?.group === change.group) void this.list.handleChanged(change.from);
+    void this.#dropDeletedImages(change);
+  }
+
+  /** Takes deleted images out of the viewer, which closes if it shows one of them. */
+  async #dropDeletedImages({ group, from }: MessagesChanged): Promise<void> {
+    const { viewing } = this;
+    const last = viewing?.images.at(-1)?.position ?? -1;
+    if (viewing?.group !== group || last < from) return;
+    const page = await this.#api.list({ group, before: last + 1, limit: PAGE_MAX }).catch(() => null);
+    if (page === null || this.viewing !== viewing) return;
+    const positions = page.messages.map(({ position }) => position);
+    const checkedFrom = page.more ? (positions[0] ?? 0) : 0;
+    const images = viewing.images.filter(({ position }) => position < checkedFrom || positions.includes(position));
+    if (images.length === viewing.images.length) return;
+    this.viewing = images.some(({ position }) => position === viewing.position) ? { ...viewing, images } : null;
   }
 
   /** On the start and join pages a dropped file is an invitation's image; elsewhere it is attached. */

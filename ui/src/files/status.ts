@@ -78,6 +78,11 @@ export function sentenceOf(message: FileMessage, transfer: TransferView): Senten
   }
 }
 
+/** What a waiting transfer waits for. */
+export function waitText({ wait }: TransferView): string {
+  return t(waitKeys[wait ?? "relay"]);
+}
+
 export function amountOf({ doneBytes, totalBytes }: TransferView): string {
   return t("transfer-amount", { done: formatBytes(doneBytes), total: formatBytes(totalBytes) });
 }

@@ -2,13 +2,14 @@ import { describe, expect, it } from "vitest";
 import type { MessageView } from "../bindings/MessageView";
 import { indexAt, offsetsOf, spanBetween } from "./offsets";
 import { startOfDay } from "../text";
+import { unchanged } from "../samples/messages";
 import { buildRows, firstNewAfter } from "./rows";
 
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
 function message(position: number, storedAtMs: number, authorId = "anna"): MessageView {
-  return { position, id: `m${position}`, own: authorId === "me", authorId, authorName: authorId, via: null, kind: "text", text: "x", sentAtMs: storedAtMs, storedAtMs, delivery: null };
+  return { ...unchanged, position, id: `m${position}`, own: authorId === "me", authorId, authorName: authorId, via: null, kind: "text", text: "x", sentAtMs: storedAtMs, storedAtMs, delivery: null };
 }
 
 const dayOf = (ms: number): number => Math.floor(ms / DAY_MS);

@@ -11,19 +11,25 @@
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import { charactersOver, incomingText, isSendKey, refuseLongText } from "../text_input";
+  import ComposerTarget from "./conversation/ComposerTarget.svelte";
+  import EmojiButton from "./conversation/EmojiButton.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
     group: GroupView;
     onsent: () => void;
+    /** Asked to begin editing the newest own text. */
+    oneditlast: () => void;
   }
-  const { group, onsent }: Props = $props();
+  const { group, onsent, oneditlast }: Props = $props();
 
   const COUNTER_FROM = 0.85;
   const desk = useDesk();
   const encoder = new TextEncoder();
-  const text = $derived(desk.drafts.text(group.id, group.draft));
+  const target = $derived(desk.composing.target(group.id));
+  const isEditing = $derived(typeof target?.edit === "string");
+  const text = $derived(target?.edit ?? desk.drafts.text(group.id, group.draft));
   let field: HTMLTextAreaElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
   /** The text of the paste or drop that `failure` refused. */
@@ -36,7 +42,7 @@
   const bytes = $derived(encoder.encode(text).length);
   const max = $derived(group.maxBodyBytes);
   const isTooLong = $derived(bytes > max);
-  const isDraftTooLong = $derived(bytes > DRAFT_BYTES_MAX);
+  const isDraftTooLong = $derived(bytes > DRAFT_BYTES_MAX && !isEditing);
   const canSend = $derived(text.trim() !== "" && !isTooLong);
 
   export function focus(): void {
@@ -92,29 +98,45 @@
 
   function handleInput(now: string): void {
     failure = null;
-    desk.drafts.keep(group.id, now);
+    if (target !== null && isEditing) desk.composing.set(group.id, { ...target, edit: now });
+    else desk.drafts.keep(group.id, now);
+  }
+
+  function cancelTarget(): void {
+    failure = null;
+    desk.composing.set(group.id, null);
+    field?.focus();
   }
 
   function handleKey(event: KeyboardEvent): void {
-    if (!isSendKey(event)) return;
+    const isPlain = !(event.ctrlKey || event.metaKey || event.altKey || event.shiftKey || event.isComposing);
+    if (isSendKey(event)) void send();
+    else if (event.key === "Escape" && isPlain && target !== null) cancelTarget();
+    else if (event.key === "ArrowUp" && isPlain && target === null && text === "") oneditlast();
+    else return;
     event.preventDefault();
-    void send();
   }
 
   async function send(): Promise<void> {
     if (!canSend) return;
     // The group may be closed, or another one open, before the app answers.
     const { id } = group;
-    const sent = text;
+    const [sent, about, isEdit] = [text, target, isEditing];
     field?.focus();
-    const refused = await attempt(() => desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent)));
+    desk.composing.set(id, null);
+    const position = about?.message.position;
+    const refused = await attempt(() =>
+      isEdit && position !== undefined ? desk.api.conversation.edit({ group: id, position }, sent) : desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent, position)),
+    );
+    // The next attempt is about the same message, unless that is gone.
+    if (refused !== null && refused.code !== "message-unknown" && desk.composing.target(id) === null) desk.composing.set(id, about);
     if (refused === null) desk.endWelcome(id);
     if (!isOpen) {
       if (refused !== null) desk.trouble = refused;
       return;
     }
     failure = refused;
-    if (refused === null) onsent();
+    if (refused === null && !isEdit) onsent();
   }
 </script>
 
@@ -129,22 +151,25 @@
       {#if isDraftTooLong}{t("composer-draft-too-long")}{/if}
     </p>
   {/if}
-  {#if isTooLong}
+  {#if isTooLong && !isEditing}
     <div><button type="button" class="button small" onclick={attachDraft} data-testid="send-as-file"><Icon name="attach" size="small" />{t("attach-text")}</button></div>
   {/if}
+  {#if target !== null}<ComposerTarget {group} {target} oncancel={cancelTarget} />{/if}
   <div class="line" bind:clientWidth={width}>
     <button type="button" class="icon-button" aria-label={t("attach")} title={t("attach")} aria-haspopup="menu" onclick={(event) => showAttachMenu(event.currentTarget)}
       data-testid="attach"><Icon name="attach" /></button>
     <textarea class="input" id="composer" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, handleInput} onkeydown={handleKey}
       onpaste={(event) => { desk.files.handlePaste(event); limitText(event); }} ondrop={limitText} data-max-bytes={DRAFT_BYTES_MAX} aria-label={t("composer-label")}
-      placeholder={t("composer-label")} aria-invalid={isTooLong} data-testid="composer"></textarea>
-    <button type="submit" class="button primary" disabled={!canSend} aria-label={t("send")} title={t("send")} data-testid="send"><Icon name="send" /></button>
+      placeholder={t("composer-label")} aria-invalid={isTooLong} aria-describedby={target === null ? undefined : "composer-target"} data-testid="composer"></textarea>
+    <EmojiButton {field} oninput={handleInput} />
+    <button type="submit" class="button primary" disabled={!canSend} aria-label={t(isEditing ? "save" : "send")} title={t(isEditing ? "save" : "send")} data-testid="send"><Icon name={isEditing ? "check" : "send"} /></button>
   </div>
 </form>
 
 <style>
   form {
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     gap: 0.5rem;
     padding: 0.625rem 0 1rem;
   }
@@ -152,7 +177,7 @@
   .line {
     display: flex;
     align-items: end;
-    gap: 0.5rem;
+    gap: 0.25rem;
   }
 
   textarea {
@@ -165,7 +190,7 @@
     overflow: auto;
   }
 
-  .line > button {
+  .line > :global(button) {
     flex: none;
     width: 2.75rem;
     height: 2.75rem;

@@ -4,6 +4,7 @@
   import { useDesk } from "../desk";
   import { canPair, connectionMood, connectionSentence, deviceCount, groupName, memberCount, MEMBERS_MAX } from "../groups";
   import { t } from "../text";
+  import TimerButton from "./conversation/TimerButton.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
@@ -19,7 +20,7 @@
   <div class="inner">
     <button type="button" class="icon-button list" aria-label={t("groups-show")} onclick={() => (desk.isListShown = true)} data-testid="show-groups"><Icon name="back" /></button>
     <div class="words">
-      <h1><bdi>{groupName(group)}</bdi></h1>
+      <div class="title"><h1><bdi>{groupName(group)}</bdi></h1><TimerButton {group} /></div>
       <p class={mood} role="status" data-testid="connection" data-state={group.connection.state}><span class="dot" aria-hidden="true"></span>{connectionSentence(group)}</p>
     </div>
     <div class="tools">
@@ -57,6 +58,13 @@
 
   .words {
     flex: 1;
+    min-width: 0;
+  }
+
+  .title {
+    display: flex;
+    align-items: center;
+    gap: 0.5rem;
     min-width: 0;
   }
 
@@ -160,7 +168,7 @@
       display: contents;
     }
 
-    h1 {
+    .title {
       flex: 1 1 0;
     }
 

@@ -1,4 +1,4 @@
-<!-- Copies a message with one click. Not a tab stop: the keyboard has the message's menu. -->
+<!-- Copies a message with one click. -->
 <script lang="ts">
   import { useDesk } from "../desk";
   import { attempt } from "../state.svelte";
@@ -25,43 +25,18 @@
 
 <button
   type="button"
-  tabindex="-1"
+  class="icon-button"
   class:copied
   aria-label={t("message-copy")}
   title={t(copied ? "copied" : "message-copy")}
   onclick={copy}
-  data-testid="copy-message"
+  data-testid="copy-text"
 >
-  <Icon name={copied ? "check" : "copy"} size="small" />
+  <Icon name={copied ? "check" : "copy"} />
 </button>
 
 <style>
-  button {
-    display: inline-grid;
-    place-items: center;
-    width: 1.5rem;
-    height: 1.5rem;
-    padding: 0;
-    margin-inline: -0.25rem;
-    border: 0;
-    border-radius: 0.25rem;
-    background: none;
-    opacity: 0;
-  }
-
-  :global(li:is(:hover, :focus-within)) button,
-  .copied {
-    opacity: 1;
-  }
-
-  button:hover,
   .copied {
     color: var(--accent-strong);
-  }
-
-  @media (hover: none) {
-    button {
-      opacity: 1;
-    }
   }
 </style>

@@ -1,11 +1,11 @@
-<!-- Where a message is, recipient by recipient, and what can't be known. -->
+<!-- All about a message: where it is, recipient by recipient, who reacted, and when it goes. -->
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
-  import { failureAction, recipientSummary, rejectionActions, stateOrder } from "../delivery";
+  import { failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder } from "../delivery";
   import { isFileMessage } from "../files/offer";
   import { cleanName } from "../names";
-  import { formatDate, formatMoment, t } from "../text";
+  import { formatDate, formatList, formatMoment, formatShort, t } from "../text";
   import CopyButton from "./CopyButton.svelte";
   import Dialog from "./Dialog.svelte";
   import FailedActions from "./FailedActions.svelte";
@@ -21,20 +21,26 @@
   const text = $derived(plainText(message));
   const delivery = $derived(message.delivery);
   const recipients = $derived(
-    [...(delivery?.recipients ?? [])].sort((one, other) => stateOrder.indexOf(one.state) - stateOrder.indexOf(other.state)),
+    [...(delivery?.recipients ?? [])].sort((one, other) => stateOrder.indexOf(recipientStage(one)) - stateOrder.indexOf(recipientStage(other))),
   );
+  const unconfirmed = $derived(recipients.filter((one) => recipientStage(one) === "onRelay"));
+  const silent = $derived(unconfirmed.filter((one) => !one.isAwaited).map(({ name }) => cleanName(name)));
 </script>
 
 <Dialog title={t("detail-title")} {onclose} testid="message-detail">
   <p class="hint">{t("detail-written", { moment: formatMoment(message.sentAtMs) })}</p>
-  {#if recipients.length === 0}
+  {#if message.passedOnBy !== null}<p>{t("detail-passed-on", { name: cleanName(message.passedOnBy) })}</p>{/if}
+  {#if message.disappearsAtMs !== null}<p>{t("message-disappears", { moment: formatMoment(message.disappearsAtMs) })}</p>{/if}
+  {#if delivery !== null && recipients.length === 0}
     <p>{t("detail-nobody")}</p>
-  {:else}
+  {:else if delivery !== null}
     <ul data-testid="recipients">
       {#each recipients as recipient, index (index)}
-        <li class={recipient.state} class:rejected={recipient.rejection !== null} data-state={recipient.state}>
+        {@const stage = recipientStage(recipient)}
+        {@const atMs = recipient.readAtMs ?? recipient.deliveredAtMs}
+        <li class={stage} class:rejected={recipient.rejection !== null} data-state={stage}>
           <bdi>{cleanName(recipient.name)}</bdi>
-          <span><Icon name={recipient.rejection === null ? recipient.state : "waiting"} size="small" />{recipientSummary(recipient)}</span>
+          <span><Icon name={recipient.rejection === null ? stage : "waiting"} size="small" />{recipientSummary(recipient)}{#if atMs !== null}&nbsp;· {formatShort(atMs)}{/if}</span>
         </li>
       {/each}
     </ul>
@@ -45,10 +51,11 @@
   {#each delivery === null ? [] : rejectionActions(delivery) as action (action)}<p>{action}</p>{/each}
   {#if delivery?.keptUntilMs && isFileMessage(message)}
     <p>{t("detail-files-kept", { moment: formatMoment(message.expiresAtMs) })}</p>
-  {:else if delivery?.keptUntilMs}
+  {:else if delivery?.keptUntilMs && unconfirmed.length > 0}
     <p>{t("detail-kept", { date: formatDate(delivery.keptUntilMs) })}</p>
   {/if}
-  <p class="hint">{t("detail-no-receipt")}</p>
+  {#if silent.length > 0}<p class="hint" data-testid="no-receipts">{t("detail-no-receipt", { names: formatList(silent) })}</p>{/if}
+  {#each message.reactions as { emoji, names } (emoji)}<p data-testid="reacted">{emoji} {formatList(names.map((name) => cleanName(name)))}</p>{/each}
   {#if delivery?.state === "failed" && delivery.reason !== "upload"}
     <FailedActions {group} {message} ondeleted={onclose} />
   {:else if text !== null}
@@ -89,7 +96,8 @@
     align-self: center;
   }
 
-  .onRelay span {
+  .delivered span,
+  .read span {
     color: var(--good);
   }
 

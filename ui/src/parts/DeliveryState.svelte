@@ -1,8 +1,9 @@
-<!-- The state of an own message: a sign and always words. Opens the list per recipient. -->
+<!-- The state of an own message: a mark, with its words on hover and focus, or beside it if
+     something is wrong. Opens the list per recipient. -->
 <script lang="ts">
   import type { DeliveryView } from "../bindings/DeliveryView";
-  import { deliverySummary } from "../delivery";
-  import { t } from "../text";
+  import { deliveryStage, deliverySummary } from "../delivery";
+  import Tip from "./conversation/Tip.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
@@ -11,12 +12,13 @@
   }
   const { delivery, onclick }: Props = $props();
 
+  const stage = $derived(deliveryStage(delivery));
   const summary = $derived(deliverySummary(delivery));
-  const isRejected = $derived(delivery.state !== "failed" && delivery.recipients.some(({ rejection }) => rejection !== null));
+  const isRejected = $derived(stage !== "failed" && delivery.recipients.some(({ rejection }) => rejection !== null));
 </script>
 
-<button type="button" class={delivery.state} class:rejected={isRejected} {onclick} title={t("delivery-open")} data-testid="delivery-state" data-state={delivery.state}>
-  <Icon name={isRejected ? "waiting" : delivery.state} size="small" />{summary}
+<button type="button" class={stage} class:rejected={isRejected} {onclick} aria-haspopup="dialog" data-testid="delivery-state" data-state={stage}>
+  <Icon name={isRejected ? "waiting" : stage} size="small" />{#if isRejected || stage === "failed"}{summary}{:else}<Tip text={summary} />{/if}
 </button>
 
 <style>
@@ -25,29 +27,31 @@
     align-items: center;
     gap: 0.25rem;
     min-height: 1.5rem;
-    padding: 0 0.375rem;
-    margin-inline-end: -0.375rem;
+    padding: 0 0.25rem;
+    margin-inline: -0.25rem;
     border: 0;
     border-radius: 0.25rem;
     background: none;
     text-align: start;
   }
 
-  button:hover {
-    text-decoration: underline;
+  button:hover,
+  .read {
+    color: var(--accent-strong);
   }
 
-  .onRelay {
-    color: var(--good);
-  }
-
-  .rejected {
+  button.rejected {
     color: var(--caution);
     font-weight: 600;
   }
 
-  .failed {
+  button.failed {
     color: var(--bad);
     font-weight: 650;
+  }
+
+  .rejected:hover,
+  .failed:hover {
+    text-decoration: underline;
   }
 </style>

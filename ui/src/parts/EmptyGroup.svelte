@@ -1,17 +1,22 @@
 <!-- A group without messages: what to do next, where anything can be done. -->
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
+  import type { HistoryEntry } from "../bindings/HistoryEntry";
   import { useDesk } from "../desk";
   import { canPair, deviceCount } from "../groups";
   import { t } from "../text";
+  import EventLine from "./conversation/EventLine.svelte";
   import Empty from "./Empty.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
     group: GroupView;
+    /** What happened to the group, oldest first. */
+    events: HistoryEntry[];
   }
-  const { group }: Props = $props();
+  const { group, events }: Props = $props();
 
+  const EVENTS_SHOWN = 3;
   const desk = useDesk();
   const state = $derived(!canPair(group) ? "ended" : deviceCount(group) > 1 ? "group" : group.status === "new" ? "new" : "alone");
   const pictures = { alone: "ask", ended: "none", group: "wait", new: "wait" } as const;
@@ -27,6 +32,7 @@
       </button>
     </div>
   {/if}
+  {#each events.slice(-EVENTS_SHOWN) as entry, index (index)}<EventLine {entry} />{/each}
 </Empty>
 
 <style>

@@ -33,7 +33,7 @@
     <span class="line">
       <bdi class="name">{name}</bdi>
       {#if group.muted}
-        <span class="mark muted" title={t("group-muted")} data-testid="group-muted"><Icon name="muted" size="small" /><span class="visually-hidden">{t("group-muted")}</span></span>
+        <span class="sign muted" title={t("group-muted")} data-testid="group-muted"><Icon name="muted" size="small" /><span class="visually-hidden">{t("group-muted")}</span></span>
       {/if}
       {#if time !== null}<time datetime={time.iso}>{time.shown}</time>{/if}
     </span>
@@ -44,7 +44,7 @@
         <span class="preview" data-testid="last-message">{#if last.author !== null}<bdi>{last.author}</bdi>:&nbsp;{/if}<bdi>{last.text}</bdi></span>
       {/if}
       {#if group.issueCount > 0}
-        <span class="mark trouble"><Icon name="failed" size="small" /><span class="visually-hidden">{t("issues-count", { count: group.issueCount })}</span></span>
+        <span class="sign trouble"><Icon name="failed" size="small" /><span class="visually-hidden">{t("issues-count", { count: group.issueCount })}</span></span>
       {/if}
       {#if group.unread > 0}
         <span class="badge unread" class:quiet={group.muted}><span aria-hidden="true">{group.unread > 999 ? "999+" : group.unread}</span><span class="visually-hidden">{t("unread", { count: group.unread })}</span></span>
@@ -125,7 +125,7 @@
   }
 
   time,
-  .mark {
+  .sign {
     display: flex;
     flex: none;
   }

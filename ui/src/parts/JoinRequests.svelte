@@ -1,11 +1,13 @@
 <!-- Devices that ask to join: name, four words, and the two answers. -->
 <script lang="ts">
   import type { AppError } from "../bindings/AppError";
+  import type { HistoryChoice as Choice } from "../bindings/HistoryChoice";
   import type { JoinRequestView } from "../bindings/JoinRequestView";
   import { useDesk } from "../desk";
   import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
+  import HistoryChoice from "./add_device/HistoryChoice.svelte";
   import MatchButtons from "./add_device/MatchButtons.svelte";
   import Avatar from "./Avatar.svelte";
   import ErrorText from "./ErrorText.svelte";
@@ -23,6 +25,9 @@
   let busy = $state<string | null>(null);
   let list: HTMLElement | undefined = $state();
   let known = 0;
+  /** By request: which earlier messages it gets. */
+  const histories = $state<Record<string, Choice>>({});
+  const hasMessages = $derived(Boolean(desk.group(group)?.lastMessage));
 
   $effect(() => {
     const newest = requests.at(-1);
@@ -34,11 +39,17 @@
     known = requests.length;
   });
 
+  async function accept(id: string, { id: request, name }: JoinRequestView): Promise<void> {
+    const { historyError } = await desk.api.acceptRequest({ group: id, request, history: histories[request] ?? "none" });
+    if (historyError === null) desk.refusedHistories.delete(id);
+    else desk.refusedHistories.set(id, { name: cleanName(name), error: historyError });
+  }
+
   async function answer(request: JoinRequestView, accepts: boolean): Promise<void> {
     busy = request.id;
     const [id, isLast] = [group, requests.length === 1];
     failure = await attempt(async () => {
-      if (accepts) return desk.api.acceptRequest(id, request.id);
+      if (accepts) return accept(id, request);
       await desk.api.dismissRequest(id, request.id);
       // Somebody else may know the invitation, and the declined device can't use it again.
       if (isLast) await desk.api.cancelPairing(id);
@@ -60,6 +71,7 @@
       {#if request.looksLike}
         <div class="caution" data-testid="looks-like"><Icon name="failed" /><p>{t("request-looks-like", { member: cleanName(request.looksLike) })}</p></div>
       {/if}
+      {#if hasMessages}<HistoryChoice value={histories[request.id] ?? "none"} onchange={(choice) => (histories[request.id] = choice)} />{/if}
       <MatchButtons disabled={busy !== null} onanswer={(isMatch) => answer(request, isMatch)} testids={["accept", "dismiss"]} />
     </article>
   {/each}

@@ -13,6 +13,7 @@
   import Avatar from "./Avatar.svelte";
   import ConfirmDialog from "./ConfirmDialog.svelte";
   import CopyButton from "./CopyButton.svelte";
+  import DeviceName from "./DeviceName.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
@@ -53,6 +54,7 @@
     <h3><bdi>{name}</bdi></h3>
     {#if isMe}<span class="tag">{t("this-device")}</span>{/if}
   </div>
+  {#if isMe}<DeviceName />{/if}
   <dl class="facts">
     {#if member.addedAtMs !== null}
       <div><dt>{t("member-since")}</dt><dd>{formatMoment(member.addedAtMs)}</dd></div>

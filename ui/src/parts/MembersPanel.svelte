@@ -10,6 +10,7 @@
   import { cleanName } from "../names";
   import { formatAgo, t } from "../text";
   import Avatar from "./Avatar.svelte";
+  import GroupOptions from "./conversation/GroupOptions.svelte";
   import GroupEnding from "./GroupEnding.svelte";
   import GroupName from "./GroupName.svelte";
   import Icon from "./Icon.svelte";
@@ -109,6 +110,7 @@
         {/if}
       {/if}
       <button type="button" class="button wide" id="open-history" onclick={() => open(null)} data-testid="show-history"><Icon name="history" />{t("history-title")}</button>
+      <GroupOptions {group} />
       <p class="hint">{t("members-about")}</p>
       <GroupEnding {group} />
     </div>

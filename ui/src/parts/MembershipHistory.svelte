@@ -1,6 +1,6 @@
 <!-- Who came and went, newest first, as this device has learned of it. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { untrack } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { HistoryEntry } from "../bindings/HistoryEntry";
   import type { GroupView } from "../bindings/GroupView";
@@ -24,7 +24,12 @@
   let loaded = $state(false);
   let failure = $state.raw<AppError | null>(null);
 
-  onMount(() => void load(null));
+  const revision = $derived(group.historyRevision);
+
+  $effect(() => {
+    void revision;
+    void untrack(() => load(null));
+  });
 
   async function load(before: number | null): Promise<void> {
     failure = await attempt(async () => {

@@ -3,17 +3,16 @@
      changes its height around it. -->
 <script lang="ts">
   import { tick, untrack } from "svelte";
-  import type { MessageView } from "../bindings/MessageView";
-  import { plainText } from "../content";
-  import { isFileMessage, thumbnailSize } from "../files/offer";
+  import type { MessageActions } from "../conversation/actions.svelte";
+  import { focusLowest } from "../list/focus";
+  import { guessHeight, type Item } from "../list/items";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
-  import type { Row } from "../list/rows";
   import { t } from "../text";
+  import ListItem from "./conversation/ListItem.svelte";
   import Icon from "./Icon.svelte";
-  import MessageRow from "./MessageRow.svelte";
 
   interface Props {
-    rows: Row[];
+    rows: Item[];
     group: string;
     /** Whether there are older messages to fetch. */
     more: boolean;
@@ -33,10 +32,9 @@
     onatend: (isAtEnd: boolean) => void;
     /** Told which position is the newest one on the screen. */
     onseen: (position: number) => void;
-    ondetail: (id: string) => void;
-    onmenu: (event: MouseEvent, message: MessageView) => void;
+    actions: MessageActions;
   }
-  const { rows, group, more, newer, unread, start, found, onolder, onnewer, onend, onatend, onseen, ondetail, onmenu }: Props = $props();
+  const { rows, group, more, newer, unread, start, found, onolder, onnewer, onend, onatend, onseen, actions }: Props = $props();
 
   const SPARE_PX = 700;
   const NEAR_END_PX = 40;
@@ -85,17 +83,24 @@
     void tick().then(() => scroller?.querySelector<HTMLElement>(`[data-message-id="${CSS.escape(id)}"]`)?.focus({ preventScroll: true }));
   }
 
-  function heightOf(row: Row | undefined): number {
-    if (row === undefined) return 0;
-    return heights.get(row.message.id) ?? guessHeight(row);
+  /** Scrolls to a loaded message and focuses it. */
+  export async function goTo(id: string): Promise<void> {
+    anchor = { id, distance: FIRST_DISTANCE_PX };
+    isAtEnd = false;
+    onatend(false);
+    scrollTop = (offsets[rows.findIndex((row) => row.id === id)] ?? 0) - FIRST_DISTANCE_PX;
+    await tick();
+    settle();
+    focusRow(id);
   }
 
-  function guessHeight(row: Row): number {
-    const { message } = row;
-    const text = isFileMessage(message) ? message.caption : (plainText(message) ?? "");
-    const files = !isFileMessage(message) ? 0 : message.thumbnail === null ? 96 : 56 + thumbnailSize(message.thumbnail).height;
-    const lines = Math.min(24, Math.ceil(text.length / 60) + text.split("\n", 24).length - 1);
-    return 46 + files + lines * 24 + (row.isFirstOfRun ? 24 : 0) + (row.dayMs === null ? 0 : 56);
+  /** Moves the keyboard focus into the messages. */
+  export function focus(): void {
+    if (scroller) focusLowest(scroller);
+  }
+
+  function heightOf(row: Item | undefined): number {
+    return row === undefined ? 0 : (heights.get(row.id) ?? guessHeight(row));
   }
 
   $effect(() => {
@@ -108,8 +113,8 @@
   function settle(): void {
     if (!scroller) return;
     let changed = false;
-    for (const element of scroller.querySelectorAll<HTMLElement>("[data-message-id]")) {
-      const id = element.dataset.messageId ?? "";
+    for (const element of scroller.querySelectorAll<HTMLElement>("[data-item]")) {
+      const id = element.dataset.item ?? "";
       const height = element.getBoundingClientRect().height;
       if (height === 0 || Math.abs((heights.get(id) ?? -1) - height) < 0.5) continue;
       heights.set(id, height);
@@ -139,7 +144,7 @@
     let wanted = end;
     if (anchor !== null) {
       const { id, distance } = anchor;
-      const index = rows.findLastIndex((row) => row.message.id === id);
+      const index = rows.findLastIndex((row) => row.id === id);
       if (index >= 0) wanted = Math.min(end, Math.max(0, (offsets[index] ?? 0) - distance));
     }
     if (Math.abs(scroller.scrollTop - wanted) > 1) scroller.scrollTop = wanted;
@@ -149,7 +154,7 @@
   }
 
   function isMeasured(): boolean {
-    return drawn.every((row) => heights.has(row.message.id));
+    return drawn.every((row) => heights.has(row.id));
   }
 
   /** Where a panel stands in its stead nothing is seen, and nothing is read or moved. */
@@ -165,11 +170,11 @@
     isAtEnd = !newer && scroller.scrollHeight - scrollTop - viewHeight < NEAR_END_PX;
     onatend(isAtEnd);
     const top = rows[indexAt(offsets, scrollTop)];
-    anchor = isAtEnd || top === undefined ? null : anchorAt(top.message.id);
+    anchor = isAtEnd || top === undefined ? null : anchorAt(top.id);
   }
 
   function anchorAt(id: string): { id: string; distance: number } {
-    const index = rows.findLastIndex((row) => row.message.id === id);
+    const index = rows.findLastIndex((row) => row.id === id);
     return { id, distance: (offsets[index] ?? 0) - scrollTop };
   }
 
@@ -211,8 +216,8 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="scroller" bind:this={scroller} onscroll={handleScroll} tabindex="0" role="region" aria-label={t("messages-label")} data-testid="messages">
     <ol style:padding-top="{spaceAbove}px" style:padding-bottom="{spaceBelow}px">
-      {#each drawn as row, index (row.message.id)}
-        <MessageRow {row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} isFound={row.message.id === found} {ondetail} {onmenu} />
+      {#each drawn as row, index (row.id)}
+        <ListItem item={row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} isFound={row.id === found} {actions} />
       {/each}
     </ol>
   </div>

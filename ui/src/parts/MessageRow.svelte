@@ -1,14 +1,19 @@
 <!-- One message, with the day or the "new messages" line that begins above it. -->
 <script lang="ts">
-  import type { MessageView } from "../bindings/MessageView";
   import { clock } from "../clock.svelte";
-  import { copiedText } from "../content";
+  import type { MessageActions } from "../conversation/actions.svelte";
+  import { focusNeighbour } from "../list/focus";
   import type { Row } from "../list/rows";
   import { cleanName } from "../names";
-  import { formatDay, formatMoment, formatTime, isoTime, t } from "../text";
-  import CopyMessage from "./CopyMessage.svelte";
+  import { formatMoment, formatTime, isoTime, t } from "../text";
+  import DayLine from "./conversation/DayLine.svelte";
+  import MessageBar from "./conversation/MessageBar.svelte";
+  import Quote from "./conversation/Quote.svelte";
+  import Reactions from "./conversation/Reactions.svelte";
+  import Tip from "./conversation/Tip.svelte";
   import DeliveryState from "./DeliveryState.svelte";
   import FailedActions from "./FailedActions.svelte";
+  import Icon from "./Icon.svelte";
   import MessageBody from "./MessageBody.svelte";
 
   interface Props {
@@ -20,15 +25,16 @@
     count: number;
     /** Whether it was jumped to. */
     isFound: boolean;
-    ondetail: (id: string) => void;
-    onmenu: (event: MouseEvent, message: MessageView) => void;
+    actions: MessageActions;
   }
-  const { row, group, place, count, isFound, ondetail, onmenu }: Props = $props();
+  const { row, group, place, count, isFound, actions }: Props = $props();
 
   const LATE_MS = 10 * 60_000;
 
+  let isHovered = $state(false);
+  let hasKeyboardFocus = $state(false);
+
   const message = $derived(row.message);
-  const text = $derived(copiedText(message));
   const name = $derived(cleanName(message.authorName));
   const via = $derived(message.via === null ? null : t("message-via", { phone: cleanName(message.via) }));
   const isLate = $derived(!message.own && Math.abs(message.storedAtMs - message.sentAtMs) > LATE_MS);
@@ -37,13 +43,32 @@
     void clock.zone;
     return { stored: formatTime(message.storedAtMs), full: formatMoment(message.storedAtMs), written: formatMoment(message.sentAtMs) };
   });
+
+  function handleFocus({ target }: FocusEvent): void {
+    hasKeyboardFocus = target instanceof Element && target.matches(":focus-visible, .arrow-keys *");
+  }
+
+  function handleBlur({ currentTarget, relatedTarget }: FocusEvent & { currentTarget: HTMLElement }): void {
+    // A removed element loses the focus while Svelte updates the page, when no state may change.
+    if (!(relatedTarget instanceof Node && currentTarget.contains(relatedTarget))) queueMicrotask(() => (hasKeyboardFocus &&= currentTarget.matches(":focus-within")));
+  }
+
+  function handleKey(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
+    const { key, target, currentTarget: item } = event;
+    if (event.altKey || (event.shiftKey && key !== "F10")) return;
+    const asksMenu = key === "ContextMenu" || (key === "F10" && event.shiftKey) || (key === "Enter" && target === item);
+    if (asksMenu) actions.openMenu(message, item.querySelector("footer") ?? item);
+    else if (key === "ArrowUp" || key === "ArrowDown") focusNeighbour(item, key === "ArrowUp" ? -1 : 1);
+    else return;
+    event.preventDefault();
+  }
 </script>
 
-<li data-message-id={message.id} data-position={message.position} data-own={message.own} aria-posinset={place} aria-setsize={count}
-  class:own={message.own} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => onmenu(event, message)} data-testid="message">
-  {#if row.dayMs !== null}
-    <h2 class="day" data-testid="day"><span>{formatDay(row.dayMs, clock.todayMs)}</span></h2>
-  {/if}
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
+<li data-item={message.id} data-message-id={message.id} data-position={message.position} data-own={message.own} aria-posinset={place} aria-setsize={count}
+  class:own={message.own} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => actions.openMenu(message, event)} onkeydown={handleKey}
+  onpointerenter={() => (isHovered = true)} onpointerleave={() => (isHovered = false)} onfocusin={handleFocus} onfocusout={handleBlur} data-testid="message">
+  {#if row.dayMs !== null}<DayLine dayMs={row.dayMs} />{/if}
   {#if row.isFirstNew}
     <p class="new" data-testid="new-messages"><span>{t("new-messages")}</span></p>
   {/if}
@@ -55,19 +80,27 @@
     {:else}
       <header class="visually-hidden">{message.own ? t("message-mine") : name}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
+    {#if message.replyTo !== null}<Quote quote={message.replyTo} onshow={(position) => actions.showMessage(position)} />{/if}
     <MessageBody {group} {message} />
     <footer>
-      {#if text !== "" && message.own}<CopyMessage {text} />{/if}
       <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
       {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
-      {#if message.delivery}
-        <DeliveryState delivery={message.delivery} onclick={() => ondetail(message.id)} />
+      {#if message.edited}<span data-testid="edited">{t("message-edited")}</span>{/if}
+      {#if message.passedOnBy !== null}
+        <span class="sign" data-testid="passed-on"><Icon name="history" size="small" /><Tip text={t("message-passed-on", { name: cleanName(message.passedOnBy) })} /></span>
       {/if}
-      {#if text !== "" && !message.own}<CopyMessage {text} />{/if}
+      {#if message.disappearsAtMs !== null}
+        <span class="sign" data-testid="disappears"><Icon name="timer" size="small" /><Tip text={t("message-disappears", { moment: formatMoment(message.disappearsAtMs) })} /></span>
+      {/if}
+      {#if message.delivery}
+        <DeliveryState delivery={message.delivery} onclick={() => (actions.dialog = { kind: "details", id: message.id })} />
+      {/if}
     </footer>
     <!-- A failed upload has its actions on the file's card. -->
     {#if message.own && message.delivery?.state === "failed" && message.delivery.reason !== "upload"}<FailedActions {group} {message} />{/if}
+    {#if isHovered || hasKeyboardFocus}<MessageBar {message} {actions} />{/if}
   </article>
+  {#if message.reactions.length > 0}<Reactions {message} {actions} />{/if}
 </li>
 
 <style>
@@ -81,9 +114,10 @@
   }
 
   .slip {
+    position: relative;
     width: fit-content;
     max-width: min(100%, 36rem);
-    padding: 0.5rem 0.875rem 0.375rem;
+    padding: 0.5rem 0.875rem 0.25rem;
     border: 1px solid var(--line);
     border-radius: var(--radius);
     border-start-start-radius: 0.25rem;
@@ -113,6 +147,12 @@
     outline-offset: 0.1875rem;
   }
 
+  li:focus-visible .slip,
+  :global(.arrow-keys) li:focus .slip {
+    outline: 0.1875rem solid var(--accent);
+    outline-offset: 0.125rem;
+  }
+
   header {
     color: var(--accent);
     font-size: 0.875rem;
@@ -125,10 +165,12 @@
   }
 
   footer {
+    position: relative;
+    min-height: 1.5rem;
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    gap: 0 0.625rem;
+    gap: 0 0.5rem;
     color: var(--ink-soft);
     font-size: 0.8125rem;
     font-variant-numeric: tabular-nums;
@@ -138,54 +180,25 @@
     justify-content: end;
   }
 
-  .day,
+  .sign {
+    display: flex;
+  }
+
   .new {
     display: flex;
     align-items: center;
     gap: 0.75rem;
     margin: 0.75rem 0 1rem;
-    color: var(--ink-soft);
+    color: var(--wax);
     font-size: 0.8125rem;
     font-weight: 600;
     letter-spacing: 0.02em;
   }
 
-  .day::before,
-  .day::after,
   .new::before,
   .new::after {
     content: "";
     flex: 1;
-    height: 0.5rem;
-    background: currentColor;
-    opacity: 0.45;
-    mask: url("../wave.svg") repeat-x center / 1.5rem 0.5rem;
-  }
-
-  .day span {
-    padding: 0.125rem 0.875rem;
-    border: 1px solid currentColor;
-    border-radius: 2rem;
-  }
-
-  .new {
-    color: var(--wax);
-  }
-
-  .new::before,
-  .new::after {
-    height: 0.125rem;
-    mask: none;
-    opacity: 1;
-  }
-
-  @media (forced-colors: active) {
-    .day::before,
-    .day::after,
-    .new::before,
-    .new::after {
-      background: CanvasText;
-      forced-color-adjust: none;
-    }
+    border-top: 0.125rem solid;
   }
 </style>

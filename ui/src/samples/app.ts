@@ -5,6 +5,7 @@ import type { AppError } from "../bindings/AppError";
 import type { AppErrorCode } from "../bindings/AppErrorCode";
 import type { AppView } from "../bindings/AppView";
 import type { GroupView } from "../bindings/GroupView";
+import type { HistoryEntry } from "../bindings/HistoryEntry";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
 import type { EventName } from "../bindings/names";
@@ -12,9 +13,10 @@ import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
 import { plainText } from "../content";
+import { chatMessages, quoteOf } from "./conversation";
 import { everydayFiles, filesInEveryState } from "./files";
 import { sampleIssues } from "./lists";
-import { keptMessages, messagesInEveryState, sampleMessages } from "./messages";
+import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
 
 export type Args = Record<string, unknown>;
@@ -22,6 +24,12 @@ export type Args = Record<string, unknown>;
 export class SampleState {
   view: AppView;
   readonly messages = new Map<string, MessageView[]>();
+  /** By group: what happened since the window was opened, newest first. */
+  readonly events = new Map<string, HistoryEntry[]>();
+  /** The choice of history with which each request was accepted. */
+  readonly histories: string[] = [];
+  /** Why an admitted device gets no history. */
+  historyError: AppError | null = null;
   readonly copied: string[] = [];
   /** Addresses that were opened outside of the window. */
   readonly opened: string[] = [];
@@ -95,6 +103,26 @@ export class SampleState {
     return this.messages.get(String(id)) ?? [];
   }
 
+  /** Replaces a group's messages, brings their quotes up to date and tells the window. */
+  setRows(id: string, rows: MessageView[], from: number): void {
+    for (const row of rows) {
+      const quote = row.replyTo;
+      if (quote?.kind === "message") row.replyTo = quoteOf(rows.find(({ position }) => position === quote.position));
+    }
+    this.messages.set(id, rows);
+    this.emit("messages", { group: id, from });
+    if (this.view.groups.some((one) => one.id === id)) this.change(id, { lastMessage: lastMessage(rows) });
+  }
+
+  /** Changes a message, as its author or a receipt does. */
+  update(id: string, position: number, change: Partial<MessageView>): void {
+    this.setRows(id, this.rows(id).map((row) => (row.position === position ? Object.assign({ ...row }, change) : row)), position);
+  }
+
+  erase(id: string, position: number): void {
+    this.setRows(id, this.rows(id).filter((row) => row.position !== position), position);
+  }
+
   /** Takes a group off the list. */
   remove(id: unknown): void {
     const groups = this.view.groups.filter((one) => one.id !== id);
@@ -103,7 +131,7 @@ export class SampleState {
 
   newRow(position: number, authorId: string, authorName: string, text: string): MessageView {
     const nowMs = Date.now();
-    return { position, id: `made-${position}`, own: authorId === "me", authorId, authorName, via: null, kind: "text", text, sentAtMs: nowMs, storedAtMs: nowMs, delivery: null };
+    return { ...unchanged, position, id: `made-${position}`, own: authorId === "me", authorId, authorName, via: null, kind: "text", text, sentAtMs: nowMs, storedAtMs: nowMs, delivery: null };
   }
 
   /** Another device writes `count` messages. */
@@ -156,6 +184,7 @@ export class SampleState {
 
   #sampleRows(one: GroupView, count: number, nowMs: number): MessageView[] {
     const me = { id: "me", name: "Laptop" };
+    if (one.id === "chat") return chatMessages(nowMs);
     if (one.id === "devices" && this.#hasFiles) return everydayFiles(one, nowMs);
     if (one.id === "states" && this.#hasFiles) return filesInEveryState(one, nowMs);
     if (one.id === "states") return messagesInEveryState(me, one.members, nowMs);

@@ -8,7 +8,7 @@ import type { ThumbnailView } from "../bindings/ThumbnailView";
 import type { TransferView } from "../bindings/TransferView";
 import type { TransferWait } from "../bindings/TransferWait";
 import type { FileMessage } from "../files/offer";
-import { onRelay } from "./messages";
+import { onRelay, unchanged } from "./messages";
 
 const MB = 1_000_000;
 const WEEK_MS = 7 * 86_400_000;
@@ -71,6 +71,7 @@ export function fileMessage(group: GroupView, position: number, atMs: number, of
     ...offer.transfer,
   };
   return {
+    ...unchanged,
     position,
     id: `files-${position}`,
     own,

@@ -15,7 +15,7 @@ export function groupCommands(app: SampleState) {
     remove_member: ({ group: id, member }: Args) => app.change(String(id), { members: app.group(id).members.filter((one) => one.id !== member) }),
     compare_code: () => ({ code: "27841 03392 71950 46618 90233 15507" }),
     membership_history: ({ group: id, before, limit }: Args): HistoryPage => {
-      const { items, next } = pageOf(sampleHistory(app.group(id), Date.now()), before, limit);
+      const { items, next } = pageOf([...(app.events.get(String(id)) ?? []), ...sampleHistory(app.group(id), Date.now())], before, limit);
       return { entries: items, next };
     },
     leaving_warning: ({ group: id }: Args): LeavingWarning => ({ newcomer: newcomerOf(app.group(id)) }),

@@ -26,10 +26,18 @@ export function pageOf<Item>(all: Item[], before: unknown, limit: unknown): Page
   return { items: all.slice(from, to), next: to < all.length ? to : null };
 }
 
+/** "me" stands for this device. */
+export function historyEntry(kind: HistoryKind, who: string, by: string, atMs: number): HistoryEntry {
+  return { atMs, version: 12, kind, who, whoIsMe: who === "me", by, byIsMe: by === "me", otherName: null, number: null, isWarning: false };
+}
+
 export function sampleHistory(group: GroupView, nowMs: number): HistoryEntry[] {
-  const made = (kind: HistoryKind, who: string, by: string, daysAgo: number): HistoryEntry => ({
-    atMs: nowMs - daysAgo * DAY_MS, version: 12, kind, who, whoIsMe: who === "me", by, byIsMe: by === "me", otherName: null, isWarning: false,
-  });
+  const made = (kind: HistoryKind, who: string, by: string, daysAgo: number): HistoryEntry => historyEntry(kind, who, by, nowMs - daysAgo * DAY_MS);
+  if (group.id === "chat") {
+    return [{ ...made("timerSet", "Anna", "", 0.008), number: 7 * 86_400 }, { ...made("historyReceived", "Anna", "", 0.04), number: 1 }, made("joined", "me", "Anna", 0.041)];
+  }
+  // A group that was started in this window, or is still alone, has no past.
+  if (group.status === "new" || group.id.startsWith("group-")) return [made("created", "", "me", 0.5)];
   const others = group.members.map(({ name }) => name);
   const [first = "Pixel 9", second = "Desktop"] = others;
   const over: HistoryEntry[] = group.statusReason === "removed" ? [made("removed", "me", first, 0.1)] : group.statusReason === "destroyed" ? [made("destroyed", "", first, 0.1)] : [];

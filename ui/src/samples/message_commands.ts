@@ -2,18 +2,18 @@
 
 import type { IssuePage } from "../bindings/IssuePage";
 import type { MessagePage } from "../bindings/MessagePage";
-import type { MessageView } from "../bindings/MessageView";
 import type { SearchPage } from "../bindings/SearchPage";
 import { plainText } from "../content";
 import { type Args, refusal, type SampleState } from "./app";
+import { quoteOf } from "./conversation";
 import { pageOf, sampleSearch } from "./lists";
-import { keptHere, onRelay } from "./messages";
+import { keptHere, onRelay, pending } from "./messages";
 
 const ON_RELAY_AFTER_MS = 400;
 
 export function messageCommands(app: SampleState) {
   return {
-    send_message: ({ group: id, text }: Args) => send(app, String(id), String(text)),
+    send_message: ({ group: id, text, replyTo }: Args) => send(app, String(id), String(text), replyTo),
     messages: (args: Args) => page(app, args),
     mark_read: ({ group: id, position }: Args) => {
       const left = app.rows(id).filter((row) => row.position > Number(position) && !row.own).length;
@@ -21,10 +21,7 @@ export function messageCommands(app: SampleState) {
       if (unread !== app.group(id).unread) app.change(String(id), { unread, readPosition: Number(position) });
     },
     retry_message: ({ group: id, id: message }: Args) => retry(app, String(id), message),
-    delete_message: ({ group: id, position }: Args) => {
-      app.messages.set(String(id), app.rows(id).filter((row) => row.position !== position));
-      app.emit("messages", { group: id, from: position });
-    },
+    delete_message: ({ group: id, position }: Args) => app.erase(String(id), Number(position)),
     message_text: ({ group: id, position }: Args) => {
       const row = app.rows(id).find((one) => one.position === position);
       return { text: (row && plainText(row)) ?? "" };
@@ -53,16 +50,18 @@ export function messageCommands(app: SampleState) {
   };
 }
 
-function send(app: SampleState, id: string, text: string): { id: string } {
+function send(app: SampleState, id: string, text: string, replyTo: unknown): { id: string } {
   const rows = app.rows(id);
   const position = (rows.at(-1)?.position ?? 0) + 1;
   const names = app.group(id).members.map(({ name }) => name);
   const sent = app.newRow(position, "me", app.view.deviceName, text);
-  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null, rejection: null }));
-  sent.delivery = names.length === 0 ? keptHere : { state: "waiting", onRelay: 0, total: names.length, keptUntilMs: null, reason: null, recipients };
-  app.messages.set(id, [...rows, sent]);
-  app.emit("messages", { group: id, from: position });
-  if (names.length > 0) setTimeout(() => replace(app, id, { ...sent, delivery: onRelay(names, sent.sentAtMs) }), ON_RELAY_AFTER_MS);
+  const recipients = names.map((name) => ({ name, state: "waiting" as const, ...pending }));
+  sent.delivery = names.length === 0 ? keptHere : { ...onRelay(names, 0), state: "waiting", onRelay: 0, keptUntilMs: null, recipients };
+  if (replyTo !== undefined) sent.replyTo = quoteOf(rows.find((row) => row.position === replyTo));
+  const { timerSeconds } = app.group(id);
+  if (timerSeconds !== null) sent.disappearsAtMs = sent.storedAtMs + timerSeconds * 1000;
+  app.setRows(id, [...rows, sent], position);
+  if (names.length > 0) setTimeout(() => app.update(id, position, { delivery: onRelay(names, sent.sentAtMs) }), ON_RELAY_AFTER_MS);
   return { id: sent.id };
 }
 
@@ -70,14 +69,9 @@ function retry(app: SampleState, id: string, message: unknown): void {
   const row = app.rows(id).find((one) => one.id === message);
   if (row?.delivery == null) throw refusal("message-unknown");
   const names = row.delivery.recipients.map(({ name }) => name);
-  const recipients = names.map((name) => ({ name, state: "waiting" as const, reason: null, rejection: null }));
-  replace(app, id, { ...row, delivery: { ...row.delivery, state: "waiting", reason: null, recipients } });
-  setTimeout(() => replace(app, id, { ...row, delivery: onRelay(names, row.sentAtMs) }), ON_RELAY_AFTER_MS);
-}
-
-function replace(app: SampleState, id: string, changed: MessageView): void {
-  app.messages.set(id, app.rows(id).map((row) => (row.id === changed.id ? changed : row)));
-  app.emit("messages", { group: id, from: changed.position });
+  const recipients = names.map((name) => ({ name, state: "waiting" as const, ...pending }));
+  app.update(id, row.position, { delivery: { ...row.delivery, state: "waiting", reason: null, recipients } });
+  setTimeout(() => app.update(id, row.position, { delivery: onRelay(names, row.sentAtMs) }), ON_RELAY_AFTER_MS);
 }
 
 function page(app: SampleState, { group: id, before, limit }: Args): MessagePage {

@@ -28,14 +28,23 @@ const lines = [
   "I’ll take the rest.",
 ];
 
+/** The fields of a message that nobody has answered, changed or passed on. */
+export const unchanged = { replyTo: null, edited: false, reactions: [], disappearsAtMs: null, passedOnBy: null };
+
+/** The fields of a recipient without a failure or a receipt. */
+export const pending = { reason: null, rejection: null, deliveredAtMs: null, readAtMs: null, isAwaited: true };
+
 export function onRelay(names: string[], nowMs: number): DeliveryView {
   return {
     state: "onRelay",
     onRelay: names.length,
+    delivered: 0,
+    read: 0,
+    awaited: names.length,
     total: names.length,
     keptUntilMs: nowMs + 30 * 24 * 60 * MINUTE_MS,
     reason: null,
-    recipients: names.map((name) => ({ name, state: "onRelay", reason: null, rejection: null })),
+    recipients: names.map((name) => ({ name, state: "onRelay", ...pending })),
   };
 }
 
@@ -50,6 +59,7 @@ export function sampleMessages(count: number, me: SampleAuthor, others: SampleAu
     const own = author === me;
     const storedAtMs = nowMs - (count - index) * spacing * MINUTE_MS + 57 * MINUTE_MS;
     return {
+      ...unchanged,
       position,
       id: `sample-${position}`,
       own,
@@ -66,7 +76,7 @@ export function sampleMessages(count: number, me: SampleAuthor, others: SampleAu
 }
 
 /** Where an own message is that goes to nobody. */
-export const keptHere: DeliveryView = { state: "kept", onRelay: 0, total: 0, keptUntilMs: null, reason: null, recipients: [] };
+export const keptHere: DeliveryView = { state: "kept", onRelay: 0, delivered: 0, read: 0, awaited: 0, total: 0, keptUntilMs: null, reason: null, recipients: [] };
 
 /** What somebody wrote on one computer and its phone, before any other device was there. */
 export function keptMessages(me: SampleAuthor, nowMs: number): MessageView[] {
@@ -77,7 +87,7 @@ export function keptMessages(me: SampleAuthor, nowMs: number): MessageView[] {
   ];
   return texts.map(([text, via], index) => {
     const atMs = nowMs - (texts.length - index) * 7 * MINUTE_MS;
-    return { position: index + 1, id: `kept-${index + 1}`, own: true, authorId: me.id, authorName: me.name, via, kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, delivery: keptHere };
+    return { ...unchanged, position: index + 1, id: `kept-${index + 1}`, own: true, authorId: me.id, authorName: me.name, via, kind: "text", text, sentAtMs: atMs, storedAtMs: atMs, delivery: keptHere };
   });
 }
 
@@ -90,11 +100,11 @@ export function messagesInEveryState(me: SampleAuthor, others: SampleAuthor[], n
   const made: [string | null, DeliveryView | null, string?][] = [
     ["This one is on the relay for everybody.", done],
     ["This one waits for one of them.", { ...done, state: "waiting", onRelay: rest.length, recipients: mixed(first, "waiting", rest) }],
-    ["This one is being handed over right now.", { ...done, state: "sending", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "sending", reason: null, rejection: null })) }],
-    ["This one was too large for the relay.", { ...done, state: "failed", onRelay: rest.length, reason: "tooLarge", recipients: [{ name: first, state: "failed", reason: "tooLarge", rejection: null }, ...mixed(second, "onRelay", names.slice(2))] }],
-    ["This one was given up for everybody after its thirty days.", { ...done, state: "failed", onRelay: 0, keptUntilMs: null, reason: "expired", recipients: names.map((name) => ({ name, state: "failed", reason: "expired", rejection: null })) }],
+    ["This one is being handed over right now.", { ...done, state: "sending", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "sending", ...pending })) }],
+    ["This one was too large for the relay.", { ...done, state: "failed", onRelay: rest.length, reason: "tooLarge", recipients: [{ name: first, state: "failed", ...pending, reason: "tooLarge" }, ...mixed(second, "onRelay", names.slice(2))] }],
+    ["This one was given up for everybody after its thirty days.", { ...done, state: "failed", onRelay: 0, keptUntilMs: null, reason: "expired", recipients: names.map((name) => ({ name, state: "failed", ...pending, reason: "expired" })) }],
     ["This one was written before anybody else was here.", keptHere],
-    ["This one has not left this computer yet.", { ...done, state: "waiting", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "waiting", reason: null, rejection: null })) }],
+    ["This one has not left this computer yet.", { ...done, state: "waiting", onRelay: 0, keptUntilMs: null, recipients: names.map((name) => ({ name, state: "waiting", ...pending })) }],
     ["Somebody wrote this one on a phone.", null, "Moto"],
     ["This one was written on a phone of mine.", done, "Fairphone"],
     [null, null],
@@ -104,10 +114,10 @@ export function messagesInEveryState(me: SampleAuthor, others: SampleAuthor[], n
     const author = delivery === null ? (others[0] ?? me) : me;
     const storedAtMs = nowMs - (made.length - index) * 3 * MINUTE_MS;
     const late = index === made.length - 1 ? 50 * 60 * MINUTE_MS : 0;
-    return { position: index + 1, id: `state-${index + 1}`, own: delivery !== null, authorId: author.id, authorName: author.name, via, ...contentFromText(text), sentAtMs: storedAtMs - late, storedAtMs, delivery };
+    return { ...unchanged, position: index + 1, id: `state-${index + 1}`, own: delivery !== null, authorId: author.id, authorName: author.name, via, ...contentFromText(text), sentAtMs: storedAtMs - late, storedAtMs, delivery };
   });
 }
 
 function mixed(name: string, state: "waiting" | "onRelay", others: string[]): DeliveryView["recipients"] {
-  return [{ name, state, reason: null, rejection: null }, ...others.map((other) => ({ name: other, state: "onRelay" as const, reason: null, rejection: null }))];
+  return [{ name, state, ...pending }, ...others.map((other) => ({ name: other, state: "onRelay" as const, ...pending }))];
 }

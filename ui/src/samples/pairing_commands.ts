@@ -1,5 +1,6 @@
 // The sample app's commands of the first start and of pairing.
 
+import type { Accepted } from "../bindings/Accepted";
 import type { InvitationPreview } from "../bindings/InvitationPreview";
 import { checkAccess } from "./access_commands";
 import { type Args, refusal, type SampleState } from "./app";
@@ -48,11 +49,13 @@ export function pairingCommands(app: SampleState) {
   };
 }
 
-function accept(app: SampleState, { group: id, request: asked }: Args): void {
+function accept(app: SampleState, { group: id, request: asked, history }: Args): Accepted {
   const { pairing, members } = app.group(id);
   const request = pairing?.requests.find((one) => one.id === asked);
   if (request === undefined) throw refusal("request-unknown");
   app.change(String(id), { pairing: null, pairingClosed: "accepted", members: [...members, member(request.id, request.name)] });
+  app.histories.push(String(history));
+  return { historyMessages: history === "none" || app.historyError !== null ? 0 : app.rows(id).length, historyError: app.historyError };
 }
 
 function readInvitation(raw: string): InvitationPreview {

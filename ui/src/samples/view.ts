@@ -42,13 +42,14 @@ export const settings: SettingsView = {
   dataDirectory: "/home/anna/.local/share/app.sealpost.desktop/default",
   profile: "default",
   trayPresent: true,
+  receipts: "delivery",
   autoFetchBytes: 25 * 1024 * 1024,
 };
 
 export function member(id: string, name: string, isMe = false): MemberView {
   const addedAtMs = Date.now() - 20 * DAY_MS - id.length * DAY_MS;
   const fingerprint = `${id.padEnd(4, "x").slice(0, 4)} 7Q2M 9KDA`.toUpperCase();
-  return { id, name, fingerprint, relayKey: key, isMe, receivesFiles: id !== "jonas", phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
+  return { id, name, fingerprint, relayKey: key, isMe, receivesFiles: id !== "jonas", appliesChanges: id !== "jonas", phones: [], addedBy: isMe ? null : "Laptop", addedAtMs, lastMessageAtMs: id === "desktop" ? null : Date.now() - id.length * 3_600_000 };
 }
 
 export function group(id: string, name: string, others: MemberView[]): GroupView {
@@ -83,6 +84,10 @@ export function group(id: string, name: string, others: MemberView[]): GroupView
     waiting: [],
     fetchesAllFiles: false,
     muted: false,
+    timerSeconds: null,
+    clearedAtMs: 0,
+    historyRevision: 0,
+    historyTransfer: null,
   };
 }
 
@@ -227,8 +232,14 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "owner-absent") view.relay = relayOff;
   if (name === "status") view.groups.forEach((one) => Object.assign(one, detail === "destroying" ? { status: "destroying" } : { status: "notJoined", statusReason: detail }));
   if (name === "dropped") view.groups.forEach((one) => (one.droppedAdmission = { name: "Pixel 9", reason: detail === "removed" ? "removed" : "groupFull" }));
+  if (name === "chat") view.groups = [chatGroup(), ...view.groups];
   if (name === "join" || name === "join-wait") view.groups.unshift(joiningGroup(name === "join-wait", detail));
   return view;
+}
+
+/** A group with replies, reactions, a timer, and a member that runs an older version. */
+function chatGroup(): GroupView {
+  return { ...group("chat", "Weekend", [member("anna", "Anna"), member("jonas", "Jonas"), member("wei", "小伟")]), timerSeconds: 7 * 86_400 };
 }
 
 /** Without the relay on this computer, the groups that use it are cut off. */

@@ -3,18 +3,19 @@
   import { onMount, tick, untrack } from "svelte";
   import { clock } from "../clock.svelte";
   import type { GroupView } from "../bindings/GroupView";
-  import type { MessageView } from "../bindings/MessageView";
-  import { contextMenu } from "../context_menu.svelte";
+  import type { HistoryEntry } from "../bindings/HistoryEntry";
+  import { MessageActions } from "../conversation/actions.svelte";
+  import { canEdit } from "../conversation/changes";
   import { useDesk } from "../desk";
   import { canWrite, groupName } from "../groups";
+  import { chatEvents, interleave } from "../list/items";
   import { buildRows, firstNewAfter } from "../list/rows";
-  import { messageMenu } from "../menus";
   import { startOfDay, t } from "../text";
   import { isStrayTyping } from "../text_input";
   import Composer from "../parts/Composer.svelte";
   import ConversationHead from "../parts/ConversationHead.svelte";
-  import DeleteMessage from "../parts/DeleteMessage.svelte";
-  import DeliveryDetail from "../parts/DeliveryDetail.svelte";
+  import HistoryProgress from "../parts/conversation/HistoryProgress.svelte";
+  import MessageDialogs from "../parts/conversation/MessageDialogs.svelte";
   import EmptyGroup from "../parts/EmptyGroup.svelte";
   import EndedGroup from "../parts/EndedGroup.svelte";
   import GroupTrouble from "../parts/GroupTrouble.svelte";
@@ -33,13 +34,19 @@
   }
   const { group, jumpTo, isCovered = false }: Props = $props();
 
+  /** Older events are in the membership history only. */
+  const EVENTS_MAX = 500;
+  const HIGHLIGHT_MS = 2000;
+
   const desk = useDesk();
   const store = desk.messages(untrack(() => group.id));
   const speech = new MessageSpeech();
   let list: MessageList | undefined = $state();
   let composer: Composer | undefined = $state();
-  let detailOf = $state<string | null>(null);
-  let deleting = $state.raw<MessageView | null>(null);
+  const actions = new MessageActions(desk, { group: () => group, focusComposer: () => composer?.focus(), showMessage: (position) => void showMessage(position) });
+  let history = $state.raw<HistoryEntry[]>([]);
+  let historyLoad = Promise.resolve();
+  let highlight: ReturnType<typeof setTimeout> | undefined;
   /** The newest position that this window has shown; a phone may have read further. */
   let shownUpTo = $state(untrack(() => group.lastPosition));
   let start = $state<string | null>(null);
@@ -49,13 +56,23 @@
   let lastSeen = 0;
   let marked = 0;
 
+  const groupId = $derived(group.id);
+  const historyRevision = $derived(group.historyRevision);
+  const clearedAtMs = $derived(group.clearedAtMs);
+  const events = $derived(chatEvents(history, clearedAtMs));
   const rows = $derived.by(() => {
     void clock.zone;
-    return buildRows(store.rows, store.firstNew, startOfDay);
+    return interleave(buildRows(store.rows, store.firstNew, startOfDay), events, store, startOfDay);
   });
-  const detail = $derived(store.rows.find((message) => message.id === detailOf) ?? null);
-  const unseen = $derived(Math.max(group.unread, store.rows.length - 1 - store.rows.findLastIndex((message) => message.position <= shownUpTo)));
+  const unseen = $derived(Math.max(group.unread, store.rows.length - 1 - store.rows.findLastIndex((message) => message.position <= shownUpTo || message.passedOnBy !== null)));
   const isWelcome = $derived(desk.welcome.has(group.id));
+
+  // Loads run one after the other, so that the newest stays. Without them the messages still show.
+  $effect(() => {
+    void historyRevision;
+    const args = { group: groupId, before: null, limit: EVENTS_MAX };
+    historyLoad = historyLoad.then(async () => void (await attempt(async () => (history = (await desk.api.membershipHistory(args)).entries))));
+  });
 
   onMount(() => {
     void begin();
@@ -86,6 +103,7 @@
     const failure = await attempt(open);
     // A group that has just gone, as after a cancelled join, leaves the screen by itself.
     if (failure !== null && failure.code !== "group-unknown" && failure.code !== "closed") desk.trouble = failure;
+    await historyLoad;
     isOpened = true;
     await tick();
     if (found !== null) list?.focusRow(found);
@@ -100,6 +118,7 @@
     const { rows: now, newer } = store;
     if (!isOpened) return;
     untrack(() => {
+      if (speech.isOutdated(desk.spoken, now)) desk.spoken = "";
       const { spoken, firstFresh } = speech.take(now, newer);
       const isUnseen = isCovered || !document.hasFocus();
       if (firstFresh !== null && isUnseen && (store.firstNew === null || store.firstNew <= marked)) store.firstNew = firstFresh;
@@ -152,18 +171,31 @@
     untrack(handleSent);
   });
 
-  function handleMenu(event: MouseEvent, message: MessageView): void {
-    const show = (dialog: "details" | "delete"): void => {
-      if (dialog === "details") detailOf = message.id;
-      else deleting = message;
-    };
-    contextMenu.open(event, messageMenu(desk, group.id, message, event.target, show));
+  /** Shows the message that a reply quotes, and highlights it for a moment. */
+  async function showMessage(position: number): Promise<void> {
+    desk.trouble = await attempt(() => store.jumpTo(position));
+    const id = store.rows.find((message) => message.position === position)?.id;
+    if (id === undefined) return;
+    found = id;
+    clearTimeout(highlight);
+    highlight = setTimeout(() => (found = null), HIGHLIGHT_MS);
+    await tick();
+    await list?.goTo(id);
+  }
+
+  function editLast(): void {
+    const last = store.newer ? undefined : store.rows.findLast((message) => canEdit(group, message));
+    if (last !== undefined) actions.edit(last);
   }
 
   /** Wherever the focus is, typing goes to the composer and the page keys to the messages. */
   function handleKey(event: KeyboardEvent): void {
     if (isCovered || event.defaultPrevented || document.querySelector("dialog[open], [role=menu]")) return;
     if (isStrayTyping(event)) return composer?.focus();
+    if (event.key === "ArrowUp" && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
+      return list?.focus();
+    }
     const isPageKey = event.key === "PageUp" || event.key === "PageDown";
     if (!isPageKey || (event.target instanceof Element && event.target.closest("aside, nav"))) return;
     event.preventDefault();
@@ -177,31 +209,31 @@
   <ConversationHead {group} />
   {#if !isOpened}
     <div class="middle"><Waiting text={t("messages-loading")} /></div>
-  {:else if rows.length === 0}
-    <EmptyGroup {group} />
+  {:else if store.rows.length === 0}
+    <EmptyGroup {group} {events} />
   {:else}
     <MessageList bind:this={list} {rows} group={group.id} more={store.more} newer={store.newer} unread={unseen} {start} {found} onolder={() => void store.loadOlder()}
-      onnewer={() => void store.loadNewer()} onend={() => void showEnd()} onatend={handleAtEnd} onseen={handleSeen} ondetail={(id) => (detailOf = id)} onmenu={handleMenu} />
+      onnewer={() => void store.loadNewer()} onend={() => void showEnd()} onatend={handleAtEnd} onseen={handleSeen} {actions} />
   {/if}
   <div class="notices">
     <div class="in-column">
       {#if isWelcome && group.connection.state === "connected"}<Notice text={t("paired")} onclose={() => desk.endWelcome(group.id)} testid="paired" />{/if}
       {#if desk.notice !== null}<Notice text={desk.notice} onclose={() => (desk.notice = null)} testid="notice" />{/if}
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
+      <HistoryProgress {group} />
     </div>
     <GroupTrouble {group} />
-    {#if isOpened && rows.length > 0 && group.status === "new"}<p class="hint in-column kept" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
+    {#if isOpened && store.rows.length > 0 && group.status === "new"}<p class="hint in-column kept" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
   </div>
   <div class="write">
     {#if canWrite(group)}
-      <Composer bind:this={composer} {group} onsent={handleSent} />
+      <Composer bind:this={composer} {group} onsent={handleSent} oneditlast={editLast} />
     {:else}
       <EndedGroup {group} />
     {/if}
   </div>
 </main>
-{#if detail?.delivery}<DeliveryDetail group={group.id} message={detail} onclose={() => (detailOf = null)} />{/if}
-{#if deleting !== null}<DeleteMessage group={group.id} message={deleting} onclose={() => (deleting = null)} />{/if}
+<MessageDialogs {group} messages={store.rows} {actions} />
 
 <style>
   main {

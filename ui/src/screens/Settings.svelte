@@ -8,6 +8,7 @@
   import Keys from "../parts/settings/Keys.svelte";
   import Notifications from "../parts/settings/Notifications.svelte";
   import Startup from "../parts/settings/Startup.svelte";
+  import ThisDevice from "../parts/settings/ThisDevice.svelte";
 
   const desk = useDesk();
   const settings = $derived(desk.view?.settings ?? null);
@@ -16,6 +17,7 @@
 <main class="sheet-page stack" aria-labelledby="page-title" data-testid="settings-page">
   <PageHead title={t("settings-title")} onback={() => desk.back()} />
   {#if settings !== null}
+    <ThisDevice {settings} />
     <Notifications {settings} />
     <Startup {settings} />
     <Files {settings} />

@@ -56,6 +56,7 @@
     const next = images[index + by];
     if (next === undefined) return;
     index += by;
+    if (desk.files.viewing !== null) desk.files.viewing.position = next.position;
     desk.say(offerTitle(next));
   }
 

@@ -1,0 +1,40 @@
+// The message that each group's composer replies to or edits. It follows that message's edits and
+// ends with its deletion, whether or not the message is among the loaded ones.
+
+import { SvelteMap } from "svelte/reactivity";
+import type { Api } from "../api";
+import type { MessagesChanged, MessageView } from "../bindings";
+
+export interface Target {
+  message: MessageView;
+  /** The new text while the message is edited, kept apart from the draft; null for a reply. */
+  edit: string | null;
+}
+
+export class Composing {
+  readonly #api: Api;
+  readonly #targets = new SvelteMap<string, Target>();
+
+  constructor(api: Api) {
+    this.#api = api;
+  }
+
+  target(group: string): Target | null {
+    return this.#targets.get(group) ?? null;
+  }
+
+  set(group: string, target: Target | null): void {
+    if (target === null) this.#targets.delete(group);
+    else this.#targets.set(group, target);
+  }
+
+  async handleMessages({ group, from }: MessagesChanged): Promise<void> {
+    const before = this.target(group)?.message;
+    if (before === undefined || before.position < from) return;
+    const page = await this.#api.messages({ group, before: before.position + 1, limit: 1 }).catch(() => null);
+    const target = this.target(group);
+    if (page === null || target?.message.id !== before.id) return;
+    const message = page.messages.find(({ position }) => position === before.position);
+    this.set(group, message === undefined ? null : { ...target, message });
+  }
+}

@@ -1,0 +1,191 @@
+// Receipts, replies, reactions, edits, deletions, timers and the history for a new device.
+
+import type { Locator, Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
+import { at, openGroup, play, sample, useWindows } from "./fixture";
+import { addComputer } from "./scene";
+import { itFull } from "./tier";
+
+const open = useWindows();
+const CHAT = "?scene=chat";
+
+const message = (page: Page, position: number): Locator => page.locator(`[data-position="${position}"]`);
+const words = async (part: Locator): Promise<string> => (await part.innerText()).replace(/[\u2068\u2069]/g, "");
+const focused = (page: Page) =>
+  page.evaluate(() => document.activeElement?.getAttribute("data-position") ?? document.activeElement?.id);
+const shownTips = (page: Page): Promise<string[]> =>
+  at(page, "tip").evaluateAll((tips) =>
+    tips.filter((tip) => tip.clientWidth > 1).map((tip) => tip.textContent.replace(/[\u2068\u2069]/g, "")),
+  );
+
+async function choose(page: Page, position: number, item: string): Promise<void> {
+  await message(page, position).locator("time").click({ button: "right" });
+  await at(page, item).click();
+}
+
+describe("the delivery mark", () => {
+  it("has its words on hover and on focus, and names who sends no receipts", async () => {
+    const page = await open(CHAT);
+    await at(page, "delivery-state").first().waitFor();
+    expect(await shownTips(page)).toEqual([]);
+    await at(page, "delivery-state").last().hover();
+    expect(await shownTips(page)).toEqual(["Delivered to 2 of 3"]);
+    await page.mouse.move(0, 0);
+    await page.keyboard.press("Control+ArrowUp");
+    for (const key of ["ArrowUp", "ArrowUp", "ArrowUp", "Tab"]) await page.keyboard.press(key);
+    expect(await shownTips(page)).toEqual(["Delivered to 2 of 3 · Read by 1 of 3"]);
+    await page.keyboard.press("Enter");
+    expect(await words(at(page, "recipients"))).toMatch(/^Jonas\s+On relay\s+小伟\s+Delivered[^]+Anna\s+Read/);
+    expect(await words(at(page, "no-receipts"))).toContain("from Jonas:");
+  });
+});
+
+describe("a reply", () => {
+  it("leads to its original, however far back that is", async () => {
+    const page = await open();
+    await play(page, "update", "many", 10_000, {
+      replyTo: { kind: "message", position: 700, id: "", own: false, authorName: "", excerpt: "" },
+    });
+    await openGroup(page, "many");
+    await at(page, "quote").click();
+    await message(page, 700).and(page.locator(".found")).waitFor();
+    await expect.poll(() => focused(page)).toBe("700");
+    await page.locator(".found").waitFor({ state: "detached" });
+    expect((await message(page, 700).boundingBox())?.y).toSatisfy((y: number) => y > 60 && y < 400);
+  });
+
+  it("keeps nothing of an original that is deleted", async () => {
+    const page = await open(CHAT);
+    await play(page, "receive", "chat", "The password is hunter2");
+    await choose(page, 6, "menu-reply");
+    await page.keyboard.type("Delete that");
+    await page.keyboard.press("Enter");
+    await message(page, 7).getByText("hunter2").waitFor();
+    await choose(page, 6, "menu-reply");
+    await choose(page, 6, "menu-details");
+    await play(page, "erase", "chat", 6);
+    await message(page, 7).getByText("Original message not available").waitFor();
+    await expect.poll(() => page.content()).not.toContain("hunter2");
+    expect(await page.locator("dialog").count()).toBe(0);
+  });
+
+  itFull("stays a reply when it is refused", async () => {
+    const page = await open(CHAT);
+    await play(page, "refuse", "send_message", "storage", { kind: "full" });
+    await choose(page, 3, "menu-reply");
+    await page.keyboard.type("Fine");
+    await page.keyboard.press("Enter");
+    await at(page, "error").waitFor();
+    expect([await at(page, "composer").inputValue(), await words(at(page, "replying"))]).toEqual([
+      "Fine",
+      expect.stringContaining("Reply to Anna"),
+    ]);
+  });
+});
+
+describe("an edit", () => {
+  it("begins with the arrow key, names who keeps the text, and leaves the draft alone", async () => {
+    const page = await open(CHAT);
+    await message(page, 5).waitFor();
+    await page.keyboard.press("ArrowUp");
+    expect(await words(at(page, "keepers"))).toMatch(/^Jonas runs an older version/);
+    await page.keyboard.press("Escape");
+    await page.keyboard.type("A draft");
+    await choose(page, 5, "menu-edit");
+    await page.keyboard.type(" <b>And tea.</b>");
+    await page.keyboard.press("Enter");
+    await message(page, 5).getByText("I’ll bring the map. <b>And tea.</b>").waitFor();
+    expect(await message(page, 5).getByTestId("edited").count()).toBe(1);
+    expect(await at(page, "composer").inputValue()).toBe("A draft");
+  });
+});
+
+describe("a reaction", () => {
+  it("is toggled on its chip, and replaced from the picker", async () => {
+    const page = await open(CHAT);
+    const own = () =>
+      page
+        .locator('[data-testid="reaction"][aria-pressed="true"]')
+        .evaluateAll((chips) => chips.map((chip) => chip.dataset["emoji"]));
+    await at(page, "reaction").first().click();
+    await expect.poll(own).toEqual([]);
+    await at(page, "reaction").last().click();
+    await expect.poll(own).toEqual(["🎉"]);
+    expect(await shownTips(page)).toEqual(["Jonas and Laptop"]);
+    await at(page, "react").click();
+    await at(page, "more-reactions").click();
+    await at(page, "emoji").first().waitFor();
+    await page.keyboard.type("rocket");
+    await page.keyboard.press("Enter");
+    await expect.poll(own).toEqual(["🚀"]);
+    expect(await focused(page)).toBe("3");
+  });
+});
+
+describe("the emoji picker", () => {
+  it("is loaded on demand, searches in German, and inserts at the cursor", async () => {
+    const page = await open(`${CHAT}&lang=de`);
+    const lists = () =>
+      page.evaluate(
+        () => performance.getEntriesByType("resource").filter(({ name }) => name.includes("/data-")).length,
+      );
+    await at(page, "composer").fill("Gut !");
+    await page.keyboard.press("ArrowLeft");
+    expect(await lists()).toBe(0);
+    await at(page, "insert-emoji").click();
+    await at(page, "emoji-tone").click();
+    await at(page, "emoji-search").fill("daumen hoch");
+    await at(page, "emoji").first().click();
+    await page.keyboard.type("!");
+    expect([await at(page, "composer").inputValue(), await lists()]).toEqual(["Gut 👍🏻!!", 1]);
+  });
+});
+
+describe("a group", () => {
+  it("gets a timer, says so, and is cleared after a question", async () => {
+    const page = await open(CHAT);
+    await at(page, "timer").click();
+    expect(await words(at(page, "keepers"))).toContain("Jonas");
+    await at(page, "timer-30").check();
+    await at(page, "save-timer").click();
+    await at(page, "timer").getByText("30 seconds").waitFor();
+    await expect
+      .poll(() => words(at(page, "event").last()))
+      .toBe("This device set disappearing messages to 30 seconds");
+    await at(page, "show-members").click();
+    await at(page, "clear-history").click();
+    await at(page, "confirm-go").click();
+    await at(page, "empty-group").waitFor();
+    await expect.poll(() => at(page, "event").count()).toBe(0);
+  });
+
+  itFull("passes its history on only as chosen, and says when that fails", async () => {
+    const page = await open(CHAT);
+    await sample(page, (app) => (app.historyError = { code: "storage", args: { kind: "full" } }));
+    await addComputer(page);
+    await at(page, "spoken-code").waitFor();
+    await play(page, "request", "chat", "Tablet");
+    expect(await at(page, "history-none").isChecked()).toBe(true);
+    await at(page, "history-month").check();
+    await at(page, "accept").click();
+    expect(await words(at(page, "history-refused"))).toContain("Tablet is in the group, but gets no earlier messages");
+    expect(await sample(page, (app) => app.histories)).toEqual(["month"]);
+  });
+});
+
+describe("the settings", () => {
+  it("rename this device unless the name is taken, and choose its receipts", async () => {
+    const page = await open(CHAT);
+    await at(page, "settings").click();
+    await at(page, "receipts").selectOption("read");
+    await at(page, "rename-device").click();
+    await at(page, "device-name").fill("Anna");
+    await page.keyboard.press("Enter");
+    await page.locator('[data-code="name-taken"]').waitFor();
+    await at(page, "device-name").fill("Study");
+    await page.keyboard.press("Enter");
+    await expect
+      .poll(() => sample(page, ({ view }) => [view.deviceName, view.settings.receipts]))
+      .toEqual(["Study", "read"]);
+  });
+});

@@ -1,0 +1,4 @@
+import { holdInEveryLook } from "./looks";
+import { conversationScenes } from "./scenes_conversation";
+
+holdInEveryLook(conversationScenes);
