@@ -11,6 +11,7 @@ mod access_token;
 mod announcement;
 mod chunk;
 mod control_message;
+mod conversation;
 mod extension;
 mod file_name;
 mod file_offer;
@@ -38,7 +39,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 18] = [
+pub const TARGETS: [Target; 19] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -73,6 +74,11 @@ pub const TARGETS: [Target; 18] = [
         name: "control_message",
         run: control_message::run,
         seeds: control_message::seeds,
+    },
+    Target {
+        name: "conversation",
+        run: conversation::run,
+        seeds: conversation::seeds,
     },
     Target {
         name: "record",

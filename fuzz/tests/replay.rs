@@ -63,6 +63,11 @@ fn control_messages_are_replayed() {
 }
 
 #[test]
+fn conversations_are_replayed() {
+    replay("conversation");
+}
+
+#[test]
 fn records_are_replayed() {
     replay("record");
 }
