@@ -163,6 +163,8 @@ api! {
 
         /// Fails if a group's relay is known to take no files.
         check_files(args: InGroup) -> () = this.client.groups.check_files(&args.group).await;
+        /// Fails if a group's relay is known not to carry a history to a new device.
+        check_history(args: InGroup) -> () = this.client.groups.check_history(&args.group).await;
         /// Appends bytes to a spool of this session, for `send_files`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders for the other members. Repeatable with an `id`.

@@ -182,15 +182,19 @@ impl Notifications {
         }
     }
 
-    /// Withdraws the notification that covers an edited or deleted message.
-    pub fn handle_outdated(&mut self, group: &str, position: u64) {
+    /// Takes an edited or deleted message's text out of its notification. A deleted message no
+    /// longer counts.
+    pub fn handle_outdated(&mut self, group: &str, position: u64, is_deleted: bool) {
         let subject = Subject::Group(group.to_owned());
-        let covers = |entry: &Entry| {
-            entry
-                .first
-                .is_some_and(|first| (first..=entry.position).contains(&position))
+        let covers = |entry: &&mut Entry| entry.first.is_some_and(|first| (first..=entry.position).contains(&position));
+        let Some(entry) = self.entries.get_mut(&subject).filter(covers) else {
+            return;
         };
-        if self.entries.get(&subject).is_some_and(covers) {
+        if position == entry.position {
+            entry.is_old |= entry.summary.text.take().is_some();
+        }
+        entry.summary.count -= u64::from(is_deleted);
+        if entry.summary.count == 0 {
             self.withdraw(&subject);
         }
     }

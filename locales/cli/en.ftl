@@ -347,7 +347,7 @@ report-joined = This device is in the group, together with { devices }.
 report-cancelled = The join is cancelled.
 report-queued = { $message_id }
 report-kept-here = { $message_id }
-    .status = Kept here: no other device is in the group yet. Devices that join later see what is written from then on.
+    .status = Kept here: no other device is in the group yet. One that joins later gets it only with `sealpost pair --history`.
 report-delivery =
     .status = on relay for { $on_relay } of { $of }{ $failed ->
             [0] {""}

@@ -13,7 +13,7 @@ use crate::question::Question;
 use crate::report::Report;
 
 pub(super) async fn react(cli: &Invocation, args: &React) -> Result<(), Failure> {
-    let (group, message) = open(cli, &args.message).await?;
+    let (group, message) = open(cli, &args.message, true).await?;
     let (id, position, emoji) = (group.id.clone(), message.position, args.emoji.clone());
     group
         .api
@@ -33,7 +33,7 @@ pub(super) async fn react(cli: &Invocation, args: &React) -> Result<(), Failure>
 
 pub(super) async fn edit(cli: &Invocation, args: &Edit) -> Result<(), Failure> {
     let text = input::message(&args.text)?;
-    let (group, message) = open(cli, &args.message).await?;
+    let (group, message) = open(cli, &args.message, true).await?;
     let (id, position) = (group.id.clone(), message.position);
     group
         .api
@@ -43,7 +43,7 @@ pub(super) async fn edit(cli: &Invocation, args: &Edit) -> Result<(), Failure> {
             text,
         })
         .await?;
-    let (told, kept_by) = publish(&group).await?;
+    let (told, kept_by) = (group.flush().await, keepers(&group).await?);
     cli.output.print(Report::Edited {
         message_id: message.id,
         told,
@@ -52,7 +52,7 @@ pub(super) async fn edit(cli: &Invocation, args: &Edit) -> Result<(), Failure> {
 }
 
 pub(super) async fn delete(cli: &Invocation, args: &Delete) -> Result<(), Failure> {
-    let (group, message) = open(cli, &args.message).await?;
+    let (group, message) = open(cli, &args.message, !args.local).await?;
     let (told, kept_by) = if args.local {
         group.api.delete_message(group.at(message.position)).await?;
         (false, Vec::new())
@@ -61,7 +61,7 @@ pub(super) async fn delete(cli: &Invocation, args: &Delete) -> Result<(), Failur
             .api
             .delete_for_everyone(group.at(message.position))
             .await?;
-        publish(&group).await?
+        (group.flush().await, keepers(&group).await?)
     };
     cli.output.print(Report::Deleted {
         message_id: message.id,
@@ -105,23 +105,14 @@ pub(super) async fn clear(cli: &Invocation, args: &Confirmed) -> Result<(), Fail
     cli.output.print(Report::Cleared { group: group.id })
 }
 
-async fn open<'a>(
-    cli: &'a Invocation,
-    args: &OfMessage,
-) -> Result<(OpenGroup<'a>, MessageView), Failure> {
+async fn open<'a>(cli: &'a Invocation, args: &OfMessage, is_shared: bool) -> Result<(OpenGroup<'a>, MessageView), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
-    let message = group.message(&args.id).await?;
-    Ok((group, message))
-}
-
-/// Waits for the relay to have a change. Returns whether it has, and who won't apply the change.
-async fn publish(group: &OpenGroup<'_>) -> Result<(bool, Vec<String>), Failure> {
-    let told = group.flush().await;
-    // A profile that only sends hasn't read what the members support.
-    if told && !keepers(group).await?.is_empty() {
+    if is_shared {
+        // The inbox may hold new members, and what the others support.
         group.api.catch_up(group.args()).await?;
     }
-    Ok((told, keepers(group).await?))
+    let message = group.message(&args.id).await?;
+    Ok((group, message))
 }
 
 /// The names of the members that keep every message as it first arrived.

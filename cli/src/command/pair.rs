@@ -53,6 +53,10 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
         return cli.output.print(Report::InvitationCancelled);
     }
     let group = cli.group(args.group.group.as_ref()).await?;
+    if args.history != History::None {
+        // A device can be admitted only once.
+        group.api.check_history(group.args()).await?;
+    }
     let mark = OpenInvitation::mark(&folder)?;
     group.receive().await?;
     // A fresh token: `--accept` must not admit whoever has an earlier invitation.

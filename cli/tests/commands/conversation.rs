@@ -288,3 +288,38 @@ fn a_new_device_gets_the_history_once_without_deleted_messages() {
         86_400
     );
 }
+
+#[test]
+fn a_relay_without_files_is_named_before_anybody_is_invited() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |profile, arguments: &[&str]| Ended::run(folder.path(), profile, arguments);
+    for profile in ["relay", "host"] {
+        run(profile, &["init", "--key-store", "file"]);
+    }
+    let relay = "relay run --host 127.0.0.1 --receive-port 0 --push-port 0";
+    let mut relay = Running::start(folder.path(), "relay", &Vec::from_iter(relay.split(' ')));
+    let address = relay.wait_for_type("relay_running")["address"].clone();
+    run("host", &["group", "new", "Home", "--relay", address.as_str().unwrap()]);
+    let ended = run("host", &["pair", "--history", "all"]);
+    assert_eq!((ended.exit, ended.only_code(), ended.said.len()), (8, "relay-no-files", 0));
+}
+
+#[test]
+fn a_backup_keeps_edits_replies_reactions_timers_and_receipts() {
+    let pair = Pair::new();
+    let _ben = pair.start("guest", &["tail"]);
+    let first = pair.send("host", &["first", "--delivered"]);
+    pair.succeed("host", &["edit", &first, "edited"]);
+    pair.succeed("host", &["react", &first, "🎉"]);
+    pair.succeed("host", &["group", "timer", "1w"]);
+    pair.send("host", &["second", "--reply", &first, "--delivered"]);
+    let [file, passphrase] = ["backup", "passphrase"].map(|name| pair.folder.path().join(name).display().to_string());
+    std::fs::write(&passphrase, "four plain words").unwrap();
+    pair.succeed("host", &["backup", &file, "--passphrase-file", &passphrase]);
+    pair.succeed("new", &["init", "--key-store", "file"]);
+    pair.succeed("new", &["restore", &file, "--passphrase-file", &passphrase]);
+    let restored = pair.succeed("new", &["messages"]);
+    assert_eq!(restored, pair.succeed("host", &["messages"]));
+    assert!(restored[0]["deliveries"][0]["delivered_at_ms"].is_u64());
+    assert!(restored[1]["disappears_at_ms"].is_u64());
+}

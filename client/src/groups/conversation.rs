@@ -130,6 +130,10 @@ impl Groups {
         Ok(())
     }
 
+    pub(crate) async fn check_history(&self, group: &str) -> Result<(), Error> {
+        Ok(self.transfers(group)?.check_history().await?)
+    }
+
     /// Passes earlier messages on to a device that this one has just admitted.
     pub(super) async fn send_history(
         &self,

@@ -292,3 +292,22 @@ fn the_issues_are_withdrawn_once_seen_and_nobody_who_looks_at_them_is_called() {
     notifications.handle_issue(START);
     assert_eq!(notifications.take_due(START).len(), 1);
 }
+
+#[test]
+fn a_changed_message_loses_its_text_and_the_others_keep_their_notification() {
+    let mut notifications = Notifications::default();
+    notifications.choose(NotificationPrivacy::WhoAndText, None);
+    notifications.handle_message(message(5, "Anna", "first"), START);
+    notifications.handle_message(message(6, "Ben", "secret"), START);
+    notifications.take_due(START);
+    let later = START + BURST_MS;
+    notifications.handle_outdated("g1", 4, true);
+    notifications.handle_outdated("g1", 5, false);
+    assert!(notifications.take_due(later).is_empty());
+
+    notifications.handle_outdated("g1", 6, true);
+    let (_, summary) = shown(notifications.take_due(later)).remove(0);
+    assert_eq!((summary.count, summary.text), (1, None));
+    notifications.handle_outdated("g1", 5, true);
+    assert_eq!(withdrawn(notifications.take_due(later)), [group()]);
+}

@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use sealpost_protocol::conversation::{CounterRange, Receipt, ReceiptRequest, Serial};
+use sealpost_protocol::conversation::{Action, Attributes, CounterRange, Receipt, ReceiptRequest, Serial};
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
 use super::timing::{
@@ -28,10 +28,12 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// A member that gets this device's messages after `last_counter`.
+    /// A member that gets this device's messages after `last_counter`. The last counters before
+    /// that count as lost, so that it gets the deletions among them: its history may predate those.
     pub(super) fn new(last_counter: u64) -> Self {
         let mut peer = Self::default();
-        peer.outgoing.checked = last_counter;
+        peer.outgoing.joined = last_counter;
+        peer.outgoing.checked = last_counter.saturating_sub(RESENDS_AT_ONCE_MAX as u64);
         peer
     }
 }
@@ -158,6 +160,12 @@ pub(super) struct Outgoing {
     requests: u32,
     #[prost(uint64, optional, tag = "5")]
     request_due_ms: Option<u64>,
+    /// The last counter before this device knew of the member.
+    #[prost(uint64, tag = "6")]
+    joined: u64,
+    /// The counter of the history that was offered to the member, or 0.
+    #[prost(uint64, tag = "7")]
+    history: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -214,7 +222,7 @@ impl Outgoing {
             self.request_due_ms = None;
         }
         Verdict {
-            delivered,
+            delivered: merged(delivered),
             read: self.take_read(receipt.read.min(last_counter)),
             lost: self.take_lost(receipt.request),
         }
@@ -234,6 +242,18 @@ impl Outgoing {
             .retain(|_, missing| !is_lost(missing) || missing.attempts < RESEND_ATTEMPTS_MAX);
         let lost = self.missing.iter().filter(|(_, missing)| is_lost(missing));
         lost.map(|(counter, _)| *counter).collect()
+    }
+
+    pub(super) const fn handle_history(&mut self, counter: u64) {
+        self.history = counter;
+    }
+
+    /// Whether the member may have the message with this counter and body.
+    pub(super) fn is_entitled(&self, counter: u64, body: &[u8]) -> bool {
+        if Attributes::of_body(body).history_messages.is_some() {
+            return counter == self.history;
+        }
+        counter > self.joined || matches!(Action::of_body(body), Some(Action::Delete { .. }))
     }
 
     /// A lost message was queued under `sequence`, or with `None`, can't be sent again.
@@ -275,6 +295,19 @@ impl Outgoing {
         self.request_due_ms = Some(now_ms.saturating_add(delay_ms));
         was_scheduled
     }
+}
+
+/// The same counters, each in one range only.
+fn merged(mut ranges: Vec<RangeInclusive<u64>>) -> Vec<RangeInclusive<u64>> {
+    ranges.sort_by_key(|range| *range.start());
+    ranges.dedup_by(|next, kept| {
+        let overlaps = next.start() <= kept.end();
+        if overlaps {
+            *kept = *kept.start()..=*kept.end().max(next.end());
+        }
+        overlaps
+    });
+    ranges
 }
 
 /// A time further away than the longest delay means that the clock was set back.

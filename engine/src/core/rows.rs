@@ -64,7 +64,7 @@ pub struct Rows {
     pub rows: BTreeMap<u64, NewMessage>,
     /// The last position that was given.
     pub last_position: u64,
-    /// The messages of others that were deleted.
+    /// The messages that were deleted.
     pub deleted: BTreeSet<(MemberId, AppMessageId)>,
     /// How far own messages came, by position and recipient.
     pub deliveries: BTreeMap<(u64, MemberId), DeliveryState>,
@@ -267,6 +267,7 @@ impl Rows {
             Change::AccessTokenSaved(access) => self.roster.access = Some(access),
             Change::ConversationSaved(options) => self.roster.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
+            Change::HistoryOffered(offer) if offer.is_own => self.count(None, &offer.body),
             Change::HistoryOffered(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {
@@ -334,7 +335,7 @@ impl Rows {
 
     fn delete(&mut self, position: u64) {
         if let Some(row) = self.rows.remove(&position)
-            && let (false, Some(app_id)) = (row.own, row.app_id)
+            && let Some(app_id) = row.app_id
         {
             self.deleted.insert((row.author, app_id));
         }
@@ -364,7 +365,6 @@ impl Rows {
         self.bodies.clear();
         self.entries.clear();
         self.handled.clear();
-        self.deleted.clear();
         self.held.clear();
         self.membership = None;
         self.roster.pins.clear();

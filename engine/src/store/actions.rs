@@ -99,13 +99,9 @@ pub(super) fn apply_early(
     Ok(())
 }
 
-/// Drops the actions whose target can't arrive any more.
+/// Drops the actions whose target can't arrive any more, or would have disappeared.
 pub(super) fn purge_early(connection: &Connection, now_ms: u64) -> Result<(), StorageFault> {
-    let before_ms = integer(now_ms.saturating_sub(2 * OUTBOX_LIFE_MS));
-    connection.write(
-        "DELETE FROM early_action WHERE stored_at_ms < ?1",
-        [before_ms],
-    )
+    connection.write("DELETE FROM early_action WHERE until_ms < ?1", [integer(now_ms)])
 }
 
 pub(super) fn set_reaction(
@@ -196,10 +192,12 @@ fn keep_early(
     is_deletion: bool,
 ) -> Result<(), StorageFault> {
     let sender = message.member.id.as_str();
+    let lifetime_s = Attributes::of_body(&message.body).lifetime_s;
+    let kept_ms = lifetime_s.map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000).min(2 * OUTBOX_LIFE_MS);
     // An edit that follows its message's deletion must not bring the text back.
     connection.write(
         "INSERT INTO early_action
-             (author, app_id, sender, sender_name, stored_at_ms, bytes, body, is_deletion)
+             (author, app_id, sender, sender_name, until_ms, bytes, body, is_deletion)
          SELECT ?1, ?2, ?3, ?4, ?5, length(?6), ?6, ?7
          WHERE NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2)
              AND NOT EXISTS (SELECT 1 FROM early_action
@@ -209,7 +207,7 @@ fn keep_early(
             app_id,
             sender,
             message.member.name.as_str(),
-            integer(message.stored_at_ms),
+            integer(message.stored_at_ms.saturating_add(kept_ms)),
             message.body,
             is_deletion,
         ],

@@ -261,7 +261,7 @@ fn store_message(
                    (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
                SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8,
                    ?8 + 1000 * coalesce(?9, (SELECT lifetime_s FROM device WHERE ?10))
-               WHERE NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?3 AND app_id = ?5)
+               WHERE ?2 OR NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?3 AND app_id = ?5)
                ON CONFLICT DO NOTHING";
     let values = params![
         message.id.as_bytes(),
@@ -272,7 +272,7 @@ fn store_message(
         message.body,
         integer(message.sent_at_ms),
         integer(message.stored_at_ms),
-        attributes.lifetime_s,
+        attributes.lifetime_s.map(|seconds| u64::from(seconds) + erasure::upload_seconds(message)).map(integer),
         attributes.serial.is_none(),
     ];
     if transaction.run(sql, values)? == 0 {
@@ -314,7 +314,7 @@ fn replace_passed_on(
     let is_edited = Attributes::of_body(&body).version > attributes.version.max(1);
     transaction.write(
         "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
-             expires_at_ms = ?6 + 1000 * ?7, passed_on_by = NULL
+             expires_at_ms = iif(?8, expires_at_ms, ?6 + 1000 * ?7), passed_on_by = NULL
          WHERE position = ?1",
         params![
             position,
@@ -324,6 +324,7 @@ fn replace_passed_on(
             integer(message.sent_at_ms),
             integer(message.stored_at_ms),
             attributes.lifetime_s,
+            attributes.serial.is_none(),
         ],
     )?;
     applied

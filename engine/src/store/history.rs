@@ -71,13 +71,16 @@ impl Store {
         number(self.connection.value(sql, [])?)
     }
 
-    /// The Message ID under which an author's message with this id in its body is kept.
+    /// The Message ID under which an author's message with this id in its body is kept, or
+    /// for an own message, was.
     pub(crate) fn message_of_app_id(
         &self,
         author: &MemberId,
         app_id: &AppMessageId,
     ) -> Result<Option<MessageId>, StorageFault> {
-        let sql = "SELECT id FROM message WHERE author = ?1 AND app_id = ?2";
+        let sql = "SELECT id FROM message WHERE author = ?1 AND app_id = ?2
+            UNION ALL
+            SELECT own_id FROM deleted WHERE author = ?1 AND app_id = ?2 AND own_id IS NOT NULL";
         let id = self
             .connection
             .optional(sql, params![author.as_str(), app_id])?;

@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use super::apply::Applied;
 use super::backup::{clean_name, moment};
 use super::fault::fault;
-use super::{Queries as _, Store, actions, integer, number, roster, search};
+use super::{Queries as _, Store, actions, integer, number, receipts, roster, search};
 use crate::backup::MessagePart;
 use crate::core::conversation::{ConversationEvent, HiddenMessage};
 use crate::core::error::StorageFault;
@@ -41,6 +41,7 @@ pub(super) fn store_offer(
         return Ok(());
     };
     let reserved = if offer.is_own {
+        receipts::count_action(connection, &offer.body, None)?;
         0
     } else {
         messages_in(&offer.body)
@@ -106,14 +107,18 @@ impl Store {
     }
 
     /// Adds messages of a received history, of which `done` came before. Adding one twice changes
-    /// nothing.
+    /// nothing. `None` if the offer is gone, because the history was cleared or the group has ended.
     pub(crate) fn import(
         &self,
         offer: &HistoryOffer,
         done: u32,
         messages: &[MessagePart],
         (me, now_ms): (&MemberId, u64),
-    ) -> Result<Applied, StorageFault> {
+    ) -> Result<Option<Applied>, StorageFault> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM history_offer WHERE position = ?1)";
+        if !self.connection.value(sql, [integer(offer.position)])? {
+            return Ok(None);
+        }
         let first = offer
             .position
             .saturating_sub(offer.messages.saturating_sub(done).into());
@@ -133,10 +138,10 @@ impl Store {
         }
         transaction.commit().map_err(fault)?;
         applied.events.push(ConversationEvent::PassedOn(first));
-        Ok(applied)
+        Ok(Some(applied))
     }
 
-    /// Replaces an offer, and with it the key of its transfer, by a line of the member history.
+    /// Replaces an offer by a line of the member history.
     pub(crate) fn finish_history(
         &self,
         offer: &HistoryOffer,
@@ -212,10 +217,9 @@ fn checked(body: &[u8]) -> Option<([u8; 16], Vec<u8>)> {
         .filter(|_| body.len() <= BODY_BYTES_MAX)?;
     let body = match &message.kind {
         AppMessageKind::GroupName { .. } => return None,
-        AppMessageKind::Text(text) if Attributes::of_body(body).version > 1 => {
-            with_text(body, text, 1)?
-        }
-        _ => body.to_vec(),
+        _ if Attributes::of_body(body).version <= 1 => body.to_vec(),
+        AppMessageKind::Text(text) => with_text(body, text, 1)?,
+        _ => return None,
     };
     Some((message.id, body))
 }

@@ -14,6 +14,12 @@ ALTER TABLE message ADD COLUMN expires_at_ms INTEGER;
 ALTER TABLE message ADD COLUMN passed_on_by TEXT;
 CREATE INDEX message_expiring ON message (expires_at_ms) WHERE expires_at_ms IS NOT NULL;
 
+DROP INDEX message_of_others;
+CREATE INDEX message_of_others ON message (position) WHERE own = 0 AND passed_on_by IS NULL;
+
+-- The Message ID of an own message, for a caller that repeats its send.
+ALTER TABLE deleted ADD COLUMN own_id BLOB;
+
 -- When the member's receipts arrived.
 ALTER TABLE delivery ADD COLUMN delivered_ms INTEGER;
 ALTER TABLE delivery ADD COLUMN read_ms INTEGER;
@@ -54,7 +60,7 @@ CREATE TABLE early_action (
     app_id       BLOB    NOT NULL,
     sender       TEXT    NOT NULL,
     sender_name  TEXT    NOT NULL,
-    stored_at_ms INTEGER NOT NULL,
+    until_ms     INTEGER NOT NULL,
     is_deletion  INTEGER NOT NULL,
     bytes        INTEGER NOT NULL,
     body         BLOB    NOT NULL

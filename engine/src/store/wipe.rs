@@ -20,7 +20,7 @@ const DELIVERIES_AT_ONCE: i64 = 2_000;
 /// Stands between the name of a table that was set aside and what makes the name its own.
 const ASIDE: &str = "_aside_";
 
-/// Ends the group on this device. The message history is kept.
+/// Ends the group on this device. The message history and its tombstones are kept.
 pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     set_outbox_aside(transaction).map_err(fault)?;
     transaction.execute_batch(
@@ -33,7 +33,6 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM history_offer;
          UPDATE device SET lifetime_s = NULL, timer_version = 0, history_from = NULL;
          DELETE FROM sent;
-         DELETE FROM deleted;
          DELETE FROM pending_join;
          DELETE FROM buffered_manifest;
          DELETE FROM handled;

@@ -1,20 +1,22 @@
 //! Passes a group's history on to a new device, as a transfer that only that device can open.
 //!
 //! Its one file holds length-delimited [`MessagePart`]s, oldest first. Both sides delete their copy
-//! and its key when they are done with it, so that it keeps no message that is deleted later.
+//! when they are done with it, so that it keeps no message that is deleted later.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use prost::Message as _;
 use rand_core::{OsRng, RngCore as _};
-use sealpost_protocol::conversation::Attributes;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
+use tokio::time::sleep;
 
 use super::sending::Prepared;
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::backup::MessagePart;
+use crate::core::error::EngineError;
 use crate::core::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::store::HistoryOffer;
@@ -27,6 +29,9 @@ const MESSAGES_AT_ONCE: usize = 500;
 
 /// The most that an admitter can make this device download unasked.
 const HISTORY_BYTES_MAX: u64 = 2 << 30;
+
+/// How long a history waits after the disk has failed or filled up.
+const STORAGE_RETRY: Duration = Duration::from_secs(10);
 
 const _: () = assert!(READ_BYTES > 2 * BODY_BYTES_MAX as u64);
 
@@ -77,12 +82,10 @@ impl Transfers {
             blocking(move || storage.set_record(&record))
                 .await
                 .map_err(TransferError::storage)?;
-            let mut attributes = Attributes::default();
-            attributes.history_messages = Some(messages);
-            let body = attributes.add_to(&offer.to_hidden_body(id));
+            let body = offer.to_hidden_body(id);
             let actor = group.engine.actor();
             actor
-                .call(move |device, now_ms, _| device.handle_offer_history(&to, body, now_ms))
+                .call(move |device, now_ms, _| device.handle_offer_history(&to, &body, messages, now_ms))
                 .await?;
             drop(creating);
             this.refresh().await;
@@ -143,12 +146,13 @@ impl Transfers {
     }
 
     async fn follow(&self, offer: &HistoryOffer) -> Result<(), TransferError> {
-        let kind = match self.complete(offer).await {
-            Ok(kind) => kind,
-            Err(TransferError::Failed(_) | TransferError::Unknown) => {
-                MemberChangeKind::HistoryFailed
+        let kind = loop {
+            match self.complete(offer).await {
+                Ok(kind) => break kind,
+                Err(TransferError::DiskFull | TransferError::Failed(Failure::Storage) | TransferError::Engine(EngineError::Storage(_))) => sleep(STORAGE_RETRY).await,
+                Err(TransferError::Failed(_) | TransferError::Unknown) => break MemberChangeKind::HistoryFailed,
+                Err(error) => return Err(error),
             }
-            Err(error) => return Err(error),
         };
         let transfer = self.load(offer.position).await;
         let (finished, engine) = (offer.clone(), &self.group.engine);
@@ -205,7 +209,9 @@ impl Transfers {
             };
             after = newest.position;
             let mut bytes = Vec::new();
-            for part in page.into_iter().filter(|part| part.app_id.is_some()) {
+            // Passed-on messages can be older than those before them.
+            let is_chosen = |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
+            for part in page.into_iter().filter(is_chosen) {
                 bytes.extend(part.for_new_device().encode_length_delimited_to_vec());
                 messages += 1;
             }
@@ -231,7 +237,7 @@ impl Transfers {
             let actor = engine.actor();
             let import = actor
                 .change_store(move |store| store.import(&offer, done, &messages, (&me, now_ms)));
-            actor.events().report(&import.await?);
+            actor.events().report(&import.await?.ok_or(TransferError::Unknown)?);
             (offset, done) = (offset + length as u64, done.saturating_add(count));
         }
         Ok(offer.messages)

@@ -130,8 +130,20 @@ impl Transfer {
                     continue;
                 }
             };
+            if (task, outcome) == (Task::Upload, Ok(())) {
+                self.start_timer().await;
+            }
             self.on_disk(move |transfer| transfer.conclude(task, outcome))
                 .await;
+        }
+    }
+
+    /// If the store fails, a disappearing message stays until its transfer has expired.
+    async fn start_timer(&self) {
+        let (engine, position) = (&self.group.engine, self.position);
+        let (actor, now_ms) = (engine.actor(), engine.now_ms());
+        if let Ok(applied) = actor.change_store(move |store| store.start_timer(position, now_ms)).await {
+            actor.events().report(&applied);
         }
     }
 

@@ -59,6 +59,15 @@ impl Transfers {
         self.group.relay_limits().await.map(drop)
     }
 
+    /// Like [`Self::check_relay`], and also in a group of one, which needs no relay for its files.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::check_relay`].
+    pub async fn check_history(&self) -> Result<(), TransferError> {
+        self.group.ask_relay().await.map(drop)
+    }
+
     /// Offers files to the group and starts their upload. Durable on return.
     ///
     /// Large files are read where they are, and must stay unchanged until the upload ends. Small
@@ -221,6 +230,10 @@ impl Group {
         if self.engine.members().is_empty() {
             return Ok(None);
         }
+        self.ask_relay().await
+    }
+
+    async fn ask_relay(&self) -> Result<Option<RelayInfo>, TransferError> {
         let ask = async { relay::info(&mut self.connect().await?.0).await };
         match timeout(PROBE_MAX, ask).await {
             Ok(Ok(info)) if info.features & RelayInfo::FILES != 0 => Ok(Some(info)),

@@ -118,3 +118,21 @@ async fn files_go_from_the_cache_with_their_message() {
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_timer_of_sent_files_starts_when_they_are_uploaded() {
+    let scene = Scene::new().await;
+    let anna = &scene.sender;
+    let timer = SetTimer { group: anna.group.clone(), seconds: Some(60) };
+    anna.api().set_timer(timer).await.unwrap();
+    let left_s = async |position| {
+        let message = anna.message(position).await;
+        (message.disappears_at_ms.unwrap() - message.stored_at_ms) / 1_000
+    };
+    scene.gate.uploads.stop_at(MIB as u64);
+    let position = anna.send(&scene.file("large", LARGE).0).await.position;
+    assert!(left_s(position).await > 3_600);
+    scene.gate.uploads.lift();
+    anna.until_state(position, TransferState::Done).await;
+    assert!((60..180).contains(&left_s(position).await));
+}

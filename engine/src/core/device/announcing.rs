@@ -107,11 +107,16 @@ impl Device {
             return false;
         };
         let (from, sequence) = (opened.author, opened.sequence);
-        if self.phase == Phase::Member
-            && self.member(&from).is_some()
-            && self.update_pins(now_ms, |update| update.receive(from, sequence, stated))
-        {
+        if self.phase != Phase::Member || self.member(&from).is_none() {
+            return true;
+        }
+        let is_first = self.pin(&from).is_some_and(|pin| pin.announcement.is_none());
+        if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.emit(Event::MembersChanged(self.members()));
+        }
+        // It is new, or has just been upgraded from release 0.1.
+        if let Some(member) = self.member(&from).filter(|_| is_first) {
+            self.send_timer(&[member.keys], now_ms);
         }
         true
     }

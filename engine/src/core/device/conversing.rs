@@ -63,7 +63,7 @@ impl Device {
         if emoji.as_deref().is_some_and(|emoji| !is_emoji(emoji)) {
             return Err(ConversationError::NotEmoji);
         }
-        Ok(self.act(&Action::React { target, emoji }, None, now_ms)?)
+        Ok(self.act(&Action::React { target, emoji }, Attributes::default(), now_ms)?)
     }
 
     /// Replaces the text of an own message, whose stored body is `body`.
@@ -86,7 +86,9 @@ impl Device {
             .filter(|edited| edited.len() <= max)
             .ok_or(EngineError::PayloadTooLarge { max })?;
         let id = target.id;
-        Ok(self.act(&Action::Edit { id, text }, None, now_ms)?)
+        let mut attributes = Attributes::default();
+        attributes.lifetime_s = Attributes::of_body(body).lifetime_s;
+        Ok(self.act(&Action::Edit { id, text }, attributes, now_ms)?)
     }
 
     /// Deletes an own message for everyone, and takes back its copies that still wait.
@@ -101,7 +103,7 @@ impl Device {
         now_ms: u64,
     ) -> Result<(), ConversationError> {
         self.check_author(target)?;
-        self.act(&Action::Delete { id: target.id }, None, now_ms)?;
+        self.act(&Action::Delete { id: target.id }, Attributes::default(), now_ms)?;
         self.outbox.withdraw_messages(&message.ids, &mut self.step);
         Ok(())
     }
@@ -129,13 +131,15 @@ impl Device {
         let options = self.options();
         if options.lifetime_s != lifetime_s {
             let version = options.timer_version.saturating_add(1);
-            self.act(&Action::SetTimer { lifetime_s }, Some(version), now_ms)?;
+            let mut attributes = Attributes::default();
+            attributes.version = version;
+            self.act(&Action::SetTimer { lifetime_s }, attributes, now_ms)?;
             self.take_timer(&self.me(), (version, lifetime_s), now_ms);
         }
         Ok(())
     }
 
-    /// Queues the offer of a history for one member.
+    /// Queues the offer of a history of `messages` for one member. `body` has no attributes yet.
     ///
     /// # Errors
     ///
@@ -143,7 +147,8 @@ impl Device {
     pub fn handle_offer_history(
         &mut self,
         to: &MemberId,
-        body: Vec<u8>,
+        body: &[u8],
+        messages: u32,
         now_ms: u64,
     ) -> Result<(), EngineError> {
         if self.phase != Phase::Member {
@@ -152,6 +157,12 @@ impl Device {
         let member = self.members().into_iter().find(|member| member.id == *to);
         let member = member.ok_or(EngineError::MemberNotFound)?;
         self.next_sequence(now_ms)?;
+        let mut attributes = Attributes::default();
+        (attributes.serial, attributes.history_messages) = (self.next_serial(), Some(messages));
+        let body = attributes.add_to(body);
+        self.count(counted(&body));
+        let counter = self.last_counter();
+        self.change_peer(&member.keys.signing, |peer| peer.outgoing.handle_history(counter));
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
         self.queue_control(kind, None, body.clone(), &[member.keys], now_ms);
         self.step
@@ -208,7 +219,16 @@ impl Device {
         true
     }
 
-    /// Tells newcomers the timer, if the group ever had one.
+    /// Sends the timer to a member whose message shows that it has missed it.
+    pub(super) fn correct_timer(&mut self, from: DeviceKeys, body: &[u8], now_ms: u64) {
+        let attributes = Attributes::of_body(body);
+        let differs = attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
+        if differs && !self.outbox.has_copies_for(&from.noise) {
+            self.send_timer(&[from], now_ms);
+        }
+    }
+
+    /// Sends the timer, if the group ever had one.
     pub(super) fn send_timer(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
         let Options {
             lifetime_s,
@@ -241,21 +261,22 @@ impl Device {
         }
     }
 
-    /// Stores an action and queues it for the other members. Without a `version` it gets its
+    /// Stores an action and queues it for the other members. Without a version it gets its
     /// sequence number, which is above those of this device's earlier actions.
     fn act(
         &mut self,
         action: &Action,
-        version: Option<u64>,
+        mut attributes: Attributes,
         now_ms: u64,
     ) -> Result<(), EngineError> {
         if self.phase != Phase::Member && !self.is_group_of_one() {
             return Err(self.not_member());
         }
         let sequence = self.next_sequence(now_ms)?;
-        let mut attributes = Attributes::default();
         attributes.serial = self.next_serial();
-        attributes.version = version.unwrap_or(sequence);
+        if attributes.version == 0 {
+            attributes.version = sequence;
+        }
         let id = app_id(&MessageId::derive(&self.keys.signing, sequence));
         let body = attributes.add_to(&action.to_body(id));
         self.check_size(&body)?;

@@ -12,7 +12,7 @@ use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Device;
-use crate::core::conversation::{Confirmation, Conversation, Receipts};
+use crate::core::conversation::{Confirmation, Conversation, Receipts, Resendable};
 use crate::core::receipts::Peer;
 use crate::core::status::{Connection, Phase};
 use crate::core::step::{Change, Lookup, LookupError, OutboxKind};
@@ -131,7 +131,8 @@ impl Device {
             Change::ActionStored(action) => action.is_own,
             other => matches!(other, Change::MessageDeleted { .. }),
         };
-        if !self.step.changes.iter().any(deletes) {
+        // While copies wait, the next receipt decides, so that no member can fill the outbox.
+        if !self.step.changes.iter().any(deletes) && !self.outbox.has_copies_for(&member.keys.noise) {
             for counter in verdict.lost {
                 let sequence = self.resend(counter, member.keys, now_ms, lookup)?;
                 self.change_peer(from, |peer| peer.outgoing.handle_resent(counter, sequence));
@@ -149,7 +150,9 @@ impl Device {
         lookup: &impl Lookup,
     ) -> Result<Option<u64>, LookupError> {
         let member = to.signing.member_id();
-        let message = lookup.resendable(counter, &member)?;
+        let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
+        let is_entitled = |message: &Resendable| peer.is_some_and(|peer| peer.outgoing.is_entitled(counter, &message.body));
+        let message = lookup.resendable(counter, &member)?.filter(is_entitled);
         let Some((message, sequence)) = message.zip(self.next_sequence(now_ms).ok()) else {
             return Ok(None);
         };
@@ -236,7 +239,7 @@ impl Device {
         }
     }
 
-    fn last_counter(&self) -> u64 {
+    pub(super) fn last_counter(&self) -> u64 {
         self.conversation().map_or(0, |of| of.last_counted.0)
     }
 
@@ -267,7 +270,7 @@ impl Device {
         sends_receipts && !self.outbox.has_copies_for(&to.noise)
     }
 
-    fn change_peer<T>(
+    pub(super) fn change_peer<T>(
         &mut self,
         member: &SigningPublic,
         change: impl FnOnce(&mut Peer) -> T,

@@ -1,4 +1,4 @@
-use sealpost_protocol::conversation::{Attributes, Serial};
+use sealpost_protocol::conversation::Serial;
 use sealpost_testkit::sqlcipher;
 
 use super::*;
@@ -163,4 +163,21 @@ fn a_lifetime_counts_from_arrival_and_reaches_no_other_message() {
     assert_eq!(store.expired(6_999), Ok(vec![]));
     assert_eq!(store.expired(61_999), Ok(vec![2]));
     assert_eq!(store.expired(u64::MAX), Ok(vec![2, 4]));
+}
+
+#[test]
+fn an_edit_whose_message_never_came_disappears_with_its_lifetime() {
+    let home = Home::new();
+    let mut store = home.open();
+    let (mut change, mut attributes) = (action(2, 2, &edit(1, MARKER)), Attributes::default());
+    attributes.lifetime_s = Some(5);
+    if let Change::ActionStored(edit) = &mut change {
+        edit.body = attributes.add_to(&edit.body);
+    }
+    store.apply(&[change], None).unwrap();
+    for (before_ms, is_kept) in [(7_000, true), (7_001, false)] {
+        store.apply(&[Change::HandledPurged { before_ms }], None).unwrap();
+        store.truncate_wal();
+        assert_eq!(has_marker(&home), is_kept);
+    }
 }

@@ -33,8 +33,7 @@ fn part(row: NewMessage) -> MessagePart {
 /// This device is device 1.
 fn import(store: &Store, offer: &HistoryOffer, parts: &[MessagePart]) {
     store
-        .import(offer, 0, parts, (&member(1).id, 5_000))
-        .unwrap();
+        .import(offer, 0, parts, (&member(1).id, 5_000)).unwrap().unwrap();
 }
 
 /// Each text, and whether it is marked as passed on.
@@ -133,4 +132,21 @@ fn a_history_adds_nothing_deleted_expired_own_or_hidden() {
     import(&store, &offer, &parts);
     assert_eq!(shown(&store), texts([("kept", true)]));
     assert_eq!(store.next_expiry_ms(), Ok(Some(9_000)));
+}
+
+#[test]
+fn clearing_or_the_end_of_the_group_stops_an_import() {
+    for is_cleared in [true, false] {
+        let home = Home::new();
+        let mut store = home.open();
+        let offer = offered(&mut store, 1);
+        if is_cleared {
+            store.begin_clearing(1).unwrap();
+        } else {
+            store.apply(&[Change::GroupWiped], None).unwrap();
+        }
+        let parts = [part(text(2, 1, "late"))];
+        assert!(store.import(&offer, 0, &parts, (&member(1).id, 5_000)).unwrap().is_none());
+        assert_eq!(shown(&store), []);
+    }
 }

@@ -186,7 +186,7 @@ fn an_outbox_that_is_half_gone_or_in_the_way_keeps_nothing_else_from_going() {
 }
 
 #[test]
-fn what_was_deleted_of_others_is_known_until_the_group_ends() {
+fn tombstones_outlive_the_group_like_the_history() {
     let home = Home::new();
     let mut store = home.open();
     let (mine, theirs) = (message(1, true, &[3]), message(2, false, &[]));
@@ -207,7 +207,8 @@ fn what_was_deleted_of_others_is_known_until_the_group_ends() {
     };
     assert!(known(&store, &theirs));
     assert!(!store.is_deleted(&mine.author, &[2; 16]).unwrap());
-    assert!(!known(&store, &mine) && !known(&store, &kept));
+    assert!(known(&store, &mine) && !known(&store, &kept));
+    assert_eq!(store.message_of_app_id(&mine.author, &[1; 16]), Ok(Some(mine.id)));
     store.apply(&[Change::GroupWiped], None).unwrap();
-    assert!(!known(&store, &theirs));
+    assert!(known(&store, &theirs) && known(&store, &mine));
 }

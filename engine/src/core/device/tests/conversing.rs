@@ -3,13 +3,14 @@
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::conversation::{
-    Action, Attributes, CounterRange, Receipt, ReceiptMessage, ReceiptRequest,
+    Action, Attributes, CounterRange, MessageRef, Receipt, ReceiptMessage, ReceiptRequest,
 };
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
 
 use super::pins::{deliver_sync, group, upgrade};
-use crate::core::conversation::ConversationError;
+use crate::core::conversation::{ConversationError, Options};
+use crate::core::message::MessageHandle;
 use crate::core::rig::{Post, Rig, SECOND_MS, START_MS, issues};
 use crate::core::step::{Change, Effect};
 use crate::core::timing::RESEND_ATTEMPTS_MAX;
@@ -17,6 +18,12 @@ use crate::core::timing::RESEND_ATTEMPTS_MAX;
 fn compose(rig: &mut Rig) {
     let body = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut rig.rng).encode();
     rig.device.handle_compose(body, None, rig.now_ms).unwrap();
+}
+
+fn offer() -> FileOffer {
+    let entry = Entry { parent: None, name: "history".to_owned(), size: Some(1), modified_s: 0 };
+    let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
+    FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0)
 }
 
 /// Delivers a body from the device `from` to device 0.
@@ -87,17 +94,74 @@ fn a_member_that_keeps_missing_a_message_gets_it_a_bounded_number_of_times() {
     );
 }
 
-#[test]
-fn a_new_member_cannot_request_what_was_written_before_it_joined() {
+/// The bodies that device 0 queues for a member that claims to have nothing.
+fn resent_to(post: &mut Post, member: usize) -> Vec<Vec<u8>> {
+    deliver(post, member, 1, &receipt(Vec::new(), u64::MAX));
+    let bodies = post.rigs[0].store.bodies.values().map(|(_, body)| body.clone());
+    bodies.collect()
+}
+
+/// Three devices, of which the last has yet to join.
+fn before_third_joins() -> Post {
     let mut post = Post::new(3);
     (0..3).for_each(|index| upgrade(&mut post, index));
     post.pair(0, 1);
+    post
+}
+
+#[test]
+fn of_what_was_sent_before_it_joined_a_member_gets_only_the_deletions() {
+    let mut post = before_third_joins();
+    let rig = &mut post.rigs[0];
+    compose(rig);
+    rig.drain();
+    let (row, author) = (rig.store.rows[&1].clone(), rig.device.keys().signing);
+    let target = MessageRef { author, id: row.app_id.unwrap() };
+    rig.device.handle_edit(target, &row.body, "new".to_owned(), START_MS).unwrap();
+    let handle = MessageHandle { position: 9, ids: Vec::new(), body: Vec::new(), failed: Vec::new(), has_left: true };
+    let id = [5; 16];
+    rig.device.handle_delete_for_everyone(MessageRef { author, id }, &handle, START_MS).unwrap();
+    rig.drain();
+    upgrade(&mut post, 0);
+    post.pair(0, 2);
+    let resent: Vec<_> = resent_to(&mut post, 2).iter().map(|body| Action::of_body(body)).collect();
+    assert_eq!(resent, [Some(Action::Delete { id })]);
+}
+
+#[test]
+fn a_lost_history_is_offered_again_to_its_recipient_only() {
+    let mut post = before_third_joins();
+    post.pair(0, 2);
+    let (joiner, body) = (post.rigs[2].device.me().id, offer().to_hidden_body([1; 16]));
+    post.rigs[0].device.handle_offer_history(&joiner, &body, 1, START_MS).unwrap();
+    post.settle(0);
+    assert_eq!(resent_to(&mut post, 1).len(), 0);
+    assert!(resent_to(&mut post, 2)[0].starts_with(&body));
+}
+
+#[test]
+fn receipts_queue_nothing_more_while_resent_copies_wait() {
+    let mut post = group(2, &[0, 1]);
     compose(&mut post.rigs[0]);
     post.settle(0);
-    post.pair(0, 2);
-    let sequence = post.rigs[0].store.sequence;
-    deliver(&mut post, 2, 1, &receipt(Vec::new(), u64::MAX));
-    assert_eq!(post.rigs[0].store.sequence, sequence);
+    for _ in 0..3 {
+        assert_eq!(resent_to(&mut post, 1).len(), 1);
+    }
+}
+
+#[test]
+fn a_member_that_missed_the_timer_gets_it_when_it_upgrades_or_writes() {
+    let mut post = group(2, &[0]);
+    post.rigs[0].device.handle_set_timer(Some(60), START_MS).unwrap();
+    post.settle(0);
+    upgrade(&mut post, 1);
+    assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
+
+    post.rigs[1].store.roster.conversation.options = Options::default();
+    upgrade(&mut post, 1);
+    compose(&mut post.rigs[1]);
+    post.settle(1);
+    assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
 }
 
 #[test]
@@ -133,10 +197,7 @@ fn a_history_is_accepted_once_and_only_from_the_admitter() {
     post.pair(1, 0);
     let mut attributes = Attributes::default();
     attributes.history_messages = Some(1);
-    let entry = Entry { parent: None, name: "history".to_owned(), size: Some(1), modified_s: 0 };
-    let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
-    let offer = FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0);
-    let body = attributes.add_to(&offer.to_hidden_body([1; 16]));
+    let body = attributes.add_to(&offer().to_hidden_body([1; 16]));
     let mut is_accepted = |from: usize, sequence: u64| {
         let [to, from] = post.rigs.get_disjoint_mut([0, from]).unwrap();
         let sealing = Sealing {
