@@ -68,6 +68,8 @@
 
   function handleInput(event: Event): void {
     desk.presence.noteUse(Date.now());
+    // WebKit also takes the focus that a dialog gives back after a click for the keyboard's.
+    document.body.classList.toggle("keyboard", event instanceof KeyboardEvent);
     document.body.classList.toggle("arrow-keys", event instanceof KeyboardEvent && event.key.startsWith("Arrow"));
   }
 

@@ -33,10 +33,13 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const { id, status } = group;
   if (isJoining(group))
     return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent(id)) }];
-  const inPanel = (action: Desk["groupAction"]) => (): void => {
+  const inGroup = (action: Desk["groupAction"]) => (): void => {
     desk.openGroup(id);
-    desk.panel = "members";
     desk.groupAction = action;
+  };
+  const inPanel = (action: Desk["groupAction"]) => (): void => {
+    inGroup(action)();
+    desk.panel = "members";
   };
   const markRead = command(desk, () => desk.api.markRead(id, group.lastPosition));
   const isEnding = status === "leaving" || status === "destroying";
@@ -59,8 +62,8 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
     },
     { id: "members", label: t("menu-members"), run: inPanel(null) },
     canPair(group) && { id: "rename", label: t("menu-rename"), run: inPanel("rename") },
-    canWrite(group) && { id: "timer", label: t("menu-timer"), run: inPanel("timer") },
-    canWrite(group) && { id: "clear", label: t("menu-clear"), isDangerous: true, run: inPanel("clear") },
+    canWrite(group) && { id: "timer", label: t("menu-timer"), run: inGroup("timer") },
+    canWrite(group) && { id: "clear", label: t("menu-clear"), isDangerous: true, run: inGroup("clear") },
     !isEnding && {
       id: "end",
       label: status === "member" ? t("menu-leave") : t("menu-delete"),

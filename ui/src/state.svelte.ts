@@ -46,7 +46,7 @@ export class Desk {
   notice = $state<string | null>(null);
   /** Files over the start or join page; "dropped" lasts until the join form has read them. */
   fileDrag = $state<FileDrag>("left");
-  /** What a group's context menu asked its members panel to begin. */
+  /** What the open group was asked to begin: in its members panel, or in a dialog. */
   groupAction = $state<"rename" | "timer" | "clear" | "end" | null>(null);
   /** The newest state of the last test of a relay. */
   relayTest = $state.raw<RelayTestView | null>(null);

@@ -69,7 +69,7 @@ describe("a group that has no other device yet", () => {
     await expect.poll(() => state.count()).toBe(1);
     await state.click();
     const detail = at(page, "message-detail");
-    await detail.getByText("only on this computer and its phones").waitFor();
+    await detail.getByText("No other computer was in the group").waitFor();
     await expect.poll(() => detail.locator("li").count()).toBe(0);
   });
 

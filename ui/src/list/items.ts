@@ -29,7 +29,12 @@ const SHOWN_KINDS: readonly HistoryKind[] = [
 
 /** The entries of a page of the membership history that the conversation shows, oldest first. */
 export function chatEvents(newestFirst: readonly HistoryEntry[], clearedAtMs: number): HistoryEntry[] {
-  return newestFirst.filter(({ kind, atMs }) => atMs > clearedAtMs && SHOWN_KINDS.includes(kind)).reverse();
+  // The members that this device finds when it joins are listed as added at that moment.
+  const joins = newestFirst.filter(({ kind }) => kind === "joined").map(({ atMs }) => atMs);
+  return newestFirst
+    .filter(({ kind, atMs }) => atMs > clearedAtMs && SHOWN_KINDS.includes(kind))
+    .filter(({ kind, atMs }) => kind !== "added" || !joins.includes(atMs))
+    .reverse();
 }
 
 /**

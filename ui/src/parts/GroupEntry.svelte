@@ -26,14 +26,23 @@
   });
 </script>
 
-<button type="button" class="group" aria-current={isChosen ? "page" : undefined} onclick={() => desk.openGroup(group.id)}
-  oncontextmenu={(event) => contextMenu.open(event, groupMenu(desk, group))} data-testid="group" data-group={group.id}>
+<button
+  type="button"
+  class="group"
+  aria-current={isChosen ? "page" : undefined}
+  onclick={() => desk.openGroup(group.id)}
+  oncontextmenu={(event) => contextMenu.open(event, groupMenu(desk, group))}
+  data-testid="group"
+  data-group={group.id}
+>
   <Avatar id={group.name} {name} shape="group" />
   <span class="words">
     <span class="line">
       <bdi class="name">{name}</bdi>
       {#if group.muted}
-        <span class="sign muted" title={t("group-muted")} data-testid="group-muted"><Icon name="muted" size="small" /><span class="visually-hidden">{t("group-muted")}</span></span>
+        <span class="sign muted" title={t("group-muted")} data-testid="group-muted">
+          <Icon name="muted" size="small" /><span class="visually-hidden">{t("group-muted")}</span>
+        </span>
       {/if}
       {#if time !== null}<time datetime={time.iso}>{time.shown}</time>{/if}
     </span>
@@ -41,13 +50,23 @@
       {#if last === null}
         <span class="sentence {connectionMood(group)}">{groupLine(group)}</span>
       {:else}
-        <span class="preview" data-testid="last-message">{#if last.author !== null}<bdi>{last.author}</bdi>:&nbsp;{/if}<bdi>{last.text}</bdi></span>
+        <span class="preview" data-testid="last-message">
+          {#if last.author !== null}<bdi>{last.author}</bdi>:&nbsp;{/if}<bdi>{last.text}</bdi>
+        </span>
       {/if}
       {#if group.issueCount > 0}
-        <span class="sign trouble"><Icon name="failed" size="small" /><span class="visually-hidden">{t("issues-count", { count: group.issueCount })}</span></span>
+        <span class="sign trouble">
+          <Icon name="failed" size="small" /><span class="visually-hidden">
+            {t("issues-count", { count: group.issueCount })}
+          </span>
+        </span>
       {/if}
       {#if group.unread > 0}
-        <span class="badge unread" class:quiet={group.muted}><span aria-hidden="true">{group.unread > 999 ? "999+" : group.unread}</span><span class="visually-hidden">{t("unread", { count: group.unread })}</span></span>
+        <span class="badge unread" class:quiet={group.muted}>
+          <span aria-hidden="true">{group.unread > 999 ? "999+" : group.unread}</span><span class="visually-hidden">
+            {t("unread", { count: group.unread })}
+          </span>
+        </span>
       {/if}
     </span>
   </span>

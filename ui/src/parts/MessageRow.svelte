@@ -45,7 +45,7 @@
   });
 
   function handleFocus({ target }: FocusEvent): void {
-    hasKeyboardFocus = target instanceof Element && target.matches(":focus-visible, .arrow-keys *");
+    hasKeyboardFocus = target instanceof Element && target.matches(".keyboard *");
   }
 
   function handleBlur({ currentTarget, relatedTarget }: FocusEvent & { currentTarget: HTMLElement }): void {
@@ -55,7 +55,7 @@
 
   function handleKey(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const { key, target, currentTarget: item } = event;
-    if (event.altKey || (event.shiftKey && key !== "F10")) return;
+    if (event.altKey || event.ctrlKey || event.metaKey || (event.shiftKey && key !== "F10")) return;
     const asksMenu = key === "ContextMenu" || (key === "F10" && event.shiftKey) || (key === "Enter" && target === item);
     if (asksMenu) actions.openMenu(message, item.querySelector("footer") ?? item);
     else if (key === "ArrowUp" || key === "ArrowDown") focusNeighbour(item, key === "ArrowUp" ? -1 : 1);
@@ -147,8 +147,7 @@
     outline-offset: 0.1875rem;
   }
 
-  li:focus-visible .slip,
-  :global(.arrow-keys) li:focus .slip {
+  :global(.keyboard) li:focus .slip {
     outline: 0.1875rem solid var(--accent);
     outline-offset: 0.125rem;
   }

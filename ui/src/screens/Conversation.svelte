@@ -14,6 +14,7 @@
   import { isStrayTyping } from "../text_input";
   import Composer from "../parts/Composer.svelte";
   import ConversationHead from "../parts/ConversationHead.svelte";
+  import GroupDialogs from "../parts/conversation/GroupDialogs.svelte";
   import HistoryProgress from "../parts/conversation/HistoryProgress.svelte";
   import MessageDialogs from "../parts/conversation/MessageDialogs.svelte";
   import EmptyGroup from "../parts/EmptyGroup.svelte";
@@ -233,6 +234,7 @@
     {/if}
   </div>
 </main>
+<GroupDialogs {group} />
 <MessageDialogs {group} messages={store.rows} {actions} />
 
 <style>

@@ -80,6 +80,10 @@
     line-height: 1;
   }
 
+  :global(body:not(.keyboard)) button {
+    outline: none;
+  }
+
   [aria-pressed="true"] {
     border-color: var(--accent);
     background: var(--accent-tint);

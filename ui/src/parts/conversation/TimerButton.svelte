@@ -2,17 +2,17 @@
 <script lang="ts">
   import type { GroupView } from "../../bindings";
   import { timerText } from "../../conversation/timer";
+  import { useDesk } from "../../desk";
   import { canWrite } from "../../groups";
   import { t } from "../../text";
   import Icon from "../Icon.svelte";
-  import TimerDialog from "./TimerDialog.svelte";
 
   interface Props {
     group: GroupView;
   }
   const { group }: Props = $props();
 
-  let isOpen = $state(false);
+  const desk = useDesk();
   const time = $derived(timerText(group.timerSeconds));
 </script>
 
@@ -22,13 +22,12 @@
     class="tag"
     aria-label={t("timer-state", { time })}
     title={t("timer-state", { time })}
-    onclick={() => (isOpen = true)}
+    onclick={() => (desk.groupAction = "timer")}
     data-testid="timer"
   >
     <Icon name="timer" size="small" /><span>{time}</span>
   </button>
 {/if}
-{#if isOpen}<TimerDialog {group} onclose={() => (isOpen = false)} />{/if}
 
 <style>
   button {

@@ -33,7 +33,7 @@
     inset-inline: auto 0;
   }
 
-  :global(:is(:hover, :focus-visible)) > .tip {
+  :global(:is(:hover, .keyboard :focus)) > .tip {
     width: max-content;
     max-width: min(18rem, 75vw);
     height: auto;
@@ -44,5 +44,12 @@
     background: var(--ink);
     color: var(--paper);
     white-space: normal;
+  }
+
+  @media (forced-colors: active) {
+    :global(:is(:hover, .keyboard :focus)) > .tip {
+      background: Canvas;
+      color: CanvasText;
+    }
   }
 </style>
