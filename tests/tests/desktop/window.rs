@@ -246,8 +246,8 @@ impl Stage {
         let deadline = Instant::now() + TIMEOUT;
         let rows = loop {
             let rows = reader.rows().await?;
-            let on_relay = |row: &Row| row.state.as_deref().is_none_or(|state| state == "onRelay");
-            if rows.len() >= total && rows.iter().all(on_relay) {
+            let is_delivered = |row: &Row| row.state.as_deref().is_none_or(|it| it == "delivered");
+            if rows.len() >= total && rows.iter().all(is_delivered) {
                 break rows;
             }
             ensure!(

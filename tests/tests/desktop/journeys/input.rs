@@ -54,6 +54,11 @@ impl Computer {
         self.press_at(point, button).await
     }
 
+    pub(super) async fn hover(&self, what: &str) -> anyhow::Result<()> {
+        self.move_to(self.centre(what).await?)?;
+        self.settle().await
+    }
+
     pub(super) async fn press_at(&self, point: Point, button: &str) -> anyhow::Result<()> {
         self.move_to(point)?;
         self.xdotool(&["click", button])?;

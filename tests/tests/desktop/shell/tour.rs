@@ -1,6 +1,7 @@
 //! The way through the app that the README shows. Leaves its pictures in `target/tour`, from
 //! where `scripts/screenshots --docs` takes them.
 
+use anyhow::Context as _;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
@@ -56,8 +57,9 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
     window.close()
 }
 
-/// Each text is shown before the next is written, and the window's own reach the relay.
+/// Each text is shown before the next is written, and the window's own are delivered.
 async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::Result<()> {
+    let _online = (desktop.start(&["tail"])?, server.start(&["tail"])?);
     let texts = [
         (Some(server), "Backup done: 12,408 files, no errors."),
         (None, "Milk, eggs, and the good bread if they have it."),
@@ -65,11 +67,7 @@ async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::
             Some(desktop),
             "The 8:14 still runs on Sundays: https://example.org/trains",
         ),
-        (
-            None,
-            "Water the tomatoes before we leave. It stays hot until Thursday.",
-        ),
-        (Some(desktop), "Done 🍅"),
+        (None, "Please water the tomatoes before we leave."),
     ];
     for (before, (author, text)) in texts.into_iter().enumerate() {
         if let Some(device) = author {
@@ -80,12 +78,16 @@ async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::
         }
         until_count(window, "[data-testid=message]", before + 1).await?;
     }
-    until_count(
-        window,
-        "[data-testid=delivery-state][data-state=onRelay]",
-        2,
-    )
-    .await?;
+    let id_of = async |row: usize| {
+        let script =
+            "return document.querySelectorAll('[data-message-id]')[arguments[0]].dataset.messageId";
+        let id = window.run(script, vec![json!(row)]).await?;
+        id.as_str().map(str::to_owned).context("no id")
+    };
+    until_count(window, "[data-state=delivered]", 2).await?;
+    desktop.run_well(&["react", &id_of(1).await?, "👍"])?;
+    desktop.run_well(&["send", "Done 🍅", "--reply", &id_of(3).await?])?;
+    until_count(window, "[data-testid=reaction], [data-testid=quote]", 2).await?;
     window
         .until_view("all to be read", |view| view["groups"][0]["unread"] == 0)
         .await?;
