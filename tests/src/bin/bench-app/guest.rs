@@ -15,7 +15,6 @@ use sealpost_engine::keys::{GroupKeys, KeyItemName, MemoryStore};
 use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::invitation::Invitation;
@@ -24,11 +23,13 @@ use sealpost_tests::relay_session::RelaySession;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
 
+use crate::content::{bodies, text};
+
 /// How many sends go on at once, because each waits for the disk.
 const WRITERS: u64 = 64;
 
 /// Pushes of one session that wait for their answer.
-const IN_FLIGHT: u64 = 32;
+const IN_FLIGHT: usize = 32;
 
 /// Numbers that the engine of a device that is new has left behind it, and never uses.
 const NUMBERS_PAST: u64 = 10_000_000;
@@ -39,6 +40,8 @@ pub(crate) struct Guest {
     author: DeviceSecrets,
     relay: RelayAddress,
     written: u64,
+    /// The next sequence number for a push past the engine.
+    sequence: u64,
     _folder: TempDir,
 }
 
@@ -65,6 +68,7 @@ impl Guest {
             author,
             relay,
             written: 0,
+            sequence: SystemClock.now_ms() - NUMBERS_PAST,
             _folder: folder,
         })
     }
@@ -83,24 +87,23 @@ impl Guest {
     /// Writes messages as fast as the relay takes them.
     pub(crate) async fn pour(&mut self, messages: u64) -> anyhow::Result<()> {
         /// A session ends after a while, however much it has to say.
-        const OF_ONE_SESSION: u64 = 1_000;
-        let first = SystemClock.now_ms() - NUMBERS_PAST;
-        let mut poured = 0;
-        while poured < messages {
-            let count = OF_ONE_SESSION.min(messages - poured);
-            self.pour_some(first + poured, count).await?;
-            poured += count;
+        const OF_ONE_SESSION: u64 = 800;
+        let (author, end) = (self.author.keys().signing, self.written + messages);
+        while self.written < end {
+            let numbers = self.written..end.min(self.written + OF_ONE_SESSION);
+            self.written = numbers.end;
+            let batch: anyhow::Result<Vec<_>> = numbers.map(|one| bodies(one, author)).collect();
+            self.push(&batch?.concat()).await?;
         }
-        self.written += messages;
         Ok(())
     }
 
-    async fn pour_some(&self, first: u64, count: u64) -> anyhow::Result<()> {
+    async fn push(&mut self, bodies: &[Vec<u8>]) -> anyhow::Result<()> {
         let members = self.engine.members();
         let recipient = members.first().context("nobody to write to")?.keys.noise;
         let key = *self.relay.public_key();
         let mut session = RelaySession::push(self.relay.push_port(), key).await?;
-        for number in 0..count + IN_FLIGHT {
+        for number in 0..bodies.len() + IN_FLIGHT {
             if number >= IN_FLIGHT {
                 let answer = session.hear().await?;
                 ensure!(
@@ -108,8 +111,9 @@ impl Guest {
                     "a refusal"
                 );
             }
-            if number < count {
-                let envelope = &self.sealed(recipient, first + number)?;
+            if let Some(body) = bodies.get(number) {
+                let envelope = &self.sealed(recipient, body)?;
+                self.sequence += 1;
                 session
                     .say(&Frame::Push {
                         recipient,
@@ -121,15 +125,14 @@ impl Guest {
         Ok(())
     }
 
-    fn sealed(&self, recipient: NoisePublic, sequence: u64) -> anyhow::Result<Vec<u8>> {
-        let message = AppMessage::new(AppMessageKind::Text(text(sequence)), &mut OsRng);
+    fn sealed(&self, recipient: NoisePublic, body: &[u8]) -> anyhow::Result<Vec<u8>> {
         let sealing = Sealing {
             author: &self.author.signing,
             recipient: &recipient,
-            sequence,
+            sequence: self.sequence,
             timestamp_ms: SystemClock.now_ms(),
             tag: MessageTag::Sync,
-            body: &message.encode(),
+            body,
         };
         Ok(seal(&sealing, &mut OsRng)?)
     }
@@ -156,10 +159,6 @@ impl Guest {
     pub(crate) async fn close(self) {
         self.engine.close().await;
     }
-}
-
-fn text(number: u64) -> String {
-    format!("Message {number} of a long history, with a few words")
 }
 
 fn options(folder: &Path, invitation: &Invitation) -> anyhow::Result<OpenOptions> {

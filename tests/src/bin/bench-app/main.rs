@@ -1,8 +1,8 @@
 //! Measures the desktop app: start time, memory, idle CPU and a long history.
 //!
 //! The built app runs with its own display, session bus, keychain and tray, and with its embedded
-//! relay on. A second device in this program sends it `MESSAGES` texts, the last 2,000 through a
-//! real engine while keys are typed. The relay between them has no limits: at the default of 20
+//! relay on. A second device in this program sends it `MESSAGES` messages with images and reactions
+//! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between them has no limits: at the default of 20
 //! pushes per second to a recipient, 50,000 messages would take 40 minutes.
 //! `MESSAGES=2000 SECONDS=30 make bench-app` is a short run.
 //!
@@ -14,6 +14,7 @@
 //!
 //! A missed goal is printed but is not a failure, because machines differ.
 
+mod content;
 mod guest;
 mod page;
 mod usage;
@@ -43,6 +44,9 @@ const MESSAGES: u64 = 50_000;
 
 /// How many of them arrive while somebody types.
 const WHILE_TYPING: u64 = 2_000;
+
+/// How many follow those, so that the end of the list has images and reactions too.
+const AT_THE_END: u64 = 200;
 
 /// How long the app is watched while it does nothing, unless `SECONDS` says otherwise.
 const IDLE_SECONDS: u64 = 60;
@@ -184,6 +188,7 @@ fn web_view_browser() -> Option<PathBuf> {
 /// while somebody types.
 async fn fill(window: &AppWindow, relay: &RelayProcess, messages: u64) -> anyhow::Result<()> {
     let mut guest = pair(window, relay).await?;
+    let (total, messages) = (messages, messages.saturating_sub(AT_THE_END));
     // It counts as much as it does for whoever runs the relay of a group.
     start_relay(window).await?;
     watch_keys(window).await?;
@@ -218,6 +223,8 @@ async fn fill(window: &AppWindow, relay: &RelayProcess, messages: u64) -> anyhow
         while_typing,
         "-",
     );
+    guest.pour(total - messages).await?;
+    arrive(window, total).await?;
     guest.close().await;
     Ok(())
 }
@@ -272,6 +279,10 @@ async fn long_history(window: &AppWindow, messages: u64) -> anyhow::Result<()> {
         )
         .await?;
     report("jump to its end", seconds(start), "1 s");
+    window.element("reaction").await?;
+    window
+        .run_until("an image", page::HAS_IMAGE, vec![])
+        .await?;
     Ok(())
 }
 

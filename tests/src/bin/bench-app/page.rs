@@ -14,6 +14,10 @@ pub(crate) const SHOWS_END: &str = r#"
     return list !== null && last >= arguments[0];
 "#;
 
+/// Whether the list has drawn an image.
+pub(crate) const HAS_IMAGE: &str =
+    r#"return document.querySelector('[data-testid="messages"] img') !== null"#;
+
 /// Notes for each key how long it takes from the press to the end of the frame that shows it:
 /// a message to itself is handled after the frame that was begun before it was sent.
 const WATCH_KEYS: &str = r#"
