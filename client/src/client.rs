@@ -187,7 +187,7 @@ impl Client {
     async fn close_stores(&self) {
         self.codes.end_stale_invitation();
         self.codes.lose_codes();
-        self.phones.detach();
+        self.phones.detach().await;
         self.links.close().await;
         self.wormholes.close().await;
         self.groups.close().await;

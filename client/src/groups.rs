@@ -48,6 +48,7 @@ use crate::view::{
 
 pub(crate) use self::access::Grant;
 pub(crate) use self::files::count_file_messages;
+pub(crate) use self::messages::message_at;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;
 

@@ -10,6 +10,9 @@
 //! - which groups a phone sees is saved before the phone is admitted;
 //! - the links open and close together with the groups.
 
+mod annotations;
+mod conversation;
+mod erasure;
 mod feed;
 mod files;
 mod pairing;
@@ -39,7 +42,7 @@ use crate::settings::{PHONES, PhonesSettings};
 use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, SetPhoneSharing};
 
 /// Of how many messages of a group it is remembered that they changed, until the phones are
-/// told. Beyond that only the newest messages are told.
+/// told. Beyond that the phones check what they have.
 const CHANGED_IDS_MAX: usize = 256;
 
 pub(crate) struct Phones {
@@ -67,6 +70,8 @@ struct State {
     switched_on: SwitchedOn,
     /// The messages that the phones haven't been told of, by group.
     changes: BTreeMap<String, BTreeSet<Row>>,
+    /// The groups that need a new revision: a phone's messages may be out of date.
+    revised: BTreeSet<String>,
     transfers: files::SeenStates,
 }
 
@@ -86,6 +91,14 @@ impl State {
         let ids = self.changes.entry(group.to_owned()).or_default();
         if ids.len() < CHANGED_IDS_MAX {
             ids.extend(changed);
+        } else {
+            self.note_revised(group);
+        }
+    }
+
+    fn note_revised(&mut self, group: &str) {
+        if self.links.is_some() {
+            self.revised.insert(group.to_owned());
         }
     }
 
@@ -104,6 +117,10 @@ impl Listener for Phones {
                 let row = MessageId::parse(id).map(Row::Id);
                 self.state().note_rows(group, row);
             }
+            Event::MessageDeleted { group, .. }
+            | Event::MessageEdited { group, .. }
+            | Event::HistoryAdded { group, .. }
+            | Event::Status { group, .. } => self.state().note_revised(group),
             Event::Transfer(changed) => {
                 let mut state = self.state();
                 if state.transfers.is_new(changed) {
@@ -283,11 +300,18 @@ impl Phones {
     }
 
     /// Lets go of the links, which their store then closes.
-    pub(crate) fn detach(&self) {
-        let mut state = self.state();
-        state.pairing = None;
-        state.changes.clear();
-        state.links = None;
+    pub(crate) async fn detach(&self) {
+        let links = {
+            let mut state = self.state();
+            state.pairing = None;
+            state.changes.clear();
+            state.revised.clear();
+            state.links.take()
+        };
+        if let Some(links) = links {
+            // If it fails, the next start does it.
+            let _ = erasure::erase(&links, &self.served(&links), |_| true).await;
+        }
     }
 
     /// The links, and what the link to a phone is called.

@@ -36,6 +36,9 @@ pub const JOIN_REFUSAL: &[u8] = b"sealpost join refusal v1\0";
 /// In front of an author and an app id in the Message ID of a passed-on message.
 pub const PASSED_ON_ID: &[u8] = b"sealpost passed-on message id v1\0";
 
+/// In front of a mailbox and a nonce in the id of a message that is written on a phone.
+pub const PHONE_MESSAGE_ID: &[u8] = b"sealpost phone message id v1\0";
+
 /// In front of a token in the hash that a relay stores.
 pub const TOKEN_HASH: &[u8] = b"sealpost token hash v1\0";
 
@@ -150,6 +153,7 @@ mod tests {
             PAIRING_SALT,
             JOIN_REFUSAL,
             PASSED_ON_ID,
+            PHONE_MESSAGE_ID,
             TOKEN_HASH,
             MEMBER_TOKEN,
             DELIVERY_TOKEN,

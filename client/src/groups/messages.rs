@@ -55,7 +55,7 @@ pub(super) fn max_text_bytes(engine: &Engine) -> usize {
         .saturating_sub(TEXT_OVERHEAD_BYTES)
 }
 
-pub(super) async fn message_at(engine: &Engine, position: u64) -> Result<StoredMessage, Error> {
+pub(crate) async fn message_at(engine: &Engine, position: u64) -> Result<StoredMessage, Error> {
     let before = Some(position.saturating_add(1));
     let found = engine.messages_before(before, 1).await?;
     let found = found.into_iter().find(|row| row.position == position);

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::link::RowFailure;
 use sealpost_engine::core::phone_feed::{
@@ -19,11 +20,15 @@ use sealpost_engine::history::StoredMessage;
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };
-use sealpost_protocol::link::feed::{Files, FromDesktop, Group, Trouble, tail_key};
+use sealpost_protocol::link::feed::{
+    Annotations, ConversationRequest, FromDesktop, Group, Trouble, tail_key,
+};
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::Notify;
 
+use super::annotations::outdated;
+use super::erasure::erase;
 use super::pairing::is_phone;
 use super::{Phones, Row};
 use crate::context::{Stage, blocking};
@@ -45,6 +50,21 @@ struct Feeds {
     phones: BTreeMap<LinkName, Feed>,
     /// The phones whose outbox has moved.
     moved: BTreeSet<LinkName>,
+    /// By group, as of its last tail.
+    summaries: BTreeMap<String, Summary>,
+}
+
+/// What in a group's view calls for a new tail: its timer, outdated members, the revision of its
+/// member history, and when it was cleared.
+type Summary = (Option<u32>, Vec<String>, u32, u64);
+
+fn summary(group: &GroupView) -> Summary {
+    (
+        group.timer_seconds,
+        outdated(group),
+        group.history_revision,
+        group.cleared_at_ms,
+    )
 }
 
 /// The feed of one phone.
@@ -55,12 +75,18 @@ struct Feed {
     shared: BTreeSet<String>,
     /// Those whose newest messages were offered since they are shared.
     offered: BTreeSet<String>,
+    /// By group. A group without one gets a new one, so the phone checks what it has.
+    revisions: BTreeMap<String, u32>,
 }
 
 /// Tells the phones until the links are closed.
 pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
     let mut events = links.subscribe();
     let mut feeds = Feeds::default();
+    if let Some(served) = phones.upgrade().map(|phones| phones.served(&links)) {
+        // If it fails, the next deletion or the end of the feed does it.
+        let _ = erase(&links, &served, |_| true).await;
+    }
     loop {
         let event = tokio::select! {
             event = events.next() => match event {
@@ -84,15 +110,17 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
 
 impl Phones {
     async fn serve_phones(&self, links: &Links, feeds: &mut Feeds) {
-        let phones: Vec<LinkInfo> = links
-            .list()
-            .into_iter()
-            .filter(|info| self.is_served(info))
-            .collect();
+        let phones = self.served(links);
         feeds
             .phones
             .retain(|name, _| phones.iter().any(|phone| phone.name == *name));
-        let changes = std::mem::take(&mut self.state().changes);
+        let (mut changes, mut revised) = {
+            let state = &mut *self.state();
+            (
+                std::mem::take(&mut state.changes),
+                std::mem::take(&mut state.revised),
+            )
+        };
         let is_reported = |phone: &&LinkInfo| !matches!(phone.state, LinkState::Ended(_));
         let told: Vec<&LinkInfo> = phones.iter().filter(is_reported).collect();
         for phone in &told {
@@ -101,17 +129,22 @@ impl Phones {
         for phone in &phones {
             self.take_arrived(links, phone, feeds).await;
         }
-        if told.is_empty() {
-            return;
-        }
-        let view = self.groups.views().await;
+        let view = match told.is_empty() {
+            true => Vec::new(),
+            false => self.groups.views().await,
+        };
         let desktop = self.context.device_name();
         let language = self.context.setup.catalogue.language().tag();
         for phone in &told {
             let sharing = self.state().sharing(&phone.name);
             if let Some(feed) = feeds.phones.get_mut(&phone.name) {
-                feed.share(&sharing, &view, (&desktop, &phone.peer_name), language);
+                let names = (desktop.as_str(), phone.peer_name.as_str());
+                revised.extend(feed.share(&sharing, &view, names, language));
             }
+        }
+        self.revise(links, &phones, &revised, feeds).await;
+        for group in revised {
+            changes.entry(group).or_default();
         }
         self.offer_messages(&view, changes, feeds).await;
         for phone in &told {
@@ -119,6 +152,33 @@ impl Phones {
                 hand_over(links, &phone.name, &mut feed.states).await;
             }
         }
+    }
+
+    /// Takes back the messages of `groups` that wait for the phones, and ends their revisions.
+    async fn revise(
+        &self,
+        links: &Links,
+        phones: &[LinkInfo],
+        groups: &BTreeSet<String>,
+        feeds: &mut Feeds,
+    ) {
+        for group in groups {
+            let sharing = feeds.phones.values_mut();
+            for feed in sharing.filter(|feed| feed.shared.contains(group)) {
+                feed.revisions.remove(group);
+                feed.states.forget_messages(group);
+            }
+        }
+        let is_revised = |group: &str| groups.contains(group);
+        if !groups.is_empty() && erase(links, phones, is_revised).await.is_err() {
+            self.state().revised.extend(groups.iter().cloned());
+        }
+    }
+
+    pub(super) fn served(&self, links: &Links) -> Vec<LinkInfo> {
+        let mut phones = links.list();
+        phones.retain(|info| self.is_served(info));
+        phones
     }
 
     /// Whether a link belongs to a phone. What arrives over another one is left for its reader.
@@ -143,25 +203,31 @@ impl Phones {
         for group in feeds.phones.values().flat_map(Feed::wanted) {
             changes.entry(group).or_default();
         }
-        for (group, ids) in changes {
-            let is_listed = view.iter().any(|one| one.id == group);
-            let Some(engine) = self.groups.engine(&group).ok().filter(|_| is_listed) else {
+        for group in view {
+            let is_shared = |feed: &Feed| feed.shared.contains(&group.id);
+            let (summary, ids) = (summary(group), changes.remove(&group.id));
+            let is_current = ids.is_none() && feeds.summaries.get(&group.id) == Some(&summary);
+            if is_current || !feeds.phones.values().any(is_shared) {
                 continue;
-            };
+            }
+            let ids = ids.unwrap_or_default();
             let read = async {
+                let engine = self.groups.engine(&group.id).ok()?;
                 let (newest, older) = changed_messages(&engine, &ids).await.ok()?;
-                let positions = newest.iter().chain(&older).map(|row| row.position);
-                let files = self.files_of(&group, positions.collect()).await?;
-                Some((newest, older, files))
+                let rows = [newest.as_slice(), &older].concat();
+                let mut annotations = self.annotate(&group.id, &rows).await?;
+                annotations.conversation = Some(self.conversation(group).await?);
+                Some((newest, older, annotations))
             };
-            let Some((newest, older, files)) = read.await else {
+            let Some((newest, older, annotations)) = read.await else {
                 // It is read again at the next look, or the phone would lack it until more comes.
                 let changes = &mut self.state().changes;
-                changes.entry(group).or_default().extend(ids);
+                changes.entry(group.id.clone()).or_default().extend(ids);
                 continue;
             };
+            feeds.summaries.insert(group.id.clone(), summary);
             for feed in feeds.phones.values_mut() {
-                feed.offer(&group, &newest, &older, &files);
+                feed.offer(&group.id, &newest, &older, &annotations);
             }
         }
     }
@@ -250,6 +316,14 @@ impl Phones {
             true => Standing::Closed,
             false => self.standing(asked.known, &sharing, group),
         };
+        if let Some(request) = ConversationRequest::decode(&message.body) {
+            let verdict = phone_feed::judge(&request, standing);
+            let done = self
+                .act_on_conversation(asked, message.id, &request, verdict)
+                .await;
+            waiting.extend(done.is_none().then_some(request.group));
+            return done;
+        }
         let (group, done) = match phone_feed::read_files(&message.body, standing) {
             Ok((group, action)) => {
                 let done = self.act_on_files(asked, message.id, &group, action).await;
@@ -287,9 +361,8 @@ impl Phones {
                 let engine = self.groups.engine(&group).ok()?;
                 let rows = engine.messages_before(Some(before), HISTORY_MESSAGES_MAX + 1);
                 let rows = rows.await.ok()?;
-                let positions = rows.iter().map(|row| row.position).collect();
-                let files = self.files_of(&group, positions).await?;
-                let page = phone_feed::history_with_files(&group, &id.to_text(), &rows, &files);
+                let all = self.annotate(&group, &rows).await?;
+                let page = phone_feed::annotated_history(&group, &id.to_text(), &rows, &all);
                 asked.answer(id, page.encode()).await
             }
         }
@@ -344,9 +417,9 @@ impl Phones {
 }
 
 /// What a phone asked for has to do with.
-struct Asked<'a> {
-    links: &'a Links,
-    phone: &'a LinkInfo,
+pub(super) struct Asked<'a> {
+    pub(super) links: &'a Links,
+    pub(super) phone: &'a LinkInfo,
     /// The groups of this profile.
     known: &'a BTreeSet<String>,
     /// Whether the phone collects what it is answered.
@@ -354,7 +427,7 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    async fn refuse(&self, id: PayloadId, code: &str) -> Option<()> {
+    pub(super) async fn refuse(&self, id: PayloadId, code: &str) -> Option<()> {
         let refused = FromDesktop::Refused {
             message: id.to_text(),
             code: code.to_owned(),
@@ -364,7 +437,7 @@ impl Asked<'_> {
 
     /// Answers a phone that is still linked; under an id that follows from the question, so
     /// that an answer is given once.
-    async fn answer(&self, id: PayloadId, body: Vec<u8>) -> Option<()> {
+    pub(super) async fn answer(&self, id: PayloadId, body: Vec<u8>) -> Option<()> {
         if matches!(self.phone.state, LinkState::Ended(_)) {
             return Some(());
         }
@@ -406,14 +479,15 @@ async fn changed_messages(
 }
 
 impl Feed {
-    /// Takes over which groups the phone sees, and offers their list.
+    /// Takes over which groups the phone sees, and offers their list. Returns those that it sees
+    /// no longer.
     fn share(
         &mut self,
         sharing: &Sharing,
         view: &[GroupView],
         (desktop, phone): (&str, &str),
         language: &str,
-    ) {
+    ) -> Vec<String> {
         let shared = view.iter().filter(|group| is_shown(group));
         let shared: Vec<&GroupView> = shared.filter(|group| sharing.shows(&group.id)).collect();
         let is_shared = |group: &str| shared.iter().any(|one| one.id == group);
@@ -423,10 +497,11 @@ impl Feed {
             .filter(|group| !is_shared(group))
             .map(str::to_owned)
             .collect();
-        for group in gone {
-            self.states.withdraw(&group);
+        for group in &gone {
+            self.states.withdraw(group);
         }
         self.offered.retain(|group| is_shared(group));
+        self.revisions.retain(|group, _| is_shared(group));
         self.shared = shared.iter().map(|group| group.id.clone()).collect();
         self.states.offer_groups(&FromDesktop::Groups {
             desktop: desktop.to_owned(),
@@ -434,11 +509,13 @@ impl Feed {
             language: language.to_owned(),
             groups: shared.into_iter().map(group_for_phone).collect(),
         });
+        gone
     }
 
     /// A state wasn't collected in its 30 days: what the phone is to have now goes anew.
     fn handle_expired(&mut self, id: PayloadId, key: &str) {
         self.states.handle_expired(id, key);
+        self.revisions.retain(|group, _| tail_key(group) != key);
         self.offered.retain(|group| tail_key(group) != key);
     }
 
@@ -452,16 +529,25 @@ impl Feed {
         group: &str,
         newest: &[StoredMessage],
         older: &[StoredMessage],
-        files: &[Files],
+        annotations: &Annotations,
     ) {
         if !self.shared.contains(group) {
             return;
         }
         self.offered.insert(group.to_owned());
-        let tail = phone_feed::tail_with_files(group, newest, files);
-        self.states.offer_tail_with_files(group, &tail);
+        // The phone never sees the tail that this one replaces, and so may miss a change in it.
+        if self.states.has_unsent_tail(group) {
+            self.revisions.remove(group);
+        }
+        let revision = self.revisions.entry(group.to_owned());
+        let mut tail = phone_feed::annotated_tail(group, newest, annotations);
+        if let Some(conversation) = &mut tail.annotations.conversation {
+            conversation.revision = *revision.or_insert_with(|| OsRng.next_u32());
+        }
+        self.states.offer_annotated_tail(group, &tail);
         for message in older.iter().map(phone_feed::message) {
-            self.states.note_changed_with_files(group, message, files);
+            self.states
+                .note_annotated_change(group, message, annotations);
         }
     }
 }
@@ -533,7 +619,7 @@ mod tests {
             ..Feed::default()
         };
         for group in groups() {
-            feed.offer(&group, &[], &[], &[]);
+            feed.offer(&group, &[], &[], &Annotations::default());
         }
         let mut handed = Vec::new();
         let id = PayloadId::from_bytes([1; 16]);
@@ -547,10 +633,31 @@ mod tests {
         feed.states.handle_outbox(Vec::new());
         assert_eq!(feed.wanted().collect::<Vec<_>>(), ["a"]);
         for group in groups() {
-            feed.offer(&group, &[], &[], &[]);
+            feed.offer(&group, &[], &[], &Annotations::default());
         }
         let again = feed.states.next().map(|outgoing| outgoing.key);
         assert_eq!(again, Some(tail_key("a")));
+    }
+
+    #[test]
+    fn revision_changes_only_when_a_tail_replaces_an_unsent_one() {
+        let mut feed = Feed {
+            shared: BTreeSet::from(["a".to_owned()]),
+            ..Feed::default()
+        };
+        let mut annotations = Annotations::default();
+        annotations.conversation = Some(Default::default());
+        let offer = |feed: &mut Feed| {
+            feed.offer("a", &[], &[], &annotations);
+            feed.revisions["a"]
+        };
+        let (first, second) = (offer(&mut feed), offer(&mut feed));
+        assert_ne!(first, second);
+        let outgoing = feed.states.next().unwrap();
+        feed.states
+            .handle_handed(&outgoing, PayloadId::from_bytes([1; 16]));
+        feed.states.handle_outbox(Vec::new());
+        assert_eq!(offer(&mut feed), second);
     }
 
     /// Which groups there are is read once for all that has arrived. One that closes meanwhile

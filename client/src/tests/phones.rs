@@ -1,5 +1,6 @@
 //! Phones, played by the other role of a link over the web door as a browser would use it.
 
+mod conversation;
 mod files;
 
 use std::collections::BTreeMap;

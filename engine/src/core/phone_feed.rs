@@ -3,7 +3,7 @@
 //! Sits between the groups' history and the link to one phone. It decides which states and pages
 //! are sent, when and how large, and what a message from the phone causes. It reads neither history
 //! nor link: the shell passes in their contents and runs the results. The bodies are defined in
-//! [`sealpost_protocol::link::feed`] and described in `docs/wire/link.md`.
+//! [`sealpost_protocol::link::feed`] and described in `docs/wire/phone.md`.
 //!
 //! | part | file |
 //! |---|---|
@@ -11,6 +11,8 @@
 //! | what waits to go, and whether there is room | `states` |
 //! | what comes from the phone | `request` |
 //! | what comes from the phone about files | `files` |
+//! | its replies, reactions, edits and deletions | `conversation` |
+//! | which of its messages are out of date | `check` |
 //! | which groups a phone sees | `sharing` |
 //!
 //! Invariants:
@@ -20,6 +22,10 @@
 //! - of a group that isn't shared nothing goes out, and nothing of the phone goes in;
 //! - a message of the phone that is handled twice does what it does once.
 
+mod check;
+mod conversation;
+#[cfg(test)]
+mod conversation_tests;
 mod files;
 #[cfg(test)]
 mod files_tests;
@@ -30,9 +36,12 @@ mod states;
 #[cfg(test)]
 mod tests;
 
+pub use check::{Current, HELD_MAX, checked, held, tag};
+pub use conversation::{Verdict, judge};
 pub use files::{FileAction, read_files};
 pub use page::{
-    TAIL_MESSAGES_MAX, changed, history, history_with_files, message, tail, tail_with_files,
+    TAIL_MESSAGES_MAX, annotated_history, annotated_tail, changed, content_group, history, message,
+    tail,
 };
 pub use request::{Action, Refusal, Standing, read};
 pub use sharing::Sharing;

@@ -259,6 +259,33 @@ impl Links {
             .await
     }
 
+    /// Replaces the bodies of the outbox rows `ids`, to erase what they said. They keep their
+    /// places, and what the relay has of them still arrives. See also [`Self::vacuum`].
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send`].
+    pub async fn overwrite(
+        &self,
+        name: &LinkName,
+        ids: Vec<PayloadId>,
+        body: &[u8],
+    ) -> Result<(), LinksError> {
+        let (name, body) = (name.clone(), body.to_vec());
+        self.actor
+            .call(move |actor| actor.overwrite(&name, &ids, &body))
+            .await
+    }
+
+    /// Rewrites the store, so that neither it nor its WAL has a trace of removed bodies.
+    ///
+    /// # Errors
+    ///
+    /// [`LinksError::Storage`] or [`LinksError::Closed`].
+    pub async fn vacuum(&self) -> Result<(), LinksError> {
+        self.actor.call(|actor| actor.vacuum()).await
+    }
+
     /// What arrived after `position` and wasn't handled yet, oldest first, up to `limit`.
     ///
     /// # Errors

@@ -21,7 +21,8 @@ use std::path::{Path, PathBuf};
 
 use rusqlite::Connection;
 
-use crate::store::{OpenFault, encrypted};
+use crate::core::error::StorageFault;
+use crate::store::{OpenFault, Queries as _, encrypted, fault};
 
 pub(super) use self::apply::{EndRecord, Of};
 pub(super) use self::read::LinkRecord;
@@ -50,6 +51,13 @@ impl LinkStore {
     pub(super) fn open(path: &Path, key: &[u8; 32]) -> Result<Self, OpenFault> {
         let connection = encrypted::open_migrated(path, key, &MIGRATIONS)?;
         Ok(Self { connection })
+    }
+
+    /// `secure_delete` misses the WAL, and copies that SQLite leaves when it moves a row.
+    pub(super) fn vacuum(&self) -> Result<(), StorageFault> {
+        let vacuumed = self.connection.execute_batch("VACUUM");
+        self.connection.truncate_wal();
+        vacuumed.map_err(fault)
     }
 }
 

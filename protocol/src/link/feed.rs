@@ -234,12 +234,18 @@ macro_rules! body {
     };
 }
 
-// Declared here because it uses the macro above.
+// Declared here because they use the macro above.
+mod annotations;
+mod conversation;
 mod files;
 
+pub use annotations::{Annotated, Annotations};
+pub use conversation::{
+    Conversation, ConversationAction, ConversationAnswer, ConversationRequest, Details,
+    ERASED_BODY, Line, Quote, Reaction, Receipts, is_written_on,
+};
 pub use files::{
-    FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, WithFiles,
-    parse_transfer_id,
+    FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, parse_transfer_id,
 };
 
 body!(FromDesktop);

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use rand_core::OsRng;
-use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer, WithFiles};
+use sealpost_protocol::link::feed::{Annotated, FileState, Files, ThumbnailAnswer};
 use sealpost_protocol::transfer::{ChunkError, ChunkSealer, Entry, Listing, TransferSeed};
 use sealpost_testkit::wait::until_some;
 use serde_json::{Value, json};
@@ -96,7 +96,7 @@ impl FilePhone {
     }
 
     async fn until_state(&self, state: FileState) -> Files {
-        let newest = |body: &[u8]| WithFiles::decode(body)?.files.pop();
+        let newest = |body: &[u8]| Annotated::decode(body)?.annotations.files.pop();
         self.hear(|body| newest(body).filter(|files| files.state == state))
             .await
     }

@@ -199,6 +199,19 @@ impl Link {
         Ok(id)
     }
 
+    /// Replaces the body of a row in the outbox. An envelope that was sealed before still arrives.
+    ///
+    /// # Errors
+    ///
+    /// [`QueueError::TooLarge`].
+    pub fn overwrite(&mut self, id: &PayloadId, body: &[u8]) -> Result<(), QueueError> {
+        if body.len() > LINK_BODY_BYTES_MAX {
+            return Err(QueueError::TooLarge);
+        }
+        self.outbox.overwrite(id, body, &mut self.step);
+        Ok(())
+    }
+
     /// The network is back, or the person wants it now.
     pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         self.enter(now_ms);

@@ -95,6 +95,15 @@ impl LinkOutbox {
         self.drop_superseded(step);
     }
 
+    /// Replaces the body of a row, which keeps its place.
+    pub(super) fn overwrite(&mut self, id: &PayloadId, body: &[u8], step: &mut LinkStep) {
+        let place = self.places.get(id);
+        if let Some(row) = place.and_then(|place| self.rows.get_mut(place)) {
+            row.body = body.to_vec();
+            step.changes.push(LinkChange::OutboxAdded(row.clone()));
+        }
+    }
+
     /// The relay has this row.
     pub(super) fn mark_stored(&mut self, id: &PayloadId, stored: Stored, step: &mut LinkStep) {
         if self.set_stored(id, Some(stored), step) {

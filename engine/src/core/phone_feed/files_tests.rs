@@ -1,7 +1,7 @@
 //! File messages in the feed, and a phone's requests about files.
 
 use proptest::prelude::*;
-use sealpost_protocol::link::feed::{FileState, Files, FromDesktop, WithFiles};
+use sealpost_protocol::link::feed::{Annotated, Annotations, FileState, Files, FromDesktop};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
 use serde_json::json;
@@ -23,6 +23,12 @@ fn offer(name: &str, caption: &str) -> FileOffer {
     offer
 }
 
+fn with_files(files: Vec<Files>) -> Annotations {
+    let mut all = Annotations::default();
+    all.files = files;
+    all
+}
+
 proptest! {
     #[test]
     fn body_fits_and_has_the_files_of_exactly_its_messages(
@@ -32,14 +38,15 @@ proptest! {
         let (rows, files): (Vec<_>, Vec<_>) = (1..).zip(offers).map(|(at, offer)| {
             (row(at, &offer.summary()), Files::new(at, &offer, FileState::Ready))
         }).unzip();
-        for body in [tail_with_files("g", &rows, &files), history_with_files("g", "r", &rows, &files)] {
+        let all = with_files(files);
+        for body in [annotated_tail("g", &rows, &all), annotated_history("g", "r", &rows, &all)] {
             prop_assert!(body.encode().len() <= BODY_BYTES_MAX);
             let (FromDesktop::Tail { messages, .. } | FromDesktop::Page { messages, .. }) = &body.body else {
                 unreachable!()
             };
             prop_assert!(!messages.is_empty());
             let positions = messages.iter().map(|message| message.position);
-            prop_assert!(positions.eq(body.files.iter().map(|files| files.position)));
+            prop_assert!(positions.eq(body.annotations.files.iter().map(|files| files.position)));
         }
     }
 }
@@ -48,11 +55,11 @@ proptest! {
 fn older_message_is_sent_again_only_when_its_transfer_changes() {
     let mut feed = PhoneFeed::default();
     let mut note = |state| {
-        let files = [Files::new(3, &offer("a", ""), state)];
-        feed.note_changed_with_files("g", message(&row(3, "a")), &files);
+        let all = with_files(vec![Files::new(3, &offer("a", ""), state)]);
+        feed.note_annotated_change("g", message(&row(3, "a")), &all);
         let outgoing = feed.next()?;
         feed.handle_handed(&outgoing, PayloadId::from_bytes([1; 16]));
-        Some(WithFiles::decode(&outgoing.body)?.files[0].state)
+        Some(Annotated::decode(&outgoing.body)?.annotations.files[0].state)
     };
     assert_eq!(note(FileState::Offered), Some(FileState::Offered));
     assert_eq!(note(FileState::Offered), None);

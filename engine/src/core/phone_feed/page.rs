@@ -1,7 +1,8 @@
 //! Messages as a phone gets them: as many of the newest as fit.
 
 use sealpost_protocol::link::feed::{
-    Delivery as FeedDelivery, DeliveryState as FeedState, Files, FromDesktop, Message, WithFiles,
+    Annotated, Annotations, Delivery as FeedDelivery, DeliveryState as FeedState, Details, Files,
+    FromDesktop, Message, ThumbnailAnswer,
 };
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -15,95 +16,128 @@ pub const TAIL_MESSAGES_MAX: usize = 20;
 /// What the JSON around the messages of a body takes at most: names of fields, a group, an id.
 const FRAME_BYTES: usize = 512;
 
-/// A message, and the details of the files that it offers.
-pub(super) type Item = (Message, Option<Files>);
+/// A message with its annotations.
+pub(super) type Item = (Message, Option<Files>, Option<Details>);
 
 /// The newest messages of a group. `rows` are its newest ones, oldest first, one more than
 /// [`TAIL_MESSAGES_MAX`] where there are so many.
 #[must_use]
 pub fn tail(group: &str, rows: &[StoredMessage]) -> FromDesktop {
-    tail_with_files(group, rows, &[]).body
+    annotated_tail(group, rows, &Annotations::default()).body
 }
 
-/// As [`tail`], with those of `files` that belong to the messages that fit.
+/// As [`tail`], with the conversation in `all` and the annotations of the messages that fit.
 #[must_use]
-pub fn tail_with_files(group: &str, rows: &[StoredMessage], files: &[Files]) -> WithFiles {
-    let (messages, files) = newest(items(rows, files), TAIL_MESSAGES_MAX);
+pub fn annotated_tail(group: &str, rows: &[StoredMessage], all: &Annotations) -> Annotated {
+    let reserved = all.conversation.as_ref().map_or(0, size);
+    let (messages, mut annotations) = newest(items(rows, all), TAIL_MESSAGES_MAX, reserved);
+    annotations.conversation.clone_from(&all.conversation);
     let before = rows.iter().nth_back(messages.len());
     let body = FromDesktop::Tail {
         group: group.to_owned(),
         from: before.map(|row| row.position),
         messages,
     };
-    WithFiles::new(body, files)
+    Annotated::new(body, annotations)
 }
 
 /// The answer to a request for older messages. `rows` are those before the place that the
 /// phone named, oldest first, one more than [`HISTORY_MESSAGES_MAX`] where there are so many.
 #[must_use]
 pub fn history(group: &str, request: &str, rows: &[StoredMessage]) -> FromDesktop {
-    history_with_files(group, request, rows, &[]).body
+    annotated_history(group, request, rows, &Annotations::default()).body
 }
 
-/// As [`history`], with those of `files` that belong to the messages that fit.
+/// As [`history`], with the annotations of the messages that fit.
 #[must_use]
-pub fn history_with_files(
+pub fn annotated_history(
     group: &str,
     request: &str,
     rows: &[StoredMessage],
-    files: &[Files],
-) -> WithFiles {
-    let (messages, files) = newest(items(rows, files), HISTORY_MESSAGES_MAX);
+    all: &Annotations,
+) -> Annotated {
+    let (messages, annotations) = newest(items(rows, all), HISTORY_MESSAGES_MAX, 0);
     let body = FromDesktop::Page {
         group: group.to_owned(),
         request: request.to_owned(),
         more: messages.len() < rows.len(),
         messages,
     };
-    WithFiles::new(body, files)
+    Annotated::new(body, annotations)
 }
 
 /// Older messages that moved on, oldest first: as many of the newest as fit.
 #[must_use]
 pub fn changed(group: &str, messages: &[Message]) -> FromDesktop {
-    let items = messages.iter().map(|message| (message.clone(), None));
+    let items = messages.iter().map(|message| (message.clone(), None, None));
     changed_items(group, items).body
 }
 
 pub(super) fn changed_items(
     group: &str,
     items: impl DoubleEndedIterator<Item = Item>,
-) -> WithFiles {
-    let (messages, files) = newest(items, usize::MAX);
+) -> Annotated {
+    let (messages, annotations) = newest(items, usize::MAX, 0);
     let group = group.to_owned();
-    WithFiles::new(FromDesktop::Changed { group, messages }, files)
+    Annotated::new(FromDesktop::Changed { group, messages }, annotations)
 }
 
-fn items(rows: &[StoredMessage], files: &[Files]) -> impl DoubleEndedIterator<Item = Item> {
-    rows.iter().map(|row| item(message(row), files))
+/// The group whose messages or thumbnail a body for a phone contains.
+#[must_use]
+pub fn content_group(body: &[u8]) -> Option<String> {
+    match FromDesktop::decode(body)? {
+        FromDesktop::Tail {
+            group, messages, ..
+        }
+        | FromDesktop::Changed { group, messages }
+        | FromDesktop::Page {
+            group, messages, ..
+        } => (!messages.is_empty()).then_some(group),
+        FromDesktop::Unknown => ThumbnailAnswer::decode(body).map(|answer| answer.group),
+        FromDesktop::Groups { .. } | FromDesktop::Refused { .. } => None,
+    }
 }
 
-/// Pairs a message with its entry in `files`, whose caption is cut like a text.
-pub(super) fn item(message: Message, files: &[Files]) -> Item {
-    let files = files.iter().find(|one| one.position == message.position);
+fn items(rows: &[StoredMessage], all: &Annotations) -> impl DoubleEndedIterator<Item = Item> {
+    rows.iter().map(|row| item(message(row), all))
+}
+
+/// Pairs a message with its entries in `all`. A caption is cut like a text.
+pub(super) fn item(message: Message, all: &Annotations) -> Item {
+    let at = message.position;
+    let files = all.files.iter().find(|one| one.position == at);
     let files = files.cloned().map(|mut files| {
         files.caption.truncate(begin(&files.caption).0.len());
         files
     });
-    (message, files)
+    let details = all.details.iter().find(|one| one.position == at);
+    (message, files, details.cloned())
 }
 
-/// The newest items that fit a body, oldest first.
-fn newest(items: impl DoubleEndedIterator<Item = Item>, most: usize) -> (Vec<Message>, Vec<Files>) {
-    let mut room = BODY_BYTES_MAX - FRAME_BYTES;
-    let fitting = items.rev().take(most).map_while(|(message, files)| {
-        room = room.checked_sub(size(&message))?;
-        room = room.checked_sub(files.as_ref().map_or(0, size))?;
-        Some((message, files))
-    });
+/// The newest items that fit a body beside `reserved` bytes, oldest first.
+fn newest(
+    items: impl DoubleEndedIterator<Item = Item>,
+    most: usize,
+    reserved: usize,
+) -> (Vec<Message>, Annotations) {
+    let mut room = (BODY_BYTES_MAX - FRAME_BYTES).saturating_sub(reserved);
+    let fitting = items
+        .rev()
+        .take(most)
+        .map_while(|(message, files, details)| {
+            room = room.checked_sub(size(&message))?;
+            room = room.checked_sub(files.as_ref().map_or(0, size))?;
+            room = room.checked_sub(details.as_ref().map_or(0, size))?;
+            Some((message, files, details))
+        });
     let fitting: Vec<Item> = fitting.collect();
-    let (messages, files): (_, Vec<_>) = fitting.into_iter().rev().unzip();
-    (messages, files.into_iter().flatten().collect())
+    let (mut messages, mut annotations) = (Vec::new(), Annotations::default());
+    for (message, files, details) in fitting.into_iter().rev() {
+        messages.push(message);
+        annotations.files.extend(files);
+        annotations.details.extend(details);
+    }
+    (messages, annotations)
 }
 
 /// A message as a phone gets it.

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sealpost_protocol::link::feed::{
-    Files, FromDesktop, GROUPS_KEY, Message, WithFiles, changed_key, tail_key,
+    Annotated, Annotations, FromDesktop, GROUPS_KEY, Message, changed_key, tail_key,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
@@ -97,11 +97,11 @@ impl PhoneFeed {
 
     /// Offers the newest messages of a group that is shared.
     pub fn offer_tail(&mut self, group: &str, tail: &FromDesktop) {
-        self.offer_tail_with_files(group, &WithFiles::new(tail.clone(), Vec::new()));
+        self.offer_annotated_tail(group, &Annotated::new(tail.clone(), Annotations::default()));
     }
 
-    /// As [`Self::offer_tail`], with the details of the messages' files.
-    pub fn offer_tail_with_files(&mut self, group: &str, tail: &WithFiles) {
+    /// As [`Self::offer_tail`], with annotations.
+    pub fn offer_annotated_tail(&mut self, group: &str, tail: &Annotated) {
         self.told.insert(group.to_owned());
         self.offer(tail_key(group), tail.encode());
         // What stands in the tail needn't be told beside it.
@@ -114,16 +114,23 @@ impl PhoneFeed {
 
     /// Takes note of an older message of a shared group that moved on.
     pub fn note_changed(&mut self, group: &str, message: Message) {
-        self.note_changed_with_files(group, message, &[]);
+        self.note_annotated_change(group, message, &Annotations::default());
     }
 
-    /// As [`Self::note_changed`], with the message's entry in `files` if it has one.
-    pub fn note_changed_with_files(&mut self, group: &str, message: Message, files: &[Files]) {
+    /// As [`Self::note_changed`], with the message's entries in `all`.
+    pub fn note_annotated_change(&mut self, group: &str, message: Message, all: &Annotations) {
         self.told.insert(group.to_owned());
         let changed = self.changed.entry(group.to_owned()).or_default();
         changed
             .messages
-            .insert(message.position, item(message, files));
+            .insert(message.position, item(message, all));
+    }
+
+    /// Drops the messages of a group that wait for room, because one may have been deleted or
+    /// edited. A tail with a new revision has to follow.
+    pub fn forget_messages(&mut self, group: &str) {
+        self.offered.remove(&tail_key(group));
+        self.changed.remove(group);
     }
 
     /// A group isn't shared any more: what hasn't left this device is replaced by nothing.
@@ -178,10 +185,10 @@ impl PhoneFeed {
         }
         let is_it = |(group, _): &(&String, &mut Changed)| changed_key(group) == *key;
         if let Some((_, changed)) = self.changed.iter_mut().find(is_it) {
-            let held = WithFiles::decode(body).map(|held| (held.body, held.files));
-            if let Some((FromDesktop::Changed { messages, .. }, files)) = held {
+            let held = Annotated::decode(body).map(|held| (held.body, held.annotations));
+            if let Some((FromDesktop::Changed { messages, .. }, all)) = held {
                 let held = messages.into_iter();
-                let held = held.map(|one| (one.position, item(one, &files)));
+                let held = held.map(|one| (one.position, item(one, &all)));
                 changed.handed = Some((id, held.collect()));
             }
         }
@@ -193,6 +200,14 @@ impl PhoneFeed {
             key: Some(key.clone()),
             is_here: true,
         });
+    }
+
+    /// Whether a group's last tail hasn't left this device, so that the next one replaces it.
+    #[must_use]
+    pub fn has_unsent_tail(&self, group: &str) -> bool {
+        let key = tail_key(group);
+        let is_unsent = |row: &WaitingRow| row.is_here && row.key.as_ref() == Some(&key);
+        self.offered.contains_key(&key) || self.rows.iter().any(is_unsent)
     }
 
     /// Whether there is room for the answer to a request of the phone.

@@ -208,6 +208,24 @@ impl Actor {
         Ok(id)
     }
 
+    /// Replaces the bodies of rows in the outbox.
+    pub(in crate::link) fn overwrite(
+        &mut self,
+        name: &LinkName,
+        ids: &[PayloadId],
+        body: &[u8],
+    ) -> Result<()> {
+        let link = self.entry(name)?.working()?;
+        let overwritten = ids.iter().try_for_each(|id| link.overwrite(id, body));
+        overwritten.map_err(queue_error)?;
+        self.commit(name)
+    }
+
+    /// Rewrites the file.
+    pub(in crate::link) fn vacuum(&mut self) -> Result<()> {
+        Ok(self.store.vacuum()?)
+    }
+
     /// What arrived.
     pub(in crate::link) fn arrived(
         &mut self,

@@ -7,33 +7,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
 
-use super::FromDesktop;
 use crate::base64url;
 use crate::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX};
 use crate::transfer::{FileOffer, Listing, Thumbnail, TransferAccess, TransferId, TransferSeed};
 
 /// How many top-level items of a transfer a phone is sent. It finds the rest in the listing.
 const ITEMS_MAX: usize = 5;
-
-/// A body from the desktop, with the details of those of its messages that offer files.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct WithFiles {
-    /// The body.
-    #[serde(flatten)]
-    pub body: FromDesktop,
-    /// One entry for each message of the body that offers files.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub files: Vec<Files>,
-}
-
-impl WithFiles {
-    /// Adds `files` to `body`.
-    #[must_use]
-    pub const fn new(body: FromDesktop, files: Vec<Files>) -> Self {
-        Self { body, files }
-    }
-}
 
 /// What a phone needs to show and download the files of one message.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -253,7 +232,6 @@ pub fn parse_transfer_id(text: &str) -> Option<TransferId> {
     base64url::decode(text).map(TransferId::from_bytes)
 }
 
-body!(WithFiles);
 body!(FileRequest);
 body!(ThumbnailAnswer);
 redacted_debug!(Files);

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::link::feed::FromPhone;
+use crate::link::feed::{Annotated, Annotations, FromDesktop, FromPhone};
 
 fn vector(name: &str) -> Value {
     let vectors: Value = serde_json::from_str(include_str!("vectors.json")).unwrap();
@@ -34,10 +34,16 @@ fn empty_tail() -> FromDesktop {
 fn offer_of_the_page_becomes_the_details_that_the_page_reads() {
     let (_, offer) = check(&vector("offer")).unwrap();
     let files = vec![Files::new(7, &offer, FileState::WaitingForPhone)];
-    let tail = WithFiles::new(empty_tail(), files);
+    let tail = Annotated::new(
+        empty_tail(),
+        Annotations {
+            files,
+            ..Annotations::default()
+        },
+    );
     let parse = |bytes: Vec<u8>| serde_json::from_slice::<Value>(&bytes).unwrap();
     assert_eq!(parse(tail.encode()), vector("tail"));
-    assert_eq!(WithFiles::decode(&tail.encode()), Some(tail));
+    assert_eq!(Annotated::decode(&tail.encode()), Some(tail));
     let thumbnail = ThumbnailAnswer::new("home", &offer).unwrap();
     assert_eq!(parse(thumbnail.encode()), vector("thumbnail"));
 }
@@ -58,7 +64,7 @@ fn released_decoders_ignore_what_was_added() {
     let thumbnail = FromDesktop::decode(&text("thumbnail"));
     assert_eq!(thumbnail, Some(FromDesktop::Unknown));
     assert_eq!(FromPhone::decode(&text("offer")), Some(FromPhone::Unknown));
-    let without_files = WithFiles::new(empty_tail(), Vec::new());
+    let without_files = Annotated::new(empty_tail(), Annotations::default());
     assert_eq!(without_files.encode(), empty_tail().encode());
 }
 

@@ -1,0 +1,168 @@
+//! Reads what a phone is shown beside the texts: quotes, reactions, receipts, the timer and who
+//! came and went. The window's views are the source, so both show the same.
+
+use std::collections::BTreeMap;
+
+use sealpost_engine::core::phone_feed::{self, Current};
+use sealpost_engine::history::StoredMessage;
+use sealpost_protocol::link::feed::{
+    Annotations, Conversation, Details, Line, Quote as FeedQuote, Reaction, Receipts,
+};
+
+use super::Phones;
+use crate::view::{
+    GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
+};
+
+/// These limits leave room in a body for the longest message.
+const EMOJI_MAX: usize = 12;
+const NAMES_OF_AN_EMOJI_MAX: usize = 3;
+const LINES_MAX: usize = 12;
+
+/// How many messages a check reads at once.
+const CHECK_PAGE: usize = 200;
+
+impl Phones {
+    /// The files and details of `rows`; `None` if they can't be read now.
+    pub(super) async fn annotate(
+        &self,
+        group: &str,
+        rows: &[StoredMessage],
+    ) -> Option<Annotations> {
+        let views = self.groups.message_views(group, rows.iter().cloned());
+        let views = views.await.ok()?;
+        let quoted = views.iter().filter_map(|view| match view.reply_to {
+            Some(Quote::Message { position, .. }) => Some(position),
+            _ => None,
+        });
+        let engine = self.groups.engine(group).ok()?;
+        let quoted = engine.details(quoted.collect()).await.ok()?;
+        let mut annotations = Annotations::default();
+        let positions = rows.iter().map(|row| row.position).collect();
+        annotations.files = self.files_of(group, positions).await?;
+        for (row, view) in rows.iter().zip(views) {
+            let mut details = details(view, |at| quoted.get(&at)?.expires_at_ms);
+            let mut files = annotations.files.iter();
+            let files = files.find(|files| files.position == row.position);
+            details.tag = phone_feed::tag(&phone_feed::message(row), files, &details);
+            if details.tag != 0 {
+                annotations.details.push(details);
+            }
+        }
+        Some(annotations)
+    }
+
+    /// The state of a group as a whole, without a revision; `None` if it can't be read now.
+    pub(super) async fn conversation(&self, group: &GroupView) -> Option<Conversation> {
+        let history = self.groups.membership_history(ReadHistory {
+            group: group.id.clone(),
+            before: None,
+            limit: u32::try_from(LINES_MAX).ok()?,
+        });
+        let entries = history.await.ok()?.entries.into_iter();
+        let entries = entries.filter(|entry| entry.at_ms > group.cleared_at_ms);
+        let mut conversation = Conversation::default();
+        conversation.timer = group.timer_seconds;
+        conversation.outdated = outdated(group);
+        conversation.lines = entries.filter_map(line).take(LINES_MAX).collect();
+        conversation.lines.reverse();
+        Some(conversation)
+    }
+
+    /// Those of the `held` messages that still exist; `None` if they can't be read now.
+    pub(super) async fn current(
+        &self,
+        group: &str,
+        held: &BTreeMap<u64, u32>,
+    ) -> Option<BTreeMap<u64, Current>> {
+        let engine = self.groups.engine(group).ok()?;
+        let mut current = BTreeMap::new();
+        let mut through = u64::MAX;
+        while let Some((newest, _)) = held.range(..=through).next_back() {
+            let rows = engine.messages_before(Some(newest + 1), CHECK_PAGE + 1);
+            let mut rows = rows.await.ok()?;
+            // The extra row is only a predecessor here, and the next page ends with it.
+            let extra = (rows.len() > CHECK_PAGE).then(|| rows.remove(0).position);
+            let mut previous = extra;
+            rows.retain(|row| {
+                let previous = previous.replace(row.position);
+                let is_held = held.contains_key(&row.position);
+                current.extend(is_held.then_some((row.position, Current::new(0, previous))));
+                is_held
+            });
+            for details in self.annotate(group, &rows).await?.details {
+                current.get_mut(&details.position)?.tag = details.tag;
+            }
+            let Some(extra) = extra else { break };
+            through = extra;
+        }
+        Some(current)
+    }
+}
+
+/// The names of the members that keep a message whatever happens to it.
+pub(super) fn outdated(group: &GroupView) -> Vec<String> {
+    let members = group.members.iter().filter(|one| !one.applies_changes);
+    members.map(|member| member.name.clone()).collect()
+}
+
+/// Without the tag. `expiry_of` returns when the message at a position disappears.
+fn details(view: MessageView, expiry_of: impl Fn(u64) -> Option<u64>) -> Details {
+    let mut details = Details::default();
+    details.position = view.position;
+    details.quote = view.reply_to.map(|quoted| quote(quoted, expiry_of));
+    details.edited = view.edited;
+    let reactions = view.reactions.into_iter().take(EMOJI_MAX);
+    details.reactions = reactions.map(reaction).collect();
+    details.expires_at = view.disappears_at_ms;
+    details.passed_on_by = view.passed_on_by;
+    let delivery = view.delivery.filter(|delivery| delivery.delivered > 0);
+    details.receipts = delivery.map(|delivery| {
+        let mut receipts = Receipts::default();
+        receipts.delivered = delivery.delivered;
+        receipts.read = delivery.read;
+        receipts
+    });
+    details
+}
+
+fn quote(quoted: Quote, expiry_of: impl Fn(u64) -> Option<u64>) -> FeedQuote {
+    let mut quote = FeedQuote::default();
+    if let Quote::Message {
+        position,
+        author_name,
+        excerpt,
+        ..
+    } = quoted
+    {
+        quote.position = Some(position);
+        quote.author = author_name;
+        quote.text = excerpt;
+        quote.expires_at = expiry_of(position);
+    }
+    quote
+}
+
+fn reaction(mut view: ReactionView) -> Reaction {
+    let mut reaction = Reaction::default();
+    reaction.count = u32::try_from(view.names.len()).unwrap_or(u32::MAX);
+    view.names.truncate(NAMES_OF_AN_EMOJI_MAX);
+    (reaction.emoji, reaction.names, reaction.own) = (view.emoji, view.names, view.own);
+    reaction
+}
+
+fn line(entry: HistoryEntry) -> Option<Line> {
+    let kind = match entry.kind {
+        HistoryKind::Added | HistoryKind::Joined => "added",
+        HistoryKind::Removed => "removed",
+        HistoryKind::Left => "left",
+        HistoryKind::Renamed => "renamed",
+        HistoryKind::TimerSet => "timerSet",
+        _ => return None,
+    };
+    let mut line = Line::default();
+    (line.at, line.kind, line.who) = (entry.at_ms, kind.to_owned(), entry.who);
+    line.other = entry.other_name.unwrap_or(entry.by);
+    line.seconds = entry.number;
+    Some(line)
+}

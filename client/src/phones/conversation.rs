@@ -1,0 +1,177 @@
+//! Does a phone's replies, reactions, edits, deletions and checks.
+//!
+//! A request may be handled again after a crash, so each first looks whether it is done.
+
+use sealpost_engine::core::phone_feed::{self, Refusal, Verdict};
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::link::feed::{
+    ConversationAction, ConversationAnswer, ConversationRequest, is_written_on,
+};
+use sealpost_protocol::link::payload::PayloadId;
+use sealpost_protocol::name::DeviceName;
+
+use super::Phones;
+use super::feed::Asked;
+use crate::error::{Error, ErrorCode};
+use crate::groups::message_at;
+use crate::view::{EditMessage, MessageIn, React};
+
+impl Phones {
+    /// Does or refuses a request; `None` if it has to wait.
+    pub(super) async fn act_on_conversation(
+        &self,
+        asked: &Asked<'_>,
+        id: PayloadId,
+        request: &ConversationRequest,
+        verdict: Verdict,
+    ) -> Option<()> {
+        let (group, action) = (request.group.as_str(), &request.action);
+        let code = match (verdict, action) {
+            (Verdict::Do, ConversationAction::Check { revision, held }) => {
+                return self.check(asked, id, group, *revision, held).await;
+            }
+            (Verdict::Do, _) => match self.change(asked, id, group, action.clone()).await {
+                Ok(()) => return Some(()),
+                Err(error) => refusal(&error)?,
+            },
+            (Verdict::Refuse(refusal), _) => refusal.code(),
+            _ => return None,
+        };
+        let request = match action {
+            ConversationAction::Reply { .. } => return asked.refuse(id, code).await,
+            ConversationAction::React { .. } => "react",
+            ConversationAction::Edit { .. } => "edit",
+            ConversationAction::Delete { .. } => "delete",
+            ConversationAction::DeleteForEveryone { .. } => "deleteForEveryone",
+            _ => return Some(()),
+        };
+        let declined = ConversationAnswer::Declined {
+            group: group.to_owned(),
+            request: request.to_owned(),
+            code: code.to_owned(),
+        };
+        asked.answer(id, declined.encode()).await
+    }
+
+    async fn check(
+        &self,
+        asked: &Asked<'_>,
+        id: PayloadId,
+        group: &str,
+        revision: Option<u32>,
+        held: &[(u64, u32)],
+    ) -> Option<()> {
+        let Some(revision) = revision else {
+            self.state().note_revised(group);
+            self.wake_feed();
+            return Some(());
+        };
+        let held = phone_feed::held(held);
+        let stored = self.current(group, &held).await?;
+        let checked = phone_feed::checked(group, revision, &held, &stored);
+        asked.answer(id, checked.encode()).await
+    }
+
+    async fn change(
+        &self,
+        asked: &Asked<'_>,
+        id: PayloadId,
+        group: &str,
+        action: ConversationAction,
+    ) -> Result<(), Error> {
+        let (groups, group) = (&self.groups, group.to_owned());
+        match action {
+            ConversationAction::Reply { position, text } => {
+                let message = AppMessage {
+                    id: *id.as_bytes(),
+                    kind: AppMessageKind::Text(text),
+                    via: DeviceName::of_phone(&asked.phone.peer_name),
+                };
+                groups.engine(&group)?.reply(position, message).await?;
+                Ok(())
+            }
+            ConversationAction::React { position, emoji } => {
+                self.react(React {
+                    group,
+                    position,
+                    emoji,
+                })
+                .await
+            }
+            ConversationAction::Edit { position, text } => {
+                self.check_author(asked, &group, position).await?;
+                let edit = EditMessage {
+                    group,
+                    position,
+                    text,
+                };
+                groups.edit_message(edit).await
+            }
+            ConversationAction::Delete { position } => {
+                unless_gone(groups.delete_message(MessageIn { group, position }).await)
+            }
+            ConversationAction::DeleteForEveryone { position } => {
+                let deleted = async {
+                    self.check_author(asked, &group, position).await?;
+                    let message = MessageIn { group, position };
+                    groups.delete_for_everyone(message).await
+                };
+                unless_gone(deleted.await)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    async fn react(&self, args: React) -> Result<(), Error> {
+        let engine = self.groups.engine(&args.group)?;
+        let details = engine.details(vec![args.position]).await?;
+        let details = details.get(&args.position);
+        let mut reactions = details.ok_or(ErrorCode::MessageUnknown)?.reactions.iter();
+        let own = reactions.find(|reaction| reaction.member == engine.me().id);
+        if own.map(|reaction| &reaction.emoji) == args.emoji.as_ref() {
+            return Ok(());
+        }
+        self.groups.react(args).await
+    }
+
+    /// Fails unless the message was written on the phone that asks.
+    async fn check_author(
+        &self,
+        asked: &Asked<'_>,
+        group: &str,
+        position: u64,
+    ) -> Result<(), Error> {
+        let row = message_at(&self.groups.engine(group)?, position).await?;
+        let is_of_phone = |mailbox| {
+            let link = asked.links.of_mailbox(&mailbox);
+            link.is_some_and(|link| link.name == asked.phone.name)
+                && row.app_id.is_some_and(|id| is_written_on(&id, &mailbox))
+        };
+        let mut addresses = asked.links.known_mailboxes().into_iter();
+        match row.own && addresses.any(|address| is_of_phone(address.mailbox)) {
+            true => Ok(()),
+            false => Err(ErrorCode::MessageNotOwn.into()),
+        }
+    }
+}
+
+/// Deleting a message that is gone succeeds.
+fn unless_gone(deleted: Result<(), Error>) -> Result<(), Error> {
+    match deleted {
+        Err(error) if error.code == ErrorCode::MessageUnknown => Ok(()),
+        other => other,
+    }
+}
+
+/// The code that the phone is sent for an error; `None` if trying again may help.
+fn refusal(error: &Error) -> Option<&'static str> {
+    Some(match error.code {
+        ErrorCode::MessageUnknown => "messageGone",
+        ErrorCode::MessageNotOwn => "notOwn",
+        ErrorCode::MessageNotText => "notText",
+        ErrorCode::ReactionInvalid => "notEmoji",
+        ErrorCode::MessageTooLarge => Refusal::TooLarge.code(),
+        ErrorCode::NotMember => Refusal::NotMember.code(),
+        _ => return None,
+    })
+}

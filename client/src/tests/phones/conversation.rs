@@ -1,0 +1,332 @@
+//! Replies, reactions, edits and deletions from and to a phone, and what stays in `links.db`.
+
+use rand_core::{OsRng, RngCore as _};
+use sealpost_engine::keys::KeyStore as _;
+use sealpost_protocol::label;
+use sealpost_testkit::sqlcipher;
+use sealpost_testkit::wait::until_some;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+use super::*;
+
+const MARKER: &str = "hunter2-marker";
+
+/// A paired phone that speaks JSON about one group.
+struct Page {
+    phone: TestPhone,
+    group: String,
+    mailbox: MailboxId,
+}
+
+impl Page {
+    async fn pair(app: &App, group: &str) -> Self {
+        let links = app.controller.client.links.open().await.unwrap();
+        let before = links.known_mailboxes();
+        let phone = app.pair_phone("Moto").await;
+        let mut mailboxes = links.known_mailboxes().into_iter().map(|one| one.mailbox);
+        let mailbox = mailboxes.find(|new| {
+            links.of_mailbox(new).is_some() && before.iter().all(|old| old.mailbox != *new)
+        });
+        Self {
+            phone,
+            group: group.to_owned(),
+            mailbox: mailbox.unwrap(),
+        }
+    }
+
+    /// Sends a request under an id that is marked as the page does it.
+    async fn ask(&self, mut request: Value) -> PayloadId {
+        let mut id = [0; 16];
+        OsRng.fill_bytes(&mut id);
+        let hash =
+            Sha256::digest([label::PHONE_MESSAGE_ID, self.mailbox.as_bytes(), &id[..8]].concat());
+        id[8..].copy_from_slice(&hash[..8]);
+        request["group"] = json!(self.group);
+        let (body, id) = (request.to_string().into_bytes(), PayloadId::from_bytes(id));
+        let TestPhone { links, link, .. } = &self.phone;
+        let sent = links.send(link, LinkContent::Message, body, Some(id));
+        sent.await.unwrap()
+    }
+
+    /// The next body of `kind` for which `is_it` holds.
+    async fn hear(&self, kind: &str, is_it: impl Fn(&Value) -> bool) -> Value {
+        let TestPhone { links, link, .. } = &self.phone;
+        let probe = async || {
+            for arrived in links.arrived(link, 0, 100).await.unwrap() {
+                links.handled(link, arrived.id).await.unwrap();
+                let body: Value = serde_json::from_slice(&arrived.body).unwrap();
+                if body["type"] == kind && is_it(&body) {
+                    return Some(body);
+                }
+            }
+            None
+        };
+        until_some(kind, probe).await
+    }
+
+    /// The next tail whose newest message has `text`.
+    async fn tail_ending(&self, text: &str) -> Value {
+        self.hear("tail", |tail| newest(tail)["text"] == text).await
+    }
+
+    async fn write(&self, text: &str) -> u64 {
+        self.ask(json!({ "type": "text", "text": text })).await;
+        let tail = self.tail_ending(text).await;
+        newest(&tail)["position"].as_u64().unwrap()
+    }
+
+    async fn declined(&self, request: Value) -> Value {
+        self.ask(request.clone()).await;
+        let declined = self.hear("declined", |_| true).await;
+        assert_eq!(declined["request"], request["type"]);
+        declined["code"].clone()
+    }
+
+    async fn check(&self, revision: &Value, held: Value) -> (Value, Value) {
+        self.ask(json!({ "type": "check", "revision": revision, "held": held }))
+            .await;
+        let checked = self
+            .hear("checked", |one| one["revision"] == *revision)
+            .await;
+        (checked["differing"].clone(), checked["gaps"].clone())
+    }
+}
+
+fn newest(tail: &Value) -> &Value {
+    tail["messages"]
+        .as_array()
+        .unwrap()
+        .last()
+        .unwrap_or(&Value::Null)
+}
+
+fn details(body: &Value, position: u64) -> &Value {
+    let mut all = body["details"].as_array().into_iter().flatten();
+    all.find(|one| one["position"] == position)
+        .unwrap_or(&Value::Null)
+}
+
+impl App {
+    async fn delete_at(&self, group: &str, position: u64) {
+        let group = group.to_owned();
+        self.controller
+            .delete_message(MessageIn { group, position })
+            .await
+            .unwrap();
+    }
+
+    /// Returns a test for whether the decrypted `links.db` or its WAL contains the marker.
+    fn marker_in_links(&self) -> impl Fn() -> bool + use<> {
+        let profile = self.controller.client.context.profile().unwrap();
+        let item = self.keychain.load(&KeyItemName::links(&profile.id()));
+        let key = item.unwrap().unwrap().links_key(&profile.id()).unwrap();
+        let path = profile.directory().join("links.db");
+        move || sqlcipher::contains(&path, &key, MARKER)
+    }
+
+    /// Waits until a body in a phone's outbox has the marker, or none has.
+    async fn until_marker_waits(&self, does: bool) {
+        let links = self.controller.client.links.open().await.unwrap();
+        let probe = async || {
+            let rows = links.outbox(&links.list()[0].name).await.unwrap();
+            let mut bodies = rows.iter().map(|row| String::from_utf8_lossy(&row.body));
+            (bodies.any(|body| body.contains(MARKER)) == does).then_some(())
+        };
+        until_some("the outbox", probe).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
+    let pair = Pair::new().await;
+    let page = Page::pair(&pair.laptop, &pair.laptop_group).await;
+    let (other, there) = (&pair.phone, &pair.phone_group);
+    other.send(there, "question").await;
+    let question = newest(&page.tail_ending("question").await)["position"]
+        .as_u64()
+        .unwrap();
+
+    page.ask(json!({ "type": "reply", "position": question, "text": "anser" }))
+        .await;
+    let is_delivered = |tail: &Value| details(tail, question + 1)["receipts"]["delivered"] == 1;
+    let tail = page.hear("tail", is_delivered).await;
+    assert_eq!(newest(&tail)["via"], "Moto");
+    assert_eq!(details(&tail, question + 1)["quote"]["text"], "question");
+    assert_eq!(tail["conversation"]["outdated"], json!([]));
+    assert_eq!(tail["conversation"]["lines"][0]["kind"], "added");
+
+    page.ask(json!({ "type": "react", "position": question, "emoji": "👍" }))
+        .await;
+    page.ask(json!({ "type": "edit", "position": question + 1, "text": "answer" }))
+        .await;
+    let tail = page.tail_ending("answer").await;
+    assert_eq!(details(&tail, question + 1)["edited"], true);
+    let reaction = json!([{ "emoji": "👍", "count": 1, "names": ["Laptop"], "own": true }]);
+    assert_eq!(details(&tail, question)["reactions"], reaction);
+    let rows = other.until_messages(there, "the edit", |rows| rows.iter().any(|row| row.edited));
+    let rows = rows.await;
+    assert!(rows[0].reactions.len() == 1 && rows[1].reply_to.is_some());
+
+    // The second finds the message gone, as after a crash, and is not declined.
+    for _ in 0..2 {
+        page.ask(json!({ "type": "deleteForEveryone", "position": question + 1 }))
+            .await;
+    }
+    other
+        .until_messages(there, "the deletion", |rows| rows.len() == 1)
+        .await;
+    let late = json!({ "type": "react", "position": question + 1, "emoji": "👍" });
+    assert_eq!(page.declined(late).await, "messageGone");
+    page.ask(json!({ "type": "delete", "position": question }))
+        .await;
+    page.hear("tail", |tail| newest(tail).is_null()).await;
+    assert_eq!(other.messages(there).await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phone_changes_only_its_own_messages_in_shared_groups() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    app.send(&group, "from the desk").await;
+    let page = Page::pair(&app, &group).await;
+    let namesake = Page::pair(&app, &group).await;
+    let (theirs, own) = (namesake.write("theirs").await, page.write("own").await);
+    for position in [1, theirs] {
+        let edit = json!({ "type": "edit", "position": position, "text": "changed" });
+        assert_eq!(page.declined(edit).await, "notOwn");
+        let delete = json!({ "type": "deleteForEveryone", "position": position });
+        assert_eq!(page.declined(delete).await, "notOwn");
+    }
+    let react = json!({ "type": "react", "position": own, "emoji": "yes" });
+    assert_eq!(page.declined(react).await, "notEmoji");
+    let far = json!({ "type": "react", "position": u64::MAX, "emoji": "👍" });
+    assert_eq!(page.declined(far).await, "messageGone");
+    page.ask(json!({ "type": "delete", "position": u64::MAX }))
+        .await;
+    let id = page
+        .ask(json!({ "type": "reply", "position": 99, "text": "to what?" }))
+        .await;
+    let refused = page
+        .hear("refused", |one| one["message"] == id.to_text())
+        .await;
+    assert_eq!(refused["code"], "messageGone");
+
+    let sharing = PhoneSharingView {
+        groups: Vec::new(),
+        later: false,
+    };
+    let phone = Some(app.phones().await.phones[0].id.clone());
+    app.controller
+        .set_phone_sharing(SetPhoneSharing { phone, sharing })
+        .await
+        .unwrap();
+    let delete = json!({ "type": "delete", "position": own });
+    assert_eq!(page.declined(delete).await, "notShared");
+    let rows = app.messages(&group).await;
+    let texts: Vec<_> = rows
+        .iter()
+        .filter_map(|row| row.content.plain_text())
+        .collect();
+    assert_eq!(texts, ["from the desk", "theirs", "own"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn check_finds_changes_that_the_feed_never_heard_of() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    for number in 1..=230 {
+        app.send(&group, &number.to_string()).await;
+    }
+    let page = Page::pair(&app, &group).await;
+    let before = page.tail_ending("230").await["conversation"]["revision"].clone();
+    let all = json!(vec![[1, 0]; 210]);
+    assert_eq!(
+        page.check(&before, all.clone()).await,
+        (json!([]), json!([]))
+    );
+
+    app.controller.client.phones.detach().await;
+    app.delete_at(&group, 2).await;
+    let (position, text) = (100, "edited".to_owned());
+    let edit = EditMessage {
+        group: group.clone(),
+        position,
+        text,
+    };
+    app.controller.edit_message(edit).await.unwrap();
+    let _app = app.restart(data.path(), "default").await;
+    page.phone.links.hurry();
+    let tail = page
+        .hear("tail", |tail| tail["conversation"]["revision"] != before)
+        .await;
+    let revision = &tail["conversation"]["revision"];
+    let (differing, gaps) = page.check(revision, all).await;
+    let tag = &differing[1][1];
+    assert!(tag.as_u64().is_some_and(|tag| tag > 0));
+    assert_eq!(
+        (&differing, gaps),
+        (&json!([[2, null], [98, tag]]), json!([]))
+    );
+    let sparse = json!([[1, 0], [2, 0], [97, tag], [1, 0]]);
+    assert_eq!(
+        page.check(revision, sparse).await,
+        (json!([]), json!([100]))
+    );
+
+    page.ask(json!({ "type": "check", "revision": null, "held": [] }))
+        .await;
+    page.hear("tail", |tail| tail["conversation"]["revision"] != *revision)
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn deleted_or_edited_text_is_nowhere_in_links_db() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let page = Page::pair(&app, &group).await;
+    let has_marker = app.marker_in_links();
+    let until_erased = || until_some("the erasure", async || (!has_marker()).then_some(()));
+
+    // A text from the phone passes through both directions of the link.
+    let position = page.write(MARKER).await;
+    page.ask(json!({ "type": "reply", "position": position, "text": "quoting" }))
+        .await;
+    page.tail_ending("quoting").await;
+    assert!(has_marker());
+    page.ask(json!({ "type": "edit", "position": position, "text": "harmless" }))
+        .await;
+    let tail = page
+        .hear("tail", |tail| tail["messages"][0]["text"] == "harmless")
+        .await;
+    assert!(!tail.to_string().contains(MARKER));
+    until_erased().await;
+
+    // A phone that is away acknowledges nothing, so the rows stay in the outbox.
+    page.phone.links.close().await;
+    app.send(&group, &format!("{MARKER} {}", "padding ".repeat(1_000)))
+        .await;
+    app.until_marker_waits(true).await;
+    assert!(has_marker());
+    app.delete_at(&group, position + 2).await;
+    app.until_marker_waits(false).await;
+    until_erased().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn closed_links_db_has_no_text_that_a_command_could_delete() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let page = Page::pair(&app, &group).await;
+    page.phone.links.close().await;
+    app.send(&group, MARKER).await;
+    app.until_marker_waits(true).await;
+    let has_marker = app.marker_in_links();
+    assert!(has_marker());
+    drop(app);
+    assert!(!has_marker());
+}

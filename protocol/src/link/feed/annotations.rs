@@ -1,0 +1,44 @@
+//! The fields that were added to the desktop's bodies after release 0.1, whose page ignores them.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Conversation, Details, Files, FromDesktop};
+
+/// A body from the desktop with its annotations, as one JSON object.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Annotated {
+    /// The body.
+    #[serde(flatten)]
+    pub body: FromDesktop,
+    /// What is known beside it.
+    #[serde(flatten)]
+    pub annotations: Annotations,
+}
+
+impl Annotated {
+    /// Adds `annotations` to `body`.
+    #[must_use]
+    pub const fn new(body: FromDesktop, annotations: Annotations) -> Self {
+        Self { body, annotations }
+    }
+}
+
+/// What is known beside the messages of a body.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Annotations {
+    /// One entry for each message that offers files.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<Files>,
+    /// One entry for each message whose tag isn't 0.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub details: Vec<Details>,
+    /// The state of the group; only in a tail.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub conversation: Option<Conversation>,
+}
+
+body!(Annotated);
+redacted_debug!(Annotations);
