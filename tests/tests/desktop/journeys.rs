@@ -14,6 +14,7 @@ mod input;
 mod joining;
 mod messages;
 mod names;
+mod phone_conversation;
 mod phone_files;
 mod private_relay;
 mod random_walk;

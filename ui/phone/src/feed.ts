@@ -2,7 +2,9 @@
 // has the same). Pure. Whatever has another shape is no body; types and fields that are not
 // known are passed over; nothing here is believed to be harmless.
 
+import { type Checked, type Conversation, type ConversationRequest, type Declined, type Details, readAnswer, readConversation, readDetails } from "./conversation/feed";
 import { type FileRequest, type Files, readFiles } from "./files/feed";
+import { isObject, isText, numberOrNull, textOr } from "./json";
 import { readObject } from "./link/payload";
 
 export type GroupTrouble = "notConnected" | "needsYou" | "ended" | "other";
@@ -47,25 +49,30 @@ export interface Message {
   cut?: true;
   /** The files that it offers. Its text then lists their names. */
   files?: Files;
+  /** Absent for a plain message. */
+  details?: Details;
 }
 
 export type FromDesktop =
   | ({ type: "groups" } & Groups)
-  | { type: "tail"; group: string; from: number | null; messages: Message[] }
+  | { type: "tail"; group: string; from: number | null; messages: Message[]; conversation?: Conversation }
   | { type: "changed"; group: string; messages: Message[] }
   | { type: "page"; group: string; request: string; messages: Message[]; more: boolean }
   | { type: "refused"; message: string; code: string }
-  | { type: "thumbnail"; group: string; transfer: string; jpeg: string };
+  | { type: "thumbnail"; group: string; transfer: string; jpeg: string }
+  | Declined
+  | Checked;
 
 export type FromPhone =
   | { type: "text"; group: string; text: string }
   | { type: "history"; group: string; before: number }
   | { type: "read"; group: string; position: number }
-  | FileRequest;
+  | FileRequest
+  | ConversationRequest;
 
-/** The collapse key of what was read in a group. */
-export function readKey(group: string): string {
-  return `read:${group}`;
+/** The collapse key of a body that is sent as a state; null for any other. */
+export function collapseKey({ type, group }: FromPhone): string | null {
+  return type === "read" || type === "check" ? `${type}:${group}` : null;
 }
 
 /** Null where this is no body, or one of a type that is not known. */
@@ -76,9 +83,10 @@ export function readBody(body: Uint8Array): FromDesktop | null {
   if (type === "groups") return readGroups(fields);
   if (type === "refused") return isText(fields["message"]) ? { type, message: fields["message"], code: String(fields["code"]) } : null;
   if (type === "thumbnail") return isText(group) && isText(transfer) && isText(jpeg) ? { type, group, transfer, jpeg } : null;
-  if (!isText(group) || !Array.isArray(messages)) return null;
-  const read = messages.flatMap((one: unknown) => readMessage(one, fields["files"]) ?? []).sort((one, other) => one.position - other.position);
-  if (type === "tail") return { type, group, from: numberOrNull(fields["from"]), messages: read };
+  if (!isText(group) || !Array.isArray(messages)) return readAnswer(fields);
+  const read = messages.flatMap((one: unknown) => readMessage(one, fields) ?? []).sort((one, other) => one.position - other.position);
+  const conversation = readConversation(fields["conversation"]);
+  if (type === "tail") return { type, group, from: numberOrNull(fields["from"]), messages: read, ...(conversation === null ? {} : { conversation }) };
   if (type === "changed") return { type, group, messages: read };
   if (type === "page" && isText(fields["request"])) return { type, group, request: fields["request"], messages: read, more: fields["more"] === true };
   return null;
@@ -96,12 +104,12 @@ function readGroups(fields: Record<string, unknown>): FromDesktop | null {
   return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read };
 }
 
-function readMessage(value: unknown, allFiles: unknown): Message | null {
+function readMessage(value: unknown, body: Record<string, unknown>): Message | null {
   if (!isObject(value)) return null;
   const { position, id, author, own, via, text, at, delivery } = value;
   const place = numberOrNull(position);
   if (place === null || !isText(id)) return null;
-  const files = readFiles(allFiles, place);
+  const [files, details] = [readFiles(body["files"], place), readDetails(body["details"], place)];
   return {
     position: place,
     id,
@@ -113,6 +121,7 @@ function readMessage(value: unknown, allFiles: unknown): Message | null {
     delivery: readDelivery(delivery),
     ...(value["cut"] === true ? { cut: true } : {}),
     ...(files === null ? {} : { files }),
+    ...(details === null ? {} : { details }),
   };
 }
 
@@ -123,18 +132,3 @@ function readDelivery(value: unknown): Delivery | null {
   return { state: known ?? "other", onRelay: numberOrNull(onRelay) ?? 0, total: numberOrNull(total) ?? 0, reason: isText(reason) ? reason : null };
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === "string";
-}
-
-function textOr(value: unknown, other: string): string {
-  return isText(value) ? value : other;
-}
-
-function numberOrNull(value: unknown): number | null {
-  return Number.isSafeInteger(value) && (value as number) >= 0 ? (value as number) : null;
-}

@@ -11,7 +11,7 @@ export interface KeptMessage extends Message {
   afterGap: boolean;
 }
 
-type Batch = Extract<FromDesktop, { type: "tail" | "changed" | "page" }>;
+export type Batch = Extract<FromDesktop, { type: "tail" | "changed" | "page" }>;
 
 /** What to write for a batch; `kept` gives what is stored at a position. */
 export async function keepBatch(batch: Batch, before: number | null, kept: (position: number) => Promise<KeptMessage | undefined>): Promise<KeptMessage[]> {
@@ -36,8 +36,7 @@ export async function keepBatch(batch: Batch, before: number | null, kept: (posi
 
 async function isAfterGap(batch: Batch, first: Message, kept: (position: number) => Promise<KeptMessage | undefined>): Promise<boolean> {
   if (batch.type === "page" && !batch.more) return false;
-  if (batch.type === "tail" && batch.from === null) return false;
-  const old = await kept(first.position);
-  if (old !== undefined) return old.afterGap;
-  return !(batch.type === "tail" && batch.from !== null && (await kept(batch.from)) !== undefined);
+  // Passed-on messages may have been added before one that had no gap.
+  if (batch.type === "tail") return batch.from !== null && (await kept(batch.from)) === undefined;
+  return (await kept(first.position))?.afterGap ?? true;
 }

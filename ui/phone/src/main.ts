@@ -7,6 +7,7 @@ import "../../src/styles/message_text.css";
 import "./phone.css";
 import "./screens.css";
 import "./conversation.css";
+import "./details.css";
 import "./files.css";
 
 const root = document.getElementById("app");

@@ -1,17 +1,19 @@
 // What the page shows: the stored data as it was last read, the link's state, and where the
 // person is. Owns navigation and what is asked of the client; nothing here is durable.
 
+import type { ShownMessage } from "./conversation/pending";
+import { Upkeep } from "./conversation/upkeep";
 import { type CodeFault, parseCode, type PairingCode } from "./link/code";
-import type { Groups } from "./feed";
+import type { FromPhone, Groups } from "./feed";
 import type { Draft } from "./files/outgoing";
 import { ChunkRoutes } from "./files/routes";
 import { Transfers } from "./files/transfers";
-import type { KeptMessage } from "./history";
+import { greet } from "./greeting";
 import { HttpTransport } from "./shell/http";
 import { PhoneClient } from "./shell/client";
 import type { OwnText } from "./shell/delivered";
 import { type Farewell, PhoneStore } from "./shell/store";
-import { Tabs } from "./shell/tabs";
+import { Tabs, tabStorage } from "./shell/tabs";
 import { EMPTY_VIEW, type PhoneView } from "./shell/view";
 
 export type Stage = "opening" | "ready" | "noStorage" | "broken";
@@ -19,7 +21,6 @@ export type Place = { is: "groups" } | { is: "group"; group: string } | { is: "p
 
 /** Randomness of the system: the one source of it. */
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
-const VIBRATION_MS = 40;
 
 export class Phone {
   /** Called after everything that changes what is shown; several changes may come as one. */
@@ -30,9 +31,9 @@ export class Phone {
   groups: Groups | null = null;
   texts: OwnText[] = [];
   farewell: Farewell | null = null;
-  messages: KeptMessage[] = [];
+  messages: ShownMessage[] = [];
   /** The newest message of each group. */
-  newest: ReadonlyMap<string, KeptMessage> = new Map();
+  newest: ReadonlyMap<string, ShownMessage> = new Map();
   /** What was read here, by group; the desktop is told too. */
   read: ReadonlyMap<string, number> = new Map();
   codeFault: CodeFault | null = null;
@@ -49,6 +50,9 @@ export class Phone {
   messagesOf: string | null = null;
   readonly relay = location.host;
   transfers: Transfers | null = null;
+  upkeep: Upkeep | null = null;
+  /** The link's mailbox, with which this phone marks its messages. */
+  mailbox: Uint8Array | null = null;
   #store: PhoneStore | null = null;
   #client: PhoneClient | null = null;
   #asked = new Set<string>();
@@ -62,7 +66,7 @@ export class Phone {
       this.#update({ stage: "noStorage" });
       return;
     }
-    const tabs = new Tabs(Array.from(random(8), (byte) => byte.toString(16)).join(""), box());
+    const tabs = new Tabs(Array.from(random(8), (byte) => byte.toString(16)).join(""), tabStorage());
     const [store, base] = [this.#store, new URL("v1/", location.href)];
     const client = new PhoneClient(store, new HttpTransport(base), tabs, random, () => Date.now(), () => performance.now());
     this.#client = client;
@@ -70,6 +74,7 @@ export class Phone {
     client.ondata = () => void this.#read();
     client.onbroken = () => this.#update({ stage: "broken" });
     this.transfers = new Transfers(store.files, new ChunkRoutes(base, () => store.address()), random, (body, upload) => client.queue(body, upload), client.onbroken);
+    this.upkeep = new Upkeep(store.conversations, (check) => client.queue(check), client.ondata);
     if (fragment !== "") await this.take(fragment, phone);
     tabs.start();
     await this.#read();
@@ -140,9 +145,18 @@ export class Phone {
   }
 
   /** Resolves to whether the text, or the offer of the files, is stored. */
-  async write(group: string, what: string | Draft): Promise<boolean> {
+  write(group: string, what: string | Draft): Promise<boolean> {
+    return typeof what === "string" ? this.ask({ type: "text", group, text: what }) : this.#stored(this.transfers?.send(group, what));
+  }
+
+  /** Resolves to whether the request is stored. */
+  ask(request: FromPhone): Promise<boolean> {
+    return this.#stored(this.#client?.queue(request));
+  }
+
+  async #stored(storing: Promise<boolean> | undefined): Promise<boolean> {
     try {
-      return (await (typeof what === "string" ? this.#client?.queue({ type: "text", group, text: what }) : this.transfers?.send(group, what))) ?? false;
+      return (await storing) ?? false;
     } catch {
       this.#update({ stage: "broken" });
       return false;
@@ -160,7 +174,7 @@ export class Phone {
 
   /** Asks for the messages before a position, once while a group is open: an answer may fail. */
   askOlder(group: string, before: number): void {
-    const key = `${group} ${before}`;
+    const key = `${group} ${before} ${this.upkeep?.generation(group)}`;
     if (this.#asked.has(key)) return;
     this.#asked.add(key);
     void this.#client?.queue({ type: "history", group, before });
@@ -209,6 +223,7 @@ export class Phone {
   #handleView(view: PhoneView): void {
     const isWelcome = this.isWelcome || (this.view.mode === "pairing" && view.mode === "link");
     this.#update({ view, isWelcome, isBeginning: false });
+    this.upkeep?.handleView(view);
   }
 
   #listen(client: PhoneClient): void {
@@ -220,6 +235,7 @@ export class Phone {
     const tellVisible = (): void => {
       client.handleVisible(document.visibilityState === "visible");
       this.transfers?.wake();
+      void this.#read();
     };
     document.addEventListener("visibilitychange", tellVisible);
     // The camera may have given way to the page while that was opening.
@@ -251,37 +267,19 @@ export class Phone {
   }
 
   async #readAll(store: PhoneStore): Promise<void> {
-    const [groups, texts, farewell, linkedWith] = await Promise.all([store.groups(), store.texts(), store.farewell(), store.linkedWith()]);
-    const newest = new Map<string, KeptMessage>();
-    for (const { id } of groups?.groups ?? []) {
-      const message = await store.newest(id);
-      if (message !== null) newest.set(id, message);
-    }
-    const { place } = this;
-    const messages = place.is === "group" ? await store.messages(place.group) : [];
-    this.#greet(newest);
+    const { place, upkeep } = this;
+    const [groups, texts, farewell, linkedWith, address] = await Promise.all([store.groups(), store.texts(), store.farewell(), store.linkedWith(), store.address()]);
+    const last = (await Promise.all((groups?.groups ?? []).map(({ id }) => store.newest(id)))).filter((message) => message !== null);
+    await upkeep?.run(last.map(({ group }) => group));
+    const newest = new Map(upkeep?.shown(last).map((message) => [message.group, message]));
+    const messages = upkeep?.shown(place.is === "group" ? await store.messages(place.group) : []) ?? [];
+    if (this.stage === "ready") greet(this.newest, newest);
     void this.transfers?.refresh();
-    this.#update({ groups, texts, farewell, linkedWith, newest, ...(place === this.place ? { messages, messagesOf: place.is === "group" ? place.group : null } : {}) });
+    this.#update({ groups, texts, farewell, linkedWith, newest, mailbox: address?.mailboxBytes ?? null, ...(place === this.place ? { messages, messagesOf: place.is === "group" ? place.group : null } : {}) });
   }
 
   #update(fields: Partial<Phone>): void {
     Object.assign(this, fields);
     this.onchange();
-  }
-
-  /** Somebody else's new message is felt, where the phone can. */
-  #greet(newest: ReadonlyMap<string, KeptMessage>): void {
-    if (this.stage !== "ready" || this.newest.size === 0) return;
-    const isNew = [...newest].some(([group, { position, own }]) => !own && position > (this.newest.get(group)?.position ?? Number.POSITIVE_INFINITY));
-    if (isNew && navigator.userActivation?.hasBeenActive === true) navigator.vibrate?.(VIBRATION_MS);
-  }
-}
-
-/** A browser may refuse even to be asked. */
-function box(): Storage | null {
-  try {
-    return localStorage;
-  } catch {
-    return null;
   }
 }

@@ -4,18 +4,35 @@
 import type { MessageView } from "../../src/bindings/MessageView";
 import { contentFromText, plainText } from "../../src/content";
 import { buildRows, type Row } from "../../src/list/rows";
-import { startOfDay } from "../../src/text";
+import { cleanName } from "../../src/names";
+import { startOfDay, t } from "../../src/text";
+import { isMarked } from "./conversation/authorship";
+import type { MemberLine } from "./conversation/feed";
+import type { ShownMessage } from "./conversation/pending";
+import { lineText } from "./conversation/words";
 import type { KeptMessage } from "./history";
 import type { ListRow } from "./list";
+import type { Phone } from "./phone";
 import type { OwnText } from "./shell/delivered";
+import { desktopName } from "./words";
 
 /** A message of the desktop or a text of this phone, with what stands above it. */
 export interface ConversationRow extends ListRow, Row {
-  kept: KeptMessage | null;
+  kept: ShownMessage | null;
   own: OwnText | null;
+  /** The message that an own text answers, if it is stored. */
+  answered: ShownMessage | null;
 }
 
-export function buildConversation(messages: readonly KeptMessage[], texts: readonly OwnText[], firstNew: number | null): ConversationRow[] {
+/** A line about a member. */
+export interface LineRow extends ListRow {
+  text: string;
+  at: number;
+  /** The position of the message above it. */
+  after: number;
+}
+
+export function buildConversation(messages: readonly ShownMessage[], texts: readonly OwnText[], firstNew: number | null): ConversationRow[] {
   const known = new Map(messages.map((message) => [message.id, message]));
   const waiting = new Map(texts.filter(({ id }) => !known.has(id)).map((text) => [text.id, text]));
   const last = messages.at(-1)?.position ?? 0;
@@ -24,9 +41,45 @@ export function buildConversation(messages: readonly KeptMessage[], texts: reado
     const kept = known.get(row.message.id) ?? null;
     const own = waiting.get(row.message.id) ?? null;
     const files = kept?.files ?? own?.files;
-    const state = JSON.stringify([row.isFirstNew, row.isFirstOfRun, row.dayMs, kept, own?.state, own?.reason]);
-    return { ...row, id: row.message.id, state, guessPx: guessHeight(row) + (files === undefined ? 0 : files.image === null ? 80 : 280), kept, own };
+    const answered = own?.replyTo === undefined ? null : (messages.find(({ position }) => position === own.replyTo) ?? null);
+    const state = JSON.stringify([row.isFirstNew, row.isFirstOfRun, row.dayMs, kept, own?.state, own?.reason, answered?.text]);
+    return { ...row, id: row.message.id, state, guessPx: guessHeight(row) + (files === undefined ? 0 : files.image === null ? 80 : 280), kept, own, answered };
   });
+}
+
+/** Puts each line above the first message that is later. Lines before a leading gap wait for their messages. */
+export function withLines(rows: readonly ConversationRow[], lines: readonly MemberLine[]): (ConversationRow | LineRow)[] {
+  const first = rows[0];
+  if (first === undefined) return [];
+  const waiting = lines.filter(({ at }) => first.kept?.afterGap !== true || at > first.message.storedAtMs);
+  const all: (ConversationRow | LineRow)[] = [];
+  let after = 0;
+  const addUntil = (ms: number): boolean => {
+    const before = all.length;
+    for (let line = waiting[0]; line !== undefined && line.at < ms; line = waiting[0]) {
+      waiting.shift();
+      const text = lineText(line);
+      if (text !== null) all.push({ id: `line ${line.at} ${waiting.length}`, state: text, guessPx: 36, text, at: line.at, after });
+    }
+    return all.length > before;
+  };
+  for (const row of rows) {
+    const isBelowLine = addUntil(row.message.storedAtMs);
+    all.push(isBelowLine ? { ...row, isFirstOfRun: true, state: `${row.state} first` } : row);
+    after = row.message.position;
+  }
+  addUntil(Infinity);
+  return all;
+}
+
+/** Whether it looks like this phone's. Release 0.1 marked no ids, so the phone's name counts too. */
+export function isFromHere({ own, via, id }: KeptMessage, { groups, mailbox }: Phone): boolean {
+  return own && via !== null && (cleanName(via) === cleanName(groups?.phone ?? "") || isMarked(id, mailbox));
+}
+
+export function authorName(message: KeptMessage, phone: Phone): string {
+  if (isFromHere(message, phone)) return cleanName(phone.groups?.phone ?? "") || t("page-phone-title");
+  return message.own ? desktopName(phone.desktop) : cleanName(message.author);
 }
 
 function guessHeight({ message, isFirstOfRun, dayMs }: Row): number {

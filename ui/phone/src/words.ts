@@ -2,6 +2,7 @@
 
 import { cleanName } from "../../src/names";
 import { formatSpan, t } from "../../src/text";
+import type { Declined, Receipts } from "./conversation/feed";
 import type { Delivery } from "./feed";
 import { UNCONFIRMED_MS } from "./link/limit";
 import type { LinkTrouble } from "./link/step";
@@ -45,7 +46,10 @@ const reasonKeys: Record<string, string> = {
   filesTooLarge: "page-refused-files-large",
   groupGone: "page-refused-gone",
   malformed: "delivery-malformed",
+  messageGone: "page-refused-message-gone",
+  notEmoji: "page-refused-not-emoji",
   notMember: "page-refused-not-member",
+  notOwn: "page-refused-not-own",
   notShared: "page-refused-not-shared",
   relayTooOld: "page-refused-relay-old",
   tooLarge: "delivery-too-large",
@@ -82,18 +86,32 @@ export function textLine({ state, reason }: OwnText, desktop: string): string {
   if (state === "waiting") return t("page-text-waiting");
   if (state === "stored") return t("page-text-stored", { desktop });
   if (state === "received") return t("page-text-received", { desktop });
-  const key = reasonKeys[reason ?? ""];
-  return t("page-text-failed", { reason: key === undefined ? t("page-refused-other", { desktop }) : t(key, { desktop }) });
+  return t("page-text-failed", { reason: reasonText(reason ?? "", desktop) });
+}
+
+/** Why a reaction, edit or deletion wasn't made. */
+export function declinedLine({ request, code }: Pick<Declined, "request" | "code">, desktop: string): string {
+  const key = request === "react" ? "page-declined-react" : request === "edit" ? "page-declined-edit" : "page-declined-delete";
+  return t(key, { reason: reasonText(code, desktop) });
+}
+
+function reasonText(code: string, desktop: string): string {
+  return t(reasonKeys[code] ?? "page-refused-other", { desktop });
 }
 
 /** How far a message of the desktop has come. */
-export function deliveryLine({ state, onRelay, total, reason }: Delivery, desktop: string): string {
+export function deliveryLine({ state, onRelay, total, reason }: Delivery, desktop: string, receipts: Receipts | null = null): string {
   if (state === "kept") return t("page-kept", { desktop });
   if (state === "failed") {
     const key = reasonKeys[reason ?? ""];
     return key === undefined ? t("delivery-failed") : `${t("delivery-failed")}: ${t(key)}`;
   }
-  if (onRelay > 0) return t("delivery-on-relay", { count: onRelay, total });
+  if (receipts !== null) {
+    const { delivered, read } = receipts;
+    if (total === 1) return t(read > 0 ? "delivery-read-one" : "delivery-delivered-one");
+    return [delivered > read && t("delivery-delivered", { count: delivered, total }), read > 0 && t("delivery-read", { count: read, total })].filter(Boolean).join(" · ");
+  }
+  if (onRelay > 0) return total === 1 ? t("delivery-on-relay-one") : t("delivery-on-relay", { count: onRelay, total });
   return state === "sending" ? t("delivery-sending") : t("delivery-waiting");
 }
 

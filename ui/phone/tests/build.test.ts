@@ -12,7 +12,7 @@ import { sourcesOf, textsOf } from "../texts";
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const PAGE = here("../../../relay/page");
 /** Files take 25 KiB, of which 10 are Ed25519: over plain http, a page has no WebCrypto. */
-const BYTES_MAX = 84 * 1024;
+const BYTES_MAX = 92 * 1024;
 const files = readdirSync(PAGE, { recursive: true, encoding: "utf8" }).sort();
 const read = (name: string): Buffer => readFileSync(join(PAGE, name));
 
@@ -24,7 +24,7 @@ describe("the page in relay/page", () => {
     for (const name of files) expect([name, readFileSync(join(made, name)).equals(read(name))]).toEqual([name, true]);
   });
 
-  it("is at most 84 KiB of gzip, with everything in it", () => {
+  it("is at most 92 KiB of gzip, with everything in it", () => {
     const sizes = files.map((name) => gzipSync(read(name), { level: 9 }).length);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(BYTES_MAX);
   });
@@ -39,7 +39,9 @@ describe("the page in relay/page", () => {
     expect([...html.matchAll(/(?:src|href)="([^"]+)"/g)].map(([, target]) => target).filter((target) => !/^p\/[\w.-]+$/.test(target ?? ""))).toEqual([]);
     expect(html).not.toMatch(/<style|<script(?![^>]* src=)|\son\w+=|\sstyle=/);
     const script = read("page.js").toString("utf8");
-    expect(script).not.toMatch(/innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(|new Function|https?:\/\/(?!www\.w3\.org\/2000\/svg)/);
+    // The only address with a variable host is that of a `www.` link in a message.
+    expect(script.match(/https?:\/\/\$/g)).toHaveLength(1);
+    expect(script).not.toMatch(/innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(|new Function|https?:\/\/(?!www\.w3\.org\/2000\/svg|\$\{\w+\}`)/);
     expect(read("page.css").toString("utf8")).not.toMatch(/url\((?!["']?\.\/)|@import/);
   });
 

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { axeFaults, type AxeScope, bringAxe } from "../../tests/axe";
 import { launch } from "../../tests/browser";
 import { isFullTier, itFull } from "../../tests/tier";
+import { showEverything, Talk } from "./conversation_scene";
 import { Desktop } from "./desktop";
 import { Scene } from "./files_scene";
 import { message } from "./messages";
@@ -132,6 +133,24 @@ async function shared(locale = "en-GB"): Promise<{ page: Page; desktop: Desktop;
 }
 
 describe("every look holds", () => {
+  it("of replies, reactions and what can be done with a message", async () => {
+    const talk = new Talk(await Scene.open(browser, relay));
+    const { page, scene } = talk;
+    await showEverything(talk);
+    await talk.row("Booked").getByTestId("state").tap();
+    await holds(page, "details");
+    await talk.act("platform");
+    await holds(page, "actions");
+    await page.getByTestId("delete").tap();
+    await holds(page, "deletion");
+    await page.getByTestId("deletion-close").tap();
+    await talk.act("platform", "edit");
+    await scene.desktop.tell({ type: "declined", group: "home", request: "react", code: "messageGone" });
+    await scene.sees("declined", "react");
+    await holds(page, "editing");
+    await scene.phone.close();
+  });
+
   itFull("of the dead ends", async () => {
     const phone = await TestPhone.open(browser, relay);
     await holds(await phone.tab(), "start");

@@ -85,7 +85,11 @@ async fn until_held(phone: &Phone) -> anyhow::Result<()> {
     held.await.map(drop)
 }
 
-async fn screenshot(computer: &Computer, phone: &Phone, name: &str) -> anyhow::Result<()> {
+pub(super) async fn screenshot(
+    computer: &Computer,
+    phone: &Phone,
+    name: &str,
+) -> anyhow::Result<()> {
     let path = computer.screenshot(name)?.with_extension("phone.png");
     phone.screenshot(&path).await.map(drop)
 }

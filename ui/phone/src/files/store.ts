@@ -4,19 +4,14 @@
 // keeps its version that way, so a page without file support still opens it, and erases these
 // entries together with the link.
 
-import { done, type OwnText, type StoreName, type Stores } from "../shell/delivered";
+import { done, type Stores, type Transact } from "../shell/database";
+import type { OwnText } from "../shell/delivered";
 
 const KINDS = ["thumbnail", "upload", "download", "piece", "digest"] as const;
 type Kind = (typeof KINDS)[number];
 
 /** The key of a transfer's record. An upload is named by its message's id. */
 export type RecordKey = [kind: "upload" | "download", group: string, name: string];
-
-type Transact = <Result>(
-  names: readonly StoreName[],
-  mode: IDBTransactionMode,
-  work: (of: Stores) => Promise<Result>,
-) => Promise<Result>;
 
 /** All keys that start with `prefix`. An array sorts after every string and number. */
 function below(...prefix: [Kind, ...string[]]): IDBKeyRange {
@@ -30,6 +25,25 @@ export function thumbnailKey(group: string, transfer: string): IDBValidKey {
 /** Deletes everything of a group, inside the caller's transaction. */
 export async function forgetFiles(of: Stores, group: string): Promise<void> {
   for (const kind of KINDS) await done(of("single").delete(below(kind, group)));
+}
+
+export async function forgetThumbnail(of: Stores, group: string, transfer: string): Promise<void> {
+  await done(of("single").delete(thumbnailKey(group, transfer)));
+}
+
+/** Deletes a transfer's thumbnail and downloads, and the upload of the message with the id `upload`. */
+export async function forgetTransfer(
+  of: Stores,
+  group: string,
+  transfer: string,
+  upload: string | null,
+): Promise<void> {
+  await forgetThumbnail(of, group, transfer);
+  for (const kind of KINDS) {
+    // The name of a download is its transfer, a space and its range.
+    await done(of("single").delete(IDBKeyRange.bound([kind, group, `${transfer} `], [kind, group, `${transfer}!`])));
+    if (upload !== null) await done(of("single").delete(below(kind, group, upload)));
+  }
 }
 
 export class FileStore {

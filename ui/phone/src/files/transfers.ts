@@ -51,7 +51,10 @@ export class Transfers {
   /** To be called when stored data has changed. */
   refresh(): Promise<void> {
     this.thumbnails.refresh();
-    this.#refreshed = this.#refreshed.then(() => this.#matchUploads()).catch(this.onbroken);
+    this.#refreshed = this.#refreshed
+      .then(() => this.#matchDownloads())
+      .then(() => this.#matchUploads())
+      .catch(this.onbroken);
     return this.#refreshed;
   }
 
@@ -121,6 +124,14 @@ export class Transfers {
     for (const [key, { atMs, isFinished }] of await this.#context.store.records<DownloadRecord>("download")) {
       if (Date.now() - atMs >= (isFinished ? finishedLifeMs : UNFINISHED_LIFE_MS)) await this.discard(key);
     }
+  }
+
+  /** Lets go of finished downloads whose record has gone. A running one notices that itself. */
+  async #matchDownloads(): Promise<void> {
+    const finished = [...this.#downloads].filter(([, { state }]) => state === "done");
+    if (finished.length === 0) return;
+    const records = await this.#context.store.records<DownloadRecord>("download");
+    for (const [name] of finished) if (!records.some(([key]) => key[2] === name)) this.#downloads.delete(name);
   }
 
   async #matchUploads(): Promise<void> {

@@ -15,22 +15,31 @@ const encoder = new TextEncoder();
 /** What was begun and not yet handed over, for as long as the page is open. */
 const drafts = new Map<string, string>();
 
+type Mode = "new" | "reply" | "edit";
+
+export interface Composer {
+  element: HTMLElement;
+  /** An edit begins with `text` and leaves the draft alone. Only a new message can have files. */
+  setMode(mode: Mode, text?: string): void;
+}
+
 /** `onsend` resolves to whether the text or the files are stored: the field is emptied then, and not before. */
-export function composer(group: string, onsend: (what: string | Draft) => Promise<boolean>): HTMLElement {
+export function composer(group: string, onsend: (what: string | Draft) => Promise<boolean>): Composer {
   const field = h("textarea", { class: "input", rows: 1, dir: "auto", "aria-label": t("composer-label"), placeholder: t("composer-label"), test: "composer" });
   const go = h("button", { type: "submit", class: "button primary round", "aria-label": t("send"), title: t("send"), test: "send" }, sign("send"));
   const counter = new Part(h("p", { class: "counter", role: "status" }));
-  let isBusy = false;
+  let [isBusy, mode] = [false, "new" as Mode];
   field.value = drafts.get(group) ?? "";
 
   const update = (): void => {
-    drafts.set(group, field.value);
+    if (mode !== "edit") drafts.set(group, field.value);
     const bytes = encoder.encode(field.value).length;
     const over = bytes - TEXT_BYTES_MAX;
     go.disabled = field.value.trim() === "" || over > 0;
     field.setAttribute("aria-invalid", String(over > 0));
     counter.element.classList.toggle("over", over > 0);
-    counter.show(bytes > TEXT_BYTES_MAX * COUNTER_FROM ? over : null, () => (bytes <= TEXT_BYTES_MAX * COUNTER_FROM ? null : over > 0 ? t("composer-too-long", { over, max: TEXT_BYTES_MAX }) : t("composer-left", { left: -over })));
+    const count = counterText(bytes);
+    counter.show(count, () => count);
     field.style.height = "auto";
     field.style.height = `${field.scrollHeight + 2}px`;
   };
@@ -56,16 +65,33 @@ export function composer(group: string, onsend: (what: string | Draft) => Promis
   const attach = iconButton(sign("attach"), t("page-attach"), "attach", () => openSources(field.value, sendFiles));
   field.onpaste = (event) => {
     const files = [...(event.clipboardData?.files ?? [])];
-    if (files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, sendFiles);
+    if (mode === "new" && files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, sendFiles);
   };
   field.oninput = update;
   field.onkeydown = (event) => {
-    if (event.key !== "Enter" || event.shiftKey || event.altKey || matchMedia("(pointer: coarse)").matches) return;
-    if (event.isComposing || event.keyCode === COMPOSING) return;
+    if (!isSendKey(event)) return;
     event.preventDefault();
     void submit();
   };
   const form = h("form", { class: "in-column", onsubmit: (event) => { event.preventDefault(); void submit(); } }, counter.element, h("div", { class: "line" }, attach, field, go));
   requestAnimationFrame(update);
-  return form;
+  const setMode = (next: Mode, text = ""): void => {
+    if (next === "edit" || mode === "edit") field.value = next === "edit" ? text : (drafts.get(group) ?? "");
+    [mode, attach.hidden] = [next, next !== "new"];
+    update();
+    if (next !== "new") field.focus();
+  };
+  return { element: form, setMode };
+}
+
+/** Whether a key sends the text. */
+function isSendKey(event: KeyboardEvent): boolean {
+  if (event.key !== "Enter" || event.shiftKey || event.altKey || matchMedia("(pointer: coarse)").matches) return false;
+  return !event.isComposing && event.keyCode !== COMPOSING;
+}
+
+function counterText(bytes: number): string | null {
+  const over = bytes - TEXT_BYTES_MAX;
+  if (bytes <= TEXT_BYTES_MAX * COUNTER_FROM) return null;
+  return over > 0 ? t("composer-too-long", { over, max: TEXT_BYTES_MAX }) : t("composer-left", { left: -over });
 }

@@ -24,7 +24,7 @@ function copy(text: string): boolean {
   document.body.append(field);
   field.focus({ preventScroll: true });
   field.setSelectionRange(0, text.length);
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- A page served over HTTP has no `navigator.clipboard`.
+
   const isCopied = document.execCommand("copy");
   field.remove();
   return isCopied;

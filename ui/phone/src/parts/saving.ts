@@ -43,6 +43,13 @@ export function mayBeImage({ name, bytes }: Wanted, hasThumbnail: boolean): bool
   return bytes <= IMAGE_BYTES_MAX && (hasThumbnail || /\.(jpe?g|png|gif|webp)$/i.test(name ?? ""));
 }
 
+/** Closes the dialogs that show the files of a transfer which is no longer offered. */
+export function closeStaleViewers(isOffered: (transfer: string) => boolean): void {
+  for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[data-transfer]")) {
+    if (!isOffered(dialog.dataset["transfer"] ?? "")) dialog.close();
+  }
+}
+
 /** Shows a download's progress in a dialog, and then what `show` makes of its contents. */
 function load(saving: Saving, wanted: Wanted, dialog: HTMLDialogElement, show: (blob: Blob) => Promise<void>): void {
   const { transfers, desktop } = saving;
@@ -58,6 +65,7 @@ function load(saving: Saving, wanted: Wanted, dialog: HTMLDialogElement, show: (
     });
   };
   start();
+  dialog.dataset["transfer"] = wanted.access.transfer;
   dialog.append(progress.element);
   followWhileOpen(dialog, transfers.listeners, () => {
     const canRetry = download.isOver && download.state !== "done" && !isFinal(download.state);

@@ -2,18 +2,21 @@
 
 import { firstNewAfter } from "../../../src/list/rows";
 import { cleanName } from "../../../src/names";
-import { t } from "../../../src/text";
-import { bdi, h, iconButton, Part, type Screen } from "../dom";
+import { formatSpan, t } from "../../../src/text";
+import { bdi, h, iconButton, Part, type Screen, spoken } from "../dom";
 import type { Group } from "../feed";
-import type { Draft } from "../files/outgoing";
+import { isNews } from "../greeting";
 import { RowList } from "../list";
-import { composer } from "../parts/composer";
+import { closeStaleSheets } from "../parts/actions";
 import { updateFilesCards } from "../parts/files";
+import { Foot } from "../parts/foot";
 import { bar, LinkLine } from "../parts/line";
-import { messageRow } from "../parts/message";
+import { lineRow, messageRow, type RowContext } from "../parts/message";
+import { closeStaleViewers } from "../parts/saving";
 import { sign } from "../parts/signs";
+import { stateOf } from "../parts/state";
 import type { Phone } from "../phone";
-import { buildConversation, type ConversationRow } from "../rows";
+import { buildConversation, type ConversationRow, type LineRow, withLines } from "../rows";
 import { desktopName, devices } from "../words";
 
 export function conversationScreen(phone: Phone, id: string): Screen {
@@ -25,12 +28,15 @@ class ConversationScreen implements Screen {
   readonly #line: LinkLine;
   readonly #head = new Part(h("div", { class: "head" }));
   readonly #empty = new Part(h("div", { class: "scroll empty" }));
-  readonly #write = new Part(h("div", { class: "write" }));
-  readonly #list: RowList<ConversationRow>;
+  readonly #foot: Foot;
+  readonly #list: RowList<ConversationRow | LineRow>;
+  #conditions = { isReached: false, isStuck: false, isOpen: false };
   readonly #jump: HTMLButtonElement;
   readonly #spoken = h("p", { class: "visually-hidden", role: "status", test: "spoken" });
   /** The newest message that was there, or was told. */
   #toldUpTo: number | null = null;
+  /** The message whose text was spoken. */
+  #told: { position: number; text: string | null } | null = null;
   /** Where the new messages began when the group was opened. */
   #firstNew: number | null = null;
   #isOpened = false;
@@ -50,13 +56,17 @@ class ConversationScreen implements Screen {
     private readonly id: string,
   ) {
     this.#line = new LinkLine(phone);
+    this.#foot = new Foot(phone, id, () => {
+      this.#firstNew = null;
+      this.#list.goToEnd();
+    });
     phone.transfers?.listeners.add(this.#showTransfers);
     this.#list = new RowList(t("messages-label"), (row, place, count) => this.#draw(row, place, count), (row, isAtEnd) => this.#handlePlace(row, isAtEnd));
     this.#jump = iconButton(sign("down"), t("jump-end"), "jump-to-end", () => this.#list.goToEnd());
     this.#jump.classList.add("jump");
     this.#jump.hidden = true;
     const back = iconButton(sign("back"), t("back"), "back", () => phone.back());
-    this.element = h("main", { class: "page talk", test: "conversation" }, bar(this.#line, back, this.#head.element), this.#empty.element, h("div", { class: "frame" }, this.#list.element, this.#jump), this.#write.element, this.#spoken);
+    this.element = h("main", { class: "page talk", test: "conversation" }, bar(this.#line, back, this.#head.element), this.#empty.element, h("div", { class: "frame" }, this.#list.element, this.#jump), this.#foot.element, this.#spoken);
   }
 
   update(): void {
@@ -65,8 +75,9 @@ class ConversationScreen implements Screen {
     this.#line.update();
     const name = cleanName(group?.name ?? "") || t("group-unnamed");
     this.element.setAttribute("aria-label", name);
-    this.#head.show([name, group?.members, phone.desktop], () => [h("h1", { class: "one-line" }, bdi(name)), group !== null && h("p", { class: "count" }, devices(group.members, desktopName(phone.desktop)))]);
-    this.#write.show(group === null ? "gone" : group.trouble === "ended", () => this.#foot(group));
+    const timer = phone.upkeep?.record(id)?.conversation?.timer ?? null;
+    this.#head.show([name, group?.members, phone.desktop, timer], () => [h("h1", { class: "one-line" }, bdi(name)), timer === null ? group !== null && h("p", { class: "count" }, devices(group.members, desktopName(phone.desktop))) : timerNote(timer)]);
+    this.#foot.update(group);
     if (phone.messagesOf === id) this.#showMessages(group);
   }
 
@@ -81,28 +92,45 @@ class ConversationScreen implements Screen {
     this.#findNew(group);
     this.#speak();
     const texts = phone.texts.filter((text) => text.group === id);
-    const rows = buildConversation(phone.messages, texts, this.#firstNew);
+    const rows = withLines(buildConversation(phone.messages, texts, this.#firstNew), phone.upkeep?.record(id)?.conversation?.lines ?? []);
+    closeStaleSheets(phone.messages);
+    closeStaleViewers((transfer) => [...phone.messages, ...texts].some(({ files }) => files?.transfer === transfer));
     this.#empty.element.hidden = rows.length > 0;
     this.#list.element.hidden = rows.length === 0;
     const desktop = desktopName(phone.desktop);
     const about = group !== null && group.members === 1 ? "page-empty-new" : "page-empty";
     this.#empty.show([desktop, about], () => [h("h2", {}, t("empty-group")), h("p", { class: "hint" }, t(about, { desktop }))]);
-    const isReached = phone.view.status?.isConnected === true && phone.view.status.trouble === null;
-    const shown = `${isReached} ${desktop} ${rows.map((row) => row.id + row.state).join()}`;
+    const { status } = phone.view;
+    const isReached = status?.isConnected === true && status.trouble === null;
+    const isStuck = !phone.isOnline || (status?.trouble ?? null) !== null || group?.trouble === "notConnected";
+    this.#conditions = { isReached, isStuck, isOpen: group !== null && group.trouble !== "ended" };
+    const stated = rows.map((row) => ({ ...row, state: `${row.state}${this.#conditionsOf(row)}` }));
+    const shown = `${desktop} ${stated.map((row) => row.id + row.state).join()}`;
     if (shown === this.#shown) return;
     this.#shown = shown;
-    // A gap says whether somebody answers; everything else is in the state of its row.
-    this.#list.show(rows.map((row) => (row.kept?.afterGap === true ? { ...row, state: `${row.state}${isReached}` } : row)));
+    this.#list.show(stated);
+  }
+
+  /** What a row depends on beside its own state. */
+  #conditionsOf(row: ConversationRow | LineRow): string {
+    if (!("message" in row)) return "";
+    const { isReached, isStuck, isOpen } = this.#conditions;
+    const gap = row.kept?.afterGap === true && [isReached, this.phone.upkeep?.generation(this.id)];
+    return [isOpen, gap, stateOf(row, "")?.tone === "waiting" && isStuck].join();
   }
 
   /** Tells who can't see it that something has come. */
   #speak(): void {
     const { messages } = this.phone;
     const before = this.#toldUpTo;
-    this.#toldUpTo = messages.at(-1)?.position ?? before;
-    const fresh = before === null ? [] : messages.filter(({ position, own }) => position > before && !own);
+    this.#toldUpTo = messages.length === 0 ? before : Math.max(before ?? 0, messages.at(-1)?.position ?? 0);
+    const fresh = before === null ? [] : messages.filter((one) => one.position > before && isNews(one));
     const [first] = fresh;
+    const told = this.#told;
+    // The text must not outlast its message.
+    if (told !== null && !messages.some(({ position, text }) => position === told.position && text === told.text)) [this.#spoken.textContent, this.#told] = ["", null];
     if (first === undefined) return;
+    this.#told = first;
     this.#spoken.textContent = fresh.length === 1 ? t("message-spoken", { name: cleanName(first.author), text: first.text ?? t("message-unknown") }) : t("messages-spoken", { count: fresh.length });
   }
 
@@ -118,32 +146,24 @@ class ConversationScreen implements Screen {
     this.#firstNew = firstNewAfter(views, before)?.position ?? null;
   }
 
-  #foot(group: Group | null): HTMLElement {
-    if (group === null) return h("p", { class: "hint in-column ended" }, t("page-group-gone"));
-    if (group.trouble === "ended") return h("p", { class: "hint in-column ended" }, t("page-group-ended"));
-    return composer(this.id, (what) => this.#send(what));
-  }
-
-  #draw(row: ConversationRow, place: number, count: number): HTMLElement {
+  #draw(row: ConversationRow | LineRow, place: number, count: number): HTMLElement {
+    if (!("message" in row)) return lineRow(row, place, count);
     const { kept } = row;
     // What isn't here is asked for when somebody comes near it.
     if (kept?.afterGap === true) this.phone.askOlder(kept.group, kept.position);
-    return messageRow(row, place, count, this.phone, () => this.#list.refresh());
+    const context: RowContext = { ...this.#conditions, phone: this.phone, ongrow: () => this.#list.refresh(), compose: (as, position) => this.#foot.aim(as, position) };
+    return messageRow(row, place, count, context);
   }
 
-  #handlePlace(row: ConversationRow, isAtEnd: boolean): void {
+  #handlePlace(row: ConversationRow | LineRow, isAtEnd: boolean): void {
     this.#jump.hidden = isAtEnd;
     if (document.visibilityState !== "visible") return;
     const last = this.phone.messages.at(-1)?.position ?? 0;
-    this.phone.markRead(this.id, Math.min(row.message.position, last));
+    this.phone.markRead(this.id, Math.min("message" in row ? row.message.position : row.after, last));
   }
+}
 
-  async #send(what: string | Draft): Promise<boolean> {
-    const isStored = await this.phone.write(this.id, what);
-    if (isStored) {
-      this.#firstNew = null;
-      this.#list.goToEnd();
-    }
-    return isStored;
-  }
+function timerNote(seconds: number): HTMLElement {
+  const span = formatSpan(seconds * 1000);
+  return h("p", { class: "state timer", test: "timer" }, sign("timer", "small"), h("span", { "aria-hidden": "true" }, span), spoken(t("timer-state", { time: span })));
 }

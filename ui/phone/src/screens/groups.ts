@@ -7,7 +7,7 @@ import type { Group, GroupTrouble } from "../feed";
 import { bar, LinkLine } from "../parts/line";
 import { avatar, seal, sign } from "../parts/signs";
 import type { Phone } from "../phone";
-import { desktopName, devices } from "../words";
+import { declinedLine, desktopName, devices } from "../words";
 
 const PREVIEW_SIGNS_MAX = 120;
 
@@ -49,10 +49,13 @@ function lineOf(phone: Phone, group: Group, desktop: string): GroupLine {
 /** What is wrong, what waits, or what was said last. */
 function about(phone: Phone, group: Group, desktop: string): string {
   if (group.trouble !== null) return t(troubleKeys[group.trouble], { desktop });
+  const declined = phone.upkeep?.record(group.id)?.declined ?? null;
+  if (declined !== null) return declinedLine(declined, desktop);
   const count = phone.texts.filter((text) => text.group === group.id && text.state === "waiting").length;
   if (count > 0) return t("page-group-waiting", { count });
   const newest = phone.newest.get(group.id);
   if (newest === undefined) return devices(group.members, desktop);
+  if (newest.pending === "deletion") return t("page-deleting");
   const text = (newest.text ?? t("message-unknown")).slice(0, PREVIEW_SIGNS_MAX).replace(/\s+/gu, " ");
   return newest.own ? text : t("message-spoken", { name: cleanName(newest.author), text });
 }

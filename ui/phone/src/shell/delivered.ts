@@ -1,10 +1,13 @@
 // What the desktop said becomes what the phone shows, inside a transaction of the store.
 
+import { nextExpiry } from "../conversation/revise";
+import { applyChecked, applyRevised, forgetRecord, readRecord, trim, updateRecord } from "../conversation/store";
 import { readBody, type Groups } from "../feed";
 import type { Files } from "../files/feed";
 import { forgetFiles, thumbnailKey } from "../files/store";
-import { keepBatch, type KeptMessage } from "../history";
+import { type Batch, keepBatch, type KeptMessage } from "../history";
 import type { Payload } from "../link/payload";
+import { done, range, type Stores } from "./database";
 
 /** A text that was written here and is not yet among the desktop's messages. */
 export interface OwnText {
@@ -18,13 +21,9 @@ export interface OwnText {
   reason: string | null;
   /** The files that it offers. Its text then lists their names. */
   files?: Files;
+  /** The position of the message that it answers. */
+  replyTo?: number;
 }
-
-export const STORES = ["single", "outbox", "accepted", "erasures", "messages", "texts", "asked"] as const;
-export type StoreName = (typeof STORES)[number];
-export type Stores = (name: StoreName) => IDBObjectStore;
-/** A group keeps at most this many messages here; older ones are asked for again. */
-const MESSAGES_MAX = 3_000;
 
 export async function markText(of: Stores, id: string, state: OwnText["state"], reason: string | null): Promise<void> {
   const text = await done<OwnText | undefined>(of("texts").get(id));
@@ -44,12 +43,12 @@ export async function deliver(payload: Payload, of: Stores): Promise<void> {
       if (groups.groups.some((group) => group.id === id)) continue;
       await done(of("messages").delete(range(id)));
       await forgetFiles(of, id);
+      await forgetRecord(of, id);
     }
     return;
   }
   if (body.type === "thumbnail") {
-    const groups = await done<Groups | undefined>(of("single").get("groups"));
-    if (groups?.groups.some(({ id }) => id === body.group)) await done(of("single").put(body.jpeg, thumbnailKey(body.group, body.transfer)));
+    if (await isOffered(of, body.group, body.transfer)) await done(of("single").put(body.jpeg, thumbnailKey(body.group, body.transfer)));
     return;
   }
   if (body.type === "refused") {
@@ -57,38 +56,40 @@ export async function deliver(payload: Payload, of: Stores): Promise<void> {
     await done(of("asked").delete(body.message));
     return;
   }
+  if (body.type === "declined") return updateRecord(of, body.group, { declined: { request: body.request, code: body.code } });
+  return body.type === "checked" ? applyChecked(of, body) : deliverBatch(body, of);
+}
+
+async function deliverBatch(batch: Batch, of: Stores): Promise<void> {
+  const { group } = batch;
   const messages = of("messages");
-  const kept = (position: number): Promise<KeptMessage | undefined> => done(messages.get([body.group, position]));
-  const asked = body.type === "page" ? await done<{ before: number } | undefined>(of("asked").get(body.request)) : undefined;
-  for (const message of await keepBatch(body, asked?.before ?? null, kept)) {
+  if (batch.type === "tail") {
+    // A tail has all messages after `from`, so any other was deleted.
+    const from = batch.from ?? 0;
+    const covered = await done<KeptMessage[]>(messages.getAll(range(group, from + 1)));
+    const gone = covered.filter(({ position }) => !batch.messages.some((one) => one.position === position));
+    await applyRevised(of, { gone, stale: [], written: [] });
+    await updateRecord(of, group, { conversation: batch.conversation ?? null, from });
+  }
+  const kept = (position: number): Promise<KeptMessage | undefined> => done(messages.get([group, position]));
+  const asked = batch.type === "page" ? await done<{ before: number } | undefined>(of("asked").get(batch.request)) : undefined;
+  const written = await keepBatch(batch, asked?.before ?? null, kept);
+  for (const message of written) {
     await done(messages.put(message));
     await done(of("texts").delete(message.id));
   }
-  if (body.type === "page") await done(of("asked").delete(body.request));
-  if (body.type === "tail") await trim(of, body.group);
+  const expiresAt = nextExpiry(written);
+  if (expiresAt < (await readRecord(of, group)).expiresAt) await updateRecord(of, group, { expiresAt });
+  if (batch.type === "page") await done(of("asked").delete(batch.request));
+  if (batch.type === "tail") await trim(of, group);
 }
 
-/** Drops the oldest messages of a group beyond what is kept. */
-async function trim(of: Stores, group: string): Promise<void> {
-  const messages = of("messages");
-  const over = (await done(messages.count(range(group)))) - MESSAGES_MAX;
-  if (over <= 0) return;
-  const keys = await done(messages.getAllKeys(range(group), over + 1));
-  for (const { files } of await done<KeptMessage[]>(messages.getAll(range(group), over))) {
-    if (files !== undefined) await done(of("single").delete(thumbnailKey(group, files.transfer)));
+/** Whether a message offers the transfer. It may have expired since its thumbnail was asked for. */
+async function isOffered(of: Stores, group: string, transfer: string): Promise<boolean> {
+  const request = of("messages").openCursor(range(group), "prev");
+  for (let cursor = await done(request); cursor !== null; cursor = await done(request)) {
+    if ((cursor.value as KeptMessage).files?.transfer === transfer) return true;
+    cursor.continue();
   }
-  for (const key of keys.slice(0, over)) await done(messages.delete(key));
-  const first = await done<KeptMessage | undefined>(messages.get(keys.at(-1) ?? []));
-  if (first !== undefined) await done(messages.put({ ...first, afterGap: true }));
-}
-
-export function range(group: string): IDBKeyRange {
-  return IDBKeyRange.bound([group, 0], [group, Number.MAX_SAFE_INTEGER]);
-}
-
-export function done<Result>(request: IDBRequest<Result>): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error ?? new Error("the request failed"));
-  });
+  return false;
 }

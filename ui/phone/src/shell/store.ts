@@ -2,16 +2,20 @@
 // one transaction: what was delivered, what was accepted and what goes out commit together,
 // and strictly (9.3).
 
-import { readKey, type FromPhone, type Groups } from "../feed";
+import { marked } from "../conversation/authorship";
+import { isChange } from "../conversation/feed";
+import { ConversationStore, updateRecord } from "../conversation/store";
+import { collapseKey, type FromPhone, type Groups } from "../feed";
 import type { UploadRecord } from "../files/outgoing";
 import { FileStore, thumbnailKey } from "../files/store";
 import type { KeptMessage } from "../history";
 import { isEqual } from "../link/bytes";
-import { deriveKeys } from "../link/key";
+import { deriveKeys, type LinkKeys } from "../link/key";
 import { encodeObject, type PairingRecord } from "../link/pairing";
+import { readObject } from "../link/payload";
 import type { Erasure, LinkChange, LinkRow, LinkSnapshot, OutboxRow } from "../link/step";
-import { deliver, done, markText, type OwnText, range, STORES, type StoreName, type Stores } from "./delivered";
-import type { LinkAddress } from "./http";
+import { done, range, STORES, type StoreName, type Stores } from "./database";
+import { deliver, markText, type OwnText } from "./delivered";
 
 /** Another tab leads meanwhile: what this one knows may be old, and nothing of it is written. */
 export class LeadLost extends Error {}
@@ -25,6 +29,7 @@ const VERSION = 1;
 const OF_A_LINK: readonly StoreName[] = ["outbox", "accepted", "messages", "asked"];
 export class PhoneStore {
   readonly files = new FileStore((names, mode, work) => this.#in(names, mode, work));
+  readonly conversations = new ConversationStore((names, mode, work) => this.#in(names, mode, work));
   /** Under which name this tab leads. */
   #lead = "";
 
@@ -54,7 +59,7 @@ export class PhoneStore {
     return (await this.#single<LinkRow>("link"))?.peerName ?? null;
   }
 
-  async address(): Promise<LinkAddress | null> {
+  async address(): Promise<LinkKeys | null> {
     const row = await this.#single<LinkRow>("link");
     return row === null ? null : deriveKeys(row.linkKey, row.linkId);
   }
@@ -154,18 +159,21 @@ export class PhoneStore {
   }
 
   /** Takes something for the desktop, from any tab; null where there is no link any more. */
-  queue(body: FromPhone, id: string, nowMs: number, upload?: UploadRecord): Promise<OutboxRow | null> {
+  queue(body: FromPhone, randomId: string, nowMs: number, upload?: UploadRecord): Promise<OutboxRow | null> {
     return this.#in(["single", "outbox", "texts", "asked"], "readwrite", async (of) => {
-      if ((await done(of("single").get("link"))) === undefined) return null;
+      const link = await done<LinkRow | undefined>(of("single").get("link"));
+      if (link === undefined) return null;
+      const id = marked(randomId, deriveKeys(link.linkKey, link.linkId).mailboxBytes);
       const rows = await done<OutboxRow[]>(of("outbox").getAll());
       if (body.type === "history" && (await isAsked(body, rows, of))) return null;
-      const collapse = body.type === "read" ? readKey(body.group) : null;
+      const collapse = collapseKey(body);
       for (const row of rows) if (collapse !== null && row.collapse === collapse && row.seq === null) await done(of("outbox").delete(row.id));
       const order = Math.max(0, ...rows.map((row) => row.order)) + 1;
-      const row: OutboxRow = { id, order, kind: body.type === "read" ? "state" : "msg", collapse, body: encodeObject(body), queuedMs: nowMs, seq: null, createdMs: null };
+      const row: OutboxRow = { id, order, kind: collapse === null ? "msg" : "state", collapse, body: encodeObject(body), queuedMs: nowMs, seq: null, createdMs: null };
       await done(of("outbox").put(row));
       if (body.type === "history") await done(of("asked").put({ id, group: body.group, before: body.before }));
       if (body.type === "text") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs });
+      if (body.type === "reply") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs, replyTo: body.position });
       if (body.type === "cancelFiles") await withdrawOffer(of, body.transfer);
       if (body.type === "offerFiles" && upload !== undefined) {
         const { group, files } = upload;
@@ -228,6 +236,13 @@ async function withdrawOffer(of: Stores, transfer: string): Promise<void> {
   await done(of("single").delete("lead"));
 }
 
+/** Records that an outbox row will never arrive, if it changes a message. */
+async function decline(of: Stores, id: string, code: string): Promise<void> {
+  const row = await done<OutboxRow | undefined>(of("outbox").get(id));
+  const body = row === undefined ? null : readObject(row.body);
+  if (isChange(body)) await updateRecord(of, body.group, { declined: { request: body.type, code } });
+}
+
 function tryAbort(transaction: IDBTransaction): void {
   try {
     transaction.abort();
@@ -245,6 +260,7 @@ async function apply(change: LinkChange, of: Stores): Promise<void> {
       await done(of("outbox").put(change.row));
       return markText(of, change.row.id, change.row.seq === null ? "waiting" : "stored", null);
     case "outboxGone":
+      if (change.why !== "replaced" && change.why !== "received") await decline(of, change.id, change.why);
       await done(of("outbox").delete(change.id));
       if (change.why === "replaced") return;
       if (change.why === "received") return markText(of, change.id, "received", null);

@@ -108,3 +108,12 @@ export class Tabs {
 function openChannel(): BroadcastChannel | null {
   return typeof BroadcastChannel === "undefined" ? null : new BroadcastChannel(CHANNEL);
 }
+
+/** Where tabs agree on who leads. A browser may refuse even to be asked. */
+export function tabStorage(): Storage | null {
+  try {
+    return localStorage;
+  } catch {
+    return null;
+  }
+}

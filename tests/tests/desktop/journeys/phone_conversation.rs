@@ -1,0 +1,160 @@
+//! Replies, reactions, edits, deletions and timers between a phone's browser, its computer and
+//! another member.
+
+use anyhow::ensure;
+use fantoccini::Locator;
+use sealpost_testkit::wait::until_some;
+use sealpost_tests::device_process::Device;
+use sealpost_tests::local_network::LocalNetwork;
+use sealpost_tests::phone::Phone;
+use sealpost_tests::process::wait_until;
+use serde_json::json;
+
+use super::computer::Computer;
+use super::phone_files::{pair_phone, screenshot};
+
+const MARKER: &str = "hunter2-marker";
+
+/// Resolves once it is `arguments[1]` whether the page or its database has `arguments[0]`.
+const UNTIL_TRACE: &str = r#"
+    const [marker, isWanted, done] = arguments;
+    const ask = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const readable = (_, value) => (value instanceof Uint8Array ? new TextDecoder().decode(value) : value);
+    const look = async (database) => {
+        const read = (name) => ask(database.transaction(name).objectStore(name).getAll());
+        const stored = JSON.stringify(await Promise.all([...database.objectStoreNames].map(read)), readable);
+        const isFound = (stored + document.documentElement.outerHTML).includes(marker);
+        isFound === isWanted ? done(true) : setTimeout(look, 100, database);
+    };
+    ask(indexedDB.open("sealpost-phone")).then(look);
+"#;
+
+const SHOWS: &str = r#"return [...document.querySelectorAll(`[data-testid="${arguments[0]}"]`)]
+    .some((part) => part.textContent.replace(/[\u2068\u2069]/g, "").includes(arguments[1]))"#;
+
+async fn see(phone: &Phone, test_id: &str, text: &str) -> anyhow::Result<()> {
+    let shown = phone.run_until(text, SHOWS, vec![json!(test_id), json!(text)]);
+    shown.await.map(drop)
+}
+
+async fn until_trace(phone: &Phone, marker: &str, is_wanted: bool) -> anyhow::Result<()> {
+    let arguments = vec![json!(marker), json!(is_wanted)];
+    phone.client().execute_async(UNTIL_TRACE, arguments).await?;
+    Ok(())
+}
+
+/// Opens the sheet of the message with `text`, and taps `buttons` in order.
+async fn act(phone: &Phone, text: &str, buttons: &[&str]) -> anyhow::Result<()> {
+    let row = format!("//li[.//*[@data-testid='message-text'][contains(., '{text}')]]");
+    let more = format!("{row}//*[@data-testid='message-actions']");
+    // A receipt may redraw the row between the look and the tap.
+    let tap = async || {
+        let more = phone.client().find(Locator::XPath(&more)).await.ok()?;
+        more.click().await.ok()
+    };
+    until_some(text, tap).await;
+    for button in buttons {
+        phone.tap(button).await?;
+    }
+    Ok(())
+}
+
+async fn write(phone: &Phone, text: &str) -> anyhow::Result<()> {
+    phone.type_into("composer", text).await?;
+    phone.tap("send").await
+}
+
+/// Waits until it is `is_wanted` whether a device's messages have `text`.
+fn until_listed(device: &Device, text: &str, is_wanted: bool) -> anyhow::Result<()> {
+    wait_until(text, || {
+        let listed = json!(device.run_well(&["messages"]).ok()?).to_string();
+        (listed.contains(text) == is_wanted).then_some(())
+    })
+}
+
+#[tokio::test]
+async fn phone_replies_reacts_edits_and_deletes() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test = "journeys::phone_conversation::phone_replies_reacts_edits_and_deletes";
+    let Some(network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    let mut laptop = Computer::start_in_network().await?;
+    let (_, ben) = laptop.chat(0).await?;
+    let _receiving = ben.start(&["tail"])?;
+    let phone = Phone::open(&network, &laptop.desktop.folder().join("phone")).await?;
+    pair_phone(&laptop, &phone).await?;
+
+    ben.run_well(&["send", "Which train?"])?;
+    see(&phone, "member-line", "Laptop added Ben").await?;
+    act(&phone, "Which train?", &["reply"]).await?;
+    write(&phone, "The 8:14").await?;
+    see(&phone, "quote", "Which train?").await?;
+    see(&phone, "state", "Delivered").await?;
+    act(&phone, "The 8:14", &["edit"]).await?;
+    write(&phone, "The 8:14 from platform 2").await?;
+    until_listed(&ben, "The 8:14 from platform 2", true)?;
+    see(&phone, "edited", "edited").await?;
+
+    act(&phone, "Which train?", &["quick-reaction"]).await?;
+    until_listed(&ben, "👍", true)?;
+    act(&phone, "Which train?", &[]).await?;
+    phone.element("other-emoji").await?.send_keys("☕").await?;
+    until_listed(&ben, "☕", true)?;
+    ben.run_well(&["react", "2", "🎉"])?;
+    see(&phone, "reaction", "🎉").await?;
+    screenshot(&laptop, &phone, "talk").await?;
+
+    act(&phone, "The 8:14", &["delete", "delete-for-everyone"]).await?;
+    until_listed(&ben, "The 8:14", false)?;
+    until_trace(&phone, "The 8:14", false).await?;
+    act(&phone, "Which train?", &["delete"]).await?;
+    ensure!(!phone.is_shown("delete-for-everyone").await);
+    phone.tap("delete-for-me").await?;
+    until_trace(&phone, "Which train?", false).await?;
+    laptop.until_gone("message-text").await?;
+    until_listed(&ben, "Which train?", true)?;
+    laptop.finish().await
+}
+
+#[tokio::test]
+async fn phone_forgets_what_was_deleted_or_expired_while_it_was_away() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    let test =
+        "journeys::phone_conversation::phone_forgets_what_was_deleted_or_expired_while_it_was_away";
+    let Some(network) = LocalNetwork::enter(test)? else {
+        return Ok(());
+    };
+    let mut laptop = Computer::start_in_network().await?;
+    let (group, ben) = laptop.chat(0).await?;
+    let phone = Phone::open(&network, &laptop.desktop.folder().join("phone")).await?;
+    pair_phone(&laptop, &phone).await?;
+    ben.run_well(&["send", "--wait", "60", MARKER])?;
+    act(&phone, MARKER, &["reply"]).await?;
+    write(&phone, "Take that back").await?;
+    see(&phone, "state", "On relay").await?;
+
+    // Both messages leave the tail, and the phone is closed when the first is deleted.
+    for number in 1..=22 {
+        laptop.write(&group, &format!("Message {number}")).await?;
+    }
+    see(&phone, "message-text", "Message 22").await?;
+    until_trace(&phone, MARKER, true).await?;
+    let page = phone.client().current_url().await?;
+    phone.visit("about:blank").await?;
+    ben.run_well(&["delete", "1"])?;
+    let timer = json!({ "group": group, "seconds": 10 });
+    laptop.window.invoke("set_timer", timer).await?;
+    phone.visit(page.as_str()).await?;
+    until_trace(&phone, MARKER, false).await?;
+
+    phone.tap("group").await?;
+    see(&phone, "timer", "10 seconds").await?;
+    laptop.write(&group, "Gone soon").await?;
+    phone.element("disappears").await?;
+    network.cut()?;
+    screenshot(&laptop, &phone, "timer").await?;
+    until_trace(&phone, "Gone soon", false).await?;
+    network.mend()?;
+    laptop.finish().await
+}
