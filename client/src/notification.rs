@@ -186,7 +186,11 @@ impl Notifications {
     /// longer counts.
     pub fn handle_outdated(&mut self, group: &str, position: u64, is_deleted: bool) {
         let subject = Subject::Group(group.to_owned());
-        let covers = |entry: &&mut Entry| entry.first.is_some_and(|first| (first..=entry.position).contains(&position));
+        let covers = |entry: &&mut Entry| {
+            entry
+                .first
+                .is_some_and(|first| (first..=entry.position).contains(&position))
+        };
         let Some(entry) = self.entries.get_mut(&subject).filter(covers) else {
             return;
         };

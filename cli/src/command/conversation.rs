@@ -105,7 +105,11 @@ pub(super) async fn clear(cli: &Invocation, args: &Confirmed) -> Result<(), Fail
     cli.output.print(Report::Cleared { group: group.id })
 }
 
-async fn open<'a>(cli: &'a Invocation, args: &OfMessage, is_shared: bool) -> Result<(OpenGroup<'a>, MessageView), Failure> {
+async fn open<'a>(
+    cli: &'a Invocation,
+    args: &OfMessage,
+    is_shared: bool,
+) -> Result<(OpenGroup<'a>, MessageView), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
     if is_shared {
         // The inbox may hold new members, and what the others support.

@@ -272,7 +272,10 @@ fn a_new_device_gets_the_history_once_without_deleted_messages() {
     assert_eq!(column("text"), json!(["first", "second", "new"]));
     assert_eq!(column("passed_on_by"), json!(["Anna", "Anna", null]));
     assert_eq!(
-        (&rows[0]["reactions"][0]["emoji"], &rows[1]["disappears_at_ms"]),
+        (
+            &rows[0]["reactions"][0]["emoji"],
+            &rows[1]["disappears_at_ms"]
+        ),
         (&json!("❤️"), &expiry)
     );
     assert_eq!(rows[1]["reply_to"]["position"], rows[0]["position"]);
@@ -299,9 +302,15 @@ fn a_relay_without_files_is_named_before_anybody_is_invited() {
     let relay = "relay run --host 127.0.0.1 --receive-port 0 --push-port 0";
     let mut relay = Running::start(folder.path(), "relay", &Vec::from_iter(relay.split(' ')));
     let address = relay.wait_for_type("relay_running")["address"].clone();
-    run("host", &["group", "new", "Home", "--relay", address.as_str().unwrap()]);
+    run(
+        "host",
+        &["group", "new", "Home", "--relay", address.as_str().unwrap()],
+    );
     let ended = run("host", &["pair", "--history", "all"]);
-    assert_eq!((ended.exit, ended.only_code(), ended.said.len()), (8, "relay-no-files", 0));
+    assert_eq!(
+        (ended.exit, ended.only_code(), ended.said.len()),
+        (8, "relay-no-files", 0)
+    );
 }
 
 #[test]
@@ -313,7 +322,8 @@ fn a_backup_keeps_edits_replies_reactions_timers_and_receipts() {
     pair.succeed("host", &["react", &first, "🎉"]);
     pair.succeed("host", &["group", "timer", "1w"]);
     pair.send("host", &["second", "--reply", &first, "--delivered"]);
-    let [file, passphrase] = ["backup", "passphrase"].map(|name| pair.folder.path().join(name).display().to_string());
+    let [file, passphrase] =
+        ["backup", "passphrase"].map(|name| pair.folder.path().join(name).display().to_string());
     std::fs::write(&passphrase, "four plain words").unwrap();
     pair.succeed("host", &["backup", &file, "--passphrase-file", &passphrase]);
     pair.succeed("new", &["init", "--key-store", "file"]);

@@ -170,8 +170,16 @@ impl WindowSession {
             Event::Read { group, position } => {
                 self.state().notifications.handle_read(group, *position)
             }
-            Event::MessageDeleted { group, position, .. } => self.state().notifications.handle_outdated(group, *position, true),
-            Event::MessageEdited { group, position } => self.state().notifications.handle_outdated(group, *position, false),
+            Event::MessageDeleted {
+                group, position, ..
+            } => self
+                .state()
+                .notifications
+                .handle_outdated(group, *position, true),
+            Event::MessageEdited { group, position } => self
+                .state()
+                .notifications
+                .handle_outdated(group, *position, false),
             Event::GroupDeleted { group } => self.state().notifications.handle_deleted(group),
             // At once, because the process may exit next.
             Event::Locked => return self.show_notifications(),

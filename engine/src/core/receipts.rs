@@ -9,7 +9,9 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use sealpost_protocol::conversation::{Action, Attributes, CounterRange, Receipt, ReceiptRequest, Serial};
+use sealpost_protocol::conversation::{
+    Action, Attributes, CounterRange, Receipt, ReceiptRequest, Serial,
+};
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
 use super::timing::{

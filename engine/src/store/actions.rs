@@ -101,7 +101,10 @@ pub(super) fn apply_early(
 
 /// Drops the actions whose target can't arrive any more, or would have disappeared.
 pub(super) fn purge_early(connection: &Connection, now_ms: u64) -> Result<(), StorageFault> {
-    connection.write("DELETE FROM early_action WHERE until_ms < ?1", [integer(now_ms)])
+    connection.write(
+        "DELETE FROM early_action WHERE until_ms < ?1",
+        [integer(now_ms)],
+    )
 }
 
 pub(super) fn set_reaction(
@@ -193,7 +196,9 @@ fn keep_early(
 ) -> Result<(), StorageFault> {
     let sender = message.member.id.as_str();
     let lifetime_s = Attributes::of_body(&message.body).lifetime_s;
-    let kept_ms = lifetime_s.map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000).min(2 * OUTBOX_LIFE_MS);
+    let kept_ms = lifetime_s
+        .map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000)
+        .min(2 * OUTBOX_LIFE_MS);
     // An edit that follows its message's deletion must not bring the text back.
     connection.write(
         "INSERT INTO early_action

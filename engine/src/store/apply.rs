@@ -272,7 +272,10 @@ fn store_message(
         message.body,
         integer(message.sent_at_ms),
         integer(message.stored_at_ms),
-        attributes.lifetime_s.map(|seconds| u64::from(seconds) + erasure::upload_seconds(message)).map(integer),
+        attributes
+            .lifetime_s
+            .map(|seconds| u64::from(seconds) + erasure::upload_seconds(message))
+            .map(integer),
         attributes.serial.is_none(),
     ];
     if transaction.run(sql, values)? == 0 {

@@ -71,7 +71,9 @@ pub(super) fn delete(
 pub(super) fn upload_seconds(message: &NewMessage) -> u64 {
     let offer = Some(message).filter(|one| one.own && !one.recipients.is_empty());
     let offer = offer.and_then(|message| FileOffer::of_body(&message.body));
-    offer.map_or(0, |offer| offer.expires_at_ms.saturating_sub(message.stored_at_ms) / 1_000)
+    offer.map_or(0, |offer| {
+        offer.expires_at_ms.saturating_sub(message.stored_at_ms) / 1_000
+    })
 }
 
 impl Store {
@@ -83,7 +85,9 @@ impl Store {
         if let Some(seconds) = body.and_then(|body| Attributes::of_body(&body).lifetime_s) {
             let sql = "UPDATE message SET expires_at_ms = min(expires_at_ms, ?2 + 1000 * ?3)
                 WHERE position = ?1 RETURNING id";
-            let id = self.connection.value(sql, params![integer(position), integer(now_ms), seconds])?;
+            let id = self
+                .connection
+                .value(sql, params![integer(position), integer(now_ms), seconds])?;
             applied.changed.push(MessageId::from_bytes(id));
         }
         Ok(applied)

@@ -85,7 +85,9 @@ impl Transfers {
             let body = offer.to_hidden_body(id);
             let actor = group.engine.actor();
             actor
-                .call(move |device, now_ms, _| device.handle_offer_history(&to, &body, messages, now_ms))
+                .call(move |device, now_ms, _| {
+                    device.handle_offer_history(&to, &body, messages, now_ms)
+                })
                 .await?;
             drop(creating);
             this.refresh().await;
@@ -149,8 +151,14 @@ impl Transfers {
         let kind = loop {
             match self.complete(offer).await {
                 Ok(kind) => break kind,
-                Err(TransferError::DiskFull | TransferError::Failed(Failure::Storage) | TransferError::Engine(EngineError::Storage(_))) => sleep(STORAGE_RETRY).await,
-                Err(TransferError::Failed(_) | TransferError::Unknown) => break MemberChangeKind::HistoryFailed,
+                Err(
+                    TransferError::DiskFull
+                    | TransferError::Failed(Failure::Storage)
+                    | TransferError::Engine(EngineError::Storage(_)),
+                ) => sleep(STORAGE_RETRY).await,
+                Err(TransferError::Failed(_) | TransferError::Unknown) => {
+                    break MemberChangeKind::HistoryFailed;
+                }
                 Err(error) => return Err(error),
             }
         };
@@ -210,7 +218,8 @@ impl Transfers {
             after = newest.position;
             let mut bytes = Vec::new();
             // Passed-on messages can be older than those before them.
-            let is_chosen = |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
+            let is_chosen =
+                |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
             for part in page.into_iter().filter(is_chosen) {
                 bytes.extend(part.for_new_device().encode_length_delimited_to_vec());
                 messages += 1;
@@ -237,7 +246,9 @@ impl Transfers {
             let actor = engine.actor();
             let import = actor
                 .change_store(move |store| store.import(&offer, done, &messages, (&me, now_ms)));
-            actor.events().report(&import.await?.ok_or(TransferError::Unknown)?);
+            actor
+                .events()
+                .report(&import.await?.ok_or(TransferError::Unknown)?);
             (offset, done) = (offset + length as u64, done.saturating_add(count));
         }
         Ok(offer.messages)

@@ -142,7 +142,10 @@ impl Transfer {
     async fn start_timer(&self) {
         let (engine, position) = (&self.group.engine, self.position);
         let (actor, now_ms) = (engine.actor(), engine.now_ms());
-        if let Ok(applied) = actor.change_store(move |store| store.start_timer(position, now_ms)).await {
+        if let Ok(applied) = actor
+            .change_store(move |store| store.start_timer(position, now_ms))
+            .await
+        {
             actor.events().report(&applied);
         }
     }

@@ -27,19 +27,31 @@ fn main() -> anyhow::Result<()> {
     let mut inviting = old.start(&["pair", "--accept", "--history", "all"])?;
     let invitation = inviting.wait_for("invitation")?;
     let start = Instant::now();
-    new.run_well(&["join", invitation["link"].as_str().context("no link")?, "--yes"])?;
+    new.run_well(&[
+        "join",
+        invitation["link"].as_str().context("no link")?,
+        "--yes",
+    ])?;
     let joined = start.elapsed();
     let mut reading = new.start(&["tail"])?;
     for number in 0..MESSAGES {
-        ensure!(reading.wait_for("message")?["text"] == text(number), "message {number} differs");
+        ensure!(
+            reading.wait_for("message")?["text"] == text(number),
+            "message {number} differs"
+        );
     }
     let elapsed = start.elapsed();
-    say(&format!("{MESSAGES} messages in {elapsed:.1?}, of which pairing {joined:.1?}; goal {GOAL:?}"));
+    say(&format!(
+        "{MESSAGES} messages in {elapsed:.1?}, of which pairing {joined:.1?}; goal {GOAL:?}"
+    ));
     ensure!(elapsed <= GOAL, "the goal is missed");
     Ok(())
 }
 
 /// 20 to 180 bytes.
 fn text(number: u32) -> String {
-    format!("Message {number}:{}", " some words".repeat(1 + number as usize % 15))
+    format!(
+        "Message {number}:{}",
+        " some words".repeat(1 + number as usize % 15)
+    )
 }

@@ -123,7 +123,10 @@ async fn files_go_from_the_cache_with_their_message() {
 async fn the_timer_of_sent_files_starts_when_they_are_uploaded() {
     let scene = Scene::new().await;
     let anna = &scene.sender;
-    let timer = SetTimer { group: anna.group.clone(), seconds: Some(60) };
+    let timer = SetTimer {
+        group: anna.group.clone(),
+        seconds: Some(60),
+    };
     anna.api().set_timer(timer).await.unwrap();
     let left_s = async |position| {
         let message = anna.message(position).await;

@@ -110,7 +110,9 @@ impl Device {
         if self.phase != Phase::Member || self.member(&from).is_none() {
             return true;
         }
-        let is_first = self.pin(&from).is_some_and(|pin| pin.announcement.is_none());
+        let is_first = self
+            .pin(&from)
+            .is_some_and(|pin| pin.announcement.is_none());
         if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.emit(Event::MembersChanged(self.members()));
         }

@@ -63,7 +63,11 @@ impl Device {
         if emoji.as_deref().is_some_and(|emoji| !is_emoji(emoji)) {
             return Err(ConversationError::NotEmoji);
         }
-        Ok(self.act(&Action::React { target, emoji }, Attributes::default(), now_ms)?)
+        Ok(self.act(
+            &Action::React { target, emoji },
+            Attributes::default(),
+            now_ms,
+        )?)
     }
 
     /// Replaces the text of an own message, whose stored body is `body`.
@@ -103,7 +107,11 @@ impl Device {
         now_ms: u64,
     ) -> Result<(), ConversationError> {
         self.check_author(target)?;
-        self.act(&Action::Delete { id: target.id }, Attributes::default(), now_ms)?;
+        self.act(
+            &Action::Delete { id: target.id },
+            Attributes::default(),
+            now_ms,
+        )?;
         self.outbox.withdraw_messages(&message.ids, &mut self.step);
         Ok(())
     }
@@ -162,7 +170,9 @@ impl Device {
         let body = attributes.add_to(body);
         self.count(counted(&body));
         let counter = self.last_counter();
-        self.change_peer(&member.keys.signing, |peer| peer.outgoing.handle_history(counter));
+        self.change_peer(&member.keys.signing, |peer| {
+            peer.outgoing.handle_history(counter)
+        });
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
         self.queue_control(kind, None, body.clone(), &[member.keys], now_ms);
         self.step
@@ -222,7 +232,8 @@ impl Device {
     /// Sends the timer to a member whose message shows that it has missed it.
     pub(super) fn correct_timer(&mut self, from: DeviceKeys, body: &[u8], now_ms: u64) {
         let attributes = Attributes::of_body(body);
-        let differs = attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
+        let differs =
+            attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
         if differs && !self.outbox.has_copies_for(&from.noise) {
             self.send_timer(&[from], now_ms);
         }

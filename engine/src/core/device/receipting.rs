@@ -132,7 +132,8 @@ impl Device {
             other => matches!(other, Change::MessageDeleted { .. }),
         };
         // While copies wait, the next receipt decides, so that no member can fill the outbox.
-        if !self.step.changes.iter().any(deletes) && !self.outbox.has_copies_for(&member.keys.noise) {
+        if !self.step.changes.iter().any(deletes) && !self.outbox.has_copies_for(&member.keys.noise)
+        {
             for counter in verdict.lost {
                 let sequence = self.resend(counter, member.keys, now_ms, lookup)?;
                 self.change_peer(from, |peer| peer.outgoing.handle_resent(counter, sequence));
@@ -151,7 +152,9 @@ impl Device {
     ) -> Result<Option<u64>, LookupError> {
         let member = to.signing.member_id();
         let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
-        let is_entitled = |message: &Resendable| peer.is_some_and(|peer| peer.outgoing.is_entitled(counter, &message.body));
+        let is_entitled = |message: &Resendable| {
+            peer.is_some_and(|peer| peer.outgoing.is_entitled(counter, &message.body))
+        };
         let message = lookup.resendable(counter, &member)?.filter(is_entitled);
         let Some((message, sequence)) = message.zip(self.next_sequence(now_ms).ok()) else {
             return Ok(None);

@@ -91,7 +91,8 @@ impl Device {
             }
             None => {
                 self.note_stored(&message.from.keys.signing, &message.body, true, now_ms);
-                if self.phase == Phase::Member && self.member(&message.from.keys.signing).is_some() {
+                if self.phase == Phase::Member && self.member(&message.from.keys.signing).is_some()
+                {
                     self.correct_timer(message.from.keys, &message.body, now_ms);
                 }
                 self.store_message(NewMessage {

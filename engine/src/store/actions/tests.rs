@@ -151,8 +151,14 @@ fn script(choices: &[(u64, u8, prop::sample::Index)]) -> (Vec<(u64, Change)>, Co
 
 fn copy(change: &Change, is_own: bool) -> Change {
     match change {
-        Change::MessageStored(row) => Change::MessageStored(NewMessage { own: is_own, ..row.clone() }),
-        Change::ActionStored(action) => Change::ActionStored(Box::new(HiddenMessage { is_own, ..*action.clone() })),
+        Change::MessageStored(row) => Change::MessageStored(NewMessage {
+            own: is_own,
+            ..row.clone()
+        }),
+        Change::ActionStored(action) => Change::ActionStored(Box::new(HiddenMessage {
+            is_own,
+            ..*action.clone()
+        })),
         other => panic!("{other:?} is not in a script"),
     }
 }

@@ -176,7 +176,9 @@ fn an_edit_whose_message_never_came_disappears_with_its_lifetime() {
     }
     store.apply(&[change], None).unwrap();
     for (before_ms, is_kept) in [(7_000, true), (7_001, false)] {
-        store.apply(&[Change::HandledPurged { before_ms }], None).unwrap();
+        store
+            .apply(&[Change::HandledPurged { before_ms }], None)
+            .unwrap();
         store.truncate_wal();
         assert_eq!(has_marker(&home), is_kept);
     }

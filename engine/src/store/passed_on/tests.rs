@@ -33,7 +33,9 @@ fn part(row: NewMessage) -> MessagePart {
 /// This device is device 1.
 fn import(store: &Store, offer: &HistoryOffer, parts: &[MessagePart]) {
     store
-        .import(offer, 0, parts, (&member(1).id, 5_000)).unwrap().unwrap();
+        .import(offer, 0, parts, (&member(1).id, 5_000))
+        .unwrap()
+        .unwrap();
 }
 
 /// Each text, and whether it is marked as passed on.
@@ -146,7 +148,12 @@ fn clearing_or_the_end_of_the_group_stops_an_import() {
             store.apply(&[Change::GroupWiped], None).unwrap();
         }
         let parts = [part(text(2, 1, "late"))];
-        assert!(store.import(&offer, 0, &parts, (&member(1).id, 5_000)).unwrap().is_none());
+        assert!(
+            store
+                .import(&offer, 0, &parts, (&member(1).id, 5_000))
+                .unwrap()
+                .is_none()
+        );
         assert_eq!(shown(&store), []);
     }
 }

@@ -208,7 +208,10 @@ fn tombstones_outlive_the_group_like_the_history() {
     assert!(known(&store, &theirs));
     assert!(!store.is_deleted(&mine.author, &[2; 16]).unwrap());
     assert!(known(&store, &mine) && !known(&store, &kept));
-    assert_eq!(store.message_of_app_id(&mine.author, &[1; 16]), Ok(Some(mine.id)));
+    assert_eq!(
+        store.message_of_app_id(&mine.author, &[1; 16]),
+        Ok(Some(mine.id))
+    );
     store.apply(&[Change::GroupWiped], None).unwrap();
     assert!(known(&store, &theirs) && known(&store, &mine));
 }

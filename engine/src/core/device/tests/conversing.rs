@@ -21,7 +21,12 @@ fn compose(rig: &mut Rig) {
 }
 
 fn offer() -> FileOffer {
-    let entry = Entry { parent: None, name: "history".to_owned(), size: Some(1), modified_s: 0 };
+    let entry = Entry {
+        parent: None,
+        name: "history".to_owned(),
+        size: Some(1),
+        modified_s: 0,
+    };
     let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
     FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0)
 }
@@ -97,7 +102,11 @@ fn a_member_that_keeps_missing_a_message_gets_it_a_bounded_number_of_times() {
 /// The bodies that device 0 queues for a member that claims to have nothing.
 fn resent_to(post: &mut Post, member: usize) -> Vec<Vec<u8>> {
     deliver(post, member, 1, &receipt(Vec::new(), u64::MAX));
-    let bodies = post.rigs[0].store.bodies.values().map(|(_, body)| body.clone());
+    let bodies = post.rigs[0]
+        .store
+        .bodies
+        .values()
+        .map(|(_, body)| body.clone());
     bodies.collect()
 }
 
@@ -116,15 +125,31 @@ fn of_what_was_sent_before_it_joined_a_member_gets_only_the_deletions() {
     compose(rig);
     rig.drain();
     let (row, author) = (rig.store.rows[&1].clone(), rig.device.keys().signing);
-    let target = MessageRef { author, id: row.app_id.unwrap() };
-    rig.device.handle_edit(target, &row.body, "new".to_owned(), START_MS).unwrap();
-    let handle = MessageHandle { position: 9, ids: Vec::new(), body: Vec::new(), failed: Vec::new(), has_left: true };
+    let target = MessageRef {
+        author,
+        id: row.app_id.unwrap(),
+    };
+    rig.device
+        .handle_edit(target, &row.body, "new".to_owned(), START_MS)
+        .unwrap();
+    let handle = MessageHandle {
+        position: 9,
+        ids: Vec::new(),
+        body: Vec::new(),
+        failed: Vec::new(),
+        has_left: true,
+    };
     let id = [5; 16];
-    rig.device.handle_delete_for_everyone(MessageRef { author, id }, &handle, START_MS).unwrap();
+    rig.device
+        .handle_delete_for_everyone(MessageRef { author, id }, &handle, START_MS)
+        .unwrap();
     rig.drain();
     upgrade(&mut post, 0);
     post.pair(0, 2);
-    let resent: Vec<_> = resent_to(&mut post, 2).iter().map(|body| Action::of_body(body)).collect();
+    let resent: Vec<_> = resent_to(&mut post, 2)
+        .iter()
+        .map(|body| Action::of_body(body))
+        .collect();
     assert_eq!(resent, [Some(Action::Delete { id })]);
 }
 
@@ -133,7 +158,10 @@ fn a_lost_history_is_offered_again_to_its_recipient_only() {
     let mut post = before_third_joins();
     post.pair(0, 2);
     let (joiner, body) = (post.rigs[2].device.me().id, offer().to_hidden_body([1; 16]));
-    post.rigs[0].device.handle_offer_history(&joiner, &body, 1, START_MS).unwrap();
+    post.rigs[0]
+        .device
+        .handle_offer_history(&joiner, &body, 1, START_MS)
+        .unwrap();
     post.settle(0);
     assert_eq!(resent_to(&mut post, 1).len(), 0);
     assert!(resent_to(&mut post, 2)[0].starts_with(&body));
@@ -152,7 +180,10 @@ fn receipts_queue_nothing_more_while_resent_copies_wait() {
 #[test]
 fn a_member_that_missed_the_timer_gets_it_when_it_upgrades_or_writes() {
     let mut post = group(2, &[0]);
-    post.rigs[0].device.handle_set_timer(Some(60), START_MS).unwrap();
+    post.rigs[0]
+        .device
+        .handle_set_timer(Some(60), START_MS)
+        .unwrap();
     post.settle(0);
     upgrade(&mut post, 1);
     assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
