@@ -310,7 +310,7 @@ impl Phones {
         };
         if let Some(links) = links {
             // If it fails, the next start does it.
-            let _ = erasure::erase(&links, &self.served(&links), |_| true).await;
+            let _ = erasure::erase_all(&links, &self.served(&links)).await;
         }
     }
 

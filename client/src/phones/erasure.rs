@@ -3,12 +3,47 @@
 //! It happens when a message is deleted or edited, and when the feed starts or stops, since a
 //! command may delete messages in between. The phone is then sent a new tail.
 
+use std::time::{Duration, Instant};
+
 use sealpost_engine::core::phone_feed::content_group;
 use sealpost_engine::link::{LinkInfo, Links, LinksError};
 use sealpost_protocol::link::feed::ERASED_BODY;
 
-/// Erases what waits for `phones` of the groups that `is_meant` selects.
-pub(super) async fn erase(
+/// The shortest time between two vacuums while the feed runs. Messages can expire every second.
+const VACUUM_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Whether the file needs a vacuum, which also removes the acknowledged bodies from its WAL.
+#[derive(Default)]
+pub(super) struct Vacuum {
+    pub(super) is_owed: bool,
+    last: Option<Instant>,
+}
+
+impl Vacuum {
+    /// One that fails is tried again.
+    pub(super) async fn run_if_due(&mut self, links: &Links) {
+        if self.is_owed
+            && self
+                .last
+                .is_none_or(|last| last.elapsed() >= VACUUM_INTERVAL)
+        {
+            self.last = Some(Instant::now());
+            self.is_owed = links.vacuum().await.is_err();
+        }
+    }
+}
+
+/// Erases all that waits for `phones`, when the feed starts or stops.
+pub(super) async fn erase_all(links: &Links, phones: &[LinkInfo]) -> Result<(), LinksError> {
+    overwrite(links, phones, |_| true).await?;
+    match phones.is_empty() {
+        true => Ok(()),
+        false => links.vacuum().await,
+    }
+}
+
+/// Overwrites what waits for `phones` of the groups that `is_meant` selects.
+pub(super) async fn overwrite(
     links: &Links,
     phones: &[LinkInfo],
     is_meant: impl Fn(&str) -> bool,
@@ -23,10 +58,6 @@ pub(super) async fn erase(
         if !ids.is_empty() {
             links.overwrite(&phone.name, ids, ERASED_BODY).await?;
         }
-    }
-    // Also without a waiting row: the WAL still has those that were acknowledged.
-    if !phones.is_empty() {
-        links.vacuum().await?;
     }
     Ok(())
 }

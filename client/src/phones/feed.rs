@@ -28,7 +28,7 @@ use sha2::{Digest as _, Sha256};
 use tokio::sync::Notify;
 
 use super::annotations::outdated;
-use super::erasure::erase;
+use super::erasure::{Vacuum, erase_all, overwrite};
 use super::pairing::is_phone;
 use super::{Phones, Row};
 use crate::context::{Stage, blocking};
@@ -52,6 +52,7 @@ struct Feeds {
     moved: BTreeSet<LinkName>,
     /// By group, as of its last tail.
     summaries: BTreeMap<String, Summary>,
+    vacuum: Vacuum,
 }
 
 /// What in a group's view calls for a new tail: its timer, outdated members, the revision of its
@@ -85,7 +86,7 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
     let mut feeds = Feeds::default();
     if let Some(served) = phones.upgrade().map(|phones| phones.served(&links)) {
         // If it fails, the next deletion or the end of the feed does it.
-        let _ = erase(&links, &served, |_| true).await;
+        let _ = erase_all(&links, &served).await;
     }
     loop {
         let event = tokio::select! {
@@ -170,9 +171,11 @@ impl Phones {
             }
         }
         let is_revised = |group: &str| groups.contains(group);
-        if !groups.is_empty() && erase(links, phones, is_revised).await.is_err() {
+        if !groups.is_empty() && overwrite(links, phones, is_revised).await.is_err() {
             self.state().revised.extend(groups.iter().cloned());
         }
+        feeds.vacuum.is_owed |= !groups.is_empty() && !phones.is_empty();
+        feeds.vacuum.run_if_due(links).await;
     }
 
     pub(super) fn served(&self, links: &Links) -> Vec<LinkInfo> {
