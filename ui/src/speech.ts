@@ -30,7 +30,7 @@ export class MessageSpeech {
   /** Whether `spoken` holds the text of a message that has since been edited or deleted. */
   isOutdated(spoken: string, rows: readonly MessageView[]): boolean {
     const isCurrent = (said: MessageView): boolean => rows.some((row) => row.id === said.id && spokenText(row) === spokenText(said));
-    return this.#said.some((said) => spoken.includes(sentence(said)) && !isCurrent(said));
+    return this.#said.some((said) => spoken.includes(said.own ? failure(said) : sentence(said)) && !isCurrent(said));
   }
 
   /** What has come since the last look. `newer`: the rows end before the newest message. */
@@ -42,10 +42,10 @@ export class MessageSpeech {
     const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !row.own && row.passedOnBy === null);
     // Back at the end after a jump: what came meanwhile was never seen as new here.
     if (!newer) this.#newest = rows.at(-1)?.position ?? 0;
-    const lines = [...failed.map((row) => t("message-failed-spoken", { text: (plainText(row) ?? "").slice(0, SPOKEN_SIGNS) }))];
+    const lines = failed.map(failure);
     if (fresh.length > SPOKEN_AT_ONCE) lines.push(t("messages-spoken", { count: fresh.length }));
     else lines.push(...fresh.map(sentence));
-    if (fresh.length > 0) this.#said = fresh.slice(0, SPOKEN_AT_ONCE);
+    if (lines.length > 0) this.#said = [...failed, ...fresh.slice(0, SPOKEN_AT_ONCE)];
     return { spoken: lines.join("\n"), firstFresh: fresh[0]?.position ?? null };
   }
 }
@@ -57,6 +57,10 @@ function isFailed(row: MessageView): boolean {
 function authorOf({ authorName, via }: MessageView): string {
   const name = cleanName(authorName);
   return via === null ? name : `${name} · ${t("message-via", { phone: cleanName(via) })}`;
+}
+
+function failure(message: MessageView): string {
+  return t("message-failed-spoken", { text: (plainText(message) ?? "").slice(0, SPOKEN_SIGNS) });
 }
 
 function sentence(message: MessageView): string {

@@ -5,7 +5,7 @@
 import { tick, untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
 import { type Api, asAppError } from "./api";
-import type { AppError, AppView, DestinationView, FileDrag, GroupView, RelayTestView } from "./bindings";
+import type { AppError, AppView, DestinationView, FileDrag, GroupView, MessagesChanged, RelayTestView } from "./bindings";
 import { Composing } from "./conversation/composing.svelte";
 import { Drafts } from "./drafts";
 import { Files } from "./files/files.svelte";
@@ -84,10 +84,7 @@ export class Desk {
 
   async open(): Promise<void> {
     await this.api.onView((view) => this.handleView(view));
-    await this.api.onMessages((change) => {
-      void this.#messages.get(change.group)?.handleChanged(change.from);
-      for (const part of [this.files, this.composing, this.search, this.issues]) void part.handleMessages(change);
-    });
+    await this.api.onMessages((change) => this.#handleMessages(change));
     await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));
     await this.api.onFileDrag((drag) => this.files.handleDrag(drag));
@@ -111,11 +108,9 @@ export class Desk {
   }
 
   messages(group: string): GroupMessages {
-    const known = this.#messages.get(group);
-    if (known !== undefined) return known;
-    const made = new GroupMessages(this.api, group);
-    this.#messages.set(group, made);
-    return made;
+    const messages = this.#messages.get(group) ?? new GroupMessages(this.api, group);
+    this.#messages.set(group, messages);
+    return messages;
   }
 
   /** Shows a place; leaving the page of an open code closes the code. */
@@ -238,8 +233,15 @@ export class Desk {
       if (before?.screen !== view.screen) this.spoken = "";
     }
     if (view.screen !== "ready") this.files.close();
+    // No event reports the messages that disappeared while the groups were closed.
+    else if (before !== null && before.screen !== "ready") for (const { id } of view.groups) this.#handleMessages({ group: id, from: 0 });
     if (this.search.hits.some((hit) => this.group(hit.group) === null)) this.search.type("");
     if (view.destination !== null && view.screen !== "starting") this.#arrive(view.destination);
+  }
+
+  #handleMessages(change: MessagesChanged): void {
+    void this.#messages.get(change.group)?.handleChanged(change.from);
+    for (const part of [this.files, this.composing, this.search, this.issues]) void part.handleMessages(change);
   }
 
   /** Goes where a notification, the tray or a link leads, once. */

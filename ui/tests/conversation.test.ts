@@ -100,6 +100,54 @@ describe("an edit", () => {
   });
 });
 
+describe("a message that disappears", () => {
+  it("leaves what was typed into its edit", async () => {
+    const page = await open(CHAT);
+    await choose(page, 5, "menu-edit");
+    await at(page, "composer").fill("Typed with care");
+    await play(page, "erase", "chat", 5);
+    await expect.poll(() => page.content()).not.toContain("bring the map");
+    await play(page, "refuse", "edit_message", "message-unknown");
+    await page.keyboard.press("Enter");
+    await at(page, "error").waitFor();
+    expect(await at(page, "composer").inputValue()).toBe("Typed with care");
+  });
+
+  it("leaves the list where it was read", async () => {
+    const page = await open();
+    await openGroup(page, "many");
+    await message(page, 10_000).hover();
+    await page.mouse.wheel(0, -4_000);
+    await message(page, 10_000).waitFor({ state: "detached" });
+    const drawn = await page
+      .locator("[data-position]")
+      .evaluateAll((rows) => rows.map((row) => Number(row.dataset["position"])));
+    const last = Math.max(...drawn);
+    for (const position of drawn.filter((one) => one < last)) await play(page, "erase", "many", position);
+    await expect
+      .poll(() => message(page, last).boundingBox())
+      .toSatisfy((box: { y: number } | null) => box !== null && box.y < 200);
+    expect(await message(page, 10_000).count()).toBe(0);
+  });
+
+  it("is gone after unlocking, and isn't spoken outside its group", async () => {
+    const page = await open(CHAT);
+    await message(page, 5).waitFor();
+    await play(page, "receive", "chat", "hunter2");
+    await message(page, 6).waitFor();
+    await at(page, "settings").click();
+    expect((await page.locator("[aria-live]").allTextContents()).join()).not.toContain("hunter2");
+    await page.keyboard.press("Escape");
+    await message(page, 6).waitFor();
+    await sample(page, (app) => app.set({ screen: "starting" }));
+    await message(page, 6).waitFor({ state: "detached" });
+    await sample(page, (app) => void app.messages.set("chat", app.rows("chat").slice(0, 5)));
+    await sample(page, (app) => app.set({ screen: "ready" }));
+    await message(page, 5).waitFor();
+    await message(page, 6).waitFor({ state: "detached" });
+  });
+});
+
 describe("a reaction", () => {
   it("is toggled on its chip, and replaced from the picker", async () => {
     const page = await open(CHAT);

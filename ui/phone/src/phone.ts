@@ -74,7 +74,7 @@ export class Phone {
     client.ondata = () => void this.#read();
     client.onbroken = () => this.#update({ stage: "broken" });
     this.transfers = new Transfers(store.files, new ChunkRoutes(base, () => store.address()), random, (body, upload) => client.queue(body, upload), client.onbroken);
-    this.upkeep = new Upkeep(store.conversations, (check) => client.queue(check), client.ondata);
+    this.upkeep = new Upkeep(store.conversations, (check) => client.queue(check).then(() => this.transfers?.thumbnails.askAgain(check.group)), client.ondata);
     if (fragment !== "") await this.take(fragment, phone);
     tabs.start();
     await this.#read();

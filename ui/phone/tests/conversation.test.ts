@@ -160,6 +160,18 @@ describe("the phone", () => {
     expect([await page.getByTestId("target").count(), await field.inputValue()]).toEqual([0, ""]);
   });
 
+  it("keeps what was typed into an edit whose message is deleted", async () => {
+    const chat = await talk();
+    const field = chat.page.getByTestId("composer");
+    await chat.post(message(1, "question"));
+    await chat.write("mine");
+    await field.fill("draft");
+    await chat.act("mine", "edit");
+    await field.fill("changed");
+    await chat.revise(2);
+    await expect.poll(() => field.inputValue()).toBe("draft\nchanged");
+  });
+
   it("reacts from the quick row, from the keyboard and on a reaction", async () => {
     const { page, scene, post, act } = await talk();
     const heard = async (): Promise<unknown> => (await scene.desktop.hearBody("react")).emoji;

@@ -1,5 +1,6 @@
 // The message that each group's composer replies to or edits. It follows that message's edits and
-// ends with its deletion, whether or not the message is among the loaded ones.
+// ends with its deletion, whether or not the message is among the loaded ones. An edit in which
+// something was typed stays, without the message's text, so that the typing isn't lost.
 
 import { SvelteMap } from "svelte/reactivity";
 import type { Api } from "../api";
@@ -35,6 +36,9 @@ export class Composing {
     const target = this.target(group);
     if (page === null || target?.message.id !== before.id) return;
     const message = page.messages.find(({ position }) => position === before.position);
-    this.set(group, message === undefined ? null : { ...target, message });
+    if (message !== undefined) this.set(group, { ...target, message });
+    else if (before.kind === "text" && target.edit !== null && target.edit !== before.text)
+      this.set(group, { ...target, message: { ...before, text: "" } });
+    else this.set(group, null);
   }
 }

@@ -86,3 +86,10 @@ function messageHeight(message: MessageView): number {
   const lines = Math.min(24, Math.ceil(text.length / 60) + text.split("\n", 24).length - 1);
   return 46 + files + lines * 24 + (message.replyTo === null ? 0 : 56) + (message.reactions.length > 0 ? 24 : 0);
 }
+
+/** The row of `rows` that is nearest to one that has gone from `before`, the next if there is one. */
+export function survivor(before: readonly Item[], gone: string, rows: readonly Item[]): string | null {
+  const [at, ids] = [before.findLastIndex(({ id }) => id === gone), new Set(rows.map(({ id }) => id))];
+  const nearest = at < 0 ? [] : [...before.slice(at + 1), ...before.slice(0, at).reverse()];
+  return nearest.find(({ id }) => ids.has(id))?.id ?? null;
+}

@@ -128,8 +128,8 @@
     const refused = await attempt(() =>
       isEdit && position !== undefined ? desk.api.conversation.edit({ group: id, position }, sent) : desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent, position)),
     );
-    // The next attempt is about the same message, unless that is gone.
-    if (refused !== null && refused.code !== "message-unknown" && desk.composing.target(id) === null) desk.composing.set(id, about);
+    // The next attempt is about the same message, unless that is gone. An edit has no draft to go back to.
+    if (refused !== null && (isEdit || refused.code !== "message-unknown") && desk.composing.target(id) === null) desk.composing.set(id, about);
     if (refused === null) desk.endWelcome(id);
     if (!isOpen) {
       if (refused !== null) desk.trouble = refused;

@@ -5,7 +5,7 @@
   import { tick, untrack } from "svelte";
   import type { MessageActions } from "../conversation/actions.svelte";
   import { focusLowest } from "../list/focus";
-  import { guessHeight, type Item } from "../list/items";
+  import { guessHeight, type Item, survivor } from "../list/items";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
   import { t } from "../text";
   import ListItem from "./conversation/ListItem.svelte";
@@ -54,6 +54,7 @@
   let anchor: { id: string; distance: number } | null = untrack(() => (start === null ? null : { id: start, distance: FIRST_DISTANCE_PX }));
   /** The size of the list when the anchor was last held. */
   let heldSize = "";
+  let heldRows: Item[] = [];
 
   const offsets = $derived.by(() => {
     void measured;
@@ -142,6 +143,8 @@
     if (!scroller || isCovered()) return;
     const end = scroller.scrollHeight - scroller.clientHeight;
     let wanted = end;
+    if (anchor !== null && !rows.some(({ id }) => id === anchor?.id)) anchor.id = survivor(heldRows, anchor.id, rows) ?? anchor.id;
+    heldRows = rows;
     if (anchor !== null) {
       const { id, distance } = anchor;
       const index = rows.findLastIndex((row) => row.id === id);

@@ -78,7 +78,11 @@
   onMount(() => {
     void begin();
     if (jumpTo === undefined) composer?.focus();
-    return () => desk.presence.show(null);
+    return () => {
+      desk.presence.show(null);
+      // From now on, nothing notices that a spoken message is deleted.
+      if (speech.isOutdated(desk.spoken, [])) desk.spoken = "";
+    };
   });
 
   /** Begins at the message that was asked for, or at the first that is new to the person. */

@@ -18,8 +18,8 @@ export function thumbnailUrl(jpeg: string): string | null {
 export class Thumbnails {
   /** By transfer; null for one that can't be displayed. */
   readonly #urls = new Map<string, string | null>();
-  /** The groups of those that aren't loaded yet, by transfer. */
-  readonly #awaited = new Map<string, string>();
+  /** Those that aren't loaded yet, by transfer. */
+  readonly #awaited = new Map<string, { group: string; ask: () => void }>();
 
   constructor(
     private readonly store: FileStore,
@@ -29,7 +29,7 @@ export class Thumbnails {
   /** Undefined while it loads. `ask` is called if it isn't stored. */
   url(group: string, transfer: string, ask: () => void): string | null | undefined {
     if (!this.#urls.has(transfer) && !this.#awaited.has(transfer)) {
-      this.#awaited.set(transfer, group);
+      this.#awaited.set(transfer, { group, ask });
       void this.#load(group, transfer).then((isStored) => isStored || ask());
     }
     return this.#urls.get(transfer);
@@ -37,7 +37,12 @@ export class Thumbnails {
 
   /** Loads those that have arrived. */
   refresh(): void {
-    for (const [transfer, group] of this.#awaited) void this.#load(group, transfer);
+    for (const [transfer, { group }] of this.#awaited) void this.#load(group, transfer);
+  }
+
+  /** Asks again for those of a group with a new revision, which erases the answers that wait. */
+  askAgain(revised: string): void {
+    for (const { group, ask } of this.#awaited.values()) if (group === revised) ask();
   }
 
   /** Forgets all, so that one whose answer was lost is asked for again. */

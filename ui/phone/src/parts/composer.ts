@@ -21,6 +21,8 @@ export interface Composer {
   element: HTMLElement;
   /** An edit begins with `text` and leaves the draft alone. Only a new message can have files. */
   setMode(mode: Mode, text?: string): void;
+  /** Puts what was typed into an edit behind the draft, because its message is gone. */
+  keepEdit(): void;
 }
 
 /** `onsend` resolves to whether the text or the files are stored: the field is emptied then, and not before. */
@@ -28,7 +30,7 @@ export function composer(group: string, onsend: (what: string | Draft) => Promis
   const field = h("textarea", { class: "input", rows: 1, dir: "auto", "aria-label": t("composer-label"), placeholder: t("composer-label"), test: "composer" });
   const go = h("button", { type: "submit", class: "button primary round", "aria-label": t("send"), title: t("send"), test: "send" }, sign("send"));
   const counter = new Part(h("p", { class: "counter", role: "status" }));
-  let [isBusy, mode] = [false, "new" as Mode];
+  let [isBusy, mode, original] = [false, "new" as Mode, ""];
   field.value = drafts.get(group) ?? "";
 
   const update = (): void => {
@@ -77,11 +79,14 @@ export function composer(group: string, onsend: (what: string | Draft) => Promis
   requestAnimationFrame(update);
   const setMode = (next: Mode, text = ""): void => {
     if (next === "edit" || mode === "edit") field.value = next === "edit" ? text : (drafts.get(group) ?? "");
-    [mode, attach.hidden] = [next, next !== "new"];
+    [mode, original, attach.hidden] = [next, text, next !== "new"];
     update();
     if (next !== "new") field.focus();
   };
-  return { element: form, setMode };
+  const keepEdit = (): void => {
+    if (mode === "edit" && field.value !== original) drafts.set(group, [drafts.get(group), field.value].filter(Boolean).join("\n"));
+  };
+  return { element: form, setMode, keepEdit };
 }
 
 /** Whether a key sends the text. */

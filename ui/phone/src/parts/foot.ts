@@ -42,7 +42,10 @@ export class Foot {
     this.#write.show(ended, () =>
       ended === null ? this.#composer.element : h("p", { class: "hint in-column ended" }, t(ended)),
     );
-    if (this.#target !== null && (ended !== null || this.#message() === undefined)) this.#cancel();
+    if (this.#target !== null && (ended !== null || this.#message() === undefined)) {
+      this.#composer.keepEdit();
+      this.#cancel();
+    }
     this.#showBanner();
     const { upkeep, desktop } = this.phone;
     const declined = upkeep?.record(this.id)?.declined ?? null;
