@@ -89,6 +89,8 @@ redacted_debug!(Status { state, done_bytes });
 pub struct Transfers {
     group: Arc<Group>,
     loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
+    /// The positions of the transfers that [`Self::refresh`] didn't keep loaded.
+    unloaded: Arc<Mutex<BTreeMap<TransferId, u64>>>,
     /// The first position that [`Self::refresh`] hasn't looked at.
     unseen: Arc<AtomicU64>,
 }
@@ -144,6 +146,7 @@ impl Transfers {
         Self {
             group: Arc::new(group),
             loaded: Arc::default(),
+            unloaded: Arc::default(),
             unseen: Arc::default(),
         }
     }
@@ -188,9 +191,8 @@ impl Transfers {
         for row in &rows {
             let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
             if is_recent || saving.contains(&label_of(row)) {
-                match self.load(row.position).await {
-                    Ok(transfer) => transfer.start_by_itself().await,
-                    Err(TransferError::Unknown) => {}
+                match self.start(row).await {
+                    Ok(()) | Err(TransferError::Unknown) => {}
                     Err(error) => return Err(error),
                 }
             }
@@ -201,6 +203,23 @@ impl Transfers {
             .unseen
             .compare_exchange(from, next, Ordering::Relaxed, Ordering::Relaxed);
         self.follow_histories().await
+    }
+
+    /// Starts a transfer's work. A received one without any doesn't stay in memory, because a group
+    /// can have thousands.
+    async fn start(&self, row: &OfferRow) -> Result<(), TransferError> {
+        let is_new = !lock(&self.loaded).contains_key(&row.position);
+        let transfer = self.load(row.position).await?;
+        transfer.start_by_itself().await;
+        let is_idle = transfer.job.lock().await.is_none();
+        let mut loaded = lock(&self.loaded);
+        // Only the map and this call hold it.
+        if is_new && is_idle && !row.is_own && Arc::strong_count(&transfer) == 2 {
+            let id = *transfer.offer.access.id();
+            lock(&self.unloaded).entry(id).or_insert(row.position);
+            loaded.remove(&row.position);
+        }
+        Ok(())
     }
 
     /// Stops all work. What is unfinished continues after the next start.
@@ -237,7 +256,12 @@ impl Transfers {
     pub fn position_of(&self, id: &TransferId) -> Option<u64> {
         let loaded = lock(&self.loaded);
         let found = loaded.values().find(|one| one.offer.access.id() == id);
-        found.map(|transfer| transfer.position)
+        let unloaded = lock(&self.unloaded).get(id).copied();
+        found
+            .map(|one| one.position)
+            .into_iter()
+            .chain(unloaded)
+            .min()
     }
 
     async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {

@@ -181,6 +181,8 @@ impl Transfers {
         for row in &rows {
             gone.remove(&row.position);
         }
+        let is_there = |at: &u64| rows.binary_search_by_key(at, |row| row.position).is_ok();
+        lock(&self.unloaded).retain(|_, position| is_there(position));
         for transfer in gone.into_values() {
             drop(self.remove(transfer).await);
         }
@@ -205,6 +207,7 @@ impl Transfers {
         removed.await?;
         transfer.live().is_deleted = true;
         lock(&self.loaded).remove(&transfer.position);
+        lock(&self.unloaded).retain(|_, position| *position != transfer.position);
         let task = match plan.upload {
             UploadState::Pending | UploadState::Withdrawing => Task::Withdraw,
             _ if !held.is_own && !plan.is_released => Task::Release,
