@@ -54,7 +54,7 @@ pub(crate) async fn measure(report: &mut Report) {
         largest,
     );
     // The same day in silence.
-    settle(&engine, &home.database()).await;
+    settle(&engine, &clock, &home.database()).await;
     report.size(
         "log, once nothing was written for a while",
         0,
@@ -91,8 +91,11 @@ async fn busy_day(engine: &Engine, clock: &SteppedClock, database: &Path) -> u64
 }
 
 /// Waits until the log is given back, or for long enough that it never will be.
-async fn settle(engine: &Engine, database: &Path) {
+async fn settle(engine: &Engine, clock: &SteppedClock, database: &Path) {
     while engine.outbox_copies().await.unwrap() > 0 {
+        // A push that is to be retried waits for this clock.
+        clock.advance(1_000);
+        engine.wake();
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     for _ in 0..40 {
