@@ -40,6 +40,33 @@ describe("the delivery mark", () => {
   });
 });
 
+describe("the arrow keys", () => {
+  it.each([
+    ["ArrowDown", 1],
+    ["ArrowUp", -1],
+  ])("%s goes on from what is in sight, and never scrolls back", async (key, step) => {
+    const page = await open();
+    await openGroup(page, "many");
+    const list = at(page, "messages");
+    const place = () => list.evaluate((one) => one.scrollTop);
+    await message(page, 10_000).waitFor();
+    await list.evaluate((one) => one.scrollBy(0, -600));
+    await at(page, "jump-to-end").waitFor();
+    // A drawn message that is out of sight, with another hidden one between it and the view.
+    await list.evaluate((one, step) => {
+      const view = one.getBoundingClientRect();
+      const rows = [...one.querySelectorAll<HTMLElement>("[data-message-id]")];
+      const above = rows.filter((row) => row.getBoundingClientRect().bottom < view.top);
+      const below = rows.filter((row) => row.getBoundingClientRect().top > view.bottom);
+      (step === 1 ? above.at(-2) : below.at(1))?.focus({ preventScroll: true });
+    }, step);
+    const [before, from] = [await place(), Number(await focused(page))];
+    await page.keyboard.press(key);
+    expect((Number(await focused(page)) - from) * step).toBeGreaterThan(1);
+    expect(((await place()) - before) * step).toBeGreaterThanOrEqual(0);
+  });
+});
+
 describe("a reply", () => {
   it("leads to its original, however far back that is", async () => {
     const page = await open();

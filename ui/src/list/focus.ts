@@ -2,12 +2,27 @@
 
 const MESSAGE = "[data-message-id]";
 
-/** Focuses the message above or below `row`; below the newest one comes the composer. */
+/**
+ * Focuses the message above or below `row`; below the newest one comes the composer. Messages that
+ * were scrolled past are skipped, because the list must never move against the key's direction.
+ */
 export function focusNeighbour(row: HTMLElement, step: 1 | -1): void {
-  const rows = [...(row.parentElement?.querySelectorAll<HTMLElement>(MESSAGE) ?? [])];
-  const next = rows[rows.indexOf(row) + step];
-  if (next !== undefined) focusRow(next);
-  else if (step === 1) document.getElementById("composer")?.focus();
+  const list = row.closest<HTMLElement>(".scroller");
+  if (list === null) return;
+  const view = list.getBoundingClientRect();
+  const rows = [...list.querySelectorAll<HTMLElement>(MESSAGE)];
+  if (step === -1) rows.reverse();
+  const next = rows.slice(rows.indexOf(row) + 1).find((one) => {
+    const { top, bottom } = one.getBoundingClientRect();
+    return step === 1 ? bottom > view.top : top < view.bottom;
+  });
+  if (next === undefined) {
+    if (step === 1) document.getElementById("composer")?.focus();
+    return;
+  }
+  const before = list.scrollTop;
+  focusRow(next);
+  if ((list.scrollTop - before) * step < 0) list.scrollTop = before;
 }
 
 /** Focuses the lowest message that is in sight. */

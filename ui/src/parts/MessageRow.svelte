@@ -107,6 +107,8 @@
   li {
     display: flow-root;
     padding-top: 0.25rem;
+    /* Room for the bar of actions and the focus ring. */
+    scroll-margin-block: 1.5rem 0.375rem;
   }
 
   li.first {
