@@ -8,6 +8,7 @@ import { contentMenu } from "../menus";
 import { attempt, type Desk } from "../state.svelte";
 import { t } from "../text";
 import { canEdit, isAuthor } from "./changes";
+import { isSameEmoji } from "./reactions";
 
 export type MessageDialog = { id: string } & (
   { kind: "details" | "delete" | "deleteForEveryone" } | { kind: "react"; at: DOMRect }
@@ -49,7 +50,7 @@ export class MessageActions {
 
   /** Sets this device's reaction, or takes it back if it is that emoji already. */
   async toggleReaction({ position, reactions }: MessageView, emoji: string): Promise<void> {
-    const isSet = reactions.some((reaction) => reaction.own && reaction.emoji === emoji);
+    const isSet = reactions.some((reaction) => reaction.own && isSameEmoji(reaction.emoji, emoji));
     const at = { group: this.#view.group().id, position };
     this.#desk.trouble = await attempt(() => this.#desk.api.conversation.react(at, isSet ? null : emoji));
   }

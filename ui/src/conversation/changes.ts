@@ -2,8 +2,7 @@
 
 import type { GroupView, MessageView } from "../bindings";
 import { canWrite } from "../groups";
-import { cleanName } from "../names";
-import { formatList, t } from "../text";
+import { keepersText } from "./keepers";
 
 /** Whether this device, or a phone through it, wrote the message in its present membership. */
 export function isAuthor(group: GroupView, message: MessageView): boolean {
@@ -18,6 +17,6 @@ const keeperKeys = { edit: "keepers-edit", delete: "keepers-delete", timer: "kee
 
 /** A sentence that names the members that would ignore a change; null if all apply it. */
 export function keepersWarning(group: GroupView, change: keyof typeof keeperKeys): string | null {
-  const names = group.members.filter((member) => !member.appliesChanges).map(({ name }) => cleanName(name));
-  return names.length === 0 ? null : t(keeperKeys[change], { names: formatList(names), count: names.length });
+  const names = group.members.filter((member) => !member.appliesChanges).map(({ name }) => name);
+  return keepersText(keeperKeys[change], names);
 }

@@ -7,7 +7,8 @@ import { SampleApp } from "../samples/channel";
 import { historyEntry } from "../samples/lists";
 import { Desk } from "../state.svelte";
 import { MessageActions } from "./actions.svelte";
-import { emojiText, loadEmoji, QUICK_REACTIONS, searchEmoji } from "./emoji";
+import { emojiText, loadEmoji, searchEmoji } from "./emoji";
+import { QUICK_REACTIONS } from "./reactions";
 import { timerChoices, timerText } from "./timer";
 
 // The menu asks which kind of element was clicked, and what is selected.

@@ -13,8 +13,6 @@ export interface Emoji {
   skins?: { emoji: string; tone: number | number[]; version: number }[];
 }
 
-export const QUICK_REACTIONS = ["❤️", "👍", "👎", "😂", "😮", "😢"];
-
 /** The fonts of the oldest supported systems lack newer emoji. */
 const VERSION_MAX = 14;
 /** The category of skin tones and hair styles, which are no emoji by themselves. */

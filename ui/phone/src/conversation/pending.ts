@@ -1,7 +1,7 @@
 // Shows the changes that the computer hasn't acknowledged as if they were made. Pure.
 
 import type { KeptMessage } from "../history";
-import { isSameEmoji } from "./emoji";
+import { isSameEmoji } from "../../../src/conversation/reactions";
 import { type Change, NO_DETAILS, type Reaction } from "./feed";
 
 export interface ShownMessage extends KeptMessage {

@@ -1,7 +1,8 @@
 // Lines about members, and what the sheet of a message says about it.
 
+import { timerText } from "../../../src/conversation/timer";
 import { cleanName } from "../../../src/names";
-import { formatList, formatSpan, t } from "../../../src/text";
+import { formatList, t } from "../../../src/text";
 import type { MemberLine, Reaction } from "./feed";
 
 /** Null for a kind that this page doesn't know. */
@@ -19,7 +20,7 @@ export function lineText({ kind, seconds, ...names }: MemberLine): string | null
     case "timerSet":
       return seconds === null
         ? t("history-timer-off", { who, whom: "other" })
-        : t("history-timer", { who, whom: "other", time: formatSpan(seconds * 1000) });
+        : t("history-timer", { who, whom: "other", time: timerText(seconds) });
     default:
       return null;
   }
@@ -32,11 +33,4 @@ export function reactionNames({ count, names }: Reaction): string {
     ...(more > 0 ? [t("page-reaction-more", { count: more })] : []),
   ];
   return formatList(all);
-}
-
-/** Says who will keep a message as it is; null if all members apply changes. */
-export function outdatedText(key: "keepers-edit" | "keepers-delete", outdated: readonly string[]): string | null {
-  return outdated.length === 0
-    ? null
-    : t(key, { count: outdated.length, names: formatList(outdated.map((name) => cleanName(name))) });
 }

@@ -1,10 +1,12 @@
 // The sheet that offers what can be done with a message, and the question before a deletion.
 
+import { keepersText } from "../../../src/conversation/keepers";
+import { isSameEmoji, QUICK_REACTIONS } from "../../../src/conversation/reactions";
 import { cleanName } from "../../../src/names";
 import { formatMoment, t } from "../../../src/text";
-import { isEmoji, isSameEmoji, QUICK_REACTIONS } from "../conversation/emoji";
+import { isEmoji } from "../conversation/emoji";
 import { type Change, NO_DETAILS } from "../conversation/feed";
-import { outdatedText, reactionNames } from "../conversation/words";
+import { reactionNames } from "../conversation/words";
 import { button, type Child, h } from "../dom";
 import type { KeptMessage } from "../history";
 import { quoteBlock } from "./details";
@@ -106,7 +108,7 @@ function facts({ message, state, outdated }: Subject): Child {
     state,
     ...reactions.map((reaction) => `${reaction.emoji} ${reactionNames(reaction)}`),
     expiresAt === null ? null : t("message-disappears", { moment: formatMoment(expiresAt) }),
-    expiresAt === null ? null : outdatedText("keepers-delete", outdated),
+    expiresAt === null ? null : keepersText("keepers-delete", outdated),
     passedOnBy === null ? null : t("page-passed-on", { name: cleanName(passedOnBy) }),
   ].filter((line) => line !== null);
   return (
@@ -128,7 +130,7 @@ function openDeletion(subject: Subject): void {
     }),
     h("p", { class: "hint" }, t(`${key}.about`, { desktop })),
   ];
-  const outdated = outdatedText("keepers-delete", subject.outdated);
+  const outdated = keepersText("keepers-delete", subject.outdated);
   const dialog = openAbout(subject, "deletion", t("page-delete.title"), [
     choice("delete", "page-delete-here", "delete-for-me"),
     isMine &&

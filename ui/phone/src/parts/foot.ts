@@ -1,7 +1,7 @@
 // The foot of a conversation: the composer, what its text answers or replaces, and a refusal.
 
+import { keepersText } from "../../../src/conversation/keepers";
 import { t } from "../../../src/text";
-import { outdatedText } from "../conversation/words";
 import { button, h, iconButton, Part } from "../dom";
 import type { Group } from "../feed";
 import type { Draft } from "../files/outgoing";
@@ -80,7 +80,7 @@ export class Foot {
     const [as, message] = [this.#target?.as, this.#message()];
     const outdated =
       as === "edit"
-        ? outdatedText("keepers-edit", this.phone.upkeep?.record(this.id)?.conversation?.outdated ?? [])
+        ? keepersText("keepers-edit", this.phone.upkeep?.record(this.id)?.conversation?.outdated ?? [])
         : null;
     this.#banner.show([as, message?.position, message?.text, outdated], () => {
       if (message === undefined) return null;

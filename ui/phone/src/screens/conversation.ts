@@ -2,7 +2,8 @@
 
 import { firstNewAfter } from "../../../src/list/rows";
 import { cleanName } from "../../../src/names";
-import { formatSpan, t } from "../../../src/text";
+import { timerText } from "../../../src/conversation/timer";
+import { t } from "../../../src/text";
 import { bdi, h, iconButton, Part, type Screen, spoken } from "../dom";
 import type { Group } from "../feed";
 import { isNews } from "../greeting";
@@ -164,6 +165,6 @@ class ConversationScreen implements Screen {
 }
 
 function timerNote(seconds: number): HTMLElement {
-  const span = formatSpan(seconds * 1000);
+  const span = timerText(seconds);
   return h("p", { class: "state timer", test: "timer" }, sign("timer", "small"), h("span", { "aria-hidden": "true" }, span), spoken(t("timer-state", { time: span })));
 }

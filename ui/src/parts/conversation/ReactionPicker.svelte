@@ -1,7 +1,7 @@
 <!-- Chooses a reaction: from the usual ones, or from all emoji. -->
 <script lang="ts">
   import type { MessageView } from "../../bindings";
-  import { QUICK_REACTIONS } from "../../conversation/emoji";
+  import { isSameEmoji, QUICK_REACTIONS } from "../../conversation/reactions";
   import { t, textDirection } from "../../text";
   import Icon from "../Icon.svelte";
   import EmojiPicker from "./EmojiPicker.svelte";
@@ -16,7 +16,7 @@
   const { message, at, onpick, onclose }: Props = $props();
 
   let showsAll = $state(false);
-  const own = $derived(message.reactions.find((reaction) => reaction.own)?.emoji);
+  const own = $derived(message.reactions.find((reaction) => reaction.own)?.emoji ?? "");
 
   function pick(emoji: string, close: () => void): void {
     onpick(emoji);
@@ -41,7 +41,7 @@
           <button
             type="button"
             class="icon-button"
-            aria-pressed={emoji === own}
+            aria-pressed={isSameEmoji(emoji, own)}
             onclick={() => pick(emoji, close)}
             onkeydown={handleKey}
             data-testid="quick-reaction"
