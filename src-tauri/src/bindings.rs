@@ -253,11 +253,7 @@ fn the_window_is_allowed_every_command_and_no_other() {
     let capability: serde_json::Value =
         serde_json::from_str(&read("capabilities/main-window.json")).expect("it is JSON");
     assert_eq!(capability["windows"], serde_json::json!(["main"]));
-    let may = serde_json::json!([
-        "core:event:allow-listen",
-        "core:event:allow-unlisten",
-        "window-commands"
-    ]);
+    let may = serde_json::json!(["window-commands", "window-events"]);
     assert_eq!(capability["permissions"], may, "nothing else is needed");
 }
 

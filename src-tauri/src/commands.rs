@@ -9,17 +9,29 @@ use sealpost_client::window::WindowSession;
 use tauri::Manager as _;
 use tauri::ipc::{Invoke, InvokeBody};
 
+use crate::desktop::Desktop;
+
+/// The one command that isn't the client's; see [`crate::event_queue`].
+const NEXT_EVENTS: &str = "next_events";
+
 /// Runs a command and answers the page.
 pub fn handle(invoke: Invoke) -> bool {
     let Invoke {
         message, resolver, ..
     } = invoke;
     let webview = message.webview();
-    let (Some(session), InvokeBody::Json(payload)) =
-        (webview.try_state::<Arc<WindowSession>>(), message.payload())
-    else {
+    let (Some(session), Some(desktop), InvokeBody::Json(payload)) = (
+        webview.try_state::<Arc<WindowSession>>(),
+        webview.try_state::<Arc<Desktop>>(),
+        message.payload(),
+    ) else {
         return false;
     };
+    if message.command() == NEXT_EVENTS {
+        let (desktop, from) = (Arc::clone(&desktop), payload["args"]["from"].as_u64());
+        resolver.respond_async(async move { Ok(desktop.events().next(from).await) });
+        return true;
+    }
     let (session, method, args) = (
         Arc::clone(&session),
         message.command().to_owned(),

@@ -6,15 +6,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use image::RgbaImage;
+use tauri::utils::config::BackgroundThrottlingPolicy;
 use tauri::webview::NewWindowResponse;
 use tauri::{
-    AppHandle, Emitter as _, LogicalPosition, LogicalSize, Manager as _, Url, WebviewUrl,
-    WebviewWindow, WebviewWindowBuilder,
+    AppHandle, LogicalPosition, LogicalSize, Manager as _, Url, WebviewUrl, WebviewWindow,
+    WebviewWindowBuilder,
 };
 use tauri_plugin_clipboard_manager::ClipboardExt as _;
 use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 use tokio::sync::Notify;
 
+use crate::event_queue::EventQueue;
 use crate::notification::board::{Answer, Board};
 use crate::notification::server;
 use crate::options::PRODUCT_NAME;
@@ -47,6 +49,7 @@ pub struct Desktop {
     /// The frame of the window while it doesn't fill the screen, and whether it last did.
     frame: Mutex<Option<Frame>>,
     shown: Notify,
+    events: EventQueue,
 }
 
 impl Desktop {
@@ -66,7 +69,13 @@ impl Desktop {
             frame: Mutex::new(frame_file.load()),
             frame_file,
             shown: Notify::new(),
+            events: EventQueue::default(),
         }
+    }
+
+    /// The events that wait for the window's page.
+    pub fn events(&self) -> &EventQueue {
+        &self.events
     }
 
     /// Makes the window. It talks to the app at once, so the app has to be there before.
@@ -87,6 +96,8 @@ impl Desktop {
             .visible(!hidden)
             // A debug build would add "Inspect Element" to the context menu of fields.
             .devtools(false)
+            // macOS would suspend a hidden page, which then wouldn't learn that the app has locked.
+            .background_throttling(BackgroundThrottlingPolicy::Throttle)
             .on_navigation(is_own_page)
             .on_new_window(|_, _| NewWindowResponse::Deny);
         if let Some((x, y)) = opening.position {
@@ -255,24 +266,23 @@ fn is_own_page(url: &Url) -> bool {
 
 impl Window for Desktop {
     fn emit_view(&self, view: &AppView) {
-        // A window that is gone needs no news.
-        let _ = self.app.emit_to(WINDOW_LABEL, VIEW_EVENT, view);
+        self.events.push(VIEW_EVENT, view);
     }
 
     fn emit_messages(&self, change: &MessagesChanged) {
-        let _ = self.app.emit_to(WINDOW_LABEL, MESSAGES_EVENT, change);
+        self.events.push(MESSAGES_EVENT, change);
     }
 
     fn emit_relay_test(&self, test: &RelayTestView) {
-        let _ = self.app.emit_to(WINDOW_LABEL, RELAY_TEST_EVENT, test);
+        self.events.push(RELAY_TEST_EVENT, test);
     }
 
     fn emit_file_drag(&self, drag: FileDrag) {
-        let _ = self.app.emit_to(WINDOW_LABEL, FILE_DRAG_EVENT, drag);
+        self.events.push(FILE_DRAG_EVENT, &drag);
     }
 
     fn emit_transfer(&self, change: &TransferChanged) {
-        let _ = self.app.emit_to(WINDOW_LABEL, TRANSFER_EVENT, change);
+        self.events.push(TRANSFER_EVENT, change);
     }
 
     fn update_tray(&self, view: TrayView) {

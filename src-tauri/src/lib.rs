@@ -7,6 +7,7 @@ pub mod app;
 pub mod browser;
 pub mod commands;
 pub mod desktop;
+pub mod event_queue;
 pub mod file_manager;
 pub mod notification;
 pub mod options;

@@ -48,6 +48,7 @@ import type { TakeCode } from "./bindings/TakeCode";
 import type { TakenInvitation } from "./bindings/TakenInvitation";
 import type { TestRelay } from "./bindings/TestRelay";
 import { type ConversationApi, makeConversationApi } from "./conversation/api";
+import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
@@ -286,14 +287,13 @@ export function asAppError(thrown: unknown): AppError {
 
 /** The channel to the app behind this window. */
 export async function tauriChannel(): Promise<Channel> {
-  const [core, event] = await Promise.all([
-    import("@tauri-apps/api/core"),
-    import("@tauri-apps/api/event"),
-  ]);
+  const { invoke } = await import("@tauri-apps/api/core");
   return {
-    call: (command, args) => core.invoke(command, { args }),
-    listen: async (name, handler) => {
-      await event.listen(name, (message) => handler(message.payload));
-    },
+    call: (command, args) => invoke(command, { args }),
+    listen: makeListen({
+      nextEvents: (from) => invoke("next_events", { args: { from } }),
+      onLost: () => location.reload(),
+      onError: (error) => console.error(error),
+    }),
   };
 }
