@@ -89,7 +89,7 @@ redacted_debug!(Status { state, done_bytes });
 pub struct Transfers {
     group: Arc<Group>,
     loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
-    /// The positions of the transfers that [`Self::refresh`] didn't keep loaded.
+    /// The positions of the transfers that were read but not kept loaded.
     unloaded: Arc<Mutex<BTreeMap<TransferId, u64>>>,
     /// The first position that [`Self::refresh`] hasn't looked at.
     unseen: Arc<AtomicU64>,
@@ -211,12 +211,11 @@ impl Transfers {
         let is_new = !lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
         transfer.start_by_itself().await;
-        let is_idle = transfer.job.lock().await.is_none();
+        let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
         let mut loaded = lock(&self.loaded);
         // Only the map and this call hold it.
-        if is_new && is_idle && !row.is_own && Arc::strong_count(&transfer) == 2 {
-            let id = *transfer.offer.access.id();
-            lock(&self.unloaded).entry(id).or_insert(row.position);
+        if is_new && is_idle && Arc::strong_count(&transfer) == 2 {
+            self.note_unloaded(&transfer);
             loaded.remove(&row.position);
         }
         Ok(())
@@ -247,7 +246,18 @@ impl Transfers {
     ///
     /// That message is no offer, or the group is closed.
     pub async fn status(&self, position: u64) -> Result<Status, TransferError> {
-        Ok(self.load(position).await?.status())
+        self.group.check_open()?;
+        if let Some(transfer) = self.find_loaded(position) {
+            return Ok(transfer.status());
+        }
+        let stored = self.read_stored(position).await?;
+        if stored.needs_cleanup() {
+            return Ok(self.keep(stored).status());
+        }
+        // It isn't kept, because scrolling through a history asks for thousands.
+        self.note_unloaded(&stored);
+        let loaded = self.find_loaded(position);
+        Ok(loaded.as_deref().unwrap_or(&stored).status())
     }
 
     /// The position of the first offer with this id, among those that have been refreshed or
@@ -266,9 +276,30 @@ impl Transfers {
 
     async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
         self.group.check_open()?;
-        if let Some(transfer) = lock(&self.loaded).get(&position) {
-            return Ok(Arc::clone(transfer));
+        if let Some(transfer) = self.find_loaded(position) {
+            return Ok(transfer);
         }
+        Ok(self.keep(self.read_stored(position).await?))
+    }
+
+    /// Another call may have loaded and changed the transfer meanwhile; that one counts.
+    fn keep(&self, stored: Transfer) -> Arc<Transfer> {
+        let mut loaded = lock(&self.loaded);
+        Arc::clone(loaded.entry(stored.position).or_insert(Arc::new(stored)))
+    }
+
+    fn find_loaded(&self, position: u64) -> Option<Arc<Transfer>> {
+        lock(&self.loaded).get(&position).cloned()
+    }
+
+    fn note_unloaded(&self, transfer: &Transfer) {
+        let mut unloaded = lock(&self.unloaded);
+        let first = unloaded.entry(*transfer.offer.access.id());
+        let first = first.or_insert(transfer.position);
+        *first = transfer.position.min(*first);
+    }
+
+    async fn read_stored(&self, position: u64) -> Result<Transfer, TransferError> {
         let found = self.group.engine.actor().query(move |store, _| {
             Ok(store
                 .offer_rows(position, 1)?
@@ -278,12 +309,7 @@ impl Transfers {
         let found = found.await?.filter(|(row, _)| row.position == position);
         let (row, offer) = found.ok_or(TransferError::Unknown)?;
         let group = Arc::clone(&self.group);
-        let transfer = blocking(move || Transfer::load(group, row, offer)).await?;
-        // Another call may have loaded and changed it meanwhile; that one counts.
-        let mut loaded = lock(&self.loaded);
-        Ok(Arc::clone(
-            loaded.entry(position).or_insert(Arc::new(transfer)),
-        ))
+        blocking(move || Transfer::load(group, row, offer)).await
     }
 
     async fn rows_from(&self, position: u64) -> Result<Vec<OfferRow>, TransferError> {

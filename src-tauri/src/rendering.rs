@@ -24,10 +24,14 @@ type Variables = &'static [(&'static str, &'static str)];
 #[cfg(target_os = "linux")]
 const ADDED: &str = "SEALPOST_ADDED_VARIABLES";
 
-/// WebKit's watch over memory is more than half of all that the app does in the tray. It is made
-/// for pages that grow without a bound, and this one holds a few thousand rows.
 #[cfg(target_os = "linux")]
-const EVERYWHERE: Variables = &[("WEBKIT_DISABLE_MEMORY_PRESSURE_MONITOR", "1")];
+const EVERYWHERE: Variables = &[
+    // WebKit's watch over memory is more than half of all that the app does in the tray. It is made
+    // for pages that grow without a bound, and this one holds a few thousand rows.
+    ("WEBKIT_DISABLE_MEMORY_PRESSURE_MONITOR", "1"),
+    // Otherwise glibc gives each thread a heap, and each heap keeps what a burst of messages freed.
+    ("MALLOC_ARENA_MAX", "1"),
+];
 
 /// The renderer that works with every driver.
 #[cfg(target_os = "linux")]

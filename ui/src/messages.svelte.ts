@@ -9,7 +9,8 @@ import type { Api } from "./api";
 import type { MessageView } from "./bindings/MessageView";
 
 const PAGE = 100;
-const PAGE_MAX = 500;
+/** The app holds each answer several times over, with all its thumbnails, while it sends it. */
+const PAGE_MAX = 200;
 /** More rows than this are let go at the end that is not read. */
 export const ROWS_MAX = 3000;
 const NEWEST = Number.MAX_SAFE_INTEGER;

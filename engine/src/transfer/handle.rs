@@ -134,6 +134,15 @@ impl Transfer {
         self.group.engine.now_ms() >= self.offer.expires_at_ms
     }
 
+    /// Whether deleting its message takes more than removing its files from the profile: an upload
+    /// to withdraw, or a partly saved folder. Such a transfer stays loaded, because it can't be
+    /// loaded once its message is gone.
+    pub(super) fn needs_cleanup(&self) -> bool {
+        let live = self.live();
+        let record = live.record.as_ref();
+        live.held.is_own || record.is_some_and(|record| record.destination.is_some())
+    }
+
     /// Whether it is new, and to be fetched without asking.
     pub(super) fn is_fetched_by_itself(&self) -> bool {
         let (live, bytes_max) = (

@@ -79,6 +79,31 @@ async fn deleting_a_history_removes_its_files_and_unfinished_saves() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn clearing_a_history_removes_a_save_that_was_paused_before_a_restart() {
+    let mut scene = Scene::new().await;
+    let (recipient, downloads) = (&scene.recipient, scene.downloads());
+    recipient.set_auto_fetch(0).await;
+    scene.gate.downloads.stop_at(3 << 20);
+    let (_, position) = scene.offer(&scene.file("a.bin", 5 * MIB).0).await;
+    recipient.save(position, &downloads).await.unwrap();
+    until("the partial file", || !names_in(&downloads).is_empty()).await;
+    let paused = recipient.api().pause_file(recipient.at(position));
+    paused.await.unwrap();
+    recipient.quit().await;
+
+    scene.recipient.start().await;
+    let recipient = &scene.recipient;
+    assert_eq!(
+        recipient.status(position).await.state,
+        TransferState::Paused
+    );
+    assert!(!names_in(&downloads).is_empty());
+    let cleared = recipient.api().clear_history(in_group(&recipient.group));
+    cleared.await.unwrap();
+    assert!(names_in(&downloads).is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_restored_offer_is_fetched_once_the_group_is_joined_again() {
     let scene = Scene::new().await;
     let (recipient, (path, bytes)) = (&scene.recipient, scene.file("a.bin", MIB));
