@@ -9,7 +9,7 @@ use crate::endpoints::native::NativeEndpoint;
 use crate::folder::beside;
 use crate::in_process::Mailboxes;
 use crate::metrics::{self, MetricSet, StoreMetrics, TransitMetrics, WebMetrics};
-use crate::store::{InboxStore, WormholeSums};
+use crate::store::{InboxStore, SpoolFolder, WormholeSums};
 
 /// Where the stats of a page come from.
 pub(crate) struct Source {
@@ -101,13 +101,14 @@ impl Source {
     }
 
     fn sample_store_files(&self, set: &MetricSet) {
-        let gauge = |file, path: &Path| {
-            let bytes = std::fs::metadata(path).map_or(0, |metadata| metadata.len());
+        let gauge = |file, bytes| {
             let help = "Size of the store's files.";
             set.gauge("store_file_bytes", &[("file", file)], help)
                 .set(bytes);
         };
-        gauge("database", &self.store_path);
-        gauge("log", &beside(&self.store_path, "-wal"));
+        let size = |path: &Path| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
+        let path = &self.store_path;
+        gauge("database", size(path) + SpoolFolder::beside(path).bytes());
+        gauge("log", size(&beside(path, "-wal")));
     }
 }

@@ -13,9 +13,11 @@ use std::path::{Path, PathBuf};
 
 use rand_core::{OsRng, RngCore};
 use rusqlite::backup::{Backup, StepResult};
-use rusqlite::{Connection, OpenFlags};
+use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
+use super::spool::{self, SpoolFolder};
+use super::whole::Whole;
 use crate::folder::{beside, folder_of, private_file_new, sync_folder};
 
 /// Pages that are copied between two reports.
@@ -72,8 +74,16 @@ pub fn back_up(
     }
     let source = open_source(store)?;
     let draft = Draft::create(copy)?;
-    let copied = copy_pages(&source, &draft.path, progress)?;
+    let (connection, mut copied) = copy_pages(&source, &draft.path, progress)?;
+    source.execute_batch("COMMIT").map_err(not_readable)?;
+    let spooled_bytes = copy_spool(&source, &SpoolFolder::beside(store), &connection)?;
+    copied.bytes += spooled_bytes;
+    copied.bytes_total += spooled_bytes;
     drop(source);
+    check_copy(&connection)?;
+    connection
+        .close()
+        .map_err(|(_, error)| not_writable(error))?;
     draft.publish(copy)?;
     Ok(copied)
 }
@@ -119,7 +129,7 @@ fn copy_pages(
     source: &Connection,
     draft: &Path,
     mut progress: impl FnMut(BackupProgress),
-) -> Result<BackupProgress, BackupError> {
+) -> Result<(Connection, BackupProgress), BackupError> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let mut copy = Connection::open_with_flags(draft, flags).map_err(not_writable)?;
     // Nobody else opens the draft, and it is synchronised once, when it is whole.
@@ -139,9 +149,42 @@ fn copy_pages(
             }
         }
     };
-    check_copy(&copy)?;
-    copy.close().map_err(|(_, error)| not_writable(error))?;
-    Ok(copied)
+    Ok((copy, copied))
+}
+
+/// Moves the spooled envelopes into the copy, which is one file, and returns their bytes. A
+/// snapshot doesn't keep segments, so blobs that were delivered since are left out.
+fn copy_spool(
+    source: &Connection,
+    spool: &SpoolFolder,
+    copy: &Connection,
+) -> Result<u64, BackupError> {
+    if !copy.table_exists(None, "spooled").map_err(not_writable)? {
+        return Ok(0);
+    }
+    let next = "DELETE FROM spooled WHERE id = (SELECT min(id) FROM spooled) RETURNING id, bytes";
+    let mut copied = 0;
+    loop {
+        let row = copy.query_row(next, [], |row| row.try_into()).optional();
+        let Some((Whole(id), Whole(bytes))) = row.map_err(not_writable)? else {
+            return Ok(copied);
+        };
+        let saved = match spool.envelope(source, id) {
+            Ok(Some(envelope)) => spool::save_inline(copy, id, &envelope).map(|()| bytes),
+            Ok(None) => delete_blob(copy, id, bytes).map(|()| 0),
+            Err(_) => return Err(BackupError::Damaged),
+        };
+        copied += saved.map_err(not_writable)?;
+    }
+}
+
+fn delete_blob(copy: &Connection, id: u64, bytes: u64) -> rusqlite::Result<()> {
+    let sql = "DELETE FROM blobs WHERE id = ?1 RETURNING recipient";
+    let recipient: Whole = copy.query_row(sql, [Whole(id)], |row| row.get(0))?;
+    let sql = "UPDATE recipients SET blobs = blobs - 1, bytes = bytes - ?2 WHERE id = ?1";
+    copy.execute(sql, [recipient, Whole(bytes)])?;
+    let sql = "DELETE FROM recipients WHERE id = ?1 AND blobs = 0";
+    copy.execute(sql, [recipient]).map(drop)
 }
 
 fn reported(progress: rusqlite::backup::Progress) -> BackupProgress {

@@ -14,6 +14,7 @@ use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::key::NoisePublic;
 
 use super::inboxes::{Inboxes, Removed, SharedInboxes, Waiting};
+use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
 use super::whole::Whole;
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
 
@@ -86,6 +87,7 @@ pub(super) struct Applied {
     first_id: u64,
     ids_reserved: u64,
     recipients: BTreeMap<NoisePublic, Option<Recipient>>,
+    spool: SpoolChanges,
 }
 
 /// The tables and what the writer knows of them.
@@ -94,12 +96,14 @@ pub(super) struct InboxTable {
     next_recipient: i64,
     next_id: u64,
     ids_reserved: u64,
+    pub(super) spool: Spool,
 }
 
 impl InboxTable {
     /// Reads the tables once and fills `inboxes`.
     pub(super) fn load(
         connection: &Connection,
+        spool: SpoolFolder,
         inboxes: &mut Inboxes,
     ) -> Result<Self, StoreOpenError> {
         let recipients = load_recipients(connection)?;
@@ -107,8 +111,11 @@ impl InboxTable {
             .iter()
             .map(|(key, recipient)| (recipient.row, Queue::new(*key, *recipient)))
             .collect();
-        let mut statement = connection
-            .prepare("SELECT id, recipient, expires_at, length(envelope) FROM blobs ORDER BY id")?;
+        let mut statement = connection.prepare(
+            "SELECT id, recipient, expires_at, CASE WHEN length(envelope) > 0 THEN length(envelope)
+                 ELSE coalesce((SELECT bytes FROM spooled WHERE spooled.id = blobs.id), 0) END
+             FROM blobs ORDER BY id",
+        )?;
         let mut rows = statement.query([])?;
         while let Some(row) = rows.next()? {
             let queue = queues.get_mut(&row.get(1)?);
@@ -136,6 +143,7 @@ impl InboxTable {
             next_recipient,
             next_id,
             ids_reserved,
+            spool: Spool::load(connection, spool)?,
         })
     }
 
@@ -150,17 +158,21 @@ impl InboxTable {
             write_recipient(transaction, key, self.recipients.get(key), after.as_ref())?;
         }
         let (first_id, ids_reserved) = self.take_ids(transaction, batch.puts.len() as u64)?;
-        self.insert_blobs(transaction, batch, first_id, &recipients)?;
-        let mut ids: Vec<u64> = batch.removed.iter().map(|removed| removed.id).collect();
-        ids.sort_unstable();
+        let mut spool = self.insert_blobs(transaction, batch, first_id, &recipients)?;
+        let mut removed = Vec::from_iter(batch.removed.iter().map(|one| (one.id, one.bytes)));
+        removed.sort_unstable();
         let mut delete = transaction.prepare_cached("DELETE FROM blobs WHERE id = ?1")?;
-        for id in ids {
+        for (id, bytes) in removed {
             delete.execute([Whole(id)])?;
+            if bytes >= ENVELOPE_BYTES_MIN && !self.spool.is_empty() {
+                spool.remove(transaction, id)?;
+            }
         }
         Ok(Applied {
             first_id,
             ids_reserved,
             recipients,
+            spool,
         })
     }
 
@@ -214,12 +226,19 @@ impl InboxTable {
     }
 
     fn insert_blobs(
-        &self,
+        &mut self,
         transaction: &Transaction<'_>,
         batch: &InboxBatch,
         first_id: u64,
         recipients: &BTreeMap<NoisePublic, Option<Recipient>>,
-    ) -> rusqlite::Result<()> {
+    ) -> rusqlite::Result<SpoolChanges> {
+        let is_large = |put: &Put| put.bytes >= ENVELOPE_BYTES_MIN;
+        let large = (first_id..)
+            .zip(&batch.puts)
+            .filter(|(_, put)| is_large(put));
+        let large = Vec::from_iter(large.map(|(id, put)| (id, &put.envelope)));
+        let mut changes = SpoolChanges::default();
+        let is_spooled = self.spool.add(transaction, &large, &mut changes)?;
         let mut insert = transaction.prepare_cached(
             "INSERT INTO blobs (id, recipient, expires_at, envelope) VALUES (?1, ?2, ?3, ?4)",
         )?;
@@ -227,14 +246,13 @@ impl InboxTable {
             // A blob without its recipient would be a damaged store at the next start.
             let recipient = recipients.get(&put.recipient).copied().flatten();
             let Recipient { row, .. } = recipient.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
-            insert.execute(params![
-                Whole(id),
-                row,
-                put.expires_at.0,
-                put.envelope.as_ref()
-            ])?;
+            let inline: &[u8] = match is_spooled && is_large(put) {
+                true => &[],
+                false => &put.envelope,
+            };
+            insert.execute(params![Whole(id), row, put.expires_at.0, inline])?;
         }
-        Ok(())
+        Ok(changes)
     }
 
     /// Takes over what a commit has made durable, then answers every put of the batch.
@@ -265,6 +283,7 @@ impl InboxTable {
         for put in batch.puts {
             put.answer.send(Ok(()));
         }
+        self.spool.committed(applied.spool);
     }
 }
 

@@ -13,7 +13,7 @@ use super::schema::{STORE_VERSION, STORE_VERSION_MIN, StoreOpenError};
 
 /// The SQL that leads from one version to the next, the oldest first.
 const STEPS: [&str; (STORE_VERSION - STORE_VERSION_MIN) as usize] =
-    [MAILBOXES, WORMHOLES, WORMHOLE_CURRENT, ACCESS];
+    [MAILBOXES, WORMHOLES, WORMHOLE_CURRENT, ACCESS, SPOOL];
 
 /// To version 2: mailboxes of links.
 const MAILBOXES: &str = "
@@ -167,6 +167,16 @@ CREATE TABLE devices (
     seen_day INTEGER NOT NULL,
     delivery_hashes BLOB NOT NULL DEFAULT x''
 ) STRICT, WITHOUT ROWID;
+";
+
+/// To version 6: the locations of envelopes in segment files.
+const SPOOL: &str = "
+CREATE TABLE spooled (
+    id INTEGER PRIMARY KEY,
+    segment INTEGER NOT NULL,
+    position INTEGER NOT NULL,
+    bytes INTEGER NOT NULL
+) STRICT;
 ";
 
 /// Brings the store of `transaction` from `found` to this release's version.

@@ -12,13 +12,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 use sealpost_protocol::link::key::Direction;
 use tokio::sync::Semaphore;
 
 use super::inboxes::Found;
 use super::mailbox_table::side;
 use super::schema::open_reader;
+use super::spool::SpoolFolder;
 use super::wal::ReadGate;
 use super::whole::Whole;
 use super::{Blob, BlobId, Chunk, StoreError};
@@ -61,8 +62,9 @@ impl Readers {
     /// meantime is left out, and the chunk ends before one that can't be read. An error if that
     /// is the first.
     pub(super) async fn fill(&self, found: Vec<Found>) -> Result<Chunk, StoreError> {
+        let spool = SpoolFolder::beside(&self.path);
         let filled = self
-            .run(move |connection| Ok(fill(connection, found)))
+            .run(move |connection| Ok(fill(connection, &spool, found)))
             .await;
         let (chunk, failure) = match filled {
             Ok((chunk, failure)) => (chunk, failure),
@@ -122,11 +124,12 @@ impl Readers {
     /// Reads something small, and what couldn't be read last.
     pub(super) async fn check(&self) -> Result<(), StoreError> {
         let unreadable = self.unreadable.load(Ordering::Relaxed);
+        let spool = SpoolFolder::beside(&self.path);
         let checked = self.run(move |connection| {
             connection.query_row("SELECT store_version FROM meta", [], |_| Ok(()))?;
-            envelope_of(connection, BlobId::from_u64(unreadable)).map(drop)
+            Ok(spool.envelope(connection, unreadable).map(drop))
         });
-        let checked = checked.await;
+        let checked = checked.await.flatten();
         if checked.is_ok() {
             self.forgive(unreadable);
         }
@@ -198,6 +201,7 @@ impl Readers {
 /// What could be read, if anything was looked at, and what couldn't.
 fn fill(
     connection: &Connection,
+    spool: &SpoolFolder,
     found: Vec<Found>,
 ) -> (Option<Chunk>, Option<(BlobId, StoreError)>) {
     let mut blobs = Vec::with_capacity(found.len());
@@ -206,24 +210,15 @@ fn fill(
     for Found { id, envelope } in found {
         let envelope = match envelope {
             Some(envelope) => Some(envelope),
-            None => match envelope_of(connection, id) {
+            None => match spool.envelope(connection, id.as_u64()) {
                 Ok(envelope) => envelope,
-                Err(error) => return (chunk(blobs, last), Some((id, error.into()))),
+                Err(error) => return (chunk(blobs, last), Some((id, error))),
             },
         };
         blobs.extend(envelope.map(|envelope| Blob { id, envelope }));
         last = Some(id);
     }
     (chunk(blobs, last), None)
-}
-
-/// None if it isn't there.
-fn envelope_of(connection: &Connection, id: BlobId) -> rusqlite::Result<Option<Bytes>> {
-    connection
-        .prepare_cached("SELECT envelope FROM blobs WHERE id = ?1")?
-        .query_row([Whole(id.as_u64())], |row| row.get::<_, Vec<u8>>(0))
-        .optional()
-        .map(|envelope| envelope.map(Bytes::from))
 }
 
 #[cfg(test)]

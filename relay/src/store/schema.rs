@@ -5,6 +5,7 @@
 //! - `meta`: one row with the store's version and the ids given out so far;
 //! - `recipients`: one row per inbox that holds blobs, with their count and bytes;
 //! - `blobs`: one row per blob, in arrival order, without a secondary index;
+//! - `spooled`: where the envelopes are that lie outside the database; see `spool`;
 //! - `mailboxes`, `directions`, `envelopes`: the mailboxes of links, with the last sequence of
 //!   each direction and what is stored in it. The hash beside an Envelope spares reading all of
 //!   them at a start;
@@ -32,7 +33,7 @@ use super::migration;
 use crate::folder::{beside, create_private_folder, create_with_owner_of, folder_of, private_file};
 
 /// The Relay Store Version that this release reads and writes.
-pub(super) const STORE_VERSION: u32 = 5;
+pub(super) const STORE_VERSION: u32 = 6;
 
 /// The oldest version that can be migrated. Below it, only a reset helps.
 pub(super) const STORE_VERSION_MIN: u32 = 1;

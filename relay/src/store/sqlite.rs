@@ -25,6 +25,7 @@ use super::mailbox_table::MailboxTable;
 use super::mailboxes::SharedMailboxes;
 use super::reader::Readers;
 use super::schema::{self, StoreOpenError};
+use super::spool::SpoolFolder;
 use super::wal::{ReadGate, Wal};
 use super::wormhole_table::WormholeTable;
 use super::wormholes::SharedWormholes;
@@ -67,7 +68,7 @@ impl SqliteStore {
     pub fn open(path: &Path, settings: StoreSettings, reset: bool) -> Result<Self, StoreOpenError> {
         let (mut connection, lock) = schema::open(path, reset)?;
         let mut inboxes = Inboxes::new(settings.limits);
-        let inbox = InboxTable::load(&connection, &mut inboxes)?;
+        let inbox = InboxTable::load(&connection, SpoolFolder::beside(path), &mut inboxes)?;
         let mailbox = MailboxTable::load(&connection)?;
         inboxes.set_mailbox_charge(mailbox.charged());
         let wormhole = WormholeTable::load(&connection)?;

@@ -24,6 +24,7 @@ use super::inboxes::{Removed, SharedInboxes};
 use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
 use super::mailboxes::SharedMailboxes;
 use super::schema::StoreLock;
+use super::spool::COMPACTION_WAL_BYTES;
 use super::wal::Wal;
 use super::wormhole_table::{WormholeBatch, WormholeCommand, WormholeTable};
 use super::wormholes::SharedWormholes;
@@ -238,6 +239,7 @@ impl Writer {
                     if !batch.is_empty() {
                         self.commit(batch);
                     }
+                    while self.inbox.spool.is_small() && self.compact_spool(true) {}
                     return;
                 }
             }
@@ -402,17 +404,36 @@ impl Writer {
     }
 
     /// What is due between two commits, whether it succeeds or not.
-    fn tend(&self, has_freed: bool) {
+    fn tend(&mut self, has_freed: bool) {
         self.wal.keep_short(&self.connection);
         if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
             self.give_back_slice();
         }
+        if has_freed {
+            self.compact_spool(false);
+        }
+    }
+
+    /// Runs one step of compaction; false if none is due, or there is no room for it.
+    fn compact_spool(&mut self, is_idle: bool) -> bool {
+        let Some(segment) = self.inbox.spool.sparse_segment(is_idle) else {
+            return false;
+        };
+        let has_room = self.wal.keep_short(&self.connection)
+            && (self.disk).has_room_for(COMPACTION_WAL_BYTES, self.wal.bytes());
+        if !has_room {
+            return false;
+        }
+        let compacted = self.inbox.spool.compact(&self.connection, segment);
+        let logged =
+            compacted.inspect_err(|error| tracing::debug!(%error, "segment not compacted"));
+        logged.is_ok()
     }
 
     /// Gives a slice of free pages back, and empties the WAL after the last one: only then the
     /// file gets shorter, and a relay in silence leaves nothing that a crash would have to redo.
-    fn tidy(&self, tidiness: Tidiness) -> Tidiness {
-        if self.give_back_slice() {
+    fn tidy(&mut self, tidiness: Tidiness) -> Tidiness {
+        if self.compact_spool(true) || self.give_back_slice() {
             return Tidiness::Tidying;
         }
         match tidiness {

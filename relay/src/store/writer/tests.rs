@@ -11,6 +11,7 @@ use sealpost_testkit::wait::TIMEOUT;
 
 use super::super::inboxes::Inboxes;
 use super::super::schema::{self, BUSY_TIMEOUT};
+use super::super::spool::SpoolFolder;
 use super::super::wal::ReadGate;
 use super::super::{PutRoom, PutTicket, Seconds};
 use super::*;
@@ -22,7 +23,7 @@ pub(super) fn writer(path: &Path) -> (Writer, Sender<Command>) {
     let (mut connection, lock) = schema::open(path, false).unwrap();
     let wal = Wal::new(&mut connection, ReadGate::default()).unwrap();
     let mut inboxes = Inboxes::new(StoreLimits::default());
-    let inbox = InboxTable::load(&connection, &mut inboxes).unwrap();
+    let inbox = InboxTable::load(&connection, SpoolFolder::beside(path), &mut inboxes).unwrap();
     let mailbox = MailboxTable::load(&connection).unwrap();
     let wormhole = WormholeTable::load(&connection).unwrap();
     let (sender, commands) = mpsc::channel();

@@ -149,20 +149,27 @@ fn configuration_and_unusable_stores_are_explained() {
     assert!(fail(run(folder, "token new a")).contains("not a relay store"));
 }
 
-/// The fixture is the store of release 0.1.
+/// The first fixture is the store of release 0.1.
 #[test]
-fn store_of_version_four_keeps_its_blobs_and_stays_open() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("inbox.db");
-    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/kept_data/0.1.0/relay");
-    std::fs::copy(fixture.join("inbox.db"), &path).unwrap();
-    let read = || -> (u32, String) {
-        let sql = "SELECT store_version, (SELECT group_concat(hex(envelope)) FROM blobs) FROM meta";
-        let store = rusqlite::Connection::open(&path).unwrap();
-        store.query_row(sql, [], |row| row.try_into()).unwrap()
-    };
-    let (version, blobs) = read();
-    assert_eq!(version, 4);
-    assert_eq!(Operator::open(&path).unwrap().is_private(), Ok(false));
-    assert_eq!(read(), (5, blobs));
+fn older_stores_keep_their_blobs_and_tokens_and_stay_open() {
+    for (fixture, old_version, tokens) in [
+        ("../tests/kept_data/0.1.0/relay/inbox.db", 4, 0),
+        ("tests/data/store-5.db", 5, 1),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("inbox.db");
+        std::fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join(fixture), &path).unwrap();
+        let read = || -> (u32, String) {
+            let sql =
+                "SELECT store_version, (SELECT group_concat(hex(envelope)) FROM blobs) FROM meta";
+            let store = rusqlite::Connection::open(&path).unwrap();
+            store.query_row(sql, [], |row| row.try_into()).unwrap()
+        };
+        let (version, blobs) = read();
+        assert_eq!(version, old_version);
+        let operator = Operator::open(&path).unwrap();
+        assert_eq!(operator.is_private(), Ok(false));
+        assert_eq!(operator.tokens().unwrap().len(), tokens);
+        assert_eq!(read(), (6, blobs));
+    }
 }
