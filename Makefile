@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full test-windows journeys compat demo sim sim-link sim-membership soak bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-history bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full test-windows journeys compat demo sim sim-link sim-membership soak soak-cluster cluster bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-history bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -48,6 +48,12 @@ demo: setup ## two devices, one relay, 400 messages, everything killed on the wa
 
 soak: setup ## load and SIGKILL for SECONDS=60, nothing may be lost; SEED= repeats a plan
 	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak
+
+soak-cluster: setup ## the same on three relays behind HAProxy, with one failover of PostgreSQL
+	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak -- --cluster
+
+cluster: setup ## PostgreSQL, three relays and HAProxy on loopback, until Ctrl+C
+	@$(TOOL) cluster
 
 sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, transfers or receipts; SEED= one history
 	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))

@@ -10,12 +10,10 @@ use sealpost_protocol::access::{DeliveryToken, TokenHash};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 
-use crate::limits::{
-    KEEPING_UP_BLOBS_MAX, KEEPING_UP_BYTES_MAX, PushRate, PushRates, StoreLimits, charged_bytes,
-};
+use crate::limits::{PushRate, PushRates, StoreLimits, charged_bytes};
 use crate::mutex::lock;
-use crate::shares::{Allowance, Shares};
-use crate::store::{BlobId, InboxStore, PutRefusal, PutRoom, PutTicket, Registry};
+use crate::shares::Shares;
+use crate::store::{BlobId, InboxStore, PutRoom, PutTicket, Registry};
 
 /// The checks in front of a store's inboxes.
 pub struct Admission {
@@ -52,19 +50,6 @@ impl Submission {
     }
 }
 
-/// How much a relay knows of a key, which decides how its Receive Session is treated.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Standing {
-    /// It is registered under an access token.
-    Member,
-    /// It has delivery tokens on an open relay, which anybody can arrange.
-    Known,
-    /// It may have an inbox, and nothing more is known.
-    Anonymous,
-    /// The relay is private and has no inbox for it.
-    Stranger,
-}
-
 impl Admission {
     /// The checks of an open relay. `limits` are those of `store`.
     pub fn new(store: Arc<dyn InboxStore>, limits: StoreLimits, rate: PushRate) -> Self {
@@ -99,16 +84,17 @@ impl Admission {
         {
             Some(lease) => room.with_lease(lease),
             None if lock(&self.rates).take(recipient, now_ms) => {
-                registry.check_quota(recipient, charge, self.store.as_ref())?;
+                let stored = || {
+                    let sums = self.store.sums();
+                    charged_bytes(sums.blobs, sums.bytes)
+                };
+                registry.check_quota(recipient, charge, stored, |key| self.store.usage(key))?;
                 room
             }
             None => return Err(Rejection::RateLimited),
         };
         let queued = self.store.put(recipient, push.envelope, room, now_ms);
-        queued.map_err(|refusal| match refusal {
-            PutRefusal::InboxFull => Rejection::InboxFull,
-            PutRefusal::Unavailable => Rejection::RelayFull,
-        })
+        Ok(queued?)
     }
 
     /// Deletes acknowledged blobs. The rate limit protects storage, so a device that keeps up
@@ -116,7 +102,7 @@ impl Admission {
     pub fn acknowledge(&self, device: NoisePublic, blobs: &[BlobId]) {
         self.store.delete_all(device, blobs);
         let backlog = self.store.usage(device);
-        if backlog.blobs <= KEEPING_UP_BLOBS_MAX && backlog.bytes <= KEEPING_UP_BYTES_MAX {
+        if backlog.is_short() {
             lock(&self.rates).refill(&device, blobs.len() as u64);
         }
     }
@@ -132,15 +118,7 @@ impl Admission {
         inbox: NoisePublic,
         tokens: &[TokenHash],
     ) -> Result<(), Rejection> {
-        let registry = self.registry();
-        if registry.excludes(&inbox) {
-            return Err(Rejection::NotRegistered);
-        }
-        let (allowance, rejection) = match (registry.is_member(&inbox), registry.is_private) {
-            (false, true) => (Allowance::Nothing, Rejection::NotRegistered),
-            (false, false) if registry.has_members() => (Allowance::Half, Rejection::RelayFull),
-            _ => (Allowance::All, Rejection::RelayFull),
-        };
+        let (allowance, rejection) = self.registry().share_allowance(&inbox)?;
         let all_fit = lock(&self.shares).replace(inbox, tokens, allowance);
         all_fit.then_some(()).ok_or(rejection)
     }
@@ -157,19 +135,6 @@ impl Admission {
 
     pub(crate) fn is_inbox_full(&self, inbox: NoisePublic) -> bool {
         self.limits.is_inbox_full(self.store.usage(inbox))
-    }
-
-    pub(crate) fn standing(&self, device: &NoisePublic) -> Standing {
-        let registry = self.registry();
-        if registry.excludes(device) {
-            Standing::Stranger
-        } else if registry.is_member(device) {
-            Standing::Member
-        } else if !registry.is_private && !self.delivery_tokens(device).is_empty() {
-            Standing::Known
-        } else {
-            Standing::Anonymous
-        }
     }
 
     pub(crate) fn registry(&self) -> Arc<Registry> {

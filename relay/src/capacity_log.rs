@@ -6,7 +6,8 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-use crate::store::{Capacity, InboxStore};
+use crate::backend::Inboxes;
+use crate::store::Capacity;
 
 /// The shortest time between two reports, and the longest between two checks.
 const REPORT_INTERVAL: Duration = Duration::from_secs(60);
@@ -15,9 +16,10 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(60);
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Runs until it is dropped. `refused` is notified when a push finds no room.
-pub(crate) async fn run(store: Arc<dyn InboxStore>, refused: &Notify) {
+pub(crate) async fn run(store: Arc<dyn Inboxes>, refused: &Notify) {
     let mut reported = Capacity::default();
     loop {
+        store.refresh_stats().await;
         let now = capacity_of(&store).await.unwrap_or(reported);
         if report(reported, now) {
             reported = now;
@@ -30,7 +32,7 @@ pub(crate) async fn run(store: Arc<dyn InboxStore>, refused: &Notify) {
 }
 
 /// Asks on a blocking thread, because the file system may be slow. `None` if that thread fails.
-pub(crate) async fn capacity_of(store: &Arc<dyn InboxStore>) -> Option<Capacity> {
+pub(crate) async fn capacity_of(store: &Arc<dyn Inboxes>) -> Option<Capacity> {
     let store = Arc::clone(store);
     let asking = tokio::task::spawn_blocking(move || store.capacity());
     asking.await.ok()

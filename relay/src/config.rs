@@ -7,6 +7,8 @@
 //! Invariant: a lifetime or a body limit above the protocol's ceiling never starts a relay,
 //! wherever it came from.
 
+mod cluster;
+mod dsn;
 mod duration;
 mod effective;
 mod files;
@@ -25,8 +27,11 @@ use sealpost_protocol::limit;
 
 use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 
+pub use cluster::{BucketConfig, ClusterConfig};
+pub use dsn::Dsn;
+pub(crate) use dsn::Verification;
 pub use duration::{DurationError, parse_duration};
-pub use effective::{effective_toml, effective_toml_with};
+pub use effective::{effective_toml, effective_toml_in, effective_toml_with};
 pub use files::FilesConfig;
 pub use options::{AccessMode, Options};
 pub use settings::{Settings, SuppliedKey};
@@ -253,13 +258,25 @@ pub enum ConfigError {
 
 /// The text of a reason. [`Reason`] can't grow, so a newer setting reuses the nearest variant.
 fn expectation(setting: &str, reason: Reason) -> String {
-    match (setting, reason) {
-        ("relay.access", Reason::NotSwitch) => "open or private is expected".to_owned(),
-        ("files.ttl", Reason::LifeAboveCeiling) => {
-            "files are kept 720h (30 days) at most".to_owned()
+    let text = match (setting, reason) {
+        ("relay.access", Reason::NotSwitch) => "open or private is expected",
+        ("files.ttl", Reason::LifeAboveCeiling) => "files are kept 720h (30 days) at most",
+        ("store.postgres_dsn", Reason::NotAddress) => {
+            "a connection string is expected, such as postgres://USER:PASSWORD@HOST/DATABASE, with \
+             the password percent-encoded, and no TLS options but sslmode and sslrootcert"
         }
-        _ => reason.to_string(),
-    }
+        ("files.s3_bucket", Reason::NotAddress) => "NAME or NAME/PREFIX is expected",
+        ("files.s3_endpoint", Reason::NotAddress) => {
+            "a URL without credentials is expected, such as https://s3.example"
+        }
+        ("store.type", Reason::HalfTls) => "postgres needs store.postgres_dsn",
+        ("store.postgres_dsn" | "files.s3_bucket", Reason::HalfTls) => {
+            "it needs store.type = \"postgres\""
+        }
+        ("files.s3_endpoint", Reason::HalfTls) => "it needs files.s3_bucket",
+        _ => return reason.to_string(),
+    };
+    text.to_owned()
 }
 
 /// What to write instead of a name of earlier releases.
@@ -270,9 +287,6 @@ fn hint(name: &str) -> &'static str {
         }
         "TRUESEAL_RELAY_MAX_ENVELOPE_BYTES" => {
             "; the limit is set in body bytes now, as TRUESEAL_RELAY_MAX_BODY_BYTES"
-        }
-        "store.postgres_dsn" | "TRUESEAL_RELAY_STORE_POSTGRES_DSN" => {
-            "; this release stores in SQLite only"
         }
         _ => "",
     }
@@ -363,11 +377,11 @@ pub enum Reason {
     /// Not a choice of when to serve the page.
     #[error("tls, on or off is expected")]
     NotPage,
-    /// A certificate without its key, or a key without its certificate.
+    /// A setting without another that it needs, such as a certificate without its key.
     #[error("web.tls_cert and web.tls_key go together")]
     HalfTls,
     /// A store this release doesn't have.
-    #[error("this release has one store, sqlite; postgres was an experiment of another program")]
+    #[error("sqlite or postgres is expected")]
     UnknownStore,
     /// Not 64 hex digits.
     #[error("64 hex digits are expected")]

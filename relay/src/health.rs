@@ -1,9 +1,9 @@
 //! The health endpoint: whether this relay serves, which Transport Version it speaks, and what
 //! it has counted.
 //!
-//! Owns `/healthz`, which responds only after a read from the store, and `/metrics`
-//! (`docs/relay/monitoring.md`). Neither reveals anything about a single device, inbox or
-//! connection.
+//! Owns `/livez`, `/readyz` and `/healthz`, of which the last two respond only after a read from
+//! the store, and `/metrics` (`docs/relay/monitoring.md`). None reveals anything about a single
+//! device, inbox or connection.
 //!
 //! Invariant: no more connections than [`HealthLimits`] says, each with one deadline over
 //! everything that it asks, so that nobody keeps the relay from its file descriptors.
@@ -33,26 +33,33 @@ use crate::endpoints::web::{Deadline, TimedStream, WebStream};
 use crate::limits::HealthLimits;
 use crate::listener::Acceptor;
 use crate::metrics;
-use crate::store::InboxStore;
 
 pub(crate) use metrics_page::Source;
 
-/// How long an answer waits for the access mode. The writer reads it, and may be stuck on the disk.
+/// How long an answer waits for the access mode and the statistics. The store may be stuck.
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What the endpoint answers from.
 #[derive(Clone)]
 pub(crate) struct Health {
-    pub(crate) store: Arc<dyn InboxStore>,
     pub(crate) metrics: Arc<Source>,
     pub(crate) dev_mode: bool,
 }
 
 impl Health {
-    async fn refresh_access(&self) -> AccessMode {
+    /// Brings the statistics up to date, and returns the access mode.
+    async fn refresh(&self) -> AccessMode {
         let access = self.metrics.endpoint.access();
-        let _ = tokio::time::timeout(REFRESH_TIMEOUT, access.refresh()).await;
+        let both = async { tokio::join!(access.refresh(), self.metrics.store.refresh_stats()) };
+        let _ = tokio::time::timeout(REFRESH_TIMEOUT, both).await;
         access.mode()
+    }
+
+    async fn status(&self) -> (StatusCode, &'static str) {
+        match self.metrics.store.check().await {
+            Ok(()) => (StatusCode::OK, "ok"),
+            Err(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+        }
     }
 }
 
@@ -81,6 +88,8 @@ pub(crate) async fn serve(
     stop: impl Future<Output = ()> + Send + 'static,
 ) {
     let router = Router::new()
+        .route("/livez", get(async || "ok"))
+        .route("/readyz", get(readiness))
         .route("/healthz", get(report))
         .route("/metrics", get(metrics_page))
         .with_state(health);
@@ -96,12 +105,13 @@ pub(crate) async fn serve(
     }
 }
 
+async fn readiness(State(health): State<Health>) -> (StatusCode, &'static str) {
+    health.status().await
+}
+
 async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
-    let (code, status) = match health.store.check().await {
-        Ok(()) => (StatusCode::OK, "ok"),
-        Err(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
-    };
-    let capacity = capacity_of(&health.store).await.unwrap_or_default();
+    let ((code, status), access) = (health.status().await, health.refresh().await);
+    let capacity = capacity_of(&health.metrics.store).await.unwrap_or_default();
     let Unsupported { min, max } = Unsupported::HERE;
     let transport_version = Versions { min, max };
     (
@@ -109,7 +119,7 @@ async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
         Json(Report {
             status,
             transport_version,
-            access: health.refresh_access().await.as_str(),
+            access: access.as_str(),
             full: capacity.is_full,
             full_inboxes: capacity.full_inboxes,
             dev_mode: health.dev_mode,
@@ -118,7 +128,7 @@ async fn report(State(health): State<Health>) -> (StatusCode, Json<Report>) {
 }
 
 async fn metrics_page(State(health): State<Health>) -> Response {
-    health.refresh_access().await;
+    health.refresh().await;
     // It asks the file system, which may keep it waiting.
     let page = tokio::task::spawn_blocking(move || health.metrics.page()).await;
     match page {
@@ -166,60 +176,37 @@ mod tests {
     use super::*;
     use sealpost_protocol::key::NoiseSecret;
 
-    use crate::access::Access;
+    use crate::backend::local;
     use crate::clock::SystemClock;
-    use crate::config::Config;
-    use crate::config::FilesConfig;
-    use crate::config::everywhere;
+    use crate::config::{Config, Options, everywhere};
     use crate::endpoints::native::NativeEndpoint;
-    use crate::files::Files;
     use crate::in_process::Mailboxes;
-    use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
     use crate::listener::{listen, number_of};
     use crate::start_error::Port;
-    use crate::store::{SqliteStore, StoreSettings, WriterPace};
 
     async fn start(limits: HealthLimits) -> (u16, tempfile::TempDir) {
-        let settings = StoreSettings {
-            limits: StoreLimits::default(),
-            life_ms: 1_000,
-            pace: WriterPace::default(),
-        };
         let listener = listen(Port::Health, everywhere(0)).unwrap();
         let port = number_of(Port::Health, &listener).unwrap();
         let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("inbox.db");
-        let store = Arc::new(SqliteStore::open(&path, settings, false).unwrap());
-        let mailboxes = Mailboxes::new(
-            Arc::<SqliteStore>::clone(&store),
-            Arc::new(SystemClock),
-            MailboxLimits::default(),
-        );
-        let config = Config::default();
-        let access = Access::load(Arc::clone(&store), &config, None, Arc::new(SystemClock));
-        let access = Arc::new(access.await.unwrap());
-        let store: Arc<dyn InboxStore> = store;
-        let key = NoiseSecret::from_bytes([1; 32]);
-        let (inboxes, clock) = ((Arc::clone(&store), access), Arc::new(SystemClock));
         let config = Config {
-            store_path: path,
-            ..config
+            store_path: folder.path().join("inbox.db"),
+            ..Config::default()
         };
-        let files = Files::open(&config, FilesConfig::default(), Arc::new(SystemClock)).await;
-        let endpoint = NativeEndpoint::new(key, inboxes, files, clock, SessionLimits::default());
+        let (options, clock) = (Options::default(), || Arc::new(SystemClock));
+        let backend = local::open(&config, &options, clock()).await.unwrap();
+        let key = NoiseSecret::from_bytes([1; 32]);
         let metrics = Source {
             transit: Arc::default(),
-            endpoint,
-            store: Arc::clone(&store),
-            mailboxes,
-            wormholes: Box::new(Default::default),
+            endpoint: NativeEndpoint::new(key, &backend, clock(), config.sessions),
+            store: backend.inboxes,
+            mailboxes: Mailboxes::new(backend.links, clock(), config.mailboxes),
+            wormholes: backend.wormholes,
             web: Arc::default(),
             commits: Arc::default(),
-            store_path: "nowhere".into(),
+            store_path: None,
             started_at_ms: 0,
         };
         let health = Health {
-            store,
             metrics: Arc::new(metrics),
             dev_mode: false,
         };

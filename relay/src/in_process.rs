@@ -9,6 +9,7 @@ use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use tokio::sync::Semaphore;
 
+use crate::backend::Links;
 use crate::clock::Clock;
 use crate::limits::{MailboxLimits, charged_bytes};
 use crate::mailbox::{
@@ -22,18 +23,14 @@ const BYTES_IN_PROGRESS_MAX: usize = 32 * 1_024 * 1_024;
 /// A relay's mailboxes, to its own process. Cloning is cheap.
 #[derive(Clone)]
 pub struct Mailboxes {
-    store: Arc<dyn MailboxStore>,
+    store: Arc<dyn Links>,
     clock: Arc<dyn Clock>,
     limits: MailboxLimits,
     room: Arc<Semaphore>,
 }
 
 impl Mailboxes {
-    pub(crate) fn new(
-        store: Arc<dyn MailboxStore>,
-        clock: Arc<dyn Clock>,
-        limits: MailboxLimits,
-    ) -> Self {
+    pub(crate) fn new(store: Arc<dyn Links>, clock: Arc<dyn Clock>, limits: MailboxLimits) -> Self {
         Self {
             store,
             clock,
@@ -74,22 +71,32 @@ impl Mailboxes {
     ///
     /// # Errors
     ///
-    /// There is no such mailbox, or it is another's.
+    /// There is no such mailbox, or it is another's. A relay of a cluster can't answer without
+    /// waiting, and always fails with [`Refusal::NoRoom`]; use [`Self::page`] there.
     pub fn head(
         &self,
         mailbox: &MailboxId,
         token: &LinkToken,
         direction: Direction,
     ) -> Result<DirectionHead, Refusal> {
-        self.head_as(&MailboxAccess::new(mailbox, token), direction)
+        let access = MailboxAccess::new(mailbox, token);
+        self.in_memory()?
+            .head(&access, direction, self.clock.now_ms())
     }
 
-    pub(crate) fn head_as(
+    fn in_memory(&self) -> Result<&dyn MailboxStore, Refusal> {
+        self.store.in_memory().ok_or(Refusal::NoRoom)
+    }
+
+    pub(crate) async fn head_as(
         &self,
         access: &MailboxAccess,
         direction: Direction,
-    ) -> Result<DirectionHead, Refusal> {
-        self.store.head(access, direction, self.clock.now_ms())
+    ) -> Result<DirectionHead, MailboxError> {
+        Ok(self
+            .page_index_as(access, direction, (u64::MAX, 0))
+            .await?
+            .head)
     }
 
     /// At most 16 of the Envelopes above `after`, ascending.
@@ -109,14 +116,16 @@ impl Mailboxes {
             .await
     }
 
-    pub(crate) fn page_index_as(
+    pub(crate) async fn page_index_as(
         &self,
         access: &MailboxAccess,
         direction: Direction,
         bounds: (u64, usize),
-    ) -> Result<PageIndex, Refusal> {
+    ) -> Result<PageIndex, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store.page_index(access, direction, bounds, now_ms)
+        self.store
+            .page_index((*access, direction), bounds, now_ms)
+            .await
     }
 
     pub(crate) async fn page_as(
@@ -126,7 +135,7 @@ impl Mailboxes {
         bounds: (u64, usize),
     ) -> Result<Page, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store.page(access, direction, bounds, now_ms).await
+        self.store.page((*access, direction), bounds, now_ms).await
     }
 
     /// Stores an Envelope under a sequence.
@@ -161,7 +170,7 @@ impl Mailboxes {
         let now_ms = self.writing_ms()?;
         let put = (sequence, envelope);
         self.store
-            .store(access, direction, put, room.into(), now_ms)
+            .store((access, direction), put, room.into(), now_ms)
             .await
     }
 
@@ -188,7 +197,7 @@ impl Mailboxes {
         through: u64,
     ) -> Result<DirectionHead, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store.prune(access, direction, through, now_ms).await
+        self.store.prune((access, direction), through, now_ms).await
     }
 
     /// Removes a mailbox with everything in it.
@@ -211,60 +220,56 @@ impl Mailboxes {
     ///
     /// The store can't write. What is still there may be removed by another call.
     pub async fn retain(&self, known: &[MailboxId]) -> Result<(), MailboxError> {
-        let now_ms = self.clock.now_ms();
-        let mut others = self.store.mailbox_ids();
-        others.retain(|mailbox| !known.contains(mailbox));
-        let forget = |mailbox| self.store.forget(mailbox, now_ms);
-        // Queued together, so that they share a commit.
-        let going: Vec<_> = others.into_iter().map(forget).collect();
-        for gone in going {
-            gone.await?;
-        }
-        Ok(())
+        self.store.retain(known, self.clock.now_ms()).await
     }
 
     /// Tells what happens in a direction from now on.
     ///
     /// # Errors
     ///
-    /// There is no such mailbox, it is another's, or there are too many watches.
+    /// There is no such mailbox, it is another's, or there are too many watches. A relay of a
+    /// cluster always refuses, as in [`Self::head`].
     pub fn watch(
         &self,
         mailbox: &MailboxId,
         token: &LinkToken,
         direction: Direction,
     ) -> Result<MailboxWatch, WatchRefusal> {
-        self.watch_as(&MailboxAccess::new(mailbox, token), direction)
+        let (access, now_ms) = (MailboxAccess::new(mailbox, token), self.clock.now_ms());
+        let store = self.in_memory()?;
+        store.watch_direction(&access, direction, self.limits.watches_max, now_ms)
     }
 
-    pub(crate) fn watch_as(
+    pub(crate) async fn watch_as(
         &self,
-        access: &MailboxAccess,
+        access: MailboxAccess,
         direction: Direction,
-    ) -> Result<MailboxWatch, WatchRefusal> {
-        let now_ms = self.clock.now_ms();
+    ) -> Result<Result<MailboxWatch, WatchRefusal>, StoreError> {
+        let (watches_max, now_ms) = (self.limits.watches_max, self.clock.now_ms());
         self.store
-            .watch_direction(access, direction, self.limits.watches_max, now_ms)
+            .watch((access, direction), watches_max, now_ms)
+            .await
     }
 
     /// Whether there is such a mailbox, whoever asks.
-    pub(crate) fn holds(&self, mailbox: &MailboxId) -> bool {
-        self.store.holds(mailbox, self.clock.now_ms())
+    pub(crate) async fn holds(&self, mailbox: MailboxId) -> Result<bool, StoreError> {
+        let is_expired = self.store.is_expired(mailbox, self.clock.now_ms()).await?;
+        Ok(is_expired == Some(false))
     }
 
     /// Whether a mailbox is still there though its time is over.
-    pub(crate) fn is_over(&self, mailbox: &MailboxId) -> bool {
-        self.store.is_over(mailbox, self.clock.now_ms())
+    pub(crate) async fn is_over(&self, mailbox: MailboxId) -> bool {
+        self.store.is_expired(mailbox, self.clock.now_ms()).await == Ok(Some(true))
     }
 
     /// What is stored, and how many watches there are.
     pub(crate) fn stats(&self) -> (MailboxSums, u64) {
-        self.store.mailbox_sums()
+        self.store.stats()
     }
 
     /// Removes the mailboxes whose time is over.
-    pub(crate) fn expire(&self) {
-        self.store.expire_mailboxes(self.clock.now_ms());
+    pub(crate) async fn expire(&self) {
+        self.store.expire(self.clock.now_ms()).await;
     }
 
     /// Ends every watch, because the relay stops.

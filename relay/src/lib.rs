@@ -5,7 +5,8 @@
 //! on the tokio runtime it was started on.
 //!
 //! Where to read on: `endpoints::native` for sessions, `endpoints::web` and `endpoints::link` for
-//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, `files`
+//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, [`cluster`] for
+//! several relays on PostgreSQL, `files`
 //! for file transfers, `limits` and `admission` for who may use how much.
 
 #[macro_use]
@@ -15,10 +16,13 @@ mod access;
 mod admission;
 mod announcer;
 mod authority;
+mod backend;
 mod capacity_log;
 mod clock;
+pub mod cluster;
 pub mod command_line;
 mod config;
+mod database_error;
 mod endpoints;
 mod files;
 mod folder;
@@ -34,6 +38,7 @@ mod mutex;
 pub mod process;
 mod relay;
 mod shares;
+mod sql;
 mod start_error;
 pub mod store;
 pub mod terminal_code;
@@ -46,10 +51,12 @@ pub use announcer::AnnounceError;
 pub use authority::Authority;
 pub use clock::{Clock, SystemClock};
 pub use config::{
-    AccessMode, Claims, Config, ConfigError, DurationError, FilesConfig, Hosts, Options, Place,
-    Reason, Settings, SuppliedKey, TlsFiles, TransitConfig, WebConfig, WormholeConfig,
-    effective_toml, effective_toml_with, everywhere, parse_duration,
+    AccessMode, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn, DurationError,
+    FilesConfig, Hosts, Options, Place, Reason, Settings, SuppliedKey, TlsFiles, TransitConfig,
+    WebConfig, WormholeConfig, effective_toml, effective_toml_in, effective_toml_with, everywhere,
+    parse_duration,
 };
+pub use database_error::DatabaseError;
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,

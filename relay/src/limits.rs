@@ -14,6 +14,7 @@ use std::time::Duration;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit;
 
+pub(crate) use rates::TokenBucket;
 pub use rates::{Rate, Rates};
 pub(crate) use web::AddressKey;
 pub use web::{MailboxLimits, WebLimits};
@@ -44,8 +45,12 @@ pub(crate) fn charged_bytes(blobs: u64, bytes: u64) -> u64 {
 /// Whether `bytes` leave no room under `max` for a large envelope, or for a sixteenth of a small
 /// `max`.
 pub(crate) fn is_nearly(bytes: u64, max: u64) -> bool {
-    let largest = charged_bytes(1, limit::ENVELOPE_BYTES_MAX as u64);
-    bytes.saturating_add(largest.min(max / 16)) > max
+    bytes > nearly(max)
+}
+
+/// The most bytes that aren't [nearly](is_nearly) `max`.
+pub(crate) fn nearly(max: u64) -> u64 {
+    max - charged_bytes(1, limit::ENVELOPE_BYTES_MAX as u64).min(max / 16)
 }
 
 /// The space that an inbox reserves for each delivery token, unless its own limit is lower.
@@ -104,6 +109,13 @@ pub struct InboxUsage {
     pub bytes: u64,
     /// Whether its device is connected.
     pub is_watched: bool,
+}
+
+impl InboxUsage {
+    /// Whether this is the backlog of a device that keeps up.
+    pub(crate) const fn is_short(self) -> bool {
+        self.blobs <= KEEPING_UP_BLOBS_MAX && self.bytes <= KEEPING_UP_BYTES_MAX
+    }
 }
 
 impl StoreLimits {
@@ -205,6 +217,16 @@ pub struct PushRate {
     pub burst: u32,
 }
 
+impl PushRate {
+    pub(crate) const fn as_rate(self) -> Rate {
+        Rate {
+            count: self.per_second,
+            period: Duration::from_secs(1),
+            burst: self.burst,
+        }
+    }
+}
+
 /// The token buckets of all recipients that are not full.
 #[derive(Debug)]
 pub struct PushRates(Rates<NoisePublic>);
@@ -212,11 +234,7 @@ pub struct PushRates(Rates<NoisePublic>);
 impl PushRates {
     /// Full buckets for everybody.
     pub fn new(rate: PushRate) -> Self {
-        Self(Rates::new(Rate {
-            count: rate.per_second,
-            period: Duration::from_secs(1),
-            burst: rate.burst,
-        }))
+        Self(Rates::new(rate.as_rate()))
     }
 
     /// Takes one token of `recipient`; false if there is none.

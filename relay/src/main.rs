@@ -10,7 +10,7 @@ use sealpost_relay::process::exit;
 
 use crate::program::arguments::{self, Command};
 use crate::program::{
-    access, address, backup, check_config, device, health, manual, report, run, token,
+    access, address, backup, check_config, cluster, device, health, manual, report, run, token,
 };
 
 fn main() -> ! {
@@ -22,6 +22,7 @@ fn main() -> ! {
         Command::CheckConfig(options) => check_config::check(&options),
         Command::Health(options) => health::check(&options),
         Command::Backup(options) => backup::back_up_store(&options),
+        Command::Migrate(options) => cluster::migrate(&options),
         Command::MakePrivate(options) => access::make_private(&options),
         Command::MakeOpen(options) => access::make_open(&options),
         Command::Token(command) => token::run(&command),

@@ -4,6 +4,9 @@
 //! in use is reported before anything on disk is touched. Shutdown stops accepting connections,
 //! lets pushes in progress commit, cancels the remaining sessions and closes the store.
 
+mod startup;
+mod upkeep;
+
 use std::fmt;
 use std::io;
 use std::net::SocketAddr;
@@ -13,30 +16,25 @@ use std::time::Duration;
 use sealpost_protocol::address::{AddressError, RelayAddress};
 use sealpost_protocol::announcement::{self, AnnouncedPorts, Announcement};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
-use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use crate::access::Access;
+use self::startup::Listeners;
 use crate::announcer::{self, AnnounceError, Announcer};
-use crate::capacity_log;
+use crate::backend::{Inboxes, local};
 use crate::clock::Clock;
+use crate::cluster::{Cluster, ClusterError};
 use crate::config::{AccessMode, Config, Options, WebConfig};
-use crate::endpoints::native::{NativeEndpoint, SessionKind};
+use crate::endpoints::native::NativeEndpoint;
 use crate::endpoints::transit::Transit;
 use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
-use crate::files::{FileStats, Files};
-use crate::health::{self, Health, Source};
+use crate::files::FileStats;
 use crate::in_process::Mailboxes;
-use crate::limits::HealthLimits;
-use crate::listener::{listen, number_of};
 use crate::metrics::WebMetrics;
 use crate::mutex::lock;
-use crate::start_error::{Port, StartError};
-use crate::store::{
-    Capacity, InboxStore, MailboxStore, SqliteStore, StoreOpenError, StoreSettings, WriterPace,
-};
+use crate::start_error::StartError;
+use crate::store::Capacity;
 
 /// A running relay. Dropping it ends it at once; [`Relay::stop`] ends it in order.
 pub struct Relay {
@@ -44,8 +42,7 @@ pub struct Relay {
     ports: Ports,
     drain: Duration,
     endpoint: Arc<NativeEndpoint>,
-    access: Arc<Access>,
-    store: Arc<dyn InboxStore>,
+    store: Arc<dyn Inboxes>,
     mailboxes: Mailboxes,
     wormholes: Wormholes,
     web: Mutex<Option<OpenEndpoint>>,
@@ -111,12 +108,6 @@ pub struct Numbers {
     pub wormhole_openings: u64,
 }
 
-/// How often the rates of silent recipients are forgotten.
-const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
-
-/// The pause between two shares of expired blobs, for pushes to come through.
-const REAP_PAUSE: Duration = Duration::from_millis(20);
-
 impl Relay {
     /// Starts a relay and returns once it listens.
     ///
@@ -142,90 +133,53 @@ impl Relay {
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
-        Self::open(config, options, key, clock)
+        let starting = async {
+            let listeners = Listeners::open(&config, &options)?;
+            let backend = local::open(&config, &options, Arc::clone(&clock)).await?;
+            let store_path = Some(config.store_path.clone());
+            Ok(Self::serve(
+                (config, options),
+                key,
+                clock,
+                (backend, store_path),
+                listeners,
+            ))
+        };
+        starting
             .await
             .inspect_err(|error| tracing::error!(%error, "relay not started"))
     }
 
-    async fn open(
+    /// Starts one of the relays of `cluster` and returns once it listens. It uses no file, so the
+    /// settings about the store's path and the disk have no effect.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::start`], or why the database can't be used. The first relay of a cluster sets its
+    /// key, and one with another key is refused.
+    pub async fn start_in(
+        cluster: Cluster,
         config: Config,
         options: Options,
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
-    ) -> Result<Self, StartError> {
-        options.check(&config)?;
-        let transit = Transit::new(options.transit);
-        let listeners = Listeners::open(&config)?;
-        let ports = listeners.ports()?;
-        let public_key = key.public();
-        let store = Arc::new(open_store(&config).await?);
-        let mode = options.access;
-        let access = Access::load(Arc::clone(&store), &config, mode, Arc::clone(&clock));
-        let access = Arc::new(access.await?);
-        let (commits, ended) = (store.metrics(), store.ended());
-        let mailbox_store: Arc<dyn MailboxStore> = Arc::<SqliteStore>::clone(&store);
-        let mailboxes = Mailboxes::new(mailbox_store, Arc::clone(&clock), config.mailboxes);
-        let wormholes = Wormholes::new(Arc::clone(&store), Arc::clone(&clock));
-        let store: Arc<dyn InboxStore> = store;
-        let web_metrics = Arc::<WebMetrics>::default();
-        let inboxes = (Arc::clone(&store), Arc::clone(&access));
-        let files = Files::open(&config, options.files, Arc::clone(&clock)).await;
-        let endpoint =
-            NativeEndpoint::new(key, inboxes, files, Arc::clone(&clock), config.sessions);
-        let stop = CancellationToken::new();
-        let expiring = (Arc::clone(&store), mailboxes.clone(), Arc::clone(&clock));
-        let mut tasks = spawn_upkeep(&stop, expiring, config.reap_interval, &endpoint);
-        if let Some(listener) = listeners.health {
-            let source = Source {
-                endpoint: Arc::clone(&endpoint),
-                store: Arc::clone(&store),
-                mailboxes: mailboxes.clone(),
-                wormholes: wormholes.counter(),
-                web: Arc::clone(&web_metrics),
-                transit: transit.metrics(),
-                commits,
-                store_path: config.store_path,
-                started_at_ms: clock.now_ms(),
-            };
-            tasks.push(serve_health(listener, source, config.dev_mode, &stop));
-        }
-
-        endpoint.serve(SessionKind::Receive, listeners.receive);
-        endpoint.serve(SessionKind::Push, listeners.push);
-        tracing::info!("relay started");
-        let relay = Self {
-            public_key,
-            ports,
-            drain: config.shutdown_drain,
-            endpoint,
-            access,
-            store,
-            mailboxes,
-            wormholes,
-            web: Mutex::default(),
-            web_sessions: options.web_sessions,
-            wormhole_port: OnceLock::new(),
-            transit,
-            announcer: Mutex::new(None),
-            listen_receive: config.listen_receive,
-            web_metrics,
-            clock,
-            stop,
-            ended,
-            tasks,
+    ) -> Result<Self, ClusterError> {
+        let starting = async {
+            let listeners = Listeners::open(&config, &options)?;
+            let joining =
+                cluster.into_backend((&config, &options), key.public(), Arc::clone(&clock));
+            let backend = joining.await?;
+            Ok(Self::serve(
+                (config, options),
+                key,
+                clock,
+                (backend, None),
+                listeners,
+            ))
         };
-        *relay.web() = listeners.web.map(|port| relay.serve_port(port));
-        if config.announce {
-            relay.try_announce(config.announce_name.as_deref());
-        }
-        Ok(relay)
-    }
-
-    /// A network that can't be told of the relay is no reason not to serve those who know it.
-    fn try_announce(&self, name: Option<&str>) {
-        if let Err(error) = self.announce(name) {
-            tracing::warn!(%error, "relay not announced");
-        }
+        starting
+            .await
+            .inspect_err(|error| tracing::error!(%error, "relay not started"))
     }
 
     /// The ports it listens on.
@@ -421,6 +375,12 @@ impl Relay {
         self.public_key
     }
 
+    /// Brings [`Self::numbers`], [`Self::file_stats`] and [`Self::capacity`] up to date. That is
+    /// needed only in a cluster, where they are otherwise some seconds old.
+    pub async fn refresh_stats(&self) {
+        self.store.refresh_stats().await;
+    }
+
     /// What it holds at this moment.
     pub fn numbers(&self) -> Numbers {
         let stats = self.store.sums();
@@ -447,7 +407,7 @@ impl Relay {
 
     /// The file transfers that it holds and has served.
     pub fn file_stats(&self) -> FileStats {
-        self.endpoint.files().stats()
+        self.endpoint.file_stats()
     }
 
     /// The bytes that file transfers may use in the present access mode; 0 if they are off.
@@ -462,8 +422,8 @@ impl Relay {
 
     /// Who may have an inbox.
     pub async fn access(&self) -> AccessMode {
-        self.access.refresh().await;
-        self.access.mode()
+        self.endpoint.access().refresh().await;
+        self.endpoint.access().mode()
     }
 
     /// Resolves when this relay can store nothing any more, for a reason that isn't a full disk
@@ -497,7 +457,7 @@ impl Relay {
             task.abort();
             let _ = task.await;
         }
-        self.access.save_seen().await;
+        self.endpoint.access().save_seen().await;
         if let Err(error) = self.store.close().await {
             tracing::error!(%error, "the store has not closed in order");
         }
@@ -521,149 +481,6 @@ impl fmt::Debug for Relay {
             .debug_struct("Relay")
             .field("ports", &self.ports())
             .finish_non_exhaustive()
-    }
-}
-
-/// The sockets of a relay that is about to start.
-struct Listeners {
-    receive: TcpListener,
-    push: TcpListener,
-    health: Option<TcpListener>,
-    web: Option<WebPort>,
-}
-
-impl Listeners {
-    fn open(config: &Config) -> Result<Self, StartError> {
-        let health = config
-            .listen_health
-            .map(|address| listen(Port::Health, address));
-        Ok(Self {
-            receive: listen(Port::Receive, config.listen_receive)?,
-            push: listen(Port::Push, config.listen_push)?,
-            health: health.transpose()?,
-            web: config.web.clone().map(WebPort::open).transpose()?,
-        })
-    }
-
-    fn ports(&self) -> Result<Ports, StartError> {
-        let health = self
-            .health
-            .as_ref()
-            .map(|listener| number_of(Port::Health, listener));
-        Ok(Ports {
-            receive: number_of(Port::Receive, &self.receive)?,
-            push: number_of(Port::Push, &self.push)?,
-            health: health.transpose()?,
-            web: None,
-        })
-    }
-}
-
-async fn open_store(config: &Config) -> Result<SqliteStore, StoreOpenError> {
-    let path = config.store_path.clone();
-    let settings = StoreSettings {
-        limits: config.store,
-        life_ms: config.life_ms,
-        pace: WriterPace::default(),
-    };
-    let reset = config.reset_store;
-    let opening = tokio::task::spawn_blocking(move || SqliteStore::open(&path, settings, reset));
-    opening.await.unwrap_or(Err(StoreOpenError::Panicked))
-}
-
-fn serve_health(
-    listener: TcpListener,
-    source: Source,
-    dev_mode: bool,
-    stop: &CancellationToken,
-) -> JoinHandle<()> {
-    let health = Health {
-        store: Arc::clone(&source.store),
-        metrics: Arc::new(source),
-        dev_mode,
-    };
-    let stopped = stop.clone().cancelled_owned();
-    tokio::spawn(health::serve(
-        listener,
-        health,
-        HealthLimits::default(),
-        stopped,
-    ))
-}
-
-/// Starts what has to be done from time to time.
-fn spawn_upkeep(
-    stop: &CancellationToken,
-    (store, mailboxes, clock): (Arc<dyn InboxStore>, Mailboxes, Arc<dyn Clock>),
-    reap_interval: Duration,
-    endpoint: &Arc<NativeEndpoint>,
-) -> Vec<JoinHandle<()>> {
-    let (access, logging) = (endpoint.access(), log_capacity(&store, endpoint));
-    let (sweeping, saving) = (
-        sweep(Arc::clone(access), Arc::clone(&clock)),
-        Arc::clone(access),
-    );
-    let reaping = reap(store, mailboxes, Arc::clone(access), clock, reap_interval);
-    vec![
-        spawn_until(stop, reaping),
-        spawn_until(
-            stop,
-            reap_files(Arc::clone(endpoint.files()), reap_interval),
-        ),
-        spawn_until(stop, logging),
-        spawn_until(stop, sweeping),
-        spawn_until(stop, async move { saving.keep_saving_seen().await }),
-    ]
-}
-
-fn spawn_until(
-    stop: &CancellationToken,
-    work: impl Future<Output = ()> + Send + 'static,
-) -> JoinHandle<()> {
-    let stop = stop.clone();
-    tokio::spawn(async move {
-        let _ = stop.run_until_cancelled(work).await;
-    })
-}
-
-/// Deletes what has expired, at start and then at every interval.
-async fn reap(
-    store: Arc<dyn InboxStore>,
-    mailboxes: Mailboxes,
-    access: Arc<Access>,
-    clock: Arc<dyn Clock>,
-    interval: Duration,
-) {
-    loop {
-        mailboxes.expire();
-        while store.expire(clock.now_ms()) {
-            tokio::time::sleep(REAP_PAUSE).await;
-        }
-        access.expire().await;
-        tokio::time::sleep(interval).await;
-    }
-}
-
-/// Separate from [`reap`], which mustn't wait while a large file is deleted.
-async fn reap_files(files: Arc<Files>, interval: Duration) {
-    loop {
-        files.expire().await;
-        tokio::time::sleep(interval).await;
-    }
-}
-
-fn log_capacity(
-    store: &Arc<dyn InboxStore>,
-    endpoint: &Arc<NativeEndpoint>,
-) -> impl Future<Output = ()> + use<> {
-    let (store, endpoint) = (Arc::clone(store), Arc::clone(endpoint));
-    async move { capacity_log::run(store, endpoint.no_room()).await }
-}
-
-async fn sweep(access: Arc<Access>, clock: Arc<dyn Clock>) {
-    loop {
-        tokio::time::sleep(SWEEP_INTERVAL).await;
-        access.admission.sweep(clock.now_ms());
     }
 }
 

@@ -24,10 +24,36 @@ pub(crate) struct Shares {
     /// Revoked shares that still hold blobs.
     draining: Vec<(NoisePublic, Weak<Share>)>,
     slots: Arc<Semaphore>,
-    slots_max: usize,
-    bytes_each: u64,
+    limits: ShareLimits,
+}
+
+/// How many shares a relay has, and how large they are.
+#[derive(Clone, Copy)]
+pub(crate) struct ShareLimits {
+    pub(crate) count: u64,
+    pub(crate) bytes_each: u64,
     /// What a blob costs at least, so that a share holds no more blobs than an inbox.
-    charge_min: u64,
+    pub(crate) charge_min: u64,
+}
+
+impl ShareLimits {
+    pub(crate) fn of(limits: &StoreLimits) -> Self {
+        let bytes_each = limits.inbox_bytes_max.clamp(1, SHARE_BYTES_MAX);
+        Self {
+            count: (limits.total_bytes_max / 4 / SHARE_BYTES_MAX).max(SHARES_MIN),
+            bytes_each,
+            charge_min: bytes_each / limits.inbox_blobs_max.max(1),
+        }
+    }
+
+    /// Whether an inbox may get one of `free` shares.
+    pub(crate) const fn allow(self, allowance: Allowance, free: u64) -> bool {
+        match allowance {
+            Allowance::All => free > 0,
+            Allowance::Half => free > self.count / 2,
+            Allowance::Nothing => false,
+        }
+    }
 }
 
 /// Which new shares an inbox may get.
@@ -56,15 +82,12 @@ pub(crate) struct ShareLease {
 
 impl Shares {
     pub(crate) fn new(limits: &StoreLimits) -> Self {
-        let bytes_each = limits.inbox_bytes_max.clamp(1, SHARE_BYTES_MAX);
-        let slots = (limits.total_bytes_max / 4 / SHARE_BYTES_MAX).max(SHARES_MIN);
+        let limits = ShareLimits::of(limits);
         Self {
             inboxes: BTreeMap::new(),
             draining: Vec::new(),
-            slots: semaphore(slots),
-            slots_max: usize::try_from(slots).unwrap_or(usize::MAX),
-            bytes_each,
-            charge_min: bytes_each / limits.inbox_blobs_max.max(1),
+            slots: semaphore(limits.count),
+            limits,
         }
     }
 
@@ -109,7 +132,7 @@ impl Shares {
     ) -> Option<ShareLease> {
         let shares = self.inboxes.get(&inbox)?;
         let (_, share) = shares.iter().find(|(known, _)| *known == token)?;
-        let charge = u32::try_from(charge.max(self.charge_min)).ok()?;
+        let charge = u32::try_from(charge.max(self.limits.charge_min)).ok()?;
         Some(ShareLease {
             _bytes: Arc::clone(&share.bytes)
                 .try_acquire_many_owned(charge)
@@ -128,14 +151,13 @@ impl Shares {
     }
 
     fn allot(&self, allowance: Allowance) -> Option<Arc<Share>> {
-        match allowance {
-            Allowance::All => {}
-            Allowance::Half if self.slots.available_permits() > self.slots_max / 2 => {}
-            Allowance::Half | Allowance::Nothing => return None,
+        let free = self.slots.available_permits() as u64;
+        if !self.limits.allow(allowance, free) {
+            return None;
         }
         Some(Arc::new(Share {
             _slot: Arc::clone(&self.slots).try_acquire_owned().ok()?,
-            bytes: semaphore(self.bytes_each),
+            bytes: semaphore(self.limits.bytes_each),
         }))
     }
 }

@@ -25,6 +25,7 @@ mod inbox_table;
 mod inboxes;
 #[cfg(test)]
 mod mailbox_conformance;
+pub(crate) mod mailbox_rows;
 mod mailbox_table;
 mod mailboxes;
 mod memory;
@@ -40,7 +41,7 @@ mod whole;
 #[cfg(test)]
 mod wormhole_histories;
 mod wormhole_table;
-mod wormhole_transaction;
+pub(crate) mod wormhole_transaction;
 mod wormholes;
 mod writer;
 
@@ -49,26 +50,35 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 
+use crate::database_error::DatabaseError;
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
 use crate::shares::ShareLease;
+use crate::sql::SqlError;
 
 pub use crate::limits::InboxUsage;
 pub use access_table::{AccessError, Quota, TokenUsage};
 pub use backup::{BackupError, BackupProgress, back_up};
+pub(crate) use inboxes::{CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, check_room};
 pub use inboxes::{Capacity, InboxWatch, Sums};
+pub(crate) use mailboxes::WatchFeed;
 pub use mailboxes::{MailboxWatch, SharedMailboxes, WatchEnd, WatchFrame, WatchRefusal};
 pub use memory::MemoryStore;
 pub use operator::Operator;
+pub(crate) use operator::{AccessJob, AccessTables};
 pub(crate) use registry::Registry;
 pub use schema::StoreOpenError;
+pub(crate) use schema::open_exclusively;
 pub(crate) use spool::SpoolFolder;
 pub use sqlite::SqliteStore;
+pub(crate) use whole::Whole;
+pub(crate) use wormhole_table::Counters;
 pub use wormhole_table::WormholeSums;
 pub(crate) use wormholes::{Live, Visitor};
 pub use writer::WriterPace;
@@ -333,10 +343,29 @@ pub struct Chunk {
 
 /// Tells when a put is durable.
 #[derive(Debug)]
-pub struct PutTicket(oneshot::Receiver<Result<(), StoreError>>);
+pub struct PutTicket(oneshot::Receiver<Result<(), PutFailure>>);
+
+/// Why a queued put isn't stored.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum PutFailure {
+    /// Only from a store that checks its limits inside the transaction.
+    Rejected(Rejection),
+    Store(StoreError),
+}
+
+impl PutFailure {
+    const fn as_store_error(self) -> StoreError {
+        match self {
+            Self::Rejected(_) => StoreError::DiskFull,
+            Self::Store(error) => error,
+        }
+    }
+}
 
 impl PutTicket {
-    fn new(room: PutRoom) -> (PutAnswer, Self) {
+    const CLOSED: Result<(), PutFailure> = Err(PutFailure::Store(StoreError::Closed));
+
+    pub(crate) fn new(room: PutRoom) -> (PutAnswer, Self) {
         let (sender, receiver) = oneshot::channel();
         (PutAnswer { sender, room }, Self(receiver))
     }
@@ -347,15 +376,23 @@ impl PutTicket {
     ///
     /// Tells why it isn't stored. It may be put again.
     pub async fn outcome(self) -> Result<(), StoreError> {
-        self.0.await.unwrap_or(Err(StoreError::Closed))
+        self.result().await.map_err(PutFailure::as_store_error)
     }
 
     /// The outcome if it is known by now.
     pub fn try_outcome(&mut self) -> Option<Result<(), StoreError>> {
+        Some(self.try_result()?.map_err(PutFailure::as_store_error))
+    }
+
+    pub(crate) async fn result(self) -> Result<(), PutFailure> {
+        self.0.await.unwrap_or(Self::CLOSED)
+    }
+
+    pub(crate) fn try_result(&mut self) -> Option<Result<(), PutFailure>> {
         match self.0.try_recv() {
-            Ok(outcome) => Some(outcome),
+            Ok(result) => Some(result),
             Err(oneshot::error::TryRecvError::Empty) => None,
-            Err(oneshot::error::TryRecvError::Closed) => Some(Err(StoreError::Closed)),
+            Err(oneshot::error::TryRecvError::Closed) => Some(Self::CLOSED),
         }
     }
 }
@@ -396,13 +433,17 @@ impl From<OwnedSemaphorePermit> for PutRoom {
 
 /// The store's end of a [`PutTicket`]. Dropping it unanswered counts as closed.
 #[derive(Debug)]
-struct PutAnswer {
-    sender: oneshot::Sender<Result<(), StoreError>>,
+pub(crate) struct PutAnswer {
+    sender: oneshot::Sender<Result<(), PutFailure>>,
     room: PutRoom,
 }
 
 impl PutAnswer {
     fn send(self, outcome: Result<(), StoreError>) {
+        self.finish(outcome.map_err(PutFailure::Store));
+    }
+
+    pub(crate) fn finish(self, outcome: Result<(), PutFailure>) {
         drop(self.room);
         // A session that has ended no longer listens, and its blob is stored all the same.
         let _ = self.sender.send(outcome);
@@ -418,6 +459,15 @@ pub enum PutRefusal {
     Unavailable,
 }
 
+impl From<PutRefusal> for Rejection {
+    fn from(refusal: PutRefusal) -> Self {
+        match refusal {
+            PutRefusal::InboxFull => Self::InboxFull,
+            PutRefusal::Unavailable => Self::RelayFull,
+        }
+    }
+}
+
 /// Why a store doesn't do what it is asked. Carries no path and no content.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum StoreError {
@@ -430,8 +480,8 @@ pub enum StoreError {
     /// Another program reads the database for so long that nothing more can be written.
     #[error("another program keeps the database open, and its log is full")]
     LogFull,
-    /// The disk can't be read or written.
-    #[error("the disk doesn't answer")]
+    /// The disk or the database server can't be read or written.
+    #[error("the disk or the database doesn't answer")]
     Io,
     /// The database contradicts itself.
     #[error("the database is damaged")]
@@ -457,6 +507,26 @@ impl From<rusqlite::Error> for StoreError {
     }
 }
 
+impl From<DatabaseError> for StoreError {
+    fn from(error: DatabaseError) -> Self {
+        match error {
+            DatabaseError::Full => Self::DiskFull,
+            DatabaseError::Damaged => Self::Damaged,
+            _ => Self::Io,
+        }
+    }
+}
+
+impl From<SqlError> for StoreError {
+    fn from(error: SqlError) -> Self {
+        match error {
+            SqlError::Sqlite(error) => error.into(),
+            SqlError::Postgres(error) => error.into(),
+            SqlError::Damaged => Self::Damaged,
+        }
+    }
+}
+
 /// Bounds and lifetimes that a store is opened with.
 #[derive(Clone, Copy, Debug)]
 pub struct StoreSettings {
@@ -470,20 +540,20 @@ pub struct StoreSettings {
 
 /// A moment in whole Unix seconds, as stored.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-struct Seconds(u32);
+pub(crate) struct Seconds(pub(crate) u32);
 
 impl Seconds {
-    fn at(now_ms: u64) -> Self {
+    pub(crate) fn at(now_ms: u64) -> Self {
         Self(u32::try_from(now_ms / 1_000).unwrap_or(u32::MAX))
     }
 
     /// The end of a life that starts now, rounded so that no blob lives shorter than promised.
-    fn end_of_life(now_ms: u64, life_ms: u64) -> Self {
+    pub(crate) fn end_of_life(now_ms: u64, life_ms: u64) -> Self {
         let end_ms = now_ms.saturating_add(life_ms);
         Self(u32::try_from(end_ms.div_ceil(1_000)).unwrap_or(u32::MAX))
     }
 
-    fn as_ms(self) -> u64 {
+    pub(crate) fn as_ms(self) -> u64 {
         u64::from(self.0).saturating_mul(1_000)
     }
 }

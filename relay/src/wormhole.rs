@@ -40,6 +40,7 @@ pub use memory::MemoryShelf;
 pub use memory_server::MemoryServer;
 pub use nameplate::Nameplate;
 pub use reply::{Address, Reply, Welcome, error_text, message_text};
+pub(crate) use rules::SIDES_MAX;
 pub use rules::{Added, Answer, Audience, Notice, Opening, Refusal, Rules};
 pub use transaction::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
 pub use usage::{Client, Times, Usage, UsageResult};

@@ -1,8 +1,10 @@
 //! A real relay in the test's process, on loopback.
 
+mod cluster;
+
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
@@ -10,13 +12,15 @@ use sealpost_engine::link::RelayUrl;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_relay::cluster::open_operator;
 use sealpost_relay::store::{Operator, Quota};
 use sealpost_relay::{
-    Clock, Config, FilesConfig, Numbers, Options, Ports, Relay, StartError, StoreOpenError,
-    SystemClock, WebConfig,
+    Clock, Config, FileStats, FilesConfig, Numbers, Options, Ports, Relay, StartError,
+    StoreOpenError, SystemClock, WebConfig,
 };
 use tempfile::TempDir;
 
+use self::cluster::Proxy;
 use crate::wait::TIMEOUT;
 
 const FREE_PORT: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
@@ -42,6 +46,7 @@ pub fn loopback_config(directory: &Path) -> Config {
 
 /// Configures a [`TestRelay`]. The defaults are [`loopback_config`] in a new temporary directory,
 /// a new key and the system clock. Files are on, without a reserve of free disk space.
+#[derive(Clone)]
 #[must_use]
 pub struct TestRelayBuilder {
     config: Config,
@@ -105,7 +110,7 @@ impl TestRelayBuilder {
 
     /// Retries while a port or the store is in use. When another test of this process spawns a
     /// child, that child holds a stopped relay's sockets and file lock until it calls `exec`.
-    async fn start_when_free(&self) -> Relay {
+    async fn start_when_free(&self) -> Running {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             match self.start_relay().await {
@@ -119,15 +124,31 @@ impl TestRelayBuilder {
         }
     }
 
-    async fn start_relay(&self) -> Result<Relay, StartError> {
-        let clock = Arc::clone(&self.clock);
-        Relay::start_with(
-            self.config.clone(),
-            self.options.clone(),
-            self.key.clone(),
-            clock,
-        )
-        .await
+    async fn start_relay(&self) -> Result<Running, StartError> {
+        let (relays, proxy) = match cluster::config_of(&self.config.store_path) {
+            Some(cluster) => cluster::start(self, &cluster).await?,
+            None => {
+                let (config, options) = (self.config.clone(), self.options.clone());
+                let (key, clock) = (self.key.clone(), Arc::clone(&self.clock));
+                (
+                    vec![Relay::start_with(config, options, key, clock).await?],
+                    None,
+                )
+            }
+        };
+        Ok(Running { relays, proxy })
+    }
+}
+
+/// One relay, or those of a cluster.
+struct Running {
+    relays: Vec<Relay>,
+    proxy: Option<Proxy>,
+}
+
+impl Running {
+    fn ports(&self) -> Ports {
+        (self.proxy.as_ref()).map_or_else(|| self.relays[0].ports(), |proxy| proxy.ports)
     }
 }
 
@@ -136,16 +157,18 @@ impl TestRelayBuilder {
 /// Dropping it aborts the relay and deletes its directory.
 pub struct TestRelay {
     // Declared first, so that it is dropped before its directory.
-    running: Option<Relay>,
+    running: Option<Running>,
+    observer: OnceLock<Relay>,
     ports: Ports,
     setup: TestRelayBuilder,
 }
 
 impl TestRelay {
-    fn new(relay: Relay, setup: TestRelayBuilder) -> Self {
+    fn new(relay: Running, setup: TestRelayBuilder) -> Self {
         Self {
             ports: relay.ports(),
             running: Some(relay),
+            observer: OnceLock::new(),
             setup,
         }
     }
@@ -177,8 +200,11 @@ impl TestRelay {
 
     /// Shuts the relay down gracefully.
     pub async fn stop(&mut self) {
-        let relay = self.running.take().expect("the relay is running");
-        relay.stop().await;
+        let Running { relays, proxy } = self.running.take().expect("the relay is running");
+        drop(proxy);
+        for relay in relays {
+            relay.stop().await;
+        }
     }
 
     /// Drops the relay without a graceful shutdown. Its directory stays.
@@ -230,16 +256,80 @@ impl TestRelay {
         &mut self.setup.options.files
     }
 
-    /// Returns the relay itself, which must be running.
+    /// Returns the relay itself, which must be running; of a cluster, the first.
     #[track_caller]
-    pub const fn running(&self) -> &Relay {
-        self.running.as_ref().expect("the relay is running")
+    pub fn running(&self) -> &Relay {
+        &self.relays()[0]
+    }
+
+    #[track_caller]
+    fn relays(&self) -> &[Relay] {
+        &self.running.as_ref().expect("the relay is running").relays
+    }
+
+    /// Returns a relay whose statistics of the store are up to date.
+    #[track_caller]
+    fn observer(&self) -> &Relay {
+        let Some(cluster) = cluster::config_of(&self.setup.config.store_path) else {
+            return self.running();
+        };
+        let observer = self
+            .observer
+            .get_or_init(|| cluster::observer(&self.setup, &cluster));
+        cluster::block_on(observer.refresh_stats());
+        observer
     }
 
     /// Returns the statistics of the running relay.
     #[track_caller]
     pub fn stats(&self) -> Numbers {
-        self.running().numbers()
+        let sum = |of: fn(Numbers) -> u64| self.relays().iter().map(|one| of(one.numbers())).sum();
+        Numbers {
+            connections: sum(|numbers| numbers.connections),
+            receive_sessions: sum(|numbers| numbers.receive_sessions),
+            web_connections: sum(|numbers| numbers.web_connections),
+            watches: sum(|numbers| numbers.watches),
+            wormhole_openings: sum(|numbers| numbers.wormhole_openings),
+            ..self.observer().numbers()
+        }
+    }
+
+    /// Returns the statistics of its file transfers.
+    #[track_caller]
+    pub fn file_stats(&self) -> FileStats {
+        let sum =
+            |of: fn(FileStats) -> u64| self.relays().iter().map(|one| of(one.file_stats())).sum();
+        let mut stats = self.observer().file_stats();
+        (stats.sessions, stats.refused) = (sum(|one| one.sessions), sum(|one| one.refused));
+        (stats.expired, stats.failures) = (sum(|one| one.expired), sum(|one| one.failures));
+        stats.received_bytes = sum(|one| one.received_bytes);
+        stats.sent_bytes = sum(|one| one.sent_bytes);
+        stats
+    }
+
+    /// Returns the first row of a query as texts, which is empty if there is none. `None` unless the
+    /// tests run on PostgreSQL.
+    pub fn postgres_row(&self, query: &str) -> Option<Vec<String>> {
+        let path = &self.setup.config.store_path;
+        cluster::config_of(path).map(|_| cluster::block_on(cluster::sql(path, query)))
+    }
+
+    /// Returns whether the chunks of any file are stored.
+    pub fn has_chunks(&self) -> bool {
+        let path = &self.setup.config.store_path;
+        match cluster::config_of(path) {
+            Some(cluster) => cluster::has_chunks(path, &cluster),
+            None => {
+                let files = path
+                    .with_extension("files")
+                    .read_dir()
+                    .into_iter()
+                    .flatten();
+                files
+                    .flatten()
+                    .any(|file| file.path().extension() == Some("chunks".as_ref()))
+            }
+        }
     }
 
     /// Returns the ports of the latest start, also while the relay is stopped.
@@ -274,7 +364,10 @@ impl TestRelay {
     /// Opens the access tables, as the relay's `token` commands do.
     #[track_caller]
     pub fn operator(&self) -> Operator {
-        Operator::open(&self.store_path()).expect("the store opens")
+        let path = self.store_path();
+        let cluster = cluster::config_of(&path);
+        let opened = cluster.map_or_else(|| Operator::open(&path), |one| open_operator(&one));
+        opened.expect("the store opens")
     }
 
     /// Makes the relay private, and returns a new token called `name` with the default quota.

@@ -10,6 +10,7 @@
 //! | [`program`] | a built program of the workspace |
 //! | [`process`] | a running process that ends with its value |
 //! | [`relay_process`] | the stand-alone relay |
+//! | [`postgres`], [`cluster`] | a database server; three relays on two of them, behind HAProxy |
 //! | [`device_process`] | a device: one profile of the command-line client |
 //! | [`engine_device`] | a device whose engine runs in this process |
 //! | [`file_tree`] | random files and their hashes |
@@ -39,6 +40,7 @@
 //! | [`time_goal`] | how long a person should have to wait |
 //! | [`log_canary`] | words that no log may contain |
 
+pub mod cluster;
 pub mod conversation;
 pub mod counting_proxy;
 pub mod delivery_account;
@@ -61,6 +63,7 @@ pub mod membership_simulation;
 pub mod page;
 pub mod phone;
 pub mod port;
+pub mod postgres;
 pub mod process;
 pub mod program;
 pub mod receipt_simulation;

@@ -145,6 +145,12 @@ impl RelayProcess {
         Ok(())
     }
 
+    /// Adds variables to its environment, for its next start and its next commands.
+    pub fn configure(&mut self, settings: &[(&str, &str)]) {
+        let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
+        self.environment.extend(settings.iter().map(owned));
+    }
+
     /// Uses another build of the relay from its next start on, with the same store and ports.
     pub fn use_program(&mut self, program: &Path) {
         program.clone_into(&mut self.program);

@@ -1,4 +1,4 @@
-//! Many devices push to many others through one relay that is killed again and again.
+//! Many devices push to many others through relays that are killed again and again.
 //!
 //! Owns: the load and the kills. What counts as a fault is said in [`crate::stream_account`].
 //! Every decision comes from the seed, each actor with a stream of its own, so that a seed
@@ -9,6 +9,8 @@
 //! acknowledge all, some or nothing of a session, and come back. In the end no more is sent,
 //! everything is acknowledged, and a new session of each device must find its inbox empty.
 
+mod target;
+
 use std::collections::VecDeque;
 use std::io;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -18,13 +20,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use rand_chacha::ChaCha20Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
-use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::frame::Frame;
+use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
+use self::target::{FailingCluster, Target};
+use crate::cluster::Cluster;
 use crate::relay_process::{LIMITS_OFF, RelayProcess};
 use crate::relay_session::RelaySession;
 use crate::stream_account::{StreamAccount, StreamId, StreamTally};
@@ -71,6 +74,7 @@ struct Shared {
     receive_port: u16,
     push_port: u16,
     seed: u64,
+    may_refuse: bool,
 }
 
 impl Shared {
@@ -95,8 +99,28 @@ impl Shared {
 ///
 /// When the relay can't be started, refuses a push, or its inboxes don't get empty.
 pub fn run(plan: &Plan, tell: &mut dyn FnMut(&str)) -> anyhow::Result<StreamTally> {
-    let mut relay = RelayProcess::start_with(&LIMITS_OFF)?;
-    let address = RelayAddress::parse(&relay.address()?).context("the relay's address")?;
+    run_on(RelayProcess::start_with(&LIMITS_OFF)?, plan, tell)
+}
+
+/// Runs the plan on a [`Cluster`], whose primary is killed in the middle.
+///
+/// # Errors
+///
+/// As [`run`], but pushes may be refused as unavailable.
+pub fn run_cluster(plan: &Plan, tell: &mut dyn FnMut(&str)) -> anyhow::Result<StreamTally> {
+    let target = FailingCluster {
+        cluster: Cluster::start(&LIMITS_OFF)?,
+        has_failed_over: false,
+    };
+    run_on(target, plan, tell)
+}
+
+fn run_on<T: Target>(
+    mut relay: T,
+    plan: &Plan,
+    tell: &mut dyn FnMut(&str),
+) -> anyhow::Result<StreamTally> {
+    let address = relay.address()?;
     let shared = Arc::new(Shared {
         account: Mutex::default(),
         phase: AtomicU8::new(LOAD),
@@ -104,6 +128,7 @@ pub fn run(plan: &Plan, tell: &mut dyn FnMut(&str)) -> anyhow::Result<StreamTall
         receive_port: address.receive_port(),
         push_port: address.push_port(),
         seed: plan.seed,
+        may_refuse: T::MAY_REFUSE,
     });
     let runtime = Runtime::new()?;
     let (mut senders, mut receivers) = (JoinSet::new(), JoinSet::new());
@@ -124,7 +149,7 @@ pub fn run(plan: &Plan, tell: &mut dyn FnMut(&str)) -> anyhow::Result<StreamTall
     // What is missing by then is in the account.
     if tally.is_exact() {
         drained.context("receivers")?;
-        relay.stop()?;
+        relay.finish()?;
     }
     Ok(tally)
 }
@@ -141,7 +166,7 @@ async fn all(devices: &mut JoinSet<anyhow::Result<()>>) -> anyhow::Result<()> {
 
 fn kill_again_and_again(
     plan: &Plan,
-    relay: &mut RelayProcess,
+    relay: &mut impl Target,
     shared: &Shared,
     tell: &mut dyn FnMut(&str),
 ) -> anyhow::Result<()> {
@@ -156,13 +181,11 @@ fn kill_again_and_again(
         if pause >= rest {
             break;
         }
-        relay.kill();
-        std::thread::sleep(Duration::from_millis(u64::from(rng.next_u32() % 200)));
-        relay.resume()?;
+        let victim = relay.strike(&mut rng, rest - pause < plan.time / 2)?;
         kills += 1;
         let (deliveries, acknowledged) = shared.account().progress();
         tell(&format!(
-            "kill {kills}: {acknowledged} acknowledged, {deliveries} deliveries"
+            "kill {kills}, {victim}: {acknowledged} acknowledged, {deliveries} deliveries"
         ));
     }
     ensure!(kills > 0, "the relay was never killed");
@@ -228,6 +251,10 @@ async fn push(
         };
         match Frame::decode(&session.hear().await?).map_err(io::Error::other)? {
             Frame::Ack => {}
+            Frame::Error(Refusal::Unavailable) if shared.may_refuse => {
+                sleep(RETRY).await;
+                return Ok(());
+            }
             Frame::Error(refusal) => {
                 let text = format!("{refusal:?}");
                 return Err(io::Error::new(io::ErrorKind::QuotaExceeded, text));

@@ -157,7 +157,7 @@ fn keep_unknown_devices(operator: &Operator, name: &str, now_ms: u64) -> Result<
     if keys.is_empty() {
         return Ok(());
     }
-    let taken: BTreeSet<_> = operator.tokens()?.into_iter().map(|one| one.name).collect();
+    let taken: BTreeSet<_> = operator.token_names()?.into_iter().collect();
     let numbered = (2..=taken.len() + 1).map(|number| format!("{name} {number}"));
     let mut names = std::iter::once(name.to_owned()).chain(numbered);
     let name = names.find(|name| !taken.contains(name)).unwrap_or_default();

@@ -7,8 +7,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::{
-    AccessMode, Config, FilesConfig, Hosts, Options, TlsFiles, TransitConfig, WebConfig,
-    WormholeConfig,
+    AccessMode, ClusterConfig, Config, FilesConfig, Hosts, Options, TlsFiles, TransitConfig,
+    WebConfig, WormholeConfig,
 };
 
 /// Every setting of the file and its value, as TOML.
@@ -18,6 +18,23 @@ pub fn effective_toml(config: &Config, key_path: &Path) -> String {
 
 /// As [`effective_toml`], for a relay that is started with `options`.
 pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) -> String {
+    effective_toml_in(None, config, options, key_path)
+}
+
+/// As [`effective_toml_with`], for a relay that may be in a cluster. The DSN is not shown.
+pub fn effective_toml_in(
+    cluster: Option<&ClusterConfig>,
+    config: &Config,
+    options: &Options,
+    key_path: &Path,
+) -> String {
+    let (kind, dsn) = cluster.map_or(("sqlite", ""), |_| ("postgres", "(not shown)"));
+    let bucket = cluster.and_then(|cluster| cluster.bucket.as_ref());
+    let name = bucket.map_or_else(String::new, |one| format!("{}/{}", one.name, one.prefix));
+    let endpoint = bucket.and_then(|bucket| bucket.endpoint.as_deref());
+    let mut files_values = files_values(&options.files);
+    files_values.push(("s3_bucket", text_of(name.trim_end_matches('/'))));
+    files_values.push(("s3_endpoint", text_of(endpoint.unwrap_or_default())));
     let mut relay_values = relay_values(config, key_path);
     let access = options.access.map_or("", AccessMode::as_str);
     relay_values.push(("access", text_of(access)));
@@ -25,7 +42,8 @@ pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) 
     web_values.push(("sessions", options.web_sessions.to_string()));
     let (store, path) = (&config.store, text_of(&config.store_path.to_string_lossy()));
     let store_values = vec![
-        ("type", text_of("sqlite")),
+        ("type", text_of(kind)),
+        ("postgres_dsn", text_of(dsn)),
         ("sqlite_path", path),
         ("max_bytes", store.total_bytes_max.to_string()),
         ("min_free_bytes", store.disk_free_bytes_min.to_string()),
@@ -35,7 +53,7 @@ pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) 
         section("web", &web_values),
         section("wormhole", &wormhole_values(config)),
         section("transit", &transit_values(&options.transit)),
-        section("files", &files_values(&options.files)),
+        section("files", &files_values),
         section("store", &store_values),
     ];
     sections.join("\n")

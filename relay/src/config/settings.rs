@@ -4,12 +4,14 @@
 //! same table, so no two of them can disagree about a range. Later sources win: file, then
 //! environment, then options. Never does: read the file or the environment itself.
 
+mod cluster;
 mod files;
 mod transit;
 mod value;
 mod web;
 mod wormhole;
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -17,6 +19,7 @@ use std::path::PathBuf;
 use sealpost_protocol::key::NoiseSecret;
 use toml::de::{DeTable, DeValue};
 
+use self::cluster::ClusterDraft;
 use self::value::{
     BYTES_MAX, COUNT, QUOTA_BYTES, access, address, body_bytes, checked, deadline, duration,
     milliseconds, number, path, switch, unless, words,
@@ -43,6 +46,9 @@ pub struct Settings {
     /// A key that the operator supplies instead of having one generated.
     pub supplied_key: Option<SuppliedKey>,
     web: WebDraft,
+    cluster: ClusterDraft,
+    /// Where each key was last set.
+    places: BTreeMap<&'static str, Place>,
 }
 
 /// A relay key out of the environment.
@@ -130,7 +136,9 @@ impl Settings {
     }
 
     fn set(&mut self, setting: &Setting, place: Place, value: &str) -> Result<(), ConfigError> {
-        (setting.apply)(self, trim(value)).map_err(|reason| setting.refuse(place, reason))?;
+        (setting.apply)(self, trim(value))
+            .map_err(|reason| setting.refuse(place.clone(), reason))?;
+        self.places.extend(setting.key.map(|key| (key, place)));
         self.config.web = self.web.config();
         Ok(())
     }
@@ -222,13 +230,8 @@ const SETTINGS: &[Setting] = settings! { |to, text|
         to.config.store.disk_free_bytes_min = number(text, 0..=BYTES_MAX)?;
 };
 
-/// The settings that store nothing or that only the environment can give.
+/// The settings that only the environment can give.
 const SPECIAL_SETTINGS: &[Setting] = &[
-    Setting {
-        key: Some("store.type"),
-        variable: "TRUESEAL_RELAY_STORE_TYPE",
-        apply: |_, text| (text == "sqlite").then_some(()).ok_or(Reason::UnknownStore),
-    },
     Setting {
         key: None,
         variable: "TRUESEAL_RELAY_DEV",
@@ -254,6 +257,7 @@ const SPECIAL_SETTINGS: &[Setting] = &[
 fn all() -> impl Iterator<Item = &'static Setting> {
     let endpoints = web::SETTINGS.iter().chain(wormhole::SETTINGS);
     let endpoints = endpoints.chain(transit::SETTINGS).chain(files::SETTINGS);
+    let endpoints = endpoints.chain(cluster::SETTINGS);
     SETTINGS.iter().chain(SPECIAL_SETTINGS).chain(endpoints)
 }
 

@@ -15,11 +15,12 @@ use axum::extract::ws::WebSocketUpgrade;
 use axum::http::header::{AUTHORIZATION, SEC_WEBSOCKET_PROTOCOL};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Response, StatusCode};
-use sealpost_protocol::link::key::{Direction, LinkToken};
+use sealpost_protocol::link::key::LinkToken;
 
 use self::page_body::{PageBody, Reading, Slots};
 use self::watch::{Close, MESSAGE_BYTES_MAX};
 use super::web::{Asked, RequestBody, WebEndpoint};
+use crate::backend::Place;
 use crate::config::Claims;
 use crate::mailbox::MailboxAccess;
 use crate::store::WatchRefusal;
@@ -67,16 +68,13 @@ pub(super) async fn answer(
                             page(endpoint, place, (after, limit)).await
                         }
                         DirectionRequest::Prune(through) => prune(endpoint, place, through).await,
-                        DirectionRequest::Head => head(endpoint, place),
+                        DirectionRequest::Head => head(endpoint, place).await,
                     }
                 }
             }
         }
     }
 }
-
-/// The mailbox with its token, and one of its sides.
-type Place = (MailboxAccess, Direction);
 
 /// The token that a request shows. Browsers can't set the header for a watch, and offer it as
 /// a subprotocol.
@@ -100,7 +98,8 @@ async fn claim(
     access: MailboxAccess,
 ) -> Result<Response<Body>, Problem> {
     let may_make = endpoint.claims() == Claims::Open;
-    if may_make && !endpoint.mailboxes().holds(&access.mailbox) {
+    let holds = endpoint.mailboxes().holds(access.mailbox);
+    if may_make && !holds.await.map_err(Problem::Store)? {
         let taken = endpoint
             .addresses()
             .take_creation(asked.address, asked.at_ms);
@@ -110,8 +109,11 @@ async fn claim(
     Ok(answer::claimed(&claimed))
 }
 
-fn head(endpoint: &WebEndpoint, (access, direction): Place) -> Result<Response<Body>, Problem> {
-    let head = endpoint.mailboxes().head_as(&access, direction)?;
+async fn head(
+    endpoint: &WebEndpoint,
+    (access, direction): Place,
+) -> Result<Response<Body>, Problem> {
+    let head = endpoint.mailboxes().head_as(&access, direction).await?;
     Ok(answer::with_head(StatusCode::OK, &head))
 }
 
@@ -121,7 +123,7 @@ async fn page(
     bounds: (u64, usize),
 ) -> Result<Response<Body>, Problem> {
     let mailboxes = endpoint.mailboxes().clone();
-    let index = mailboxes.page_index_as(&access, direction, bounds)?;
+    let index = mailboxes.page_index_as(&access, direction, bounds).await?;
     let (head, more) = (index.head, index.more);
     let read = move |slots: &Slots| -> Reading {
         let first = slots.first().map_or(0, |(sequence, _)| *sequence);
@@ -155,7 +157,7 @@ async fn store(
     sequence: u64,
     body: RequestBody,
 ) -> Result<Response<Body>, Problem> {
-    endpoint.mailboxes().head_as(&access, direction)?;
+    endpoint.mailboxes().head_as(&access, direction).await?;
     let place = (access.mailbox, direction);
     let taken = endpoint.addresses().take_put(place, endpoint.now_ms());
     taken.map_err(Problem::RateLimited)?;
@@ -172,7 +174,7 @@ async fn watch(
     mut parts: Parts,
 ) -> Result<Response<Body>, Problem> {
     // Whoever may not watch is told so before the connection becomes another one.
-    endpoint.mailboxes().head_as(&access, direction)?;
+    endpoint.mailboxes().head_as(&access, direction).await?;
     let upgrade = parts.extract::<WebSocketUpgrade>().await;
     let upgrade = upgrade
         .map_err(|_| Problem::BadRequest)?
@@ -181,7 +183,11 @@ async fn watch(
         .max_frame_size(MESSAGE_BYTES_MAX);
     let (stopping, beat) = (endpoint.stopping(), endpoint.limits().watch_beat);
     let mailboxes = endpoint.mailboxes().clone();
-    let begun = match mailboxes.watch_as(&access, direction) {
+    let begun = match mailboxes
+        .watch_as(access, direction)
+        .await
+        .map_err(Problem::Store)?
+    {
         Ok(watch) => Ok(watch),
         // Upgrade and then close: browsers hide the status of a refused upgrade, so a page couldn't
         // tell a full relay from a dead one.
@@ -194,7 +200,7 @@ async fn watch(
     let answer = upgrade.on_upgrade(move |socket| async move {
         match begun {
             Ok(watch) => {
-                let is_over = move || mailboxes.is_over(&access.mailbox);
+                let is_over = || mailboxes.is_over(access.mailbox);
                 watch::serve(socket, watch, beat, stopping, is_over).await;
             }
             Err(close) => watch::refuse(socket, close).await,

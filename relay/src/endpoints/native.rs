@@ -40,12 +40,12 @@ use self::session_count::SessionCount;
 use self::slots::{Slot, Slots};
 use self::socket::Socket;
 use crate::access::Access;
+use crate::backend::{Backend, Inboxes};
 use crate::clock::Clock;
-use crate::files::Files;
+use crate::files::{FileStats, Files, Transfers};
 use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::{EndpointMetrics, PortMetrics};
-use crate::store::InboxStore;
 
 /// Bytes of all pushes that are queued for a commit. A session that would go over it waits before
 /// it reads on.
@@ -57,11 +57,12 @@ const CANCEL_GRACE: Duration = Duration::from_secs(2);
 /// What the sessions of the native endpoint share.
 pub(crate) struct NativeEndpoint {
     key: NoiseSecret,
-    store: Arc<dyn InboxStore>,
+    inboxes: Arc<dyn Inboxes>,
     clock: Arc<dyn Clock>,
     limits: SessionLimits,
     access: Arc<Access>,
     files: Arc<Files>,
+    transfers: Arc<dyn Transfers>,
     push_room: Arc<Semaphore>,
     receive_sessions: SessionCount,
     /// The Receive Sessions of unregistered keys on a private relay.
@@ -101,8 +102,7 @@ pub(crate) enum SessionKind {
 impl NativeEndpoint {
     pub(crate) fn new(
         key: NoiseSecret,
-        (store, access): (Arc<dyn InboxStore>, Arc<Access>),
-        files: Arc<Files>,
+        backend: &Backend,
         clock: Arc<dyn Clock>,
         limits: SessionLimits,
     ) -> Arc<Self> {
@@ -113,11 +113,12 @@ impl NativeEndpoint {
         };
         Arc::new(Self {
             key,
-            store,
+            inboxes: Arc::clone(&backend.inboxes),
+            access: Access::new(Arc::clone(&backend.registrations), Arc::clone(&clock)),
             clock,
             limits,
-            access,
-            files,
+            files: Arc::clone(&backend.files),
+            transfers: Arc::clone(&backend.transfers),
             push_room: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
             strangers: Slots::new(STRANGER_SESSIONS_MAX),
@@ -203,7 +204,7 @@ impl NativeEndpoint {
             self.receive.tasks.wait().await;
         };
         let _ = tokio::time::timeout(CANCEL_GRACE, rest).await;
-        self.files.close().await;
+        self.transfers.close().await;
     }
 
     /// Ends everything at once.
@@ -233,13 +234,13 @@ impl NativeEndpoint {
         &self.access
     }
 
-    pub(crate) const fn files(&self) -> &Arc<Files> {
-        &self.files
+    pub(crate) fn file_stats(&self) -> FileStats {
+        self.files.stats(self.transfers.usage())
     }
 
     /// The quota of file transfers in the present access mode; 0 if uploads are refused.
     pub(crate) fn file_quota(&self) -> u64 {
-        let is_private = self.access.admission.registry().is_private;
+        let is_private = self.access.registry().is_private;
         self.files.config.quota(is_private)
     }
 

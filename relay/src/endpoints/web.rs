@@ -448,7 +448,7 @@ impl WebEndpoint {
             let paused = addresses.check_pause(asked.address, asked.at_ms);
             paused.map_err(Problem::RateLimited)?;
             let route = ChunkRoute::parse(&parts)?;
-            files::authorize(&self.mailboxes, &route.mailbox, &parts)?;
+            files::authorize(&self.mailboxes, &route.mailbox, &parts).await?;
             return route.answer(files.as_ref(), body).await;
         }
         let taken = addresses.take_request(asked.address, asked.at_ms);
@@ -483,10 +483,10 @@ impl WebEndpoint {
         let rest = parts.uri.path().strip_prefix(files::BASE);
         let Some(mailbox) = rest.and_then(MailboxId::parse) else {
             let mailbox = ChunkRoute::parse(&parts)?.mailbox;
-            files::authorize(&self.mailboxes, &mailbox, &parts)?;
+            files::authorize(&self.mailboxes, &mailbox, &parts).await?;
             return self.computers.forward(mailbox, &parts, body).await;
         };
-        files::authorize(&self.mailboxes, &mailbox, &parts)?;
+        files::authorize(&self.mailboxes, &mailbox, &parts).await?;
         let (computers, ended) = (self.computers.clone(), self.stopping.child_token());
         let serve = move |pipe| computers.attach(mailbox, pipe, ended);
         pipe::upgrade(self, asked, parts, serve).await

@@ -21,9 +21,10 @@ use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 
 use self::session::{Caller, Session};
 use super::web::{Asked, REAL_IP, WebEndpoint};
+use crate::backend::WormholeStore;
 use crate::clock::Clock;
 use crate::config::WormholeConfig;
-use crate::store::{SqliteStore, WormholeSums};
+use crate::store::WormholeSums;
 use crate::wormhole::{Address, Rules};
 
 /// The path of the WebSocket.
@@ -47,24 +48,18 @@ const REAL_PORT: HeaderName = HeaderName::from_static("x-real-port");
 /// A relay's wormhole mailboxes, as its endpoints reach them.
 #[derive(Clone)]
 pub(crate) struct Wormholes {
-    store: Arc<SqliteStore>,
+    store: Arc<dyn WormholeStore>,
     clock: Arc<dyn Clock>,
 }
 
 impl Wormholes {
-    pub(crate) fn new(store: Arc<SqliteStore>, clock: Arc<dyn Clock>) -> Self {
+    pub(crate) fn new(store: Arc<dyn WormholeStore>, clock: Arc<dyn Clock>) -> Self {
         Self { store, clock }
     }
 
     /// What is stored, and how many connections have a mailbox open.
     pub(crate) fn stats(&self) -> (WormholeSums, u64) {
-        self.store.wormhole_stats()
-    }
-
-    /// The same, for whoever asks again and again.
-    pub(crate) fn counter(&self) -> Box<dyn Fn() -> (WormholeSums, u64) + Send + Sync> {
-        let wormholes = self.clone();
-        Box::new(move || wormholes.stats())
+        self.store.stats()
     }
 
     /// Prunes at once and then again and again.
@@ -75,7 +70,7 @@ impl Wormholes {
             while self.clock.is_set() {
                 let now_ms = self.clock.now_ms();
                 let moments = (*started_ms.get_or_insert(now_ms), now_ms);
-                match self.store.prune_wormholes(rules, moments).await {
+                match self.store.prune(rules, moments).await {
                     Ok(true) => {}
                     Ok(false) | Err(_) => break,
                 }

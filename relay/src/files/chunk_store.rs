@@ -12,7 +12,7 @@ use crate::folder::{create_private_folder, folder_of, private_file, sync_folder}
 /// Durable storage for records and chunks. Every method may block.
 ///
 /// The caller serializes the changes to one record, and writes a transfer's chunks in order.
-pub(super) trait ChunkStore: Send + Sync {
+pub(crate) trait ChunkStore: Send + Sync {
     /// Returns every intact transfer and tombstone, and deletes what a crash has left of others.
     fn load(&self) -> io::Result<Vec<(TransferId, Record)>>;
 
@@ -50,13 +50,13 @@ const DRAFT: &str = "draft";
 ///
 /// The record is a file of its own, so that syncing it doesn't wait for the chunks that have
 /// arrived since. No file stays open between calls, so transfers use up no file descriptors.
-pub(super) struct ChunkFolder {
+pub(crate) struct ChunkFolder {
     folder: PathBuf,
 }
 
 impl ChunkFolder {
     /// The folder that belongs to a database: `inbox.files` for `inbox.db`.
-    pub(super) fn beside(store_path: &Path) -> Self {
+    pub(crate) fn beside(store_path: &Path) -> Self {
         let folder = store_path.with_extension("files");
         Self { folder }
     }

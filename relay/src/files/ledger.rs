@@ -20,7 +20,7 @@ pub(super) const TRANSFERS_MAX: usize = 10_000;
 const TOKEN_TRANSFERS_MAX: usize = TRANSFERS_MAX / 2;
 
 /// Tombstones. Beyond this, those that expire first are dropped early.
-pub(super) const TOMBSTONES_MAX: usize = 10_000;
+pub(crate) const TOMBSTONES_MAX: usize = 10_000;
 
 /// A request to create a transfer or to resume its upload.
 pub(crate) struct UploadRequest {
@@ -31,6 +31,62 @@ pub(crate) struct UploadRequest {
     pub(crate) bytes_max: u64,
     /// On a private relay, the sender's access tokens with their quotas. One must have room.
     pub(crate) accounts: Option<Vec<(TokenHash, u64)>>,
+}
+
+impl UploadRequest {
+    /// The record with which the upload continues: the existing one, or a new one if it fits.
+    /// `usage` returns the count and the charge of an access token's live transfers, or of all.
+    pub(crate) fn admit(
+        &self,
+        existing: Option<&Record>,
+        usage: impl Fn(Option<TokenHash>) -> (usize, u64),
+        now_ms: u64,
+        life_ms: u64,
+    ) -> Result<Record, Rejection> {
+        if let Some(record) = existing {
+            record.stored()?;
+            let is_same = record.layout == self.layout;
+            return is_same.then(|| record.clone()).ok_or(Rejection::Malformed);
+        }
+        let charge = self.layout.sealed_bytes().max(CHARGE_BYTES_MIN);
+        if self.layout.sealed_bytes() > self.bytes_max {
+            return Err(Rejection::TooLarge);
+        }
+        let accounts = self.accounts.as_deref();
+        let account = accounts.map(|accounts| self.choose_account(accounts, &usage));
+        let account = account.transpose()?;
+        let (transfers, bytes) = usage(None);
+        if transfers >= TRANSFERS_MAX || !fits(bytes, charge, self.bytes_max) {
+            return Err(Rejection::RelayFull);
+        }
+        let recipients = self.recipients.iter().map(|hash| (*hash, false));
+        Ok(Record {
+            state: State::Live,
+            layout: self.layout,
+            chunks: 0,
+            expires_at_ms: now_ms.saturating_add(life_ms),
+            active_at_ms: now_ms,
+            account,
+            recipients: recipients.collect(),
+        })
+    }
+
+    fn choose_account(
+        &self,
+        accounts: &[(TokenHash, u64)],
+        usage: impl Fn(Option<TokenHash>) -> (usize, u64),
+    ) -> Result<TokenHash, Rejection> {
+        let bytes = self.layout.sealed_bytes();
+        let mut rejection = Rejection::TooLarge;
+        for (account, bytes_max) in accounts.iter().filter(|(_, max)| bytes <= *max) {
+            let (count, used) = usage(Some(*account));
+            if count < TOKEN_TRANSFERS_MAX && fits(used, bytes.max(CHARGE_BYTES_MIN), *bytes_max) {
+                return Ok(*account);
+            }
+            rejection = Rejection::ByteQuota;
+        }
+        Err(rejection)
+    }
 }
 
 /// See the module.
@@ -59,58 +115,18 @@ impl Ledger {
         self.records.remove(id);
     }
 
-    /// The record with which an upload continues: the existing one, or a new one if it fits.
+    /// See [`UploadRequest::admit`].
     pub(super) fn admit(
         &self,
         request: &UploadRequest,
         now_ms: u64,
         life_ms: u64,
     ) -> Result<Record, Rejection> {
-        if let Some(record) = self.get(&request.id) {
-            record.stored()?;
-            let is_same = record.layout == request.layout;
-            return is_same.then(|| record.clone()).ok_or(Rejection::Malformed);
-        }
-        let charge = request.layout.sealed_bytes().max(CHARGE_BYTES_MIN);
-        if request.layout.sealed_bytes() > request.bytes_max {
-            return Err(Rejection::TooLarge);
-        }
-        let accounts = request.accounts.as_deref();
-        let account = accounts.map(|accounts| self.choose_account(accounts, request.layout));
-        let account = account.transpose()?;
-        let (transfers, bytes) = self.usage();
-        if transfers >= TRANSFERS_MAX || !fits(bytes, charge, request.bytes_max) {
-            return Err(Rejection::RelayFull);
-        }
-        let recipients = request.recipients.iter().map(|hash| (*hash, false));
-        Ok(Record {
-            state: State::Live,
-            layout: request.layout,
-            chunks: 0,
-            expires_at_ms: now_ms.saturating_add(life_ms),
-            active_at_ms: now_ms,
-            account,
-            recipients: recipients.collect(),
-        })
-    }
-
-    fn choose_account(
-        &self,
-        accounts: &[(TokenHash, u64)],
-        layout: Layout,
-    ) -> Result<TokenHash, Rejection> {
-        let bytes = layout.sealed_bytes();
-        let mut rejection = Rejection::TooLarge;
-        for (account, bytes_max) in accounts.iter().filter(|(_, max)| bytes <= *max) {
+        let usage = |account: Option<TokenHash>| {
             let records = self.records.values();
-            let own = records.filter(|record| record.account == Some(*account));
-            let (count, used) = usage_of(own);
-            if count < TOKEN_TRANSFERS_MAX && fits(used, bytes.max(CHARGE_BYTES_MIN), *bytes_max) {
-                return Ok(*account);
-            }
-            rejection = Rejection::ByteQuota;
-        }
-        Err(rejection)
+            usage_of(records.filter(|record| account.is_none() || record.account == account))
+        };
+        request.admit(self.get(&request.id), usage, now_ms, life_ms)
     }
 
     /// How many transfers are live, and what they count against the relay's quota.

@@ -12,42 +12,42 @@ use sealpost_protocol::transfer::Layout;
 const MAGIC: [u8; 4] = *b"SPF1";
 
 /// How long an incomplete upload is kept after its last chunk.
-pub(super) const ABANDONED_AFTER_MS: u64 = 24 * 3_600_000;
+pub(crate) const ABANDONED_AFTER_MS: u64 = 24 * 3_600_000;
 
 /// The least that a transfer counts against a quota, so that a quota also bounds their number.
-pub(super) const CHARGE_BYTES_MIN: u64 = 1 << 20;
+pub(crate) const CHARGE_BYTES_MIN: u64 = 1 << 20;
 
 /// One transfer, or its tombstone.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub(super) struct Record {
-    pub(super) state: State,
-    pub(super) layout: Layout,
+pub(crate) struct Record {
+    pub(crate) state: State,
+    pub(crate) layout: Layout,
     /// How many leading chunks are durable.
-    pub(super) chunks: u32,
-    pub(super) expires_at_ms: u64,
+    pub(crate) chunks: u32,
+    pub(crate) expires_at_ms: u64,
     /// When it was created or last gained a chunk.
-    pub(super) active_at_ms: u64,
+    pub(crate) active_at_ms: u64,
     /// The access token that it counts against, on a private relay.
-    pub(super) account: Option<TokenHash>,
+    pub(crate) account: Option<TokenHash>,
     /// The hash of each recipient's release token, and whether it was used.
-    pub(super) recipients: Vec<(TokenHash, bool)>,
+    pub(crate) recipients: Vec<(TokenHash, bool)>,
 }
 
 /// Whether a transfer has chunks, and why not.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) enum State {
+pub(crate) enum State {
     Live = 0,
     Cancelled = 1,
     Released = 2,
 }
 
 impl Record {
-    pub(super) fn is_live(&self) -> bool {
+    pub(crate) fn is_live(&self) -> bool {
         self.state == State::Live
     }
 
     /// The count of durable chunks, or the reason that a tombstone gives.
-    pub(super) fn stored(&self) -> Result<u32, Rejection> {
+    pub(crate) fn stored(&self) -> Result<u32, Rejection> {
         match self.state {
             State::Live => Ok(self.chunks),
             State::Cancelled => Err(Rejection::TransferCancelled),
@@ -56,7 +56,7 @@ impl Record {
     }
 
     /// What it counts against quotas: its whole size, from the start.
-    pub(super) fn charge(&self) -> u64 {
+    pub(crate) fn charge(&self) -> u64 {
         match self.is_live() {
             true => self.layout.sealed_bytes().max(CHARGE_BYTES_MIN),
             false => 0,
@@ -64,12 +64,12 @@ impl Record {
     }
 
     /// The bytes of its durable chunks.
-    pub(super) fn stored_bytes(&self) -> u64 {
+    pub(crate) fn stored_bytes(&self) -> u64 {
         Layout::offset(self.chunks).min(self.layout.sealed_bytes())
     }
 
     /// The bytes that are still to be uploaded.
-    pub(super) fn missing_bytes(&self) -> u64 {
+    pub(crate) fn missing_bytes(&self) -> u64 {
         match self.is_live() {
             true => self.layout.sealed_bytes() - self.stored_bytes(),
             false => 0,
@@ -77,13 +77,21 @@ impl Record {
     }
 
     /// Whether its lifetime is over or its upload is abandoned.
-    pub(super) fn is_due(&self, now_ms: u64) -> bool {
-        let is_idle = now_ms.saturating_sub(self.active_at_ms) >= ABANDONED_AFTER_MS;
-        now_ms >= self.expires_at_ms || (is_idle && self.missing_bytes() > 0)
+    pub(crate) fn is_due(&self, now_ms: u64) -> bool {
+        now_ms >= self.due_ms()
+    }
+
+    /// When it is due, unless it gains a chunk.
+    pub(crate) fn due_ms(&self) -> u64 {
+        let abandoned_ms = self.active_at_ms.saturating_add(ABANDONED_AFTER_MS);
+        match self.missing_bytes() {
+            0 => self.expires_at_ms,
+            _ => self.expires_at_ms.min(abandoned_ms),
+        }
     }
 
     /// Notes that a recipient is done. The last one turns the transfer into a tombstone.
-    pub(super) fn release(&mut self, token: TokenHash) -> Result<(), Rejection> {
+    pub(crate) fn release(&mut self, token: TokenHash) -> Result<(), Rejection> {
         let mut is_listed = !self.is_live();
         for (_, released) in self.recipients.iter_mut().filter(|one| one.0 == token) {
             (*released, is_listed) = (true, true);
@@ -97,14 +105,20 @@ impl Record {
         Ok(())
     }
 
+    /// Ends the transfer for its sender. It can't fail, and has the shape of [`Self::release`].
+    pub(crate) fn cancel(&mut self) -> Result<(), Rejection> {
+        self.end(State::Cancelled);
+        Ok(())
+    }
+
     /// Turns a live transfer into a tombstone. A tombstone keeps its first reason.
-    pub(super) fn end(&mut self, state: State) {
+    pub(crate) fn end(&mut self, state: State) {
         if self.is_live() {
             (self.state, self.account, self.recipients) = (state, None, Vec::new());
         }
     }
 
-    pub(super) fn encode(&self) -> Vec<u8> {
+    pub(crate) fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::from(MAGIC);
         bytes.push(self.state as u8);
         bytes.extend(self.layout.sealed_bytes().to_be_bytes());
@@ -122,7 +136,7 @@ impl Record {
     }
 
     /// Ignores trailing bytes, which a tombstone leaves of the record that it overwrote.
-    pub(super) fn decode(mut bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn decode(mut bytes: &[u8]) -> Option<Self> {
         let bytes = &mut bytes;
         let state = match (take(bytes)?, take(bytes)?) {
             (MAGIC, [0]) => State::Live,

@@ -7,19 +7,20 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use async_trait::async_trait;
 use rand_core::OsRng;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
 use tokio::sync::watch;
 
-use super::record::{Record, State};
-use super::{Buffer, Files, UploadRequest};
+use super::record::Record;
+use super::{Buffer, LocalTransfers, Upload, UploadRequest};
 use crate::mutex::lock;
 
 /// The locks and the notifier of one id, shared by all that use it.
-pub(crate) struct Transfer {
-    files: Arc<Files>,
+pub(super) struct Transfer {
+    local: Arc<LocalTransfers>,
     id: TransferId,
     /// Held while the record changes. Taken before `chunk_lock`.
     record_lock: Mutex<()>,
@@ -34,19 +35,17 @@ pub(crate) struct Transfer {
 /// Proves that the caller holds a transfer's `record_lock`.
 type Locked<'a> = MutexGuard<'a, ()>;
 
-/// The right to append to a transfer, until a newer upload replaces it or the transfer ends.
-pub(crate) struct Upload {
+pub(super) struct LocalUpload {
     transfer: Arc<Transfer>,
     epoch: u64,
-    pub(crate) layout: Layout,
-    /// The count of durable chunks when it began.
-    pub(crate) first: u32,
+    layout: Layout,
+    first: u32,
 }
 
 impl Transfer {
-    pub(super) fn new(files: Arc<Files>, id: TransferId) -> Self {
+    pub(super) fn new(local: Arc<LocalTransfers>, id: TransferId) -> Self {
         Self {
-            files,
+            local,
             id,
             record_lock: Mutex::default(),
             chunk_lock: Mutex::default(),
@@ -64,20 +63,20 @@ impl Transfer {
     }
 
     /// Creates the transfer or resumes it, if the quotas and the disk have room for all of it.
-    pub(crate) async fn upload(
+    pub(super) async fn upload(
         self: &Arc<Self>,
         request: UploadRequest,
-    ) -> Result<Upload, Rejection> {
+    ) -> Result<LocalUpload, Rejection> {
         self.change(move |this, locked| {
-            let files = &this.files;
-            if !files.clock.is_set() {
+            let local = &this.local;
+            if !local.files.clock.is_set() {
                 return Err(Rejection::Unavailable);
             }
-            let now_ms = files.clock.now_ms();
+            let now_ms = local.files.clock.now_ms();
             this.remove_if_due(locked, now_ms)?;
             let (record, is_new) = {
-                let mut ledger = files.ledger();
-                let record = ledger.admit(&request, now_ms, files.config.life_ms)?;
+                let mut ledger = local.ledger();
+                let record = ledger.admit(&request, now_ms, local.files.config.life_ms)?;
                 let is_new = ledger.get(&this.id).is_none();
                 // Reserves the quota against other uploads while the store is written.
                 ledger.insert(this.id, record.clone());
@@ -85,14 +84,14 @@ impl Transfer {
             };
             let prepared = this.prepare(&record, is_new);
             if prepared.is_err() && is_new {
-                files.ledger().remove(&this.id);
+                local.ledger().remove(&this.id);
                 // A download may have seen the reservation.
                 this.epoch.send_modify(|_| ());
-                let _ = files.store.remove(&this.id);
+                let _ = local.store.remove(&this.id);
             }
             prepared?;
             this.uploads.fetch_add(1, Ordering::Relaxed);
-            Ok(Upload {
+            Ok(LocalUpload {
                 transfer: Arc::clone(this),
                 epoch: this.revoke_upload(locked),
                 layout: record.layout,
@@ -103,33 +102,33 @@ impl Transfer {
     }
 
     fn prepare(&self, record: &Record, is_new: bool) -> Result<(), Rejection> {
-        let files = &self.files;
+        let local = &self.local;
         if record.missing_bytes() > 0 {
-            files.check_disk(record.missing_bytes() + files.promised_bytes(&self.id))?;
+            local.check_disk(record.missing_bytes() + local.promised_bytes(&self.id))?;
         }
         match is_new {
-            true => files.checked(files.store.create(&self.id, record)),
+            true => local.checked(local.store.create(&self.id, record)),
             // Its count is about to be acknowledged, and a killed relay may have left it unsynced.
-            false => files.checked(files.store.update(&self.id, record)),
+            false => local.checked(local.store.update(&self.id, record)),
         }
     }
 
     /// The layout and the count of durable chunks.
-    pub(crate) fn progress(&self) -> Result<(Layout, u32), Rejection> {
-        self.files.check_open()?;
-        let (ledger, now_ms) = (self.files.ledger(), self.files.clock.now_ms());
+    pub(super) fn progress(&self) -> Result<(Layout, u32), Rejection> {
+        self.local.check_open()?;
+        let (ledger, now_ms) = (self.local.ledger(), self.local.files.clock.now_ms());
         let record = ledger.current(&self.id, now_ms)?;
         Ok((record.layout, record.stored()?))
     }
 
     /// Resolves when the relay has a record of the transfer.
-    pub(crate) async fn created(&self) {
+    pub(super) async fn created(&self) {
         let is_known = || self.progress() != Err(Rejection::TransferUnknown);
         self.wait_for(|| is_known().then_some(())).await;
     }
 
     /// Waits until a chunk is durable, and returns it as a payload with its key.
-    pub(crate) async fn read(
+    pub(super) async fn read(
         self: &Arc<Self>,
         index: u32,
     ) -> Result<(PayloadKey, Buffer), Rejection> {
@@ -141,35 +140,31 @@ impl Transfer {
             Err(rejection) => Some(Err(rejection)),
         });
         let length = length.await?;
-        let (mut chunk, this) = (self.files.buffer(length).await?, Arc::clone(self));
+        let (mut chunk, this) = (self.local.files.buffer(length).await?, Arc::clone(self));
         let job = move || {
-            let read = this.files.store.read_chunk(&this.id, index, &mut chunk);
+            let read = this.local.store.read_chunk(&this.id, index, &mut chunk);
             // The transfer may have ended meanwhile, which is no failure of the store.
             this.progress()?;
-            this.files.checked(read)?;
+            this.local.checked(read)?;
             let key = PayloadKey::seal(&mut chunk, &mut OsRng);
             Ok((key.map_err(|_| Rejection::Unavailable)?, chunk))
         };
-        self.files.run(job).await
+        self.local.run(job).await
     }
 
     /// Notes that a recipient is done. The last one ends the transfer.
-    pub(crate) async fn release(self: &Arc<Self>, token: TokenHash) -> Result<(), Rejection> {
+    pub(super) async fn release(self: &Arc<Self>, token: TokenHash) -> Result<(), Rejection> {
         self.edit(move |record| record.release(token)).await
     }
 
     /// Ends the transfer for its sender.
-    pub(crate) async fn cancel(self: &Arc<Self>) -> Result<(), Rejection> {
-        self.edit(|record| {
-            record.end(State::Cancelled);
-            Ok(())
-        })
-        .await
+    pub(super) async fn cancel(self: &Arc<Self>) -> Result<(), Rejection> {
+        self.edit(Record::cancel).await
     }
 
     /// Removes the transfer if it is still due.
     pub(super) async fn expire(self: &Arc<Self>) -> Result<(), Rejection> {
-        self.change(|this, locked| this.remove_if_due(locked, this.files.clock.now_ms()))
+        self.change(|this, locked| this.remove_if_due(locked, this.local.files.clock.now_ms()))
             .await
     }
 
@@ -203,13 +198,13 @@ impl Transfer {
     /// is deleted when it expires.
     async fn clean_up(self: Arc<Self>) {
         let removing = self.change(|this, _| match this.is_tombstone() {
-            true => this.files.checked(this.files.store.remove_chunks(&this.id)),
+            true => this.local.checked(this.local.store.remove_chunks(&this.id)),
             false => Ok(()),
         });
         let _ = removing.await;
-        let surplus = self.files.ledger().surplus_tombstones();
+        let surplus = self.local.ledger().surplus_tombstones();
         for id in surplus {
-            let displaced = self.files.transfer(id);
+            let displaced = self.local.transfer(id);
             let removing = displaced.change(|this, locked| match this.is_tombstone() {
                 true => this.remove(locked),
                 false => Ok(()),
@@ -219,14 +214,14 @@ impl Transfer {
     }
 
     fn is_tombstone(&self) -> bool {
-        let ledger = self.files.ledger();
+        let ledger = self.local.ledger();
         ledger.get(&self.id).is_some_and(|record| !record.is_live())
     }
 
     fn record(&self) -> Result<Record, Rejection> {
-        self.files.check_open()?;
-        let now_ms = self.files.clock.now_ms();
-        self.files.ledger().current(&self.id, now_ms).cloned()
+        self.local.check_open()?;
+        let now_ms = self.local.files.clock.now_ms();
+        self.local.ledger().current(&self.id, now_ms).cloned()
     }
 
     /// Runs `job` on a blocking thread, under the record's lock.
@@ -236,22 +231,23 @@ impl Transfer {
     ) -> Result<T, Rejection> {
         let this = Arc::clone(self);
         let locked = move || job(&this, &lock(&this.record_lock));
-        self.files.run(locked).await
+        self.local.run(locked).await
     }
 
     fn save(&self, _: &Locked<'_>, record: Record) -> Result<(), Rejection> {
-        let files = &self.files;
-        files.checked(files.store.update(&self.id, &record))?;
-        files.ledger().insert(self.id, record);
+        let local = &self.local;
+        local.checked(local.store.update(&self.id, &record))?;
+        local.ledger().insert(self.id, record);
         self.epoch.send_modify(|_| ());
         Ok(())
     }
 
     fn remove_if_due(&self, locked: &Locked<'_>, now_ms: u64) -> Result<(), Rejection> {
-        let record = self.files.ledger().get(&self.id).cloned();
+        let record = self.local.ledger().get(&self.id).cloned();
         if let Some(record) = record.filter(|record| record.is_due(now_ms)) {
             self.remove(locked)?;
-            self.files
+            self.local
+                .files
                 .counters
                 .expired
                 .fetch_add(record.is_live().into(), Ordering::Relaxed);
@@ -261,8 +257,8 @@ impl Transfer {
 
     fn remove(&self, locked: &Locked<'_>) -> Result<(), Rejection> {
         self.revoke_upload(locked);
-        self.files.checked(self.files.store.remove(&self.id))?;
-        self.files.ledger().remove(&self.id);
+        self.local.checked(self.local.store.remove(&self.id))?;
+        self.local.ledger().remove(&self.id);
         Ok(())
     }
 
@@ -297,7 +293,7 @@ impl Transfer {
 
 impl Drop for Transfer {
     fn drop(&mut self) {
-        let mut in_use = lock(&self.files.in_use);
+        let mut in_use = lock(&self.local.in_use);
         // Somebody may have made a successor since the last reference went.
         if in_use
             .get(&self.id)
@@ -308,54 +304,55 @@ impl Drop for Transfer {
     }
 }
 
-impl Upload {
-    /// Decrypts the payload of the next chunk and writes the chunk, which
-    /// isn't durable before [`Self::commit`].
-    pub(crate) async fn write(
-        &self,
-        index: u32,
-        key: PayloadKey,
-        mut chunk: Buffer,
-    ) -> Result<(), Rejection> {
+#[async_trait]
+impl Upload for LocalUpload {
+    fn layout(&self) -> Layout {
+        self.layout
+    }
+
+    fn first(&self) -> u32 {
+        self.first
+    }
+
+    async fn write(&self, index: u32, key: PayloadKey, mut chunk: Buffer) -> Result<(), Rejection> {
         let (this, epoch) = (Arc::clone(&self.transfer), self.epoch);
         let job = move || {
             key.open(&mut chunk).map_err(|_| Rejection::Malformed)?;
-            let (files, _chunk) = (&this.files, lock(&this.chunk_lock));
+            let (local, _chunk) = (&this.local, lock(&this.chunk_lock));
             this.check_epoch(epoch)?;
-            files.check_disk(chunk.len() as u64)?;
-            files.checked(files.store.write_chunk(&this.id, index, &chunk))?;
-            files
+            local.check_disk(chunk.len() as u64)?;
+            local.checked(local.store.write_chunk(&this.id, index, &chunk))?;
+            local
+                .files
                 .counters
                 .received_bytes
                 .fetch_add(chunk.len() as u64, Ordering::Relaxed);
             Ok(())
         };
-        self.transfer.files.run(job).await
+        self.transfer.local.run(job).await
     }
 
-    /// Makes the first `chunks` chunks durable, and then their count.
-    pub(crate) async fn commit(&self, chunks: u32) -> Result<(), Rejection> {
+    async fn commit(&self, chunks: u32) -> Result<(), Rejection> {
         let (this, epoch) = (Arc::clone(&self.transfer), self.epoch);
         let job = move || {
-            let synced = this.files.store.sync_chunks(&this.id);
+            let synced = this.local.store.sync_chunks(&this.id);
             let locked = lock(&this.record_lock);
             this.check_epoch(epoch)?;
-            this.files.checked(synced)?;
+            this.local.checked(synced)?;
             let mut record = this.record()?;
-            (record.chunks, record.active_at_ms) = (chunks, this.files.clock.now_ms());
+            (record.chunks, record.active_at_ms) = (chunks, this.local.files.clock.now_ms());
             this.save(&locked, record)
         };
-        self.transfer.files.run(job).await
+        self.transfer.local.run(job).await
     }
 
-    /// Resolves with the reason when this upload may not continue.
-    pub(crate) async fn revoked(&self) -> Rejection {
+    async fn revoked(&self) -> Rejection {
         let probe = || self.transfer.check_epoch(self.epoch).err();
         self.transfer.wait_for(probe).await
     }
 }
 
-impl Drop for Upload {
+impl Drop for LocalUpload {
     fn drop(&mut self) {
         self.transfer.uploads.fetch_sub(1, Ordering::Relaxed);
     }

@@ -4,24 +4,25 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::backend::{Inboxes, WormholeStore};
 use crate::config::AccessMode;
 use crate::endpoints::native::NativeEndpoint;
 use crate::folder::beside;
 use crate::in_process::Mailboxes;
 use crate::metrics::{self, MetricSet, StoreMetrics, TransitMetrics, WebMetrics};
-use crate::store::{InboxStore, SpoolFolder, WormholeSums};
+use crate::store::SpoolFolder;
 
 /// Where the stats of a page come from.
 pub(crate) struct Source {
     pub(crate) endpoint: Arc<NativeEndpoint>,
-    pub(crate) store: Arc<dyn InboxStore>,
+    pub(crate) store: Arc<dyn Inboxes>,
     pub(crate) mailboxes: Mailboxes,
-    /// What wormhole mailboxes hold, and how many connections have one open.
-    pub(crate) wormholes: Box<dyn Fn() -> (WormholeSums, u64) + Send + Sync>,
+    pub(crate) wormholes: Arc<dyn WormholeStore>,
     pub(crate) web: Arc<WebMetrics>,
     pub(crate) transit: Arc<TransitMetrics>,
     pub(crate) commits: Arc<StoreMetrics>,
-    pub(crate) store_path: PathBuf,
+    /// `None` in a cluster.
+    pub(crate) store_path: Option<PathBuf>,
     pub(crate) started_at_ms: u64,
 }
 
@@ -74,7 +75,7 @@ impl Source {
         gauge("mailbox_envelopes", links.envelopes, "Link envelopes.");
         gauge("mailbox_bytes", links.bytes, "Bytes of link envelopes.");
         gauge("watches_open", watches, "Watches of link mailboxes.");
-        let (stats, openings) = (self.wormholes)();
+        let (stats, openings) = self.wormholes.stats();
         gauge("wormhole_mailboxes", stats.mailboxes, "Wormhole mailboxes.");
         gauge("wormhole_messages", stats.messages, "Wormhole messages.");
         gauge("wormhole_bytes", stats.bytes, "Bytes of wormhole messages.");
@@ -84,7 +85,7 @@ impl Source {
     fn sample_transfers(&self, set: &MetricSet) {
         let gauge = |name, value, help| set.gauge(name, &[], help).set(value);
         let counter = |name, value, help| set.counter(name, &[], help).inc_by(value);
-        let (quota, stats) = (self.endpoint.file_quota(), self.endpoint.files().stats());
+        let (quota, stats) = (self.endpoint.file_quota(), self.endpoint.file_stats());
         gauge("file_quota_bytes", quota, "File quota; 0 if files are off.");
         gauge("file_reserved_bytes", stats.bytes, "File quota in use.");
         gauge("file_transfers", stats.transfers, "Stored transfers.");
@@ -107,8 +108,11 @@ impl Source {
                 .set(bytes);
         };
         let size = |path: &Path| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
-        let path = &self.store_path;
-        gauge("database", size(path) + SpoolFolder::beside(path).bytes());
-        gauge("log", size(&beside(path, "-wal")));
+        let (database, log) = self.store_path.as_ref().map_or((0, 0), |path| {
+            let spool = SpoolFolder::beside(path).bytes();
+            (size(path) + spool, size(&beside(path, "-wal")))
+        });
+        gauge("database", database);
+        gauge("log", log);
     }
 }

@@ -41,14 +41,14 @@ impl Rate {
 
 /// The tokens of one key.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-struct TokenBucket {
+pub(crate) struct TokenBucket {
     /// Invariant: at most the rate's ceiling.
-    level: u64,
-    filled_at_ms: u64,
+    pub(crate) level: u64,
+    pub(crate) filled_at_ms: u64,
 }
 
 impl TokenBucket {
-    fn full(rate: Rate, now_ms: u64) -> Self {
+    pub(crate) fn full(rate: Rate, now_ms: u64) -> Self {
         Self {
             level: rate.ceiling(),
             filled_at_ms: now_ms,
@@ -56,7 +56,7 @@ impl TokenBucket {
     }
 
     /// Adds what has flowed in since the last time.
-    fn fill(&mut self, rate: Rate, now_ms: u64) {
+    pub(crate) fn fill(&mut self, rate: Rate, now_ms: u64) {
         let elapsed_ms = now_ms.saturating_sub(self.filled_at_ms);
         let inflow = elapsed_ms.saturating_mul(u64::from(rate.count));
         self.level = self.level.saturating_add(inflow).min(rate.ceiling());
@@ -67,7 +67,7 @@ impl TokenBucket {
         );
     }
 
-    fn take(&mut self, rate: Rate) -> bool {
+    pub(crate) fn take(&mut self, rate: Rate) -> bool {
         match self.level.checked_sub(rate.token()) {
             Some(rest) => {
                 self.level = rest;
@@ -75,6 +75,12 @@ impl TokenBucket {
             }
             None => false,
         }
+    }
+
+    /// Returns `count` tokens, up to the burst.
+    pub(crate) fn refill(&mut self, rate: Rate, count: u64) {
+        let inflow = count.saturating_mul(rate.token());
+        self.level = self.level.saturating_add(inflow).min(rate.ceiling());
     }
 
     fn is_full(&self, rate: Rate) -> bool {
@@ -121,8 +127,7 @@ impl<Key: Ord> Rates<Key> {
     /// Returns `count` tokens to `key`, up to its burst.
     pub(crate) fn refill(&mut self, key: &Key, count: u64) {
         if let Some(bucket) = self.buckets.get_mut(key) {
-            let inflow = count.saturating_mul(self.rate.token());
-            bucket.level = bucket.level.saturating_add(inflow).min(self.rate.ceiling());
+            bucket.refill(self.rate, count);
         }
     }
 

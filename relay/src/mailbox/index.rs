@@ -44,6 +44,11 @@ impl Mailbox {
         }
     }
 
+    /// Its name in the store.
+    pub(crate) const fn number(&self) -> u64 {
+        self.number
+    }
+
     /// One of its sides.
     pub fn direction(&self, direction: Direction) -> &DirectionSlots {
         let [a_to_b, b_to_a] = &self.directions;
@@ -142,6 +147,11 @@ impl MailboxIndex {
     /// No mailboxes.
     pub fn new() -> Self {
         Self::default()
+    }
+
+    /// Gives `number` to the next new mailbox.
+    pub(crate) const fn number_from(&mut self, number: u64) {
+        self.last_number = number.saturating_sub(1);
     }
 
     /// What has to be written since the last time, in order.

@@ -7,6 +7,7 @@ use sealpost_relay::store::{AccessError, Operator, Quota};
 use sealpost_relay::{AccessMode, Clock as _, StoreOpenError, SystemClock};
 
 use super::arguments::{MakePrivateOptions, Place};
+use super::cluster::explain_database;
 use super::explanation::Explanation;
 use super::setup::Setup;
 use super::{count, key, print, report, shown};
@@ -54,11 +55,11 @@ impl Tables {
     }
 
     fn connect(setup: Setup) -> Result<Self, Explanation> {
-        if let Some(cause) = key::service_elsewhere(&setup) {
+        if let Some(cause) = key::service_elsewhere(&setup).filter(|_| setup.cluster.is_none()) {
             let path = shown(&setup.config.store_path);
             report(format!("Warning: this uses {path}, but {cause}"));
         }
-        match Operator::open(&setup.config.store_path) {
+        match open_operator(&setup) {
             Ok(operator) => Ok(Self { operator, setup }),
             Err(error) => Err(explain(&setup, error)),
         }
@@ -166,8 +167,15 @@ pub(crate) fn make_open(place: &Place) -> Result<(), Explanation> {
     )
 }
 
+pub(super) fn open_operator(setup: &Setup) -> Result<Operator, AccessError> {
+    match &setup.cluster {
+        Some(config) => sealpost_relay::cluster::open_operator(config),
+        None => Operator::open(&setup.config.store_path),
+    }
+}
+
 fn is_missing(setup: &Setup) -> bool {
-    matches!(setup.config.store_path.try_exists(), Ok(false))
+    setup.cluster.is_none() && matches!(setup.config.store_path.try_exists(), Ok(false))
 }
 
 fn overridden(mode: &str) -> Explanation {
@@ -182,6 +190,9 @@ fn overridden(mode: &str) -> Explanation {
 fn explain(setup: &Setup, error: AccessError) -> Explanation {
     let advice = match error {
         AccessError::Store(error) => return explain_store(setup, error),
+        AccessError::Database(error) => {
+            return explain_database("The database can't be used.", error);
+        }
         AccessError::NameInvalid => "choose a short name, such as the group's.",
         AccessError::NameTaken => "choose another name, or revoke that token first.",
         AccessError::DeviceQuota => "remove devices, or create a token with a higher --devices.",

@@ -46,6 +46,8 @@ pub(crate) enum Command {
     Health(Place),
     /// Copy the waiting messages to a new file, while the relay runs or not
     Backup(BackupOptions),
+    /// Copy a stopped relay's SQLite store and files to the PostgreSQL database of the configuration
+    Migrate(Place),
     /// Close the relay: store messages only for registered devices
     MakePrivate(MakePrivateOptions),
     /// Let anyone use the relay again

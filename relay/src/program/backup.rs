@@ -15,7 +15,15 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 /// Copies the store that the configuration names.
 pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> {
     check_path(&options.file)?;
-    let store = Setup::load(&options.place, &[])?.config.store_path;
+    let setup = Setup::load(&options.place, &[])?;
+    if setup.cluster.is_some() {
+        return Err(Explanation::new(
+            "No backup was made.",
+            "this command copies a SQLite store, and the relay uses PostgreSQL.",
+            "back the database up with its own tools, such as pg_dump.",
+        ));
+    }
+    let store = setup.config.store_path;
     let mut report_at = Instant::now() + REPORT_INTERVAL;
     let copied = back_up(&store, &options.file, |progress| {
         if Instant::now() >= report_at {

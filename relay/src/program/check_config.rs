@@ -1,6 +1,6 @@
 //! `check-config`: whether `run` would accept the configuration.
 
-use sealpost_relay::{check_certificate, effective_toml_with};
+use sealpost_relay::{check_certificate, effective_toml_in};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -24,7 +24,12 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
         None => "No configuration file; the environment and the defaults can be used.".to_owned(),
     };
     print(source)?;
-    let settings = effective_toml_with(&setup.config, &setup.options, &setup.key_path);
+    let settings = effective_toml_in(
+        setup.cluster.as_ref(),
+        &setup.config,
+        &setup.options,
+        &setup.key_path,
+    );
     let lines: Vec<String> = settings.trim_end().lines().map(escape).collect();
     print(format!("It comes to:\n\n{}", lines.join("\n")))?;
     if setup.options.access.is_none() {

@@ -271,8 +271,8 @@ impl Explanation {
             }
             StoreOpenError::Foreign => "name another folder with --data-dir.",
             StoreOpenError::Damaged => {
-                "put the file back from a backup, or move it away and start with an empty store; \
-                 messages that waited in it are then lost."
+                "move the file away, with everything whose name begins like it. Then put a backup \
+                 in its place, or start with an empty store; messages that waited in it are then lost."
             }
             StoreOpenError::Panicked => "start it again; if it stays, report it.",
             StoreOpenError::Thread(_) | StoreOpenError::Database(_) => {

@@ -49,12 +49,27 @@ pub(super) fn for_run(setup: &Setup) -> Result<NoiseSecret, Explanation> {
     create(setup)
 }
 
+/// The key, where a new one would be wrong because of `cause`.
+pub(super) fn existing(setup: &Setup, cause: &str) -> Result<NoiseSecret, Explanation> {
+    match (is_missing(setup), &setup.supplied_key) {
+        (false, _) => load(setup),
+        (true, Some(SuppliedKey(key))) => Ok(NoiseSecret::from_bytes(*key.as_bytes())),
+        (true, None) => Err(not_created(setup, cause.to_owned(), CLUSTER_ADVICE)),
+    }
+}
+
 /// The key for `pubkey` and `address`. It is created only if nothing suggests that the operator
 /// means another relay. `receive_port` replaces the configured one.
 pub(super) fn for_query(
     setup: &Setup,
     receive_port: Option<u16>,
 ) -> Result<NoiseSecret, Explanation> {
+    if setup.cluster.is_some() {
+        return existing(
+            setup,
+            "all relays of a cluster have the key of the first that ran.",
+        );
+    }
     let is_unused = setup.key_path_is_default && !setup.config.store_path.exists();
     if !is_unused && !is_missing(setup) {
         return load(setup);
@@ -110,6 +125,9 @@ pub(super) fn check(setup: &Setup) -> Result<(), Explanation> {
     }
     Ok(())
 }
+
+pub(super) const CLUSTER_ADVICE: &str = "give every relay the same key: copy the first one's key \
+    file to relay.keypair_path, or set TRUESEAL_RELAY_KEYPAIR_HEX.";
 
 const RELAY_ADVICE: &str = "pass the --config or --data-dir that this relay uses. For a new relay, \
                             start it first, or pass an existing, empty folder as --data-dir.";

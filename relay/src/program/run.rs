@@ -3,17 +3,16 @@
 use std::io::IsTerminal as _;
 use std::sync::Arc;
 
-use sealpost_relay::store::Operator;
 use sealpost_relay::{AccessMode, Config, Relay, SystemClock, reachable_addresses};
 use tokio::runtime::Runtime;
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::EnvFilter;
 
-use super::access::NEW_TOKEN;
+use super::access::{NEW_TOKEN, open_operator};
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{key, print, shown, size};
+use super::{cluster, key, print, report, shown, size};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -60,13 +59,8 @@ fn finish<T>(runtime: Runtime, work: impl Future<Output = T>) -> T {
 
 async fn serve(setup: &Setup) -> Result<(), Explanation> {
     let mut stop = Box::pin(stop_signal().map_err(|error| Explanation::runtime(&error))?);
-    let key = key::for_run(setup)?;
-    let (config, options) = (setup.config.clone(), setup.options.clone());
-    let starting = Relay::start_with(config, options, key, Arc::new(SystemClock));
     let relay = tokio::select! {
-        started = starting => {
-            started.map_err(|error| Explanation::start(&setup.config.store_path, &error))?
-        }
+        started = start(setup) => started?,
         () = &mut stop => return Ok(()),
     };
     let access = relay.access().await;
@@ -79,6 +73,32 @@ async fn serve(setup: &Setup) -> Result<(), Explanation> {
     }
     let ended = relay.ended();
     run_until(relay, stop, ended).await
+}
+
+async fn start(setup: &Setup) -> Result<Relay, Explanation> {
+    let (config, options, clock) = (
+        setup.config.clone(),
+        setup.options.clone(),
+        Arc::new(SystemClock),
+    );
+    let Some(store) = &setup.cluster else {
+        let started = Relay::start_with(config, options, key::for_run(setup)?, clock).await;
+        return started.map_err(|error| Explanation::start(&setup.config.store_path, &error));
+    };
+    let cluster = cluster::connect(setup, store).await?;
+    let key = match cluster.relay_key().await {
+        Ok(None) if setup.supplied_key.is_none() => key::for_run(setup)?,
+        Ok(_) => key::existing(setup, "the relays of this database already have a key.")?,
+        Err(error) => return Err(cluster::explain_database(cluster::NOT_STARTED, error)),
+    };
+    if let Err(error) = cluster.check_chunks().await {
+        let advice = cluster::bucket_advice(error);
+        report(format!(
+            "Warning: files are refused while {error}; {advice}"
+        ));
+    }
+    let started = Relay::start_in(cluster, config, options, key, clock).await;
+    started.map_err(|error| cluster::explain(setup, cluster::NOT_STARTED, &error))
 }
 
 /// Stops the relay when somebody asks for it, or when it has `ended`: a process that lives on
@@ -127,11 +147,17 @@ fn print_start(
             "  Transit port: {port} (open to anyone who can reach it, even on a private relay)"
         ))?;
     }
-    print(format!("  Key file:     {}", shown(&setup.key_path)))?;
-    print(format!(
-        "  Data:         {}",
-        shown(&setup.config.store_path)
-    ))?;
+    if setup.key_path.exists() {
+        print(format!("  Key file:     {}", shown(&setup.key_path)))?;
+    }
+    let data = match &setup.cluster {
+        None => shown(&setup.config.store_path),
+        Some(cluster) if cluster.bucket.is_some() => {
+            "PostgreSQL, with files in a bucket".to_owned()
+        }
+        Some(_) => "PostgreSQL".to_owned(),
+    };
+    print(format!("  Data:         {data}"))?;
     if let Ok(address) = relay.address("HOST") {
         print(format!(
             "  Address:      {}",
@@ -164,7 +190,7 @@ fn print_access(setup: &Setup, access: AccessMode) -> Result<(), Explanation> {
         .to_owned()
     } else {
         print("  Access:       private")?;
-        let tokens = Operator::open(&setup.config.store_path).and_then(|store| store.tokens());
+        let tokens = open_operator(setup).and_then(|store| store.token_names());
         if !tokens.is_ok_and(|tokens| tokens.is_empty()) {
             return Ok(());
         }

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use directories::ProjectDirs;
-use sealpost_relay::{Config, Options, Settings, SuppliedKey, text_file};
+use sealpost_relay::{ClusterConfig, Config, Options, Settings, SuppliedKey, text_file};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -17,6 +17,7 @@ const CONFIG_FILE: &str = "relay.toml";
 pub(super) struct Setup {
     pub(super) config: Config,
     pub(super) options: Options,
+    pub(super) cluster: Option<ClusterConfig>,
     pub(super) config_path: Option<PathBuf>,
     pub(super) key_path: PathBuf,
     /// Whether neither `--data-dir` nor the configuration says where the key is.
@@ -70,6 +71,9 @@ impl Setup {
         settings: Settings,
         config_path: Option<PathBuf>,
     ) -> Result<Self, Explanation> {
+        let cluster = settings
+            .cluster()
+            .map_err(|error| Explanation::config(&error))?;
         let Settings {
             mut config,
             options,
@@ -86,6 +90,7 @@ impl Setup {
             return Ok(Self {
                 config,
                 options,
+                cluster,
                 config_path,
                 key_path,
                 key_path_is_default: false,
@@ -101,6 +106,7 @@ impl Setup {
         Ok(Self {
             config,
             options,
+            cluster,
             config_path,
             key_path,
             key_path_is_default,

@@ -10,17 +10,20 @@
 //!
 //! `docs/wire/extensions.md` has the rules.
 
-use std::collections::BTreeSet;
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use rusqlite::{Connection, OptionalExtension as _, Transaction, TransactionBehavior, params};
+use rusqlite::{Connection, Transaction, TransactionBehavior, params};
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::{GROUP_MEMBERS_MAX, RELAY_LIFE_MS_MAX};
 
 use super::{Registry, StoreOpenError};
-use crate::limits::BLOB_OVERHEAD_BYTES;
+use crate::database_error::DatabaseError;
+use crate::limits::charged_bytes;
+use crate::sql::{Result, Row, Sql, SqlError, Values};
 
 /// How long a change by the operator can go unnoticed.
 pub(crate) const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
@@ -37,7 +40,7 @@ const GUEST_DAYS: i64 = (RELAY_LIFE_MS_MAX / DAY_MS).cast_signed();
 const DEVICE_DAYS: i64 = 60;
 
 /// Beyond this number of rows, devices without delivery tokens aren't recorded.
-const DEVICES_MAX: i64 = 100_000;
+pub(crate) const DEVICES_MAX: i64 = 100_000;
 
 /// What one access token may use.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -95,6 +98,18 @@ pub enum AccessError {
     /// The store can't be read or written.
     #[error("{0}")]
     Store(#[from] StoreOpenError),
+    /// The database of a cluster can't be read or written.
+    #[error("{0}")]
+    Database(#[from] DatabaseError),
+}
+
+impl From<SqlError> for AccessError {
+    fn from(error: SqlError) -> Self {
+        match error {
+            SqlError::Postgres(error) => Self::Database(error),
+            error => Self::Store(error.into()),
+        }
+    }
 }
 
 impl From<rusqlite::Error> for AccessError {
@@ -108,69 +123,144 @@ impl From<AccessError> for Rejection {
         match error {
             AccessError::TokenUnknown => Self::TokenUnknown,
             AccessError::DeviceQuota => Self::DeviceQuota,
-            AccessError::NameInvalid | AccessError::NameTaken | AccessError::Store(_) => {
-                Self::Unavailable
+            AccessError::NameInvalid
+            | AccessError::NameTaken
+            | AccessError::Store(_)
+            | AccessError::Database(_) => Self::Unavailable,
+        }
+    }
+}
+
+/// A change that a device asks for.
+pub(crate) enum Registration {
+    /// Replaces the member token and the keys of the holder's group, under an access token.
+    Group {
+        token: TokenHash,
+        holder: NoisePublic,
+        member_token: TokenHash,
+        others: Vec<NoisePublic>,
+    },
+    /// Adds keys to the group of a member token.
+    Keys(TokenHash, Vec<NoisePublic>),
+    /// Adds a guest to the group of a member token.
+    Guest(TokenHash, NoisePublic),
+}
+
+impl Registration {
+    /// Whether the registry has its token.
+    pub(crate) fn is_authorized(&self, registry: &Registry) -> bool {
+        match self {
+            Self::Group { token, .. } => registry.access_tokens.contains(token),
+            Self::Keys(token, _) | Self::Guest(token, _) => registry.member_tokens.contains(token),
+        }
+    }
+
+    /// Returns whether all keys fit.
+    pub(crate) fn apply(self, sql: &dyn Sql, now_ms: u64) -> Result<bool, AccessError> {
+        match self {
+            Self::Group {
+                token,
+                holder,
+                member_token,
+                others,
+            } => {
+                let keys = [vec![holder], others].concat();
+                Group::of_holder(sql, token, holder)?.replace(member_token, &keys, now_ms)
+            }
+            Self::Keys(token, keys) => Group::of_member(sql, token)?.add(&keys, now_ms),
+            Self::Guest(token, key) => {
+                Group::of_member(sql, token)?.add_guest(key, now_ms)?;
+                Ok(true)
             }
         }
     }
 }
 
-/// Runs `change` in a transaction, and raises the generation if it has written anything.
-pub(crate) fn write<T>(
+/// Runs `job` in a write transaction of SQLite.
+pub(crate) fn in_transaction<T>(
     connection: &Connection,
-    change: impl FnOnce(&Connection) -> Result<T, AccessError>,
+    job: impl FnOnce(&dyn Sql) -> Result<T, AccessError>,
 ) -> Result<T, AccessError> {
     let transaction = Transaction::new_unchecked(connection, TransactionBehavior::Immediate)?;
-    let before = connection.total_changes();
-    let result = change(connection)?;
-    if connection.total_changes() != before {
-        connection.execute("UPDATE access SET generation = generation + 1", [])?;
-    }
+    let result = job(connection)?;
     transaction.commit()?;
     Ok(result)
 }
 
-/// Reads the registry, unless it still has the generation `known`. `is_private` overrides the
-/// stored mode.
+/// Runs `change` in a transaction that excludes other writers, and raises the generation if it has
+/// written anything.
+pub(crate) fn write<T>(
+    sql: &dyn Sql,
+    change: impl FnOnce(&dyn Sql) -> Result<T, AccessError>,
+) -> Result<T, AccessError> {
+    let counting = Counting(sql, Cell::new(0));
+    let result = change(&counting)?;
+    if counting.1.get() > 0 {
+        sql.run("UPDATE access SET generation = generation + 1", &[])?;
+    }
+    Ok(result)
+}
+
+/// Counts the rows that statements change.
+struct Counting<'a>(&'a dyn Sql, Cell<u64>);
+
+impl Sql for Counting<'_> {
+    fn run(&self, statement: &str, values: Values<'_>) -> Result<u64> {
+        let changed = self.0.run(statement, values)?;
+        self.1.update(|before| before + changed);
+        Ok(changed)
+    }
+
+    fn each(
+        &self,
+        query: &str,
+        values: Values<'_>,
+        read: &mut dyn FnMut(Row<'_>) -> Result<()>,
+    ) -> Result<()> {
+        self.0.each(query, values, read)
+    }
+}
+
+pub(crate) fn read_generation(sql: &dyn Sql) -> Result<i64> {
+    sql.value("SELECT generation FROM access", &[])
+}
+
+/// Reads the registry from a snapshot, unless it still has the generation `known`. `is_private`
+/// overrides the stored mode.
 pub(crate) fn read_registry(
-    connection: &Connection,
+    sql: &dyn Sql,
     known: Option<i64>,
     is_private: Option<bool>,
-) -> rusqlite::Result<Option<Registry>> {
-    let _snapshot = connection.unchecked_transaction()?;
-    let (stored, generation): (bool, i64) = connection
-        .prepare_cached("SELECT is_private, generation FROM access")?
-        .query_row([], |row| row.try_into())?;
+) -> Result<Option<Registry>> {
+    let generation = read_generation(sql)?;
     if known == Some(generation) {
         return Ok(None);
     }
+    let stored = sql.value("SELECT is_private FROM access", &[])?;
     let mut registry = Registry::new(is_private.unwrap_or(stored), generation);
-    let mut statement = connection.prepare(
-        "SELECT key, token, bytes_max, min(is_guest) FROM registrations
-         JOIN access_tokens ON id = token GROUP BY token, key",
-    )?;
-    for row in statement.query_map([], |row| row.try_into())? {
-        let (key, token, bytes_max, is_guest): ([u8; 32], i64, i64, bool) = row?;
-        match is_guest {
-            true => registry.add_guest(key.into()),
-            false => registry.add_member(key.into(), token, bytes_max.unsigned_abs()),
+    let query = "SELECT key, token, bytes_max, min(CAST(is_guest AS INTEGER)) FROM registrations
+                 JOIN access_tokens ON id = token GROUP BY token, key, bytes_max";
+    sql.each(query, &[], &mut |row| {
+        let key = NoisePublic::from_bytes(row.get(0)?);
+        match row.get(3)? {
+            true => registry.add_guest(key),
+            false => registry.add_member(key, row.get(1)?, row.whole(2)?),
         }
-    }
-    let mut statement = connection.prepare("SELECT id, hash FROM access_tokens")?;
-    let rows = statement.query_map([], |row| {
+        Ok(())
+    })?;
+    registry.token_hashes = sql.all("SELECT id, hash FROM access_tokens", &[], |row| {
         Ok((row.get(0)?, TokenHash::from_bytes(row.get(1)?)))
     })?;
-    registry.token_hashes = rows.collect::<Result<_, _>>()?;
     registry.access_tokens = registry.token_hashes.values().copied().collect();
-    let mut statement = connection.prepare("SELECT member_hash FROM access_groups")?;
-    let rows = statement.query_map([], |row| row.get(0).map(TokenHash::from_bytes))?;
-    registry.member_tokens = rows.collect::<Result<_, _>>()?;
+    registry.member_tokens = sql.all("SELECT member_hash FROM access_groups", &[], |row| {
+        row.get(0).map(TokenHash::from_bytes)
+    })?;
     Ok(Some(registry))
 }
 
 /// The keys that one device, or the operator, has registered under one token.
-pub(crate) struct Group<'a> {
-    connection: &'a Connection,
+pub(super) struct Group<'a> {
+    sql: &'a dyn Sql,
     token: i64,
     holder: Vec<u8>,
     devices_max: i64,
@@ -178,45 +268,44 @@ pub(crate) struct Group<'a> {
 
 impl<'a> Group<'a> {
     /// The operator's keys under the token `name`.
-    pub(super) fn of_operator(connection: &'a Connection, name: &str) -> Result<Self, AccessError> {
-        let sql = "SELECT id, x'', devices_max FROM access_tokens WHERE name = ?1";
-        Self::find(connection, sql, [name])
+    pub(super) fn of_operator(sql: &'a dyn Sql, name: &str) -> Result<Self, AccessError> {
+        let query = "SELECT id, devices_max FROM access_tokens WHERE name = ?1";
+        Self::find(sql, query, params![name], |_| Ok(Vec::new()))
     }
 
     /// The group of the device `holder`, which has shown an access token.
-    pub(crate) fn of_holder(
-        connection: &'a Connection,
+    fn of_holder(
+        sql: &'a dyn Sql,
         token: TokenHash,
         holder: NoisePublic,
     ) -> Result<Self, AccessError> {
-        let sql = "SELECT id, ?2, devices_max FROM access_tokens WHERE hash = ?1";
-        Self::find(connection, sql, [token.as_bytes(), holder.as_bytes()])
+        let query = "SELECT id, devices_max FROM access_tokens WHERE hash = ?1";
+        let holder = |_: Row<'_>| Ok(holder.as_bytes().to_vec());
+        Self::find(sql, query, params![token.as_bytes()], holder)
     }
 
     /// The group with this member token.
-    pub(crate) fn of_member(
-        connection: &'a Connection,
-        token: TokenHash,
-    ) -> Result<Self, AccessError> {
-        let sql = "SELECT id, holder, devices_max FROM access_groups
-                   JOIN access_tokens ON id = token WHERE member_hash = ?1";
-        Self::find(connection, sql, [token.as_bytes()])
+    fn of_member(sql: &'a dyn Sql, token: TokenHash) -> Result<Self, AccessError> {
+        let query = "SELECT id, devices_max, holder FROM access_groups
+                     JOIN access_tokens ON id = token WHERE member_hash = ?1";
+        Self::find(sql, query, params![token.as_bytes()], |row| row.get(2))
     }
 
     fn find(
-        connection: &'a Connection,
-        sql: &str,
-        values: impl rusqlite::Params,
+        sql: &'a dyn Sql,
+        query: &str,
+        values: Values<'_>,
+        holder: impl Fn(Row<'_>) -> Result<Vec<u8>>,
     ) -> Result<Self, AccessError> {
-        let mut statement = connection.prepare_cached(sql)?;
-        let found = statement.query_row(values, |row| row.try_into());
-        let (token, holder, devices_max) = found.optional()?.ok_or(AccessError::TokenUnknown)?;
-        Ok(Self {
-            connection,
-            token,
-            holder,
-            devices_max,
-        })
+        let found = sql.optional(query, values, |row| {
+            Ok(Self {
+                sql,
+                token: row.get(0)?,
+                holder: holder(row)?,
+                devices_max: row.get(1)?,
+            })
+        });
+        found?.ok_or(AccessError::TokenUnknown)
     }
 
     pub(super) const fn token(&self) -> i64 {
@@ -225,23 +314,24 @@ impl<'a> Group<'a> {
 
     /// Replaces the member token and the keys; those that aren't listed become guests. Returns
     /// whether all keys fit.
-    pub(crate) fn replace(
+    fn replace(
         &self,
         member_token: TokenHash,
         keys: &[NoisePublic],
         now_ms: u64,
     ) -> Result<bool, AccessError> {
-        let (connection, token, holder) = (self.connection, self.token, &self.holder);
-        let sql = "SELECT key FROM registrations WHERE token = ?1 AND holder = ?2 AND NOT is_guest";
-        for key in read_keys(connection, sql, params![token, holder])? {
+        let (sql, token, holder) = (self.sql, self.token, &self.holder);
+        let query =
+            "SELECT key FROM registrations WHERE token = ?1 AND holder = ?2 AND NOT is_guest";
+        for key in read_keys(sql, query, params![token, holder])? {
             if !keys.contains(&key) {
                 self.save(key, true, Some(day(now_ms) + GUEST_DAYS))?;
             }
         }
         let all_fit = self.add(keys, now_ms)?;
-        connection.execute(
-            "INSERT INTO access_groups VALUES (?1, ?2, ?3)
-             ON CONFLICT (token, holder) DO UPDATE SET member_hash = ?3 WHERE member_hash != ?3",
+        sql.run(
+            "INSERT INTO access_groups VALUES (?1, ?2, ?3) ON CONFLICT (token, holder)
+             DO UPDATE SET member_hash = ?3 WHERE access_groups.member_hash != ?3",
             params![token, holder, member_token.as_bytes()],
         )?;
         self.trim()?;
@@ -249,9 +339,9 @@ impl<'a> Group<'a> {
     }
 
     /// Registers or renews as many of `keys` as fit, and returns whether that was all.
-    pub(crate) fn add(&self, keys: &[NoisePublic], now_ms: u64) -> Result<bool, AccessError> {
+    pub(super) fn add(&self, keys: &[NoisePublic], now_ms: u64) -> Result<bool, AccessError> {
         let expires_day = (!self.holder.is_empty()).then(|| day(now_ms) + MEMBER_DAYS);
-        let mut members = self.token_members()?;
+        let mut members = members_of(self.sql, self.token)?;
         let mut all_fit = true;
         for key in keys {
             if members.contains(key) || self.has_room(&members) {
@@ -265,33 +355,24 @@ impl<'a> Group<'a> {
     }
 
     /// Registers a key that the group doesn't have as its guest.
-    pub(crate) fn add_guest(&self, key: NoisePublic, now_ms: u64) -> Result<(), AccessError> {
-        if !self.has_room(&self.token_members()?) {
+    fn add_guest(&self, key: NoisePublic, now_ms: u64) -> Result<(), AccessError> {
+        if !self.has_room(&members_of(self.sql, self.token)?) {
             return Err(AccessError::DeviceQuota);
         }
-        self.connection.execute(
-            "INSERT OR IGNORE INTO registrations VALUES (?1, ?2, ?3, 1, ?4)",
-            params![
-                self.token,
-                self.holder,
-                key.as_bytes(),
-                day(now_ms) + GUEST_DAYS
-            ],
+        let expires_day = day(now_ms) + GUEST_DAYS;
+        self.sql.run(
+            "INSERT INTO registrations VALUES (?1, ?2, ?3, TRUE, ?4) ON CONFLICT DO NOTHING",
+            params![self.token, self.holder, key.as_bytes(), expires_day],
         )?;
         self.trim()
     }
 
-    fn save(&self, key: NoisePublic, is_guest: bool, expires: Option<i64>) -> rusqlite::Result<()> {
-        let sql = "INSERT INTO registrations VALUES (?1, ?2, ?3, ?4, ?5)
-                   ON CONFLICT DO UPDATE SET is_guest = ?4, expires_day = ?5
-                   WHERE is_guest != ?4 OR expires_day IS NOT ?5";
+    fn save(&self, key: NoisePublic, is_guest: bool, expires: Option<i64>) -> Result<()> {
+        let statement = "INSERT INTO registrations VALUES (?1, ?2, ?3, ?4, ?5)
+            ON CONFLICT (token, holder, key) DO UPDATE SET is_guest = ?4, expires_day = ?5
+            WHERE registrations.is_guest != ?4 OR registrations.expires_day IS DISTINCT FROM ?5";
         let values = params![self.token, self.holder, key.as_bytes(), is_guest, expires];
-        self.connection.prepare_cached(sql)?.execute(values)?;
-        Ok(())
-    }
-
-    fn token_members(&self) -> rusqlite::Result<BTreeSet<NoisePublic>> {
-        members_of(self.connection, self.token)
+        self.sql.run(statement, values).map(drop)
     }
 
     fn has_room(&self, members: &BTreeSet<NoisePublic>) -> bool {
@@ -302,158 +383,141 @@ impl<'a> Group<'a> {
     /// be in many groups, so their number is limited too.
     fn trim(&self) -> Result<(), AccessError> {
         let guests_max = self.devices_max.max(GROUP_MEMBERS_MAX as i64);
-        self.connection.execute(
+        // SQLite takes no offset without a limit.
+        self.sql.run(
             "DELETE FROM registrations WHERE token = ?1 AND (holder, key) IN
                  (SELECT holder, key FROM registrations WHERE token = ?1 AND is_guest
-                  ORDER BY expires_day DESC LIMIT -1 OFFSET ?2)",
-            [self.token, guests_max],
+                  ORDER BY expires_day DESC LIMIT 1000000 OFFSET ?2)",
+            params![self.token, guests_max],
         )?;
-        delete_empty_groups(self.connection)?;
-        let sql = "SELECT count(*) > ?2 FROM access_groups WHERE token = ?1";
-        let values = [self.token, self.devices_max];
-        match self.connection.query_row(sql, values, |row| row.get(0))? {
+        delete_empty_groups(self.sql, (self.token, self.token))?;
+        let query = "SELECT count(*) > ?2 FROM access_groups WHERE token = ?1";
+        match self
+            .sql
+            .value(query, params![self.token, self.devices_max])?
+        {
             true => Err(AccessError::DeviceQuota),
             false => Ok(()),
         }
     }
 }
 
-/// Whether an access token exists.
-pub(crate) fn check_token(connection: &Connection, token: TokenHash) -> Result<(), AccessError> {
-    let sql = "SELECT 1 FROM access_tokens WHERE hash = ?1";
-    let exists = connection.prepare_cached(sql)?.exists([token.as_bytes()])?;
-    exists.then_some(()).ok_or(AccessError::TokenUnknown)
-}
-
-/// Every token, by name.
-pub(super) fn read_tokens(connection: &Connection) -> rusqlite::Result<Vec<TokenUsage>> {
-    let mut statement = connection.prepare(
-        "SELECT id, name, devices_max, bytes_max, created_ms,
-             (SELECT coalesce(sum(bytes + blobs * ?1), 0) FROM recipients WHERE key IN
-                 (SELECT key FROM registrations WHERE token = access_tokens.id AND NOT is_guest))
-         FROM access_tokens ORDER BY name",
-    )?;
-    let rows = statement.query_map([BLOB_OVERHEAD_BYTES.cast_signed()], |row| {
-        let number = |index| row.get(index).map(i64::unsigned_abs);
-        Ok(TokenUsage {
+/// Every token, by name. `sizes` returns the key, the blobs and the bytes of each registered inbox.
+pub(super) fn read_tokens(sql: &dyn Sql, sizes: &str) -> Result<Vec<TokenUsage>> {
+    let charges: BTreeMap<NoisePublic, u64> = sql.all(sizes, &[], |row| {
+        let charge = charged_bytes(row.whole(1)?, row.whole(2)?);
+        Ok((NoisePublic::from_bytes(row.get(0)?), charge))
+    })?;
+    let query =
+        "SELECT id, name, devices_max, bytes_max, created_ms FROM access_tokens ORDER BY name";
+    let tokens: Vec<(i64, TokenUsage)> = sql.all(query, &[], |row| {
+        let usage = TokenUsage {
             name: row.get(1)?,
             quota: Quota {
                 devices: row.get(2)?,
-                bytes: number(3)?,
+                bytes: row.whole(3)?,
             },
-            created_ms: number(4)?,
-            keys: members_of(connection, row.get(0)?)?.into_iter().collect(),
-            bytes: number(5)?,
-        })
+            created_ms: row.whole(4)?,
+            keys: Vec::new(),
+            bytes: 0,
+        };
+        Ok((row.get(0)?, usage))
     })?;
-    rows.collect()
+    let with_keys = |(id, usage)| {
+        let keys = Vec::from_iter(members_of(sql, id)?);
+        let bytes = keys.iter().filter_map(|key| charges.get(key)).sum();
+        Ok(TokenUsage {
+            keys,
+            bytes,
+            ..usage
+        })
+    };
+    tokens.into_iter().map(with_keys).collect()
 }
 
 /// The keys that have connected within the lifetime of a blob and aren't registered.
-pub(super) fn read_unregistered(
-    connection: &Connection,
-    now_ms: u64,
-) -> rusqlite::Result<BTreeSet<NoisePublic>> {
-    let sql = "SELECT key FROM devices WHERE seen_day >= ?1 EXCEPT SELECT key FROM registrations";
-    read_keys(connection, sql, [day(now_ms) - GUEST_DAYS])
+pub(super) fn read_unregistered(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>> {
+    let query = "SELECT key FROM devices WHERE seen_day >= ?1 EXCEPT SELECT key FROM registrations";
+    read_keys(sql, query, params![day(now_ms) - GUEST_DAYS])
 }
 
 /// Records that `keys` have connected today.
-pub(crate) fn save_seen(
-    connection: &Connection,
-    keys: &BTreeSet<NoisePublic>,
-    now_ms: u64,
-) -> rusqlite::Result<()> {
-    let transaction = Transaction::new_unchecked(connection, TransactionBehavior::Immediate)?;
-    let mut count: i64 =
-        connection.query_row("SELECT count(*) FROM devices", [], |row| row.get(0))?;
-    let mut renew =
-        connection.prepare("UPDATE devices SET seen_day = ?2 WHERE key = ?1 AND seen_day != ?2")?;
-    let mut insert =
-        connection.prepare("INSERT OR IGNORE INTO devices (key, seen_day) VALUES (?1, ?2)")?;
+pub(crate) fn save_seen(sql: &dyn Sql, keys: &BTreeSet<NoisePublic>, now_ms: u64) -> Result<()> {
+    let mut count: i64 = sql.value("SELECT count(*) FROM devices", &[])?;
+    let renew = "UPDATE devices SET seen_day = ?2 WHERE key = ?1 AND seen_day != ?2";
+    let insert = "INSERT INTO devices (key, seen_day) VALUES (?1, ?2) ON CONFLICT DO NOTHING";
     for key in keys {
         let values = params![key.as_bytes(), day(now_ms)];
-        if renew.execute(values)? == 0 && count < DEVICES_MAX && insert.execute(values)? > 0 {
+        if sql.run(renew, values)? == 0 && count < DEVICES_MAX && sql.run(insert, values)? > 0 {
             count += 1;
         }
     }
-    transaction.commit()
-}
-
-pub(crate) fn save_delivery_tokens(
-    connection: &Connection,
-    inbox: NoisePublic,
-    tokens: &[TokenHash],
-    now_ms: u64,
-) -> rusqlite::Result<()> {
-    let hashes: Vec<u8> = tokens
-        .iter()
-        .flat_map(TokenHash::as_bytes)
-        .copied()
-        .collect();
-    // The number of shares bounds the rows added here, so a row must go with its last token.
-    if tokens.is_empty() {
-        let sql = "DELETE FROM devices WHERE key = ?1 AND delivery_hashes != x''";
-        return connection.execute(sql, [inbox.as_bytes()]).map(drop);
-    }
-    let sql = "INSERT INTO devices VALUES (?1, ?2, ?3)
-               ON CONFLICT DO UPDATE SET seen_day = ?2, delivery_hashes = ?3
-               WHERE seen_day != ?2 OR delivery_hashes != ?3";
-    let values = params![inbox.as_bytes(), day(now_ms), hashes];
-    connection.prepare_cached(sql)?.execute(values)?;
     Ok(())
 }
 
+pub(crate) fn save_delivery_tokens(
+    sql: &dyn Sql,
+    inbox: NoisePublic,
+    tokens: &[TokenHash],
+    now_ms: u64,
+) -> Result<()> {
+    // The number of shares bounds the rows added here, so a row must go with its last token.
+    if tokens.is_empty() {
+        let statement = "DELETE FROM devices WHERE key = ?1 AND length(delivery_hashes) > 0";
+        return sql.run(statement, params![inbox.as_bytes()]).map(drop);
+    }
+    let hashes = Vec::from_iter(tokens.iter().flat_map(TokenHash::as_bytes).copied());
+    let statement = "INSERT INTO devices VALUES (?1, ?2, ?3)
+        ON CONFLICT (key) DO UPDATE SET seen_day = ?2, delivery_hashes = ?3
+        WHERE devices.seen_day != ?2 OR devices.delivery_hashes != ?3";
+    let values = params![inbox.as_bytes(), day(now_ms), hashes];
+    sql.run(statement, values).map(drop)
+}
+
 /// The delivery tokens of every inbox that has some, the most recently seen first.
-pub(crate) fn read_delivery_tokens(
-    connection: &Connection,
-) -> rusqlite::Result<Vec<(NoisePublic, Vec<TokenHash>)>> {
-    let mut statement = connection.prepare(
-        "SELECT key, delivery_hashes FROM devices WHERE delivery_hashes != x''
-         ORDER BY seen_day DESC",
-    )?;
-    let rows = statement.query_map([], |row| {
-        let (key, hashes): ([u8; 32], Vec<u8>) = row.try_into()?;
-        let hashes = hashes.as_chunks().0.iter().copied();
-        Ok((key.into(), hashes.map(TokenHash::from_bytes).collect()))
-    })?;
-    rows.collect()
+pub(crate) fn read_delivery_tokens(sql: &dyn Sql) -> Result<Vec<(NoisePublic, Vec<TokenHash>)>> {
+    let query = "SELECT key, delivery_hashes FROM devices WHERE length(delivery_hashes) > 0
+                 ORDER BY seen_day DESC";
+    sql.all(query, &[], |row| {
+        let hashes: Vec<u8> = row.get(1)?;
+        Ok((NoisePublic::from_bytes(row.get(0)?), split_hashes(&hashes)))
+    })
+}
+
+/// The tokens in a value of `delivery_hashes`.
+pub(crate) fn split_hashes(hashes: &[u8]) -> Vec<TokenHash> {
+    let hashes = hashes.as_chunks().0.iter().copied();
+    hashes.map(TokenHash::from_bytes).collect()
 }
 
 /// Deletes expired registrations and devices, and returns the keys of the devices.
-pub(crate) fn expire(
-    connection: &Connection,
-    now_ms: u64,
-) -> Result<BTreeSet<NoisePublic>, AccessError> {
+pub(crate) fn expire(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>, AccessError> {
     let today = day(now_ms);
-    connection.execute("DELETE FROM registrations WHERE expires_day < ?1", [today])?;
-    delete_empty_groups(connection)?;
-    let sql = "DELETE FROM devices WHERE seen_day < ?1 RETURNING key";
-    Ok(read_keys(connection, sql, [today - DEVICE_DAYS])?)
+    let statement = "DELETE FROM registrations WHERE expires_day < ?1";
+    sql.run(statement, params![today])?;
+    delete_empty_groups(sql, (i64::MIN, i64::MAX))?;
+    let statement = "DELETE FROM devices WHERE seen_day < ?1 RETURNING key";
+    Ok(read_keys(sql, statement, params![today - DEVICE_DAYS])?)
 }
 
-fn delete_empty_groups(connection: &Connection) -> rusqlite::Result<()> {
-    let sql = "DELETE FROM access_groups WHERE NOT EXISTS (SELECT 1 FROM registrations
-                   WHERE token = access_groups.token AND holder = access_groups.holder)";
-    connection.execute(sql, []).map(drop)
+/// Looks at the tokens whose ids are in a range.
+fn delete_empty_groups(sql: &dyn Sql, (first, last): (i64, i64)) -> Result<()> {
+    let statement = "DELETE FROM access_groups WHERE token BETWEEN ?1 AND ?2 AND NOT EXISTS
+        (SELECT 1 FROM registrations
+         WHERE token = access_groups.token AND holder = access_groups.holder)";
+    sql.run(statement, params![first, last]).map(drop)
 }
 
-fn members_of(connection: &Connection, token: i64) -> rusqlite::Result<BTreeSet<NoisePublic>> {
-    let sql = "SELECT key FROM registrations WHERE token = ?1 AND NOT is_guest";
-    read_keys(connection, sql, [token])
+fn members_of(sql: &dyn Sql, token: i64) -> Result<BTreeSet<NoisePublic>> {
+    let query = "SELECT key FROM registrations WHERE token = ?1 AND NOT is_guest";
+    read_keys(sql, query, params![token])
 }
 
-fn read_keys(
-    connection: &Connection,
-    sql: &str,
-    values: impl rusqlite::Params,
-) -> rusqlite::Result<BTreeSet<NoisePublic>> {
-    let mut statement = connection.prepare_cached(sql)?;
-    let keys = statement.query_map(values, |row| row.get(0).map(NoisePublic::from_bytes))?;
-    keys.collect()
+fn read_keys(sql: &dyn Sql, query: &str, values: Values<'_>) -> Result<BTreeSet<NoisePublic>> {
+    sql.all(query, values, |row| row.get(0).map(NoisePublic::from_bytes))
 }
 
 /// Days since 1970. The store keeps no finer time about a device.
-const fn day(now_ms: u64) -> i64 {
+pub(crate) const fn day(now_ms: u64) -> i64 {
     (now_ms / DAY_MS).cast_signed()
 }

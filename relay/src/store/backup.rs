@@ -80,6 +80,9 @@ pub fn back_up(
     copied.bytes += spooled_bytes;
     copied.bytes_total += spooled_bytes;
     drop(source);
+    // The draft has the store's journal mode, and closing it would hide a failed checkpoint.
+    let checkpoint = connection.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |_| Ok(()));
+    checkpoint.map_err(not_writable)?;
     check_copy(&connection)?;
     connection
         .close()
@@ -163,28 +166,33 @@ fn copy_spool(
         return Ok(0);
     }
     let next = "DELETE FROM spooled WHERE id = (SELECT min(id) FROM spooled) RETURNING id, bytes";
-    let mut copied = 0;
+    let (mut copied, mut has_deleted) = (0, false);
     loop {
         let row = copy.query_row(next, [], |row| row.try_into()).optional();
         let Some((Whole(id), Whole(bytes))) = row.map_err(not_writable)? else {
-            return Ok(copied);
+            break;
         };
         let saved = match spool.envelope(source, id) {
             Ok(Some(envelope)) => spool::save_inline(copy, id, &envelope).map(|()| bytes),
-            Ok(None) => delete_blob(copy, id, bytes).map(|()| 0),
+            Ok(None) => {
+                has_deleted = true;
+                delete_blob(copy, id, bytes).map(|()| 0)
+            }
             Err(_) => return Err(BackupError::Damaged),
         };
         copied += saved.map_err(not_writable)?;
     }
+    if has_deleted {
+        let statement = "DELETE FROM recipients WHERE id NOT IN (SELECT recipient FROM blobs)";
+        copy.execute(statement, []).map_err(not_writable)?;
+    }
+    Ok(copied)
 }
 
 fn delete_blob(copy: &Connection, id: u64, bytes: u64) -> rusqlite::Result<()> {
-    let sql = "DELETE FROM blobs WHERE id = ?1 RETURNING recipient";
-    let recipient: Whole = copy.query_row(sql, [Whole(id)], |row| row.get(0))?;
-    let sql = "UPDATE recipients SET blobs = blobs - 1, bytes = bytes - ?2 WHERE id = ?1";
-    copy.execute(sql, [recipient, Whole(bytes)])?;
-    let sql = "DELETE FROM recipients WHERE id = ?1 AND blobs = 0";
-    copy.execute(sql, [recipient]).map(drop)
+    copy.execute("DELETE FROM blobs WHERE id = ?1", [Whole(id)])?;
+    let statement = "UPDATE meta SET blobs = blobs - 1, bytes = bytes - ?1";
+    copy.execute(statement, [Whole(bytes)]).map(drop)
 }
 
 fn reported(progress: rusqlite::backup::Progress) -> BackupProgress {
@@ -290,7 +298,8 @@ mod tests {
         let path = folder.path().join("inbox.db");
         let (connection, _lock) = schema::open(&path, false).unwrap();
         schema::enable_checkpoint_on_close(&connection).unwrap();
-        let rows = "INSERT INTO recipients VALUES (7, zeroblob(32), 1, 60000);
+        let rows = "INSERT INTO recipients VALUES (7, zeroblob(32));
+            UPDATE meta SET blobs = 1, bytes = 60000;
             INSERT INTO blobs VALUES (1, 7, 10, randomblob(60000));";
         connection.execute_batch(rows).unwrap();
         (folder, path)

@@ -29,8 +29,17 @@ impl DiskFloor {
     /// file. Whatever the floor is, so much stays free that the whole WAL can be moved: a disk
     /// full of WAL has no room for deletes, and would stay full for ever.
     pub(super) fn has_room_for(&self, bytes: u64, in_wal: u64) -> bool {
+        self.leaves(self.free_bytes_min, bytes, in_wal)
+    }
+
+    /// The same for a write that frees space afterwards, and may therefore go below the floor.
+    pub(super) fn has_room_to_compact(&self, bytes: u64, in_wal: u64) -> bool {
+        self.leaves(0, bytes, in_wal)
+    }
+
+    fn leaves(&self, floor: u64, bytes: u64, in_wal: u64) -> bool {
         let to_move = in_wal.saturating_add(bytes).saturating_add(SLACK_BYTES);
-        let needed = self.free_bytes_min.max(to_move).saturating_add(bytes);
+        let needed = floor.max(to_move).saturating_add(bytes);
         fs4::available_space(&self.folder).map_or(true, |free| free >= needed)
     }
 }

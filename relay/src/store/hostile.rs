@@ -26,7 +26,8 @@ fn sound(folder: &Path) -> Vec<u8> {
     schema::enable_checkpoint_on_close(&connection).unwrap();
     for row in 1..=40 {
         let rows = format!(
-            "INSERT INTO recipients VALUES ({row}, randomblob(32), 1, 700);
+            "INSERT INTO recipients VALUES ({row}, randomblob(32));
+            UPDATE meta SET blobs = blobs + 1, bytes = bytes + 700;
             INSERT INTO blobs VALUES ({row}, {row}, 10, randomblob(700));"
         );
         connection.execute_batch(&rows).unwrap();

@@ -1,7 +1,7 @@
 //! The rows of all inboxes, as the writer sees them.
 //!
 //! Owns: the SQL of `recipients` and `blobs`, the ids given to blobs, and the count and bytes
-//! per recipient, which change in the transaction of the blobs they count. Never does: commit.
+//! of all blobs, which change in the transaction of the blobs they count. Never does: commit.
 //!
 //! Invariants:
 //! - `recipients` has exactly the recipients that have blobs;
@@ -38,49 +38,16 @@ pub(super) struct InboxBatch {
     pub(super) removed: Vec<Removed>,
 }
 
-/// A row of `recipients`.
+/// A row of `recipients`, and how many blobs refer to it.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 struct Recipient {
     row: i64,
     blobs: u64,
-    bytes: u64,
 }
 
-/// Blobs that a store's count may reserve memory for before they are seen: a harmed store may
-/// claim any number.
-const COUNT_BELIEVED: usize = 1_024;
-
-/// One inbox while the store is read. Found by its number: a million searches by key would
-/// take longer than reading the rows.
-struct Queue {
-    key: NoisePublic,
-    counted: Recipient,
-    waiting: VecDeque<Waiting>,
-    bytes: u64,
-}
-
-impl Queue {
-    fn new(key: NoisePublic, counted: Recipient) -> Self {
-        let expected = usize::try_from(counted.blobs).unwrap_or(usize::MAX);
-        Self {
-            key,
-            counted,
-            waiting: VecDeque::with_capacity(expected.min(COUNT_BELIEVED)),
-            bytes: 0,
-        }
-    }
-
-    fn push(&mut self, waiting: Waiting) {
-        self.bytes = self.bytes.saturating_add(u64::from(waiting.bytes));
-        self.waiting.push_back(waiting);
-    }
-
-    /// A recipient without blobs has no row.
-    fn is_as_counted(&self) -> bool {
-        let blobs = self.waiting.len() as u64;
-        blobs > 0 && blobs == self.counted.blobs && self.bytes == self.counted.bytes
-    }
-}
+/// The inboxes while the store is read. Found by their rows: a million searches by key would take
+/// longer than reading the blobs.
+type Queues = BTreeMap<i64, (NoisePublic, VecDeque<Waiting>)>;
 
 /// What a commit changes in memory.
 pub(super) struct Applied {
@@ -106,36 +73,26 @@ impl InboxTable {
         spool: SpoolFolder,
         inboxes: &mut Inboxes,
     ) -> Result<Self, StoreOpenError> {
-        let recipients = load_recipients(connection)?;
-        let mut queues: BTreeMap<i64, Queue> = recipients
-            .iter()
-            .map(|(key, recipient)| (recipient.row, Queue::new(*key, *recipient)))
-            .collect();
-        let mut statement = connection.prepare(
-            "SELECT id, recipient, expires_at, CASE WHEN length(envelope) > 0 THEN length(envelope)
-                 ELSE coalesce((SELECT bytes FROM spooled WHERE spooled.id = blobs.id), 0) END
-             FROM blobs ORDER BY id",
-        )?;
-        let mut rows = statement.query([])?;
-        while let Some(row) = rows.next()? {
-            let queue = queues.get_mut(&row.get(1)?);
-            queue.ok_or(StoreOpenError::Damaged)?.push(Waiting {
-                id: row.get::<_, Whole>(0)?.0,
-                bytes: row.get(3)?,
-                expires_at: Seconds(row.get(2)?),
-            });
-        }
+        let queues = load_queues(connection)?;
         let next_recipient = queues
             .last_key_value()
             .map_or(1, |(row, _)| row.saturating_add(1));
-        for queue in queues.into_values() {
-            if !queue.is_as_counted() {
+        let mut recipients = BTreeMap::new();
+        for (row, (key, mut waiting)) in queues {
+            let blobs = waiting.len() as u64;
+            // A recipient without blobs has no row.
+            if blobs == 0 || recipients.insert(key, Recipient { row, blobs }).is_some() {
                 return Err(StoreOpenError::Damaged);
             }
-            inboxes.restore(queue.key, queue.waiting);
+            waiting.shrink_to_fit();
+            inboxes.restore(key, waiting);
         }
-        let Whole(ids_reserved) =
-            connection.query_row("SELECT ids_reserved FROM meta", [], |row| row.get(0))?;
+        let query = "SELECT ids_reserved, blobs, bytes FROM meta";
+        let (Whole(ids_reserved), Whole(blobs), Whole(bytes)) =
+            connection.query_row(query, [], |row| row.try_into())?;
+        if (blobs, bytes) != (inboxes.stats().blobs, inboxes.stats().bytes) {
+            return Err(StoreOpenError::Damaged);
+        }
         // The next put writes a new reservation before it uses an id.
         let next_id = ids_reserved.saturating_add(1);
         Ok(Self {
@@ -168,6 +125,7 @@ impl InboxTable {
                 spool.remove(transaction, id)?;
             }
         }
+        write_totals(transaction, batch)?;
         Ok(Applied {
             first_id,
             ids_reserved,
@@ -185,19 +143,15 @@ impl InboxTable {
             let recipient = entry.get_or_insert_with(|| {
                 let row = self.next_recipient;
                 self.next_recipient = row.saturating_add(1);
-                Recipient {
-                    row,
-                    blobs: 0,
-                    bytes: 0,
-                }
+                Recipient { row, blobs: 0 }
             });
-            recipient.add(u64::from(put.bytes));
+            recipient.blobs = recipient.blobs.saturating_add(1);
         }
         for removed in &batch.removed {
             let known = self.recipients.get(&removed.recipient).copied();
             let entry = touched.entry(removed.recipient).or_insert(known);
             if let Some(recipient) = entry {
-                recipient.remove(u64::from(removed.bytes));
+                recipient.blobs = recipient.blobs.saturating_sub(1);
             }
         }
         for entry in touched.values_mut() {
@@ -303,33 +257,28 @@ impl InboxBatch {
     }
 }
 
-impl Recipient {
-    fn add(&mut self, bytes: u64) {
-        self.blobs = self.blobs.saturating_add(1);
-        self.bytes = self.bytes.saturating_add(bytes);
-    }
-
-    fn remove(&mut self, bytes: u64) {
-        self.blobs = self.blobs.saturating_sub(1);
-        self.bytes = self.bytes.saturating_sub(bytes);
-    }
-}
-
-fn load_recipients(
-    connection: &Connection,
-) -> Result<BTreeMap<NoisePublic, Recipient>, StoreOpenError> {
-    let mut statement = connection.prepare("SELECT id, key, blobs, bytes FROM recipients")?;
+fn load_queues(connection: &Connection) -> Result<Queues, StoreOpenError> {
+    let mut statement = connection.prepare("SELECT id, key FROM recipients")?;
+    let queue = |row: &rusqlite::Row<'_>| {
+        Ok((
+            row.get(0)?,
+            (NoisePublic::from_bytes(row.get(1)?), VecDeque::new()),
+        ))
+    };
+    let mut queues: Queues = statement.query_map([], queue)?.collect::<Result<_, _>>()?;
+    let mut statement = connection.prepare("SELECT * FROM blob_sizes ORDER BY id")?;
     let mut rows = statement.query([])?;
-    let mut recipients = BTreeMap::new();
     while let Some(row) = rows.next()? {
-        let recipient = Recipient {
-            row: row.get(0)?,
-            blobs: row.get::<_, Whole>(2)?.0,
-            bytes: row.get::<_, Whole>(3)?.0,
-        };
-        recipients.insert(NoisePublic::from_bytes(row.get(1)?), recipient);
+        let (_, waiting) = queues
+            .get_mut(&row.get(1)?)
+            .ok_or(StoreOpenError::Damaged)?;
+        waiting.push_back(Waiting {
+            id: row.get::<_, Whole>(0)?.0,
+            bytes: row.get(3)?,
+            expires_at: Seconds(row.get(2)?),
+        });
     }
-    Ok(recipients)
+    Ok(queues)
 }
 
 fn write_recipient(
@@ -339,29 +288,27 @@ fn write_recipient(
     after: Option<&Recipient>,
 ) -> rusqlite::Result<()> {
     match (before, after) {
-        (None, None) => {}
-        (None, Some(new)) => {
-            transaction
-                .prepare_cached(
-                    "INSERT INTO recipients (id, key, blobs, bytes) VALUES (?1, ?2, ?3, ?4)",
-                )?
-                .execute(params![
-                    new.row,
-                    key.as_bytes(),
-                    Whole(new.blobs),
-                    Whole(new.bytes)
-                ])?;
-        }
-        (Some(_), Some(new)) => {
-            transaction
-                .prepare_cached("UPDATE recipients SET blobs = ?2, bytes = ?3 WHERE id = ?1")?
-                .execute(params![new.row, Whole(new.blobs), Whole(new.bytes)])?;
-        }
-        (Some(old), None) => {
-            transaction
-                .prepare_cached("DELETE FROM recipients WHERE id = ?1")?
-                .execute([old.row])?;
-        }
+        (None, Some(new)) => transaction
+            .prepare_cached("INSERT INTO recipients (id, key) VALUES (?1, ?2)")?
+            .execute(params![new.row, key.as_bytes()])
+            .map(drop),
+        (Some(old), None) => transaction
+            .prepare_cached("DELETE FROM recipients WHERE id = ?1")?
+            .execute([old.row])
+            .map(drop),
+        _ => Ok(()),
+    }
+}
+
+fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> rusqlite::Result<()> {
+    let added = batch.puts.iter().map(|put| (1, i64::from(put.bytes)));
+    let removed = batch.removed.iter().map(|one| (-1, -i64::from(one.bytes)));
+    let change = added
+        .chain(removed)
+        .fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
+    if change != (0, 0) {
+        let statement = "UPDATE meta SET blobs = blobs + ?1, bytes = bytes + ?2";
+        transaction.prepare_cached(statement)?.execute(change)?;
     }
     Ok(())
 }
@@ -379,24 +326,29 @@ mod tests {
     fn load_after(change: &str) -> Result<InboxTable, StoreOpenError> {
         let folder = tempfile::tempdir().unwrap();
         let (connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();
-        let rows = "INSERT INTO recipients VALUES (7, zeroblob(32), 1, 3);
+        let rows = "INSERT INTO recipients VALUES (7, zeroblob(32));
+            UPDATE meta SET blobs = 1, bytes = 3;
             INSERT INTO blobs VALUES (1, 7, 10, x'010203');";
         connection.execute_batch(rows).unwrap();
         connection.execute_batch(change).unwrap();
-        InboxTable::load(&connection, &mut Inboxes::new(StoreLimits::default()))
+        InboxTable::load(
+            &connection,
+            SpoolFolder::beside(&folder.path().join("inbox.db")),
+            &mut Inboxes::new(StoreLimits::default()),
+        )
     }
 
     #[test]
     fn a_store_whose_counts_are_wrong_is_damaged() {
         assert!(load_after("").is_ok());
         for change in [
-            "UPDATE recipients SET blobs = 2",
-            "UPDATE recipients SET bytes = 2",
-            "UPDATE recipients SET bytes = -1",
+            "UPDATE meta SET blobs = 2",
+            "UPDATE meta SET bytes = 2",
+            "UPDATE meta SET bytes = -1",
             "DELETE FROM blobs",
             "DELETE FROM recipients",
-            "INSERT INTO recipients VALUES (8, randomblob(32), 0, 0)",
-            "INSERT INTO recipients VALUES (8, randomblob(31), 0, 0)",
+            "INSERT INTO recipients VALUES (8, randomblob(32))",
+            "INSERT INTO recipients VALUES (8, randomblob(31))",
         ] {
             let error = load_after(change).err();
             assert_eq!(error, Some(StoreOpenError::Damaged), "{change}");
@@ -409,7 +361,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let (mut connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();
         let mut inboxes = Inboxes::new(StoreLimits::default());
-        let mut table = InboxTable::load(&connection, &mut inboxes).unwrap();
+        let spool = SpoolFolder::beside(&folder.path().join("inbox.db"));
+        let mut table = InboxTable::load(&connection, spool, &mut inboxes).unwrap();
         let (answer, _ticket) = PutTicket::new(PutRoom::uncounted());
         let put = Put {
             recipient: ALICE,

@@ -23,8 +23,8 @@ use crate::shares::ShareLease;
 
 /// Blobs and bytes of one chunk of [`Inboxes::after`]. The bytes bound what a session holds
 /// while its device doesn't read.
-const CHUNK_BLOBS_MAX: usize = 64;
-const CHUNK_BYTES_MAX: usize = 65_536;
+pub(crate) const CHUNK_BLOBS_MAX: usize = 64;
+pub(crate) const CHUNK_BYTES_MAX: usize = 65_536;
 
 /// One blob without its Envelope, 16 bytes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -68,6 +68,27 @@ pub struct Capacity {
     pub is_full: bool,
     /// How many inboxes have reached their own limit.
     pub full_inboxes: u64,
+}
+
+/// Checks that an inbox with `usage` has room for `charge` more bytes, and so has a store that
+/// holds `charged` bytes in `filled` inboxes.
+pub(crate) fn check_room(
+    limits: &StoreLimits,
+    usage: InboxUsage,
+    (charged, filled): (u64, u64),
+    charge: u64,
+) -> Result<(), PutRefusal> {
+    if usage.blobs >= limits.inbox_blobs_max
+        || usage.bytes.saturating_add(charge) > limits.inbox_bytes_max
+    {
+        return Err(PutRefusal::InboxFull);
+    }
+    if charged.saturating_add(charge) > limits.total_bytes_max_for(usage.is_watched)
+        || (usage.blobs == 0 && filled >= limits.inboxes_max_for(usage.is_watched))
+    {
+        return Err(PutRefusal::Unavailable);
+    }
+    Ok(())
 }
 
 /// One device's queue.
@@ -212,21 +233,11 @@ impl Inboxes {
     /// Reserves room for one blob. Whoever reserves must [`Self::insert`] or
     /// [`Self::release`].
     pub(super) fn reserve(&mut self, recipient: NoisePublic, bytes: u32) -> Result<(), PutRefusal> {
-        let charge = charged_bytes(1, bytes.into());
-        let inbox = self.inboxes.get(&recipient);
-        let usage = inbox.map(Inbox::usage).unwrap_or_default();
-        if usage.blobs >= self.limits.inbox_blobs_max
-            || usage.bytes.saturating_add(charge) > self.limits.inbox_bytes_max
-        {
-            return Err(PutRefusal::InboxFull);
-        }
-        let is_new = !inbox.is_some_and(Inbox::is_filled);
-        let is_watched = inbox.is_some_and(Inbox::is_watched);
-        if self.charged().saturating_add(charge) > self.limits.total_bytes_max_for(is_watched)
-            || (is_new && self.filled >= self.limits.inboxes_max_for(is_watched))
-        {
-            return Err(PutRefusal::Unavailable);
-        }
+        let (totals, charge) = (
+            (self.charged(), self.filled),
+            charged_bytes(1, bytes.into()),
+        );
+        check_room(&self.limits, self.usage(recipient), totals, charge)?;
         self.reserve_unchecked(recipient, bytes);
         Ok(())
     }

@@ -1,8 +1,7 @@
 //! The rows of all mailboxes, as the writer sees them.
 //!
-//! Owns: the SQL of `mailboxes`, `directions` and `envelopes`, and running the rules of
-//! [`crate::mailbox`] inside the transaction that makes their changes durable. Never does:
-//! commit, or answer before the commit.
+//! Owns: running the rules of [`crate::mailbox`] inside the transaction that makes their changes
+//! durable. Never does: commit, or answer before the commit.
 //!
 //! Invariants:
 //! - the index says what the tables will say once the open transaction is committed, and what
@@ -10,24 +9,25 @@
 //! - what is deleted is overwritten in the file: envelopes can't be read by the relay, but a
 //!   person who unpairs a device expects them gone.
 
+use std::collections::VecDeque;
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use rusqlite::{Connection, Transaction, params};
+use rusqlite::{Connection, Transaction};
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
+use super::mailbox_rows;
 use super::mailboxes::{Changed, SharedMailboxes};
-use super::whole::Whole;
 use super::{MailboxError, PutRoom, StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
 use crate::mailbox::{
-    Change, Claimed, DirectionHead, DirectionSlots, EnvelopeDigest, Mailbox, MailboxAccess,
-    MailboxIndex, Making, Refusal, Stored, TokenDigest,
+    Change, Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, MailboxIndex, Making, Refusal,
+    Stored,
 };
+use crate::sql::SqlError;
 
 /// The store's end of a request. Dropping it unanswered counts as closed.
 pub(super) struct Answer<T>(oneshot::Sender<Result<T, MailboxError>>);
@@ -241,11 +241,8 @@ pub(super) struct MailboxTable {
 impl MailboxTable {
     /// Reads the tables once.
     pub(super) fn load(connection: &Connection) -> Result<Self, StoreOpenError> {
-        let mut mailboxes = load_mailboxes(connection)?;
-        load_directions(connection, &mut mailboxes)?;
-        load_envelopes(connection, &mut mailboxes)?;
         let mut index = MailboxIndex::new();
-        for (id, mailbox) in mailboxes.into_values() {
+        for (id, mailbox) in mailbox_rows::load(connection, None)? {
             index.set(id, Some(Arc::new(mailbox)));
         }
         Ok(Self { index })
@@ -268,7 +265,7 @@ impl MailboxTable {
         transaction: &Transaction<'_>,
         batch: &mut MailboxBatch,
         inboxes: &SharedInboxes,
-    ) -> rusqlite::Result<()> {
+    ) -> Result<(), SqlError> {
         let is_over = |(command, now_ms): &(MailboxCommand, u64)| {
             let mailbox = self.index.get(&command.mailbox());
             mailbox.is_some_and(|mailbox| mailbox.is_expired(*now_ms))
@@ -292,7 +289,7 @@ impl MailboxTable {
         transaction: &Transaction<'_>,
         batch: &mut MailboxBatch,
         inboxes: &SharedInboxes,
-    ) -> rusqlite::Result<()> {
+    ) -> Result<(), SqlError> {
         while let Some((command, now_ms)) = batch.commands.pop_front() {
             let id = command.mailbox();
             if let Entry::Vacant(before) = batch.before.entry(id) {
@@ -305,7 +302,7 @@ impl MailboxTable {
             batch.kept.extend(self.run(command, now_ms, inboxes));
             for change in self.index.take_changes() {
                 batch.changes.push(change);
-                write(transaction, &change, &envelope)?;
+                mailbox_rows::write(&**transaction, &change, &envelope)?;
             }
         }
         Ok(())
@@ -400,167 +397,12 @@ impl MailboxTable {
     }
 }
 
-fn write(transaction: &Transaction<'_>, change: &Change, envelope: &Bytes) -> rusqlite::Result<()> {
-    match *change {
-        Change::Created {
-            mailbox,
-            number,
-            token,
-            at_ms,
-        } => {
-            let sql = "INSERT INTO mailboxes (id, mailbox, token_hash, created_ms, touched_ms)
-                VALUES (?1, ?2, ?3, ?4, ?4)";
-            transaction.prepare_cached(sql)?.execute(params![
-                Whole(number),
-                mailbox.as_bytes(),
-                token.as_bytes(),
-                Whole(at_ms)
-            ])?;
-        }
-        Change::Touched { number, at_ms } => touch(transaction, number, at_ms)?,
-        Change::Stored {
-            number,
-            direction,
-            sequence,
-            digest,
-            at_ms,
-            ..
-        } => {
-            touch(transaction, number, at_ms)?;
-            let slot = (number, side(direction), sequence);
-            write_envelope(transaction, slot, &digest, envelope)?;
-        }
-        Change::Pruned {
-            number,
-            direction,
-            through,
-            ..
-        } => {
-            let sql = "DELETE FROM envelopes
-                WHERE mailbox = ?1 AND direction = ?2 AND sequence <= ?3";
-            let slots = params![Whole(number), side(direction), Whole(through)];
-            transaction.prepare_cached(sql)?.execute(slots)?;
-        }
-        Change::Gone { number, .. } => {
-            for sql in [
-                "DELETE FROM envelopes WHERE mailbox = ?1",
-                "DELETE FROM directions WHERE mailbox = ?1",
-                "DELETE FROM mailboxes WHERE id = ?1",
-            ] {
-                transaction.prepare_cached(sql)?.execute([Whole(number)])?;
-            }
-        }
-    }
-    Ok(())
-}
-
-fn touch(transaction: &Transaction<'_>, number: u64, at_ms: u64) -> rusqlite::Result<()> {
-    transaction
-        .prepare_cached("UPDATE mailboxes SET touched_ms = ?2 WHERE id = ?1")?
-        .execute([Whole(number), Whole(at_ms)])
-        .map(drop)
-}
-
-fn write_envelope(
-    transaction: &Transaction<'_>,
-    (number, side, sequence): (u64, u8, u64),
-    digest: &EnvelopeDigest,
-    envelope: &Bytes,
-) -> rusqlite::Result<()> {
-    let sql = "INSERT INTO directions (mailbox, direction, last, last_hash)
-        VALUES (?1, ?2, ?3, ?4)
-        ON CONFLICT DO UPDATE SET last = excluded.last, last_hash = excluded.last_hash";
-    transaction.prepare_cached(sql)?.execute(params![
-        Whole(number),
-        side,
-        Whole(sequence),
-        digest.hash()
-    ])?;
-    let sql = "INSERT INTO envelopes (mailbox, direction, sequence, hash, envelope)
-        VALUES (?1, ?2, ?3, ?4, ?5)";
-    transaction.prepare_cached(sql)?.execute(params![
-        Whole(number),
-        side,
-        Whole(sequence),
-        digest.hash(),
-        envelope.as_ref()
-    ])?;
-    Ok(())
-}
-
-/// How a direction is written.
-pub(super) fn side(direction: Direction) -> u8 {
-    match direction {
-        Direction::AToB => 0,
-        Direction::BToA => 1,
-    }
-}
-
-fn direction_of(side: u8) -> Option<Direction> {
-    Direction::ALL
-        .into_iter()
-        .find(|direction| self::side(*direction) == side)
-}
-
-/// The mailboxes of a store that is being read, by their numbers.
-type Loaded = BTreeMap<u64, (MailboxId, Mailbox)>;
-
-fn load_mailboxes(connection: &Connection) -> Result<Loaded, StoreOpenError> {
-    let mut statement = connection
-        .prepare("SELECT id, mailbox, token_hash, created_ms, touched_ms FROM mailboxes")?;
-    let mut rows = statement.query([])?;
-    let mut mailboxes = Loaded::new();
-    while let Some(row) = rows.next()? {
-        let Whole(number) = row.get(0)?;
-        let id = MailboxId::from_bytes(row.get(1)?);
-        let token = TokenDigest::from_bytes(row.get(2)?);
-        let (Whole(created_ms), Whole(touched_ms)) = (row.get(3)?, row.get(4)?);
-        let mailbox = Mailbox::restore(number, token, created_ms, touched_ms);
-        mailboxes.insert(number, (id, mailbox));
-    }
-    Ok(mailboxes)
-}
-
-fn load_directions(connection: &Connection, mailboxes: &mut Loaded) -> Result<(), StoreOpenError> {
-    let mut statement =
-        connection.prepare("SELECT mailbox, direction, last, last_hash FROM directions")?;
-    let mut rows = statement.query([])?;
-    while let Some(row) = rows.next()? {
-        let slots = slots_of(mailboxes, row.get(0)?, row.get(1)?)?;
-        *slots = DirectionSlots::restore((row.get::<_, Whole>(2)?.0, row.get(3)?));
-    }
-    Ok(())
-}
-
-fn load_envelopes(connection: &Connection, mailboxes: &mut Loaded) -> Result<(), StoreOpenError> {
-    let mut statement = connection
-        .prepare("SELECT mailbox, direction, sequence, hash, length(envelope) FROM envelopes")?;
-    let mut rows = statement.query([])?;
-    while let Some(row) = rows.next()? {
-        let slots = slots_of(mailboxes, row.get(0)?, row.get(1)?)?;
-        let digest = EnvelopeDigest::from_parts(row.get(4)?, row.get(3)?);
-        if !slots.restore_slot(row.get::<_, Whole>(2)?.0, digest) {
-            return Err(StoreOpenError::Damaged);
-        }
-    }
-    Ok(())
-}
-
-fn slots_of(
-    mailboxes: &mut Loaded,
-    Whole(number): Whole,
-    side: u8,
-) -> Result<&mut DirectionSlots, StoreOpenError> {
-    let direction = direction_of(side).ok_or(StoreOpenError::Damaged)?;
-    let (_, mailbox) = mailboxes.get_mut(&number).ok_or(StoreOpenError::Damaged)?;
-    Ok(mailbox.direction_mut(direction))
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::{MailboxStore, SqliteStore, StoreSettings, WriterPace, schema};
     use super::*;
     use crate::limits::StoreLimits;
+    use crate::mailbox::TokenDigest;
 
     const A2B: Direction = Direction::AToB;
 

@@ -14,6 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::Notify;
+use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{WATCH_FRAME_INTERVAL, WATCHES_PER_DIRECTION_MAX};
@@ -103,6 +104,35 @@ impl Seat {
     }
 }
 
+/// Tells one watch what has happened, from the states of its direction.
+pub(crate) struct WatchFeed {
+    seat: Arc<Seat>,
+    head: DirectionHead,
+}
+
+impl WatchFeed {
+    pub(crate) fn update(&mut self, head: DirectionHead) {
+        let before = std::mem::replace(&mut self.head, head);
+        let is_stored = head.last != before.last;
+        let is_pruned = match before.oldest {
+            Some(_) => head.oldest != before.oldest,
+            None => is_stored && head.count == 0,
+        };
+        self.seat.notify(|news| {
+            if is_stored {
+                news.stored = head.last.map(|last| (last, head.count));
+            }
+            if is_pruned {
+                news.pruned = Some(head.count);
+            }
+        });
+    }
+
+    pub(crate) fn end(self, end: WatchEnd) {
+        self.seat.notify(|news| news.end = news.end.or(Some(end)));
+    }
+}
+
 /// The place of a direction's watches.
 type Place = (MailboxId, Direction);
 
@@ -119,7 +149,7 @@ struct Shared {
 pub struct SharedMailboxes(Arc<Mutex<Shared>>);
 
 impl SharedMailboxes {
-    pub(super) fn new(index: MailboxIndex) -> Self {
+    pub(crate) fn new(index: MailboxIndex) -> Self {
         Self(Arc::new(Mutex::new(Shared {
             index,
             seats: BTreeMap::new(),
@@ -172,7 +202,7 @@ impl SharedMailboxes {
         self.lock().index.ids()
     }
 
-    pub(super) fn watches(&self) -> u64 {
+    pub(crate) fn watches(&self) -> u64 {
         self.lock().watches as u64
     }
 
@@ -204,24 +234,44 @@ impl SharedMailboxes {
         let mut shared = self.lock();
         let head = shared.index.head(access, direction, now_ms)?;
         let place = (access.mailbox, direction);
-        let seat = shared.sit_down(place, watches_max)?;
+        Ok(self.watch_of(place, head, shared.sit_down(place, watches_max)?))
+    }
+
+    /// A watch of a direction that isn't in the index. The task that `follow` makes reports its
+    /// changes, for as long as the watch lives.
+    pub(crate) fn watch_with<F: Future<Output = ()> + Send + 'static>(
+        &self,
+        place: Place,
+        head: DirectionHead,
+        watches_max: usize,
+        follow: impl FnOnce(WatchFeed) -> F,
+    ) -> Result<MailboxWatch, WatchRefusal> {
+        let seat = self.lock().sit_down(place, watches_max)?;
+        let mut watch = self.watch_of(place, head, Arc::clone(&seat));
+        let follower = tokio::spawn(follow(WatchFeed { seat, head }));
+        watch.follower = Some(follower.abort_handle());
+        Ok(watch)
+    }
+
+    fn watch_of(&self, place: Place, head: DirectionHead, seat: Arc<Seat>) -> MailboxWatch {
         let state = WatchFrame::State {
             last: head.last,
             count: head.count,
             created_ms: head.created_ms,
         };
-        Ok(MailboxWatch {
+        MailboxWatch {
             mailboxes: self.clone(),
             place,
             seat,
             first: Some(state),
             quiet: Quiet::default(),
             is_over: false,
-        })
+            follower: None,
+        }
     }
 
     /// Ends every watch and refuses new ones.
-    pub(super) fn close(&self) {
+    pub(crate) fn close(&self) {
         let mut shared = self.lock();
         shared.is_closed = true;
         for seat in std::mem::take(&mut shared.seats).into_values().flatten() {
@@ -330,6 +380,7 @@ pub struct MailboxWatch {
     first: Option<WatchFrame>,
     quiet: Quiet,
     is_over: bool,
+    follower: Option<AbortHandle>,
 }
 
 impl MailboxWatch {
@@ -397,6 +448,9 @@ impl MailboxWatch {
 impl Drop for MailboxWatch {
     fn drop(&mut self) {
         self.mailboxes.lock().stand_up(self.place, &self.seat);
+        if let Some(follower) = &self.follower {
+            follower.abort();
+        }
     }
 }
 

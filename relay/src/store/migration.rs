@@ -169,14 +169,25 @@ CREATE TABLE devices (
 ) STRICT, WITHOUT ROWID;
 ";
 
-/// To version 6: the locations of envelopes in segment files.
+/// To version 6: the locations of envelopes in segment files, and one count for all inboxes. A count
+/// for each cost every push a page of its own.
 const SPOOL: &str = "
+ALTER TABLE meta ADD COLUMN blobs INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE meta ADD COLUMN bytes INTEGER NOT NULL DEFAULT 0;
+UPDATE meta SET (blobs, bytes) =
+    (SELECT coalesce(sum(blobs), 0), coalesce(sum(bytes), 0) FROM recipients);
+ALTER TABLE recipients DROP COLUMN blobs;
+ALTER TABLE recipients DROP COLUMN bytes;
 CREATE TABLE spooled (
     id INTEGER PRIMARY KEY,
     segment INTEGER NOT NULL,
     position INTEGER NOT NULL,
     bytes INTEGER NOT NULL
 ) STRICT;
+CREATE VIEW blob_sizes (id, recipient, expires_at, bytes) AS
+SELECT id, recipient, expires_at, CASE WHEN length(envelope) > 0 THEN length(envelope)
+    ELSE coalesce((SELECT bytes FROM spooled WHERE spooled.id = blobs.id), 0) END
+FROM blobs;
 ";
 
 /// Brings the store of `transaction` from `found` to this release's version.

@@ -10,11 +10,45 @@ use sealpost_protocol::name;
 
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
 use super::schema;
+use crate::sql::Sql;
 
-/// The access tables of a store. Every method blocks, and fails with [`AccessError::Store`] if
-/// the store can't be used. A change is on disk, and in force in a running relay, on return.
+/// Work on the access tables.
+pub(crate) type AccessJob<'a> = Box<dyn FnOnce(&dyn Sql) -> Result<(), AccessError> + Send + 'a>;
+
+/// A database with the access tables.
+pub(crate) trait AccessTables: Send {
+    /// The query for the key, the blobs and the bytes of each registered inbox that holds any.
+    fn inbox_sizes(&self) -> &'static str;
+
+    /// Runs `job` on a snapshot.
+    fn read(&self, job: AccessJob<'_>) -> Result<(), AccessError>;
+
+    /// Runs `job` in a transaction that excludes other writers of these tables.
+    fn write(&self, job: AccessJob<'_>) -> Result<(), AccessError>;
+}
+
+impl AccessTables for Connection {
+    fn inbox_sizes(&self) -> &'static str {
+        "SELECT key, count(*), sum(bytes) FROM blob_sizes JOIN recipients ON recipients.id = recipient
+         WHERE key IN (SELECT key FROM registrations) GROUP BY key"
+    }
+
+    fn read(&self, job: AccessJob<'_>) -> Result<(), AccessError> {
+        let _snapshot = self.unchecked_transaction()?;
+        job(self)
+    }
+
+    fn write(&self, job: AccessJob<'_>) -> Result<(), AccessError> {
+        access_table::in_transaction(self, job)
+    }
+}
+
+/// The access tables of a store. Every method blocks, and fails with [`AccessError::Store`] or
+/// [`AccessError::Database`] if the store can't be used.
+///
+/// A change is on disk, and in force in a running relay, on return.
 pub struct Operator {
-    connection: Connection,
+    tables: Box<dyn AccessTables>,
 }
 
 redacted_debug!(Operator(..));
@@ -26,8 +60,12 @@ impl Operator {
     ///
     /// Why it can't be opened; `InUse` if a relay of an earlier release runs on it.
     pub fn open(path: &Path) -> Result<Self, AccessError> {
-        let connection = schema::open_shared(path)?;
-        Ok(Self { connection })
+        Ok(Self::new(schema::open_shared(path)?))
+    }
+
+    pub(crate) fn new(tables: impl AccessTables + 'static) -> Self {
+        let tables = Box::new(tables);
+        Self { tables }
     }
 
     /// Whether the relay is private, unless its configuration says otherwise.
@@ -36,8 +74,7 @@ impl Operator {
     ///
     /// See the type.
     pub fn is_private(&self) -> Result<bool, AccessError> {
-        let sql = "SELECT is_private FROM access";
-        Ok(self.connection.query_row(sql, [], |row| row.get(0))?)
+        self.read(|sql| Ok(sql.value("SELECT is_private FROM access", &[])?))
     }
 
     /// Makes the relay private or open, unless its configuration says otherwise.
@@ -46,8 +83,8 @@ impl Operator {
     ///
     /// See the type.
     pub fn set_private(&self, is_private: bool) -> Result<(), AccessError> {
-        let sql = "UPDATE access SET is_private = ?1 WHERE is_private != ?1";
-        self.write(|connection| Ok(connection.execute(sql, [is_private]).map(drop)?))
+        let statement = "UPDATE access SET is_private = ?1 WHERE is_private != ?1";
+        self.write(|sql| Ok(sql.run(statement, params![is_private]).map(drop)?))
     }
 
     /// Adds a token, and returns its cleaned name. Adding the same token again changes nothing.
@@ -66,16 +103,15 @@ impl Operator {
         let name = cleaned.ok_or(AccessError::NameInvalid)?;
         let [bytes, now_ms] = [quota.bytes, now_ms].map(|n| i64::try_from(n).unwrap_or(i64::MAX));
         let hash = token.hash();
-        self.write(|connection| {
-            connection.execute(
-                "INSERT OR IGNORE INTO access_tokens
-                     (name, hash, devices_max, bytes_max, created_ms) VALUES (?1, ?2, ?3, ?4, ?5)",
+        self.write(|sql| {
+            sql.run(
+                "INSERT INTO access_tokens (name, hash, devices_max, bytes_max, created_ms)
+                 VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO NOTHING",
                 params![name, hash.as_bytes(), quota.devices, bytes, now_ms],
             )?;
-            match access_table::check_token(connection, hash) {
-                Err(AccessError::TokenUnknown) => Err(AccessError::NameTaken),
-                checked => checked,
-            }
+            let query = "SELECT EXISTS (SELECT 1 FROM access_tokens WHERE hash = ?1)";
+            let is_added: bool = sql.value(query, params![hash.as_bytes()])?;
+            is_added.then_some(()).ok_or(AccessError::NameTaken)
         })?;
         Ok(name)
     }
@@ -86,7 +122,18 @@ impl Operator {
     ///
     /// See the type.
     pub fn tokens(&self) -> Result<Vec<TokenUsage>, AccessError> {
-        Ok(access_table::read_tokens(&self.connection)?)
+        let sizes = self.tables.inbox_sizes();
+        self.read(|sql| Ok(access_table::read_tokens(sql, sizes)?))
+    }
+
+    /// The names of all tokens. Unlike [`Self::tokens`], it doesn't look at what is stored.
+    ///
+    /// # Errors
+    ///
+    /// See the type.
+    pub fn token_names(&self) -> Result<Vec<String>, AccessError> {
+        let query = "SELECT name FROM access_tokens ORDER BY name";
+        self.read(|sql| Ok(sql.all(query, &[], |row| row.get(0))?))
     }
 
     /// Deletes a token with its member tokens and registrations. Blobs that wait stay.
@@ -95,17 +142,18 @@ impl Operator {
     ///
     /// There is no such token.
     pub fn revoke(&self, name: &str) -> Result<(), AccessError> {
-        self.write(|connection| {
-            let token = Group::of_operator(connection, &cleaned(name))?.token();
-            // Otherwise `unregistered_keys` would offer to register them again.
-            connection.execute(
+        self.write(|sql| {
+            let token = Group::of_operator(sql, &cleaned(name))?.token();
+            for statement in [
+                // Otherwise `unregistered_keys` would offer to register them again.
                 "DELETE FROM devices WHERE key IN (SELECT key FROM registrations WHERE token = ?1
                      EXCEPT SELECT key FROM registrations WHERE token != ?1)",
-                [token],
-            )?;
-            connection.execute("DELETE FROM registrations WHERE token = ?1", [token])?;
-            connection.execute("DELETE FROM access_groups WHERE token = ?1", [token])?;
-            connection.execute("DELETE FROM access_tokens WHERE id = ?1", [token])?;
+                "DELETE FROM registrations WHERE token = ?1",
+                "DELETE FROM access_groups WHERE token = ?1",
+                "DELETE FROM access_tokens WHERE id = ?1",
+            ] {
+                sql.run(statement, params![token])?;
+            }
             Ok(())
         })
     }
@@ -116,8 +164,8 @@ impl Operator {
     ///
     /// There is no such token, or the keys exceed its quota.
     pub fn register(&self, name: &str, keys: &[NoisePublic]) -> Result<(), AccessError> {
-        self.write(|connection| {
-            let all_fit = Group::of_operator(connection, &cleaned(name))?.add(keys, 0)?;
+        self.write(|sql| {
+            let all_fit = Group::of_operator(sql, &cleaned(name))?.add(keys, 0)?;
             all_fit.then_some(()).ok_or(AccessError::DeviceQuota)
         })
     }
@@ -128,10 +176,10 @@ impl Operator {
     ///
     /// See the type.
     pub fn unregister(&self, key: NoisePublic) -> Result<bool, AccessError> {
-        let sql = "DELETE FROM registrations WHERE key = ?1";
-        self.write(|connection| {
-            connection.execute("DELETE FROM devices WHERE key = ?1", [key.as_bytes()])?;
-            Ok(connection.execute(sql, [key.as_bytes()])? > 0)
+        self.write(|sql| {
+            let key = params![key.as_bytes()];
+            sql.run("DELETE FROM devices WHERE key = ?1", key)?;
+            Ok(sql.run("DELETE FROM registrations WHERE key = ?1", key)? > 0)
         })
     }
 
@@ -142,18 +190,33 @@ impl Operator {
     ///
     /// See the type.
     pub fn unregistered_keys(&self, now_ms: u64) -> Result<Vec<NoisePublic>, AccessError> {
-        let keys = access_table::read_unregistered(&self.connection, now_ms)?;
+        let keys = self.read(|sql| Ok(access_table::read_unregistered(sql, now_ms)?))?;
         Ok(keys.into_iter().collect())
     }
 
-    /// Commits a change, then waits until a running relay reads the tables before its next push.
-    fn write<T>(
+    fn read<T: Default + Send>(
         &self,
-        change: impl FnOnce(&Connection) -> Result<T, AccessError>,
+        query: impl FnOnce(&dyn Sql) -> Result<T, AccessError> + Send,
     ) -> Result<T, AccessError> {
-        let before = self.connection.total_changes();
-        let result = access_table::write(&self.connection, change)?;
-        if self.connection.total_changes() != before {
+        let mut result = T::default();
+        let job = |sql: &dyn Sql| query(sql).map(|value| result = value);
+        self.tables.read(Box::new(job))?;
+        Ok(result)
+    }
+
+    /// Commits a change, then waits until a running relay reads the tables before its next push.
+    fn write<T: Default + Send>(
+        &self,
+        change: impl FnOnce(&dyn Sql) -> Result<T, AccessError> + Send,
+    ) -> Result<T, AccessError> {
+        let (mut result, mut has_changed) = (T::default(), false);
+        self.tables.write(Box::new(|sql| {
+            let before = access_table::read_generation(sql)?;
+            result = access_table::write(sql, change)?;
+            has_changed = access_table::read_generation(sql)? != before;
+            Ok(())
+        }))?;
+        if has_changed {
             std::thread::sleep(REFRESH_INTERVAL);
         }
         Ok(result)

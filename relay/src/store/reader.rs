@@ -12,19 +12,19 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use sealpost_protocol::link::key::Direction;
 use tokio::sync::Semaphore;
 
 use super::inboxes::Found;
-use super::mailbox_table::side;
+use super::mailbox_rows;
 use super::schema::open_reader;
 use super::spool::SpoolFolder;
 use super::wal::ReadGate;
-use super::whole::Whole;
 use super::{Blob, BlobId, Chunk, StoreError};
 use crate::metrics::StoreMetrics;
 use crate::mutex::lock;
+use crate::sql::SqlError;
 
 /// Connections that read at the same time.
 const READERS_MAX: usize = 2;
@@ -92,27 +92,10 @@ impl Readers {
     /// The Envelopes of a mailbox's direction in a range of sequences, ascending.
     pub(super) async fn envelopes(
         &self,
-        (number, direction): (u64, Direction),
+        slots: (u64, Direction),
         range: (u64, u64),
     ) -> Result<Vec<(u64, Bytes)>, StoreError> {
-        let read = self.run(move |connection| {
-            let mut statement = connection.prepare_cached(
-                "SELECT sequence, envelope FROM envelopes
-                 WHERE mailbox = ?1 AND direction = ?2 AND sequence BETWEEN ?3 AND ?4
-                 ORDER BY sequence",
-            )?;
-            let slots = params![
-                Whole(number),
-                side(direction),
-                Whole(range.0),
-                Whole(range.1)
-            ];
-            let envelope = |row: &rusqlite::Row<'_>| {
-                let envelope: Vec<u8> = row.get(1)?;
-                Ok((row.get::<_, Whole>(0)?.0, Bytes::from(envelope)))
-            };
-            statement.query_map(slots, envelope)?.collect()
-        });
+        let read = self.run(move |connection| mailbox_rows::envelopes(connection, slots, range));
         let read: Result<Vec<_>, StoreError> = read.await;
         if let Err(error) = &read {
             self.metrics.read_failures.inc();
@@ -147,7 +130,7 @@ impl Readers {
 
     pub(super) async fn run<T: Send + 'static>(
         &self,
-        read: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+        read: impl FnOnce(&Connection) -> Result<T, SqlError> + Send + 'static,
     ) -> Result<T, StoreError> {
         let turn = Arc::clone(&self.turns).acquire_owned().await;
         let turn = turn.map_err(|_| StoreError::Closed)?;
@@ -246,7 +229,7 @@ mod tests {
     fn store_of_three(path: &std::path::Path) -> usize {
         let (connection, _lock) = schema::open(path, false).unwrap();
         connection
-            .execute_batch("INSERT INTO recipients VALUES (7, zeroblob(32), 3, 90000)")
+            .execute_batch("INSERT INTO recipients VALUES (7, zeroblob(32)); UPDATE meta SET blobs = 3, bytes = 90000")
             .unwrap();
         for id in 1_u8..=3 {
             let blob = rusqlite::params![id, vec![0xa0 + id; 30_000]];

@@ -6,8 +6,8 @@ use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 
-use super::InboxStore;
-use crate::limits::{GUEST_BYTES_MAX, KEEPING_UP_BYTES_MAX, charged_bytes};
+use crate::limits::{GUEST_BYTES_MAX, InboxUsage, KEEPING_UP_BYTES_MAX};
+use crate::shares::Allowance;
 
 /// See the module. The default is that of an open relay, before the store is read.
 #[derive(Default)]
@@ -57,7 +57,7 @@ impl Registry {
         self.is_private && !self.keys.contains_key(key)
     }
 
-    pub(crate) fn has_members(&self) -> bool {
+    fn has_members(&self) -> bool {
         !self.tokens.is_empty()
     }
 
@@ -71,32 +71,61 @@ impl Registry {
         ids.filter_map(|id| self.token_hashes.get(id).copied())
     }
 
+    /// Which new shares `inbox` may get, and the rejection if it gets none.
+    pub(crate) fn share_allowance(
+        &self,
+        inbox: &NoisePublic,
+    ) -> Result<(Allowance, Rejection), Rejection> {
+        match (self.is_member(inbox), self.is_private) {
+            _ if self.excludes(inbox) => Err(Rejection::NotRegistered),
+            (false, true) => Ok((Allowance::Nothing, Rejection::NotRegistered)),
+            (false, false) if self.has_members() => Ok((Allowance::Half, Rejection::RelayFull)),
+            _ => Ok((Allowance::All, Rejection::RelayFull)),
+        }
+    }
+
+    /// The keys whose usage [`Self::check_quota`] may ask for, while the store holds at most
+    /// `stored` bytes.
+    pub(crate) fn quota_keys(
+        &self,
+        key: &NoisePublic,
+        stored: u64,
+    ) -> impl Iterator<Item = &NoisePublic> {
+        let ids = self.keys.get(key).filter(|_| self.is_private);
+        let tokens = ids
+            .into_iter()
+            .flatten()
+            .filter_map(|id| self.tokens.get(id));
+        let near = tokens.filter(move |token| stored > token.bytes_max / 2);
+        near.flat_map(|token| &token.keys)
+    }
+
     /// Checks that one of the tokens of `key` has room for `charge` more bytes. An open relay
-    /// applies no token's quota.
+    /// applies no token's quota. `stored` returns the bytes of all inboxes.
     pub(crate) fn check_quota(
         &self,
         key: NoisePublic,
         charge: u64,
-        store: &dyn InboxStore,
+        stored: impl FnOnce() -> u64,
+        usage: impl Fn(NoisePublic) -> InboxUsage,
     ) -> Result<(), Rejection> {
         let Some(tokens) = self.keys.get(&key).filter(|_| self.is_private) else {
             return Ok(());
         };
         let fits = |used: u64, max: u64| used.saturating_add(charge) <= max;
         if tokens.is_empty() {
-            let has_room = fits(store.usage(key).bytes, GUEST_BYTES_MAX);
+            let has_room = fits(usage(key).bytes, GUEST_BYTES_MAX);
             return has_room.then_some(()).ok_or(Rejection::InboxFull);
         }
-        let sums = store.sums();
+        let stored = stored();
         let has_room = |token: &Token| {
-            let used = || token.keys.iter().map(|key| store.usage(*key).bytes).sum();
+            let used = || token.keys.iter().map(|key| usage(*key).bytes).sum();
             // While the whole store is far below the quota, no inbox has to be looked at.
-            fits(charged_bytes(sums.blobs, sums.bytes), token.bytes_max / 2)
-                || fits(used(), token.bytes_max)
+            fits(stored, token.bytes_max / 2) || fits(used(), token.bytes_max)
         };
         // Otherwise a flood at absent devices would also cut off those that are connected.
         let keeps_up = || {
-            let usage = store.usage(key);
+            let usage = usage(key);
             usage.is_watched && fits(usage.bytes, KEEPING_UP_BYTES_MAX)
         };
         let mut tokens = tokens.iter().filter_map(|id| self.tokens.get(id));

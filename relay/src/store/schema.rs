@@ -2,8 +2,9 @@
 //!
 //! Creates, recognises and refuses store files. The tables:
 //!
-//! - `meta`: one row with the store's version and the ids given out so far;
-//! - `recipients`: one row per inbox that holds blobs, with their count and bytes;
+//! - `meta`: one row with the store's version, the ids given out so far, and the count and bytes of
+//!   all blobs;
+//! - `recipients`: one row per inbox that holds blobs;
 //! - `blobs`: one row per blob, in arrival order, without a secondary index;
 //! - `spooled`: where the envelopes are that lie outside the database; see `spool`;
 //! - `mailboxes`, `directions`, `envelopes`: the mailboxes of links, with the last sequence of
@@ -31,6 +32,7 @@ use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use super::migration;
 use crate::folder::{beside, create_private_folder, create_with_owner_of, folder_of, private_file};
+use crate::sql::SqlError;
 
 /// The Relay Store Version that this release reads and writes.
 pub(super) const STORE_VERSION: u32 = 6;
@@ -127,9 +129,18 @@ impl From<rusqlite::Error> for StoreOpenError {
     }
 }
 
+impl From<SqlError> for StoreOpenError {
+    fn from(error: SqlError) -> Self {
+        match error {
+            SqlError::Sqlite(error) => error.into(),
+            SqlError::Postgres(_) | SqlError::Damaged => Self::Damaged,
+        }
+    }
+}
+
 /// Holds the store for this process; the lock ends with the process, however that ends.
 #[derive(Debug)]
-pub(super) struct StoreLock(#[expect(dead_code, reason = "held, not used")] File);
+pub(crate) struct StoreLock(#[expect(dead_code, reason = "held, not used")] File);
 
 /// Opens the store for writing, making it if there is none.
 pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), StoreOpenError> {
@@ -159,6 +170,15 @@ pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), 
     Ok((prepare(connection)?, lock))
 }
 
+/// Opens the store of a relay that isn't running, and keeps one from starting.
+pub(crate) fn open_exclusively(path: &Path) -> Result<(Connection, StoreLock), StoreOpenError> {
+    // A restored store has no lock file. SQLite does the same for its own side files.
+    let _ = create_with_owner_of(&beside(path, ".lock"), path);
+    let (connection, lock) = open(path, false)?;
+    enable_checkpoint_on_close(&connection)?;
+    Ok((connection, lock))
+}
+
 /// Refuses a version that this release can neither read nor migrate.
 pub(super) fn check_version(found: u32) -> Result<(), StoreOpenError> {
     let supported = STORE_VERSION;
@@ -179,10 +199,7 @@ pub(super) fn open_shared(path: &Path) -> Result<Connection, StoreOpenError> {
     };
     // Taking the lock without need could keep a relay from starting.
     if is_current() != Ok(true) {
-        // A restored store has no lock file. SQLite does the same for its own side files.
-        let _ = create_with_owner_of(&beside(path, ".lock"), path);
-        let (connection, _lock) = open(path, false)?;
-        enable_checkpoint_on_close(&connection)?;
+        open_exclusively(path)?;
     }
     let connection = connect(path)?;
     make_durable(&connection)?;
@@ -485,7 +502,7 @@ mod tests {
     fn a_reset_has_no_effect_on_a_current_store() {
         let (_folder, path) = place();
         let (connection, lock) = open(&path, false).unwrap();
-        let insert = "INSERT INTO recipients (id, key, blobs, bytes) VALUES (1, x'00', 1, 1)";
+        let insert = "INSERT INTO recipients (id, key) VALUES (1, x'00')";
         connection.execute(insert, []).unwrap();
         drop((connection, lock));
         let (connection, _lock) = open(&path, true).unwrap();

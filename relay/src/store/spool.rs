@@ -36,7 +36,7 @@ const SEGMENT_BYTES: u64 = 16 << 20;
 const WASTE_BYTES_MAX: u64 = 64 << 20;
 
 /// Envelopes that one step of compaction moves, so that a put never waits for long.
-const COMPACTED_AT_ONCE: u32 = 16;
+pub(super) const COMPACTED_AT_ONCE: usize = 16;
 
 /// What such a step adds to the WAL at most, roughly.
 pub(super) const COMPACTION_WAL_BYTES: u64 = COMPACTED_AT_ONCE as u64 * 72 * 1_024;
@@ -136,7 +136,7 @@ impl SpoolFolder {
     fn create(&self, segment: u64) -> io::Result<File> {
         if !self.0.exists() {
             create_private_folder(&self.0)?;
-            sync_folder(folder_of(&self.0))?;
+            sync_folder(folder_of(&self.0)).inspect_err(|_| drop(fs::remove_dir(&self.0)))?;
         }
         let file = private_file_new(&self.path(segment))?;
         sync_folder(&self.0)?;
@@ -150,6 +150,8 @@ struct Segment {
     /// The bytes that committed rows refer to.
     live_bytes: u64,
     last_id: u64,
+    /// Compaction couldn't read it, and must go on with the others.
+    is_unreadable: bool,
 }
 
 /// How a transaction changes the live bytes, by segment.
@@ -187,6 +189,8 @@ impl Spool {
         connection: &Connection,
         folder: SpoolFolder,
     ) -> Result<Self, StoreOpenError> {
+        // The last run may have died before it synced the folder's name. An empty one is made anew.
+        let _ = fs::remove_dir(&folder.0);
         // Those that no row refers to are deleted after the next commit.
         let mut segments = BTreeMap::from_iter(folder.list().map(|one| (one, Segment::default())));
         let mut statement = connection.prepare(
@@ -204,6 +208,7 @@ impl Spool {
                 bytes,
                 live_bytes,
                 last_id,
+                is_unreadable: false,
             };
             segments.insert(number, segment);
         }
@@ -255,18 +260,14 @@ impl Spool {
         };
         let segment = self.segments.entry(number).or_default();
         let position = segment.bytes;
+        if let Err(error) = write_durably(&mut file, envelopes) {
+            // The database needs that space for them now.
+            let _ = file.set_len(position);
+            return Err(error);
+        }
         for (id, envelope) in envelopes {
             (segment.last_id, segment.bytes) = (*id, segment.bytes + envelope.len() as u64);
         }
-        let mut slices = Vec::from_iter(envelopes.iter().map(|(_, one)| IoSlice::new(one)));
-        let mut rest = slices.as_mut_slice();
-        while !rest.is_empty() {
-            match file.write_vectored(rest)? {
-                0 => return Err(io::ErrorKind::WriteZero.into()),
-                written => IoSlice::advance_slices(&mut rest, written),
-            }
-        }
-        file.sync_data()?;
         // Connected devices are served from memory, and absent ones come much later.
         #[cfg(target_os = "linux")]
         let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
@@ -292,7 +293,8 @@ impl Spool {
         let sum = |of: fn(&Segment) -> u64| self.segments.values().map(of).sum::<u64>();
         let (bytes, live_bytes) = (sum(|one| one.bytes), sum(|one| one.live_bytes));
         let share = |one: &Segment| one.live_bytes.saturating_mul(100) / one.bytes.max(1);
-        let (number, sparsest) = self.segments.iter().min_by_key(|(_, one)| share(one))?;
+        let readable = self.segments.iter().filter(|(_, one)| !one.is_unreadable);
+        let (number, sparsest) = readable.min_by_key(|(_, one)| share(one))?;
         let is_due = match is_idle {
             true => self.is_small() || share(sparsest) < 50,
             false => bytes > 2 * live_bytes + WASTE_BYTES_MAX,
@@ -315,7 +317,11 @@ impl Spool {
         let segment = self.segments.get(&number).copied().unwrap_or_default();
         let transaction = Transaction::new_unchecked(connection, TransactionBehavior::Immediate)?;
         let sql = "SELECT id FROM spooled WHERE id BETWEEN ?1 AND ?2 LIMIT ?3";
-        let range = params![Whole(number), Whole(segment.last_id), COMPACTED_AT_ONCE];
+        let range = params![
+            Whole(number),
+            Whole(segment.last_id),
+            COMPACTED_AT_ONCE as u32
+        ];
         let ids: Vec<Whole> = (connection.prepare_cached(sql)?)
             .query_map(range, |row| row.get(0))?
             .collect::<Result<_, _>>()?;
@@ -324,14 +330,29 @@ impl Spool {
         }
         let mut changes = SpoolChanges::default();
         for Whole(id) in ids {
-            let envelope = self.folder.envelope(connection, id)?;
-            save_inline(connection, id, &envelope.ok_or(StoreError::Damaged)?)?;
+            let Ok(Some(envelope)) = self.folder.envelope(connection, id) else {
+                self.segments.entry(number).or_default().is_unreadable = true;
+                return Err(StoreError::Io);
+            };
+            save_inline(connection, id, &envelope)?;
             changes.remove(connection, id)?;
         }
         transaction.commit()?;
         self.committed(changes);
         Ok(())
     }
+}
+
+fn write_durably(file: &mut File, envelopes: &[(u64, &Bytes)]) -> io::Result<()> {
+    let mut slices = Vec::from_iter(envelopes.iter().map(|(_, one)| IoSlice::new(one)));
+    let mut rest = slices.as_mut_slice();
+    while !rest.is_empty() {
+        match file.write_vectored(rest)? {
+            0 => return Err(io::ErrorKind::WriteZero.into()),
+            written => IoSlice::advance_slices(&mut rest, written),
+        }
+    }
+    file.sync_data()
 }
 
 /// Puts an envelope into the row of its blob.

@@ -368,7 +368,10 @@ mod tests {
     fn recipient_rows(path: &Path) -> Vec<([u8; 32], u64, u64)> {
         let connection = Connection::open(path).unwrap();
         let mut statement = connection
-            .prepare("SELECT key, blobs, bytes FROM recipients ORDER BY key")
+            .prepare(
+                "SELECT key, count(*), sum(bytes) FROM blob_sizes
+                 RIGHT JOIN recipients ON recipients.id = recipient GROUP BY key ORDER BY key",
+            )
             .unwrap();
         let rows = statement.query_map([], |row| {
             Ok((
@@ -429,7 +432,7 @@ mod tests {
         put_all(&store, 1, 400, 60_000).await;
         let files = || {
             let bytes = |path: &Path| std::fs::metadata(path).map_or(0, |file| file.len());
-            bytes(&path) + bytes(&schema::wal_path(&path))
+            bytes(&path) + bytes(&schema::wal_path(&path)) + SpoolFolder::beside(&path).bytes()
         };
         let peak = files();
         assert!(peak > 20_000_000);

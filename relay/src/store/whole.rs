@@ -7,7 +7,7 @@ use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSql, ToSqlOutput, 
 
 /// A number of a row.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) struct Whole(pub(super) u64);
+pub(crate) struct Whole(pub(crate) u64);
 
 impl ToSql for Whole {
     fn to_sql(&self) -> Result<ToSqlOutput<'_>> {

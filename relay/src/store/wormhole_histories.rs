@@ -122,7 +122,7 @@ impl Run {
                     .replay_wormhole(theirs.number, range)
                     .await
                     .unwrap();
-                assert_eq!(replay.next, None);
+                assert!(!replay.has_more);
                 let expected = self.shelf.messages(ours.number, ours.replay_below);
                 assert_eq!(replay.messages, expected);
                 self.opened.insert(by, (theirs.number, ours.number));

@@ -18,6 +18,7 @@ use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
+use crate::sql::SqlError;
 use crate::wormhole::{Answer, AppId, Notice, Outcome, Request, Rules, Side};
 
 /// Statements that are kept prepared; the rules use about forty.
@@ -182,13 +183,22 @@ pub struct WormholeSums {
 
 /// What was given out and what is there.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Counters {
-    pub(super) stats: WormholeSums,
+pub(crate) struct Counters {
+    pub(crate) stats: WormholeSums,
     pub(super) next_arrival: u64,
     next_number: u64,
 }
 
 impl Counters {
+    /// Gives out numbers and arrivals from `first` on.
+    pub(crate) const fn starting_at(first: u64, stats: WormholeSums) -> Self {
+        Self {
+            stats,
+            next_arrival: first,
+            next_number: first,
+        }
+    }
+
     pub(super) fn take_number(&mut self) -> u64 {
         let number = self.next_number;
         self.next_number = number.saturating_add(1);
@@ -277,13 +287,13 @@ impl WormholeTable {
         transaction: &Transaction<'_>,
         batch: &mut WormholeBatch,
         (shared, inboxes): (&SharedWormholes, &SharedInboxes),
-    ) -> rusqlite::Result<()> {
+    ) -> Result<(), SqlError> {
         batch.before = Some(self.counters);
         while let Some((command, rules, now_ms)) = batch.commands.pop_front() {
             let mut tables = SqlTransaction {
-                transaction,
+                sql: &**transaction,
                 counters: &mut self.counters,
-                inboxes,
+                take_room: &mut |bytes| inboxes.lock().take_wormhole_room(bytes),
                 is_without_room: batch.is_without_room,
             };
             let done = match &command {

@@ -7,50 +7,78 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rusqlite::{OptionalExtension, Result, Row, ToSql, Transaction, params};
+use rusqlite::params;
 
-use super::inboxes::SharedInboxes;
 use super::whole::Whole;
 use super::wormhole_table::Counters;
+use crate::limits::BLOB_OVERHEAD_BYTES;
+use crate::sql::{Result, Row, Sql, SqlError, Text};
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MailboxRow, MailboxSide, Message, Mood, Nameplate,
     NameplateRow, NameplateSide, Phase, Seqnum, Shelf, Side, Times, Usage,
 };
 
+/// Bytes of messages that are read at once for a replay. One message may be larger.
+const REPLAY_BYTES_MAX: u64 = 256 * 1_024;
+
+/// Messages of a mailbox in order of arrival.
+pub(crate) struct Replay {
+    pub(crate) messages: Vec<Message>,
+    /// The arrival from which to read on.
+    pub(crate) next: u64,
+    pub(crate) has_more: bool,
+}
+
+/// The first of a mailbox's messages whose arrival is in a range.
+pub(crate) fn replay(sql: &dyn Sql, mailbox: u64, (from, below): (u64, u64)) -> Result<Replay> {
+    // With one more row than can fit, the bytes tell whether any are left.
+    let rows = Whole(REPLAY_BYTES_MAX / BLOB_OVERHEAD_BYTES + 1);
+    let query = "SELECT arrival,
+        octet_length(side) + octet_length(phase) + octet_length(body) + octet_length(command)
+        FROM wormhole_messages
+        WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival LIMIT ?4";
+    let (mut bytes, mut next, mut has_more) = (0, from, false);
+    let values = params![Whole(mailbox), Whole(from), Whole(below), rows];
+    sql.each(query, values, &mut |row| {
+        has_more = bytes >= REPLAY_BYTES_MAX;
+        if !has_more {
+            (next, bytes) = (
+                row.whole(0)? + 1,
+                bytes + row.whole(1)? + BLOB_OVERHEAD_BYTES,
+            );
+        }
+        Ok(())
+    })?;
+    let query = format!(
+        "SELECT {MESSAGE_COLUMNS} FROM wormhole_messages
+         WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival"
+    );
+    let messages = match next > from {
+        true => sql.all(
+            &query,
+            params![Whole(mailbox), Whole(from), Whole(next)],
+            message_of,
+        )?,
+        false => Vec::new(),
+    };
+    Ok(Replay {
+        messages,
+        next,
+        has_more,
+    })
+}
+
 /// The tables, as the transaction sees them.
-pub(super) struct SqlTransaction<'a> {
-    pub(super) transaction: &'a Transaction<'a>,
-    pub(super) counters: &'a mut Counters,
-    pub(super) inboxes: &'a SharedInboxes,
+pub(crate) struct SqlTransaction<'a> {
+    pub(crate) sql: &'a dyn Sql,
+    pub(crate) counters: &'a mut Counters,
+    /// Reserves bytes of the relay's limit; false if there is no room.
+    pub(crate) take_room: &'a mut dyn FnMut(u64) -> bool,
     /// Nothing may be added just now.
-    pub(super) is_without_room: bool,
+    pub(crate) is_without_room: bool,
 }
 
 impl SqlTransaction<'_> {
-    fn run(&self, sql: &str, values: &[&dyn ToSql]) -> Result<usize> {
-        self.transaction.prepare_cached(sql)?.execute(values)
-    }
-
-    fn one<T>(
-        &self,
-        sql: &str,
-        values: &[&dyn ToSql],
-        read: impl FnOnce(&Row<'_>) -> Result<T>,
-    ) -> Result<Option<T>> {
-        let mut statement = self.transaction.prepare_cached(sql)?;
-        statement.query_row(values, read).optional()
-    }
-
-    fn all<T, C: FromIterator<T>>(
-        &self,
-        sql: &str,
-        values: &[&dyn ToSql],
-        read: impl FnMut(&Row<'_>) -> Result<T>,
-    ) -> Result<C> {
-        let mut statement = self.transaction.prepare_cached(sql)?;
-        statement.query_map(values, read)?.collect()
-    }
-
     /// Takes what was deleted off the mailbox's stats.
     fn deleted(&mut self, mailbox: u64, sizes: &[u64]) -> Result<()> {
         let bytes = sizes
@@ -61,7 +89,7 @@ impl SqlTransaction<'_> {
             let sql = "UPDATE wormhole_mailboxes
                 SET messages = messages - ?2, bytes = bytes - ?3 WHERE id = ?1";
             let values = params![Whole(mailbox), Whole(messages), Whole(bytes)];
-            self.run(sql, values)?;
+            self.sql.run(sql, values)?;
         }
         self.counters.remove(messages, bytes);
         Ok(())
@@ -71,58 +99,52 @@ impl SqlTransaction<'_> {
 const MAILBOX: &str = "SELECT id, app, name, for_nameplate, touched_ms, messages, bytes
     FROM wormhole_mailboxes WHERE";
 
-fn mailbox_of(row: &Row<'_>) -> Result<MailboxRow> {
+fn mailbox_of(row: Row<'_>) -> Result<MailboxRow> {
     Ok(MailboxRow {
-        number: whole(row, 0)?,
-        app: AppId::new(row.get::<_, String>(1)?),
-        name: MailboxName::new(row.get::<_, String>(2)?),
+        number: row.whole(0)?,
+        app: AppId::new(row.text(1)?),
+        name: MailboxName::new(row.text(2)?),
         for_nameplate: row.get(3)?,
-        touched_ms: whole(row, 4)?,
-        messages: whole(row, 5)?,
-        bytes: whole(row, 6)?,
+        touched_ms: row.whole(4)?,
+        messages: row.whole(5)?,
+        bytes: row.whole(6)?,
     })
 }
 
 /// The columns that [`message_of`] reads.
-pub(super) const MESSAGE_COLUMNS: &str = "side, phase, body, command, received_ms, seqnum";
+const MESSAGE_COLUMNS: &str = "side, phase, body, command, received_ms, seqnum";
 
 /// Reads a message from the first columns of a row.
-pub(super) fn message_of(row: &Row<'_>) -> Result<Message> {
+fn message_of(row: Row<'_>) -> Result<Message> {
     Ok(Message {
         side: side_of(row, 0)?,
-        phase: Phase::new(row.get::<_, String>(1)?),
-        body: Body::new(row.get::<_, String>(2)?),
-        id: CommandId::new(row.get::<_, String>(3)?),
-        received_ms: whole(row, 4)?,
-        seqnum: row.get::<_, Option<Whole>>(5)?.map(seqnum_of).transpose()?,
+        phase: Phase::new(row.text(1)?),
+        body: Body::new(row.text(2)?),
+        id: CommandId::new(row.text(3)?),
+        received_ms: row.whole(4)?,
+        seqnum: row.get::<Option<Whole>>(5)?.map(seqnum_of).transpose()?,
     })
 }
 
-fn whole(row: &Row<'_>, column: usize) -> Result<u64> {
-    row.get::<_, Whole>(column).map(|whole| whole.0)
-}
-
-fn side_of(row: &Row<'_>, column: usize) -> Result<Side> {
-    row.get::<_, String>(column).map(Side::new)
+fn side_of(row: Row<'_>, column: usize) -> Result<Side> {
+    row.text(column).map(Side::new)
 }
 
 fn seqnum_of(whole: Whole) -> Result<Seqnum> {
-    Seqnum::new(whole.0).ok_or(rusqlite::Error::IntegralValueOutOfRange(0, i64::MAX))
+    Seqnum::new(whole.0).ok_or(SqlError::Damaged)
 }
 
 /// Reads a nameplate from the first column of a row.
-pub(super) fn nameplate_of(row: &Row<'_>) -> Result<Nameplate> {
-    let digits: String = row.get(0)?;
-    let unreadable = || rusqlite::Error::InvalidColumnName("name".to_owned());
-    Nameplate::parse(&digits).ok_or_else(unreadable)
+fn nameplate_of(row: Row<'_>) -> Result<Nameplate> {
+    Nameplate::parse(&row.text(0)?).ok_or(SqlError::Damaged)
 }
 
-fn side_and_seqnum(row: &Row<'_>) -> Result<(Side, Seqnum)> {
+fn side_and_seqnum(row: Row<'_>) -> Result<(Side, Seqnum)> {
     Ok((side_of(row, 0)?, seqnum_of(row.get(1)?)?))
 }
 
 impl Shelf for SqlTransaction<'_> {
-    type Error = rusqlite::Error;
+    type Error = SqlError;
 
     fn nameplate(&mut self, app: &AppId, nameplate: &Nameplate) -> Result<Option<NameplateRow>> {
         let sql = "SELECT id, mailbox FROM wormhole_nameplates
@@ -132,29 +154,30 @@ impl Shelf for SqlTransaction<'_> {
             count_of(nameplate.digits()),
             nameplate.as_str()
         ];
-        self.one(sql, values, |row| {
+        self.sql.optional(sql, values, |row| {
             Ok(NameplateRow {
-                number: whole(row, 0)?,
-                mailbox: whole(row, 1)?,
+                number: row.whole(0)?,
+                mailbox: row.whole(1)?,
             })
         })
     }
 
     fn nameplates(&mut self, app: &AppId) -> Result<Vec<Nameplate>> {
         let sql = "SELECT name FROM wormhole_nameplates WHERE app = ?1 ORDER BY name";
-        self.all(sql, params![app.as_str()], nameplate_of)
+        self.sql.all(sql, params![app.as_str()], nameplate_of)
     }
 
     fn nameplates_of_length(&mut self, app: &AppId, digits: usize) -> Result<BTreeSet<Nameplate>> {
         let sql = "SELECT name FROM wormhole_nameplates WHERE app = ?1 AND digits = ?2";
-        self.all(sql, params![app.as_str(), count_of(digits)], nameplate_of)
+        self.sql
+            .all(sql, params![app.as_str(), count_of(digits)], nameplate_of)
     }
 
     fn add_nameplate(&mut self, app: &AppId, nameplate: &Nameplate, mailbox: u64) -> Result<u64> {
         let number = self.counters.take_number();
         let sql = "INSERT INTO wormhole_nameplates (id, app, digits, name, mailbox)
             VALUES (?1, ?2, ?3, ?4, ?5)";
-        self.run(
+        self.sql.run(
             sql,
             params![
                 Whole(number),
@@ -170,10 +193,10 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplate_sides(&mut self, nameplate: u64) -> Result<Vec<NameplateSide>> {
         let sql = "SELECT side, claimed_ms, is_claimed FROM wormhole_nameplate_sides
             WHERE nameplate = ?1";
-        self.all(sql, params![Whole(nameplate)], |row| {
+        self.sql.all(sql, params![Whole(nameplate)], |row| {
             Ok(NameplateSide {
                 side: side_of(row, 0)?,
-                claimed_ms: whole(row, 1)?,
+                claimed_ms: row.whole(1)?,
                 is_claimed: row.get(2)?,
             })
         })
@@ -182,14 +205,15 @@ impl Shelf for SqlTransaction<'_> {
     fn put_nameplate_side(&mut self, nameplate: u64, side: &NameplateSide) -> Result<()> {
         let sql = "INSERT INTO wormhole_nameplate_sides (nameplate, side, claimed_ms, is_claimed)
             VALUES (?1, ?2, ?3, ?4)
-            ON CONFLICT DO UPDATE SET is_claimed = excluded.is_claimed";
+            ON CONFLICT (nameplate, side)
+            DO UPDATE SET is_claimed = excluded.is_claimed";
         let values = params![
             Whole(nameplate),
             side.side.as_str(),
             Whole(side.claimed_ms),
             side.is_claimed
         ];
-        self.run(sql, values).map(drop)
+        self.sql.run(sql, values).map(drop)
     }
 
     fn remove_nameplate(&mut self, nameplate: u64) -> Result<()> {
@@ -197,14 +221,15 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_nameplate_sides WHERE nameplate = ?1",
             "DELETE FROM wormhole_nameplates WHERE id = ?1",
         ] {
-            self.run(sql, params![Whole(nameplate)])?;
+            self.sql.run(sql, params![Whole(nameplate)])?;
         }
         Ok(())
     }
 
     fn nameplates_of(&mut self, mailbox: u64) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_nameplates WHERE mailbox = ?1";
-        self.all(sql, params![Whole(mailbox)], |row| whole(row, 0))
+        self.sql
+            .all(sql, params![Whole(mailbox)], |row| row.whole(0))
     }
 
     fn mailbox_count(&mut self) -> Result<u64> {
@@ -213,12 +238,13 @@ impl Shelf for SqlTransaction<'_> {
 
     fn mailbox(&mut self, app: &AppId, name: &MailboxName) -> Result<Option<MailboxRow>> {
         let sql = format!("{MAILBOX} app = ?1 AND name = ?2");
-        self.one(&sql, params![app.as_str(), name.as_str()], mailbox_of)
+        self.sql
+            .optional(&sql, params![app.as_str(), name.as_str()], mailbox_of)
     }
 
     fn mailbox_at(&mut self, mailbox: u64) -> Result<Option<MailboxRow>> {
         let sql = format!("{MAILBOX} id = ?1");
-        self.one(&sql, params![Whole(mailbox)], mailbox_of)
+        self.sql.optional(&sql, params![Whole(mailbox)], mailbox_of)
     }
 
     fn add_mailbox(
@@ -232,7 +258,7 @@ impl Shelf for SqlTransaction<'_> {
         let sql = "INSERT INTO wormhole_mailboxes
             (id, app, name, for_nameplate, touched_ms, messages, bytes)
             VALUES (?1, ?2, ?3, ?4, ?5, 0, 0)";
-        self.run(
+        self.sql.run(
             sql,
             params![
                 Whole(number),
@@ -256,15 +282,17 @@ impl Shelf for SqlTransaction<'_> {
 
     fn touch(&mut self, mailbox: u64, at_ms: u64) -> Result<()> {
         let sql = "UPDATE wormhole_mailboxes SET touched_ms = ?2 WHERE id = ?1";
-        self.run(sql, params![Whole(mailbox), Whole(at_ms)])
+        self.sql
+            .run(sql, params![Whole(mailbox), Whole(at_ms)])
             .map(drop)
     }
 
     fn untouched_since(&mut self, until_ms: u64, count: usize) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_mailboxes WHERE touched_ms <= ?1 LIMIT ?2";
-        self.all(sql, params![Whole(until_ms), count_of(count)], |row| {
-            whole(row, 0)
-        })
+        self.sql
+            .all(sql, params![Whole(until_ms), count_of(count)], |row| {
+                row.whole(0)
+            })
     }
 
     fn remove_mailbox(&mut self, mailbox: u64) -> Result<()> {
@@ -277,7 +305,7 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_sides WHERE mailbox = ?1",
             "DELETE FROM wormhole_mailboxes WHERE id = ?1",
         ] {
-            self.run(sql, params![Whole(mailbox)])?;
+            self.sql.run(sql, params![Whole(mailbox)])?;
         }
         self.counters.remove(row.messages, row.bytes);
         self.counters.remove_mailbox();
@@ -286,12 +314,12 @@ impl Shelf for SqlTransaction<'_> {
 
     fn sides(&mut self, mailbox: u64) -> Result<Vec<MailboxSide>> {
         let sql = "SELECT side, opened_ms, is_open, mood FROM wormhole_sides WHERE mailbox = ?1";
-        self.all(sql, params![Whole(mailbox)], |row| {
+        self.sql.all(sql, params![Whole(mailbox)], |row| {
             Ok(MailboxSide {
                 side: side_of(row, 0)?,
-                opened_ms: whole(row, 1)?,
+                opened_ms: row.whole(1)?,
                 is_open: row.get(2)?,
-                mood: row.get::<_, Option<String>>(3)?.map(Mood::new),
+                mood: row.get::<Option<Text>>(3)?.map(|mood| Mood::new(mood.0)),
             })
         })
     }
@@ -299,7 +327,8 @@ impl Shelf for SqlTransaction<'_> {
     fn put_side(&mut self, mailbox: u64, side: &MailboxSide) -> Result<()> {
         let sql = "INSERT INTO wormhole_sides (mailbox, side, opened_ms, is_open, mood)
             VALUES (?1, ?2, ?3, ?4, ?5)
-            ON CONFLICT DO UPDATE SET is_open = excluded.is_open, mood = excluded.mood";
+            ON CONFLICT (mailbox, side)
+            DO UPDATE SET is_open = excluded.is_open, mood = excluded.mood";
         let values = params![
             Whole(mailbox),
             side.side.as_str(),
@@ -307,11 +336,11 @@ impl Shelf for SqlTransaction<'_> {
             side.is_open,
             side.mood.as_ref().map(Mood::as_str)
         ];
-        self.run(sql, values).map(drop)
+        self.sql.run(sql, values).map(drop)
     }
 
     fn take_room(&mut self, bytes: u64) -> bool {
-        !self.is_without_room && self.inboxes.lock().take_wormhole_room(bytes)
+        !self.is_without_room && (self.take_room)(bytes)
     }
 
     fn add_message(&mut self, mailbox: u64, message: &Message) -> Result<()> {
@@ -319,7 +348,7 @@ impl Shelf for SqlTransaction<'_> {
         let sql = "INSERT INTO wormhole_messages
             (arrival, mailbox, side, phase, body, command, received_ms, seqnum)
             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
-        self.run(
+        self.sql.run(
             sql,
             params![
                 Whole(arrival),
@@ -334,7 +363,8 @@ impl Shelf for SqlTransaction<'_> {
         )?;
         let sql = "UPDATE wormhole_mailboxes
             SET messages = messages + 1, bytes = bytes + ?2 WHERE id = ?1";
-        self.run(sql, params![Whole(mailbox), Whole(message.bytes())])?;
+        self.sql
+            .run(sql, params![Whole(mailbox), Whole(message.bytes())])?;
         self.counters.add_message(message.bytes());
         Ok(())
     }
@@ -349,13 +379,13 @@ impl Shelf for SqlTransaction<'_> {
              WHERE mailbox = ?1 AND side = ?2 AND seqnum = ?3"
         );
         let values = params![Whole(mailbox), side.as_str(), Whole(seqnum.as_u64())];
-        self.one(&sql, values, message_of)
+        self.sql.optional(&sql, values, message_of)
     }
 
     fn highest(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, max(seqnum) FROM wormhole_messages
             WHERE mailbox = ?1 AND seqnum IS NOT NULL GROUP BY side";
-        self.all(sql, params![Whole(mailbox)], side_and_seqnum)
+        self.sql.all(sql, params![Whole(mailbox)], side_and_seqnum)
     }
 
     fn remove_phase(&mut self, mailbox: u64, side: &Side, phase: &Phase) -> Result<()> {
@@ -364,7 +394,9 @@ impl Shelf for SqlTransaction<'_> {
              RETURNING {MESSAGE_COLUMNS}"
         );
         let values = params![Whole(mailbox), side.as_str(), phase.as_str()];
-        let sizes: Vec<_> = self.all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
+        let sizes: Vec<_> = self
+            .sql
+            .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
         self.deleted(mailbox, &sizes)
     }
 
@@ -375,26 +407,29 @@ impl Shelf for SqlTransaction<'_> {
              RETURNING {MESSAGE_COLUMNS}"
         );
         let values = params![Whole(mailbox), side.as_str(), Whole(seqnum.as_u64())];
-        let sizes: Vec<_> = self.all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
+        let sizes: Vec<_> = self
+            .sql
+            .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
         self.deleted(mailbox, &sizes)
     }
 
     fn acks(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, seqnum FROM mailbox_message_acks WHERE mailbox = ?1";
-        self.all(sql, params![Whole(mailbox)], side_and_seqnum)
+        self.sql.all(sql, params![Whole(mailbox)], side_and_seqnum)
     }
 
     fn ack(&mut self, mailbox: u64, author: &Side) -> Result<Option<Seqnum>> {
         let sql = "SELECT seqnum FROM mailbox_message_acks WHERE mailbox = ?1 AND side = ?2";
         let values = params![Whole(mailbox), author.as_str()];
-        self.one(sql, values, |row| seqnum_of(row.get(0)?))
+        self.sql.optional(sql, values, |row| seqnum_of(row.get(0)?))
     }
 
     fn put_ack(&mut self, mailbox: u64, author: &Side, seqnum: Seqnum) -> Result<()> {
         let sql = "INSERT INTO mailbox_message_acks (mailbox, side, seqnum) VALUES (?1, ?2, ?3)
-            ON CONFLICT DO UPDATE SET seqnum = excluded.seqnum";
+            ON CONFLICT (mailbox, side)
+            DO UPDATE SET seqnum = excluded.seqnum";
         let values = params![Whole(mailbox), author.as_str(), Whole(seqnum.as_u64())];
-        self.run(sql, values).map(drop)
+        self.sql.run(sql, values).map(drop)
     }
 
     fn record(&mut self, usage: &Usage) -> Result<()> {
@@ -406,7 +441,7 @@ impl Shelf for SqlTransaction<'_> {
                     (app, started_ms, waiting_ms, total_ms, result) VALUES (?1, ?2, ?3, ?4, ?5)";
                 let [started, waiting, total] = columns_of(times);
                 let values = params![app.as_str(), started, waiting, total, result.as_str()];
-                self.run(sql, values)
+                self.sql.run(sql, values)
             }
             Usage::Mailbox {
                 app,
@@ -420,7 +455,7 @@ impl Shelf for SqlTransaction<'_> {
                 let [started, waiting, total] = columns_of(times);
                 let result = result.as_str();
                 let values = params![app.as_str(), for_nameplate, started, waiting, total, result];
-                self.run(sql, values)
+                self.sql.run(sql, values)
             }
             Usage::Bind {
                 app,
@@ -432,7 +467,7 @@ impl Shelf for SqlTransaction<'_> {
                     (app, side, at_ms, implementation, version) VALUES (?1, ?2, ?3, ?4, ?5)";
                 let (implementation, version) = (&client.implementation, &client.version);
                 let (app, side) = (app.as_str(), side.as_str());
-                self.run(
+                self.sql.run(
                     sql,
                     params![app, side, Whole(*at_ms), implementation, version],
                 )
@@ -445,12 +480,13 @@ impl Shelf for SqlTransaction<'_> {
             } => {
                 let sql = "INSERT INTO wormhole_usage_current
                     (id, started_ms, at_ms, blur_ms, openings) VALUES (1, ?1, ?2, ?3, ?4)
-                    ON CONFLICT DO UPDATE SET started_ms = excluded.started_ms,
+                    ON CONFLICT (id)
+                    DO UPDATE SET started_ms = excluded.started_ms,
                         at_ms = excluded.at_ms, blur_ms = excluded.blur_ms,
                         openings = excluded.openings";
                 let numbers = [*started_ms, *at_ms, *blur_ms, *openings].map(Whole);
                 let [started, at, blur, openings] = numbers;
-                self.run(sql, params![started, at, blur, openings])
+                self.sql.run(sql, params![started, at, blur, openings])
             }
         }
         .map(drop)

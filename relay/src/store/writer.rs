@@ -24,12 +24,13 @@ use super::inboxes::{Removed, SharedInboxes};
 use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
 use super::mailboxes::SharedMailboxes;
 use super::schema::StoreLock;
-use super::spool::COMPACTION_WAL_BYTES;
+use super::spool::{COMPACTED_AT_ONCE, COMPACTION_WAL_BYTES};
 use super::wal::Wal;
 use super::wormhole_table::{WormholeBatch, WormholeCommand, WormholeTable};
 use super::wormholes::SharedWormholes;
 use crate::limits::charged_bytes;
 use crate::metrics::StoreMetrics;
+use crate::sql::SqlError;
 use crate::wormhole::Rules;
 
 /// Bytes after which a batch is committed even if more is queued.
@@ -227,9 +228,11 @@ impl Writer {
                 Collected::Batch(batch) => {
                     waited_last = batch.waited_for();
                     tidiness = Tidiness::Dirty;
-                    let has_deletes = batch.has_deletes();
+                    let (has_deletes, removed) = (batch.has_deletes(), batch.inbox.removed.len());
                     pending = self.commit(batch);
                     self.tend(has_deletes && pending.is_empty());
+                    // Keeps up with the deletes, however many a commit has.
+                    self.compact_steps(removed.div_ceil(COMPACTED_AT_ONCE), false);
                 }
                 Collected::Silence => {
                     tidiness = self.tidy(tidiness);
@@ -365,13 +368,13 @@ impl Writer {
     }
 
     /// Why the puts of a batch can't even be tried.
-    fn hindrance_of_puts(&self, batch: &Batch) -> Option<StoreError> {
+    fn hindrance_of_puts(&mut self, batch: &Batch) -> Option<StoreError> {
         let has_puts = batch.additions() > 0;
-        let has_room = || {
+        let has_room = |this: &Self| {
             let bytes = charged_bytes(batch.additions() as u64, batch.bytes() as u64);
-            self.disk.has_room_for(bytes, self.wal.bytes())
+            this.disk.has_room_for(bytes, this.wal.bytes())
         };
-        if has_puts && !has_room() && !(self.make_room() && has_room()) {
+        if has_puts && !has_room(self) && !(self.make_room() && has_room(self)) {
             return Some(StoreError::DiskFull);
         }
         let has_room = if has_puts {
@@ -382,7 +385,7 @@ impl Writer {
         (!has_room).then_some(StoreError::LogFull)
     }
 
-    fn write(&mut self, batch: &mut Batch) -> rusqlite::Result<Applied> {
+    fn write(&mut self, batch: &mut Batch) -> Result<Applied, SqlError> {
         let transaction = self
             .connection
             .transaction_with_behavior(TransactionBehavior::Immediate)?;
@@ -404,14 +407,18 @@ impl Writer {
     }
 
     /// What is due between two commits, whether it succeeds or not.
-    fn tend(&mut self, has_freed: bool) {
+    fn tend(&self, has_freed: bool) {
         self.wal.keep_short(&self.connection);
         if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
             self.give_back_slice();
         }
-        if has_freed {
-            self.compact_spool(false);
-        }
+    }
+
+    /// Returns how many steps of compaction it has run.
+    fn compact_steps(&mut self, steps_max: usize, is_idle: bool) -> usize {
+        (0..steps_max)
+            .take_while(|_| self.compact_spool(is_idle))
+            .count()
     }
 
     /// Runs one step of compaction; false if none is due, or there is no room for it.
@@ -420,7 +427,7 @@ impl Writer {
             return false;
         };
         let has_room = self.wal.keep_short(&self.connection)
-            && (self.disk).has_room_for(COMPACTION_WAL_BYTES, self.wal.bytes());
+            && (self.disk).has_room_to_compact(COMPACTION_WAL_BYTES, self.wal.bytes());
         if !has_room {
             return false;
         }
@@ -446,15 +453,16 @@ impl Writer {
     /// Gives back what can be given back now: silence may not come while pushes are refused,
     /// and a full disk has room for deletes only once the WAL is gone. True if the WAL is.
     /// While another program keeps it, slices would only make it longer.
-    fn make_room(&self) -> bool {
+    fn make_room(&mut self) -> bool {
         if !self.wal.empty(&self.connection) {
             return false;
         }
+        let steps = self.compact_steps(SLICES_FOR_ROOM as usize, true);
         let slices = (0..SLICES_FOR_ROOM).take_while(|_| {
             self.wal.keep_short(&self.connection)
                 && free_space::give_back_slice(&self.connection).unwrap_or(false)
         });
-        slices.count() == 0 || self.wal.empty(&self.connection)
+        steps + slices.count() == 0 || self.wal.empty(&self.connection)
     }
 
     /// Gives one slice back; false if there is none, or no room to do it.

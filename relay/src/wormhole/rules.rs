@@ -14,7 +14,7 @@ use super::{AppId, MailboxName, Message, Mood, Nameplate, Retire, Seqnum, Side, 
 use crate::limits::{BLOB_OVERHEAD_BYTES, WormholeLimits};
 
 /// Sides of a mailbox and of a nameplate.
-const SIDES_MAX: usize = 2;
+pub(crate) const SIDES_MAX: usize = 2;
 
 /// How the rules are set.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]

@@ -1,4 +1,5 @@
 //! `make soak`: many devices, one relay, SIGKILL every few seconds; nothing is lost.
+//! With `--cluster`, it is `make soak-cluster`.
 //!
 //! `SECONDS` says how long (60 without it), `SEED` repeats a plan. The last line is the
 //! account; the exit code is a failure where anything is wrong with it.
@@ -8,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use sealpost_tests::program::Program;
-use sealpost_tests::soak::{Plan, run};
+use sealpost_tests::soak::{Plan, run, run_cluster};
 use sealpost_tests::stream_account::StreamTally;
 use sealpost_tests::terminal::{conclude, narrator, seed_of_clock};
 
@@ -28,7 +29,10 @@ fn soak() -> anyhow::Result<StreamTally> {
         time: Duration::from_secs(seconds),
         between_kills: [500, 4_000].map(Duration::from_millis),
     };
-    run(&plan, &mut tell)
+    match std::env::args().any(|argument| argument == "--cluster") {
+        true => run_cluster(&plan, &mut tell),
+        false => run(&plan, &mut tell),
+    }
 }
 
 /// What the environment sets, if it sets anything.

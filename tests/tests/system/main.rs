@@ -5,6 +5,7 @@ mod architecture;
 mod away_from_home;
 mod bad_input;
 mod canary;
+mod cluster;
 mod crash;
 mod delivery_issues;
 mod doctor;

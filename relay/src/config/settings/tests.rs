@@ -202,6 +202,8 @@ max_bytes = 44
 max_token_bytes = 47
 ttl = "45h"
 min_free_bytes = 46
+s3_bucket = ""
+s3_endpoint = ""
 
 [transit]
 listen = ":4"
@@ -214,6 +216,7 @@ bytes_per_second = 430000
 
 [store]
 type = "sqlite"
+postgres_dsn = ""
 sqlite_path = "/data/inbox.db"
 max_bytes = 80000
 min_free_bytes = 17
@@ -291,18 +294,11 @@ fn unknown_keys_are_named_with_their_line() {
 fn a_key_of_earlier_releases_says_what_replaced_it() {
     let error = from_file("[relay]\nmax_envelope_bytes = 1\n").unwrap_err();
     assert!(error.to_string().contains("relay.max_body_bytes"));
-    for (variable, replaced) in [
-        (
-            "TRUESEAL_RELAY_MAX_ENVELOPE_BYTES",
-            "TRUESEAL_RELAY_MAX_BODY_BYTES",
-        ),
-        ("TRUESEAL_RELAY_STORE_POSTGRES_DSN", "SQLite"),
-    ] {
-        let text = from_environment(&[(variable, "1")])
-            .unwrap_err()
-            .to_string();
-        assert!(text.contains(replaced), "{text}");
-    }
+    let error = from_environment(&[("TRUESEAL_RELAY_MAX_ENVELOPE_BYTES", "1")]).unwrap_err();
+    assert!(
+        error.to_string().contains("TRUESEAL_RELAY_MAX_BODY_BYTES"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -332,7 +328,7 @@ fn invalid_values_are_named_with_line_and_reason() {
             Reason::DrainTooLong { seconds_max: 10 },
         ),
         ("[relay]\nkeypair_path = \"\"", Reason::EmptyPath),
-        ("[store]\ntype = \"postgres\"", Reason::UnknownStore),
+        ("[store]\ntype = \"mysql\"", Reason::UnknownStore),
         ("[web]\nclaims = \"all\"", Reason::NotClaims),
         ("[web]\nhosts = \"http://relay\"", Reason::NotHosts),
         ("[web]\norigins = \"relay.example\"", Reason::NotOrigins),
@@ -410,4 +406,60 @@ fn values_are_never_repeated() {
     let error = from_environment(&[("TRUESEAL_RELAY_KEYPAIR_HEX", secret)]).unwrap_err();
     assert!(!error.to_string().contains(secret));
     assert!(!format!("{error:?}").contains(secret));
+}
+
+#[test]
+fn cluster_settings_are_valid_only_together() {
+    let cluster = |text: &str| from_file(text).and_then(|settings| settings.cluster());
+    let postgres = "[store]\ntype = 'postgres'\npostgres_dsn = 'postgres://me:hunter2@db/relay'\n";
+    assert_eq!(cluster(""), Ok(None));
+    let files = "[files]\ns3_bucket = 's3://files/a/b/'\ns3_endpoint = 'http://s3:8333/'";
+    let bucket = cluster(&format!("{postgres}{files}"))
+        .unwrap()
+        .unwrap()
+        .bucket
+        .unwrap();
+    let found = (&*bucket.name, &*bucket.prefix, bucket.endpoint.as_deref());
+    assert_eq!(found, ("files", "a/b", Some("http://s3:8333")));
+    for (text, expected) in [
+        (
+            "[store]\ntype = 'postgres'",
+            "line 2 of the configuration file sets store.type: postgres needs",
+        ),
+        (
+            "[store]\n\npostgres_dsn = 'host=db'",
+            "line 3 of the configuration file sets store.postgres_dsn: it needs",
+        ),
+        (
+            "[store]\npostgres_dsn = 'host=db password=a hunter2'",
+            "a connection string is expected",
+        ),
+        ("[files]\ns3_bucket = 'files'", "it needs store.type"),
+        (
+            "[files]\ns3_bucket = 'https://s3/files'",
+            "NAME or NAME/PREFIX",
+        ),
+        (
+            "[files]\ns3_bucket = 'files/../other'",
+            "NAME or NAME/PREFIX",
+        ),
+        (
+            "[files]\ns3_endpoint = 'https://s3'",
+            "it needs files.s3_bucket",
+        ),
+        (
+            "[files]\ns3_endpoint = 's3:8333'",
+            "a URL without credentials",
+        ),
+        (
+            "[files]\ns3_endpoint = 'https://me:hunter2@s3'",
+            "a URL without credentials",
+        ),
+    ] {
+        let message = cluster(text).unwrap_err().to_string();
+        assert!(
+            message.contains(expected) && !message.contains("hunter2"),
+            "{message}"
+        );
+    }
 }

@@ -73,12 +73,12 @@ pub(super) async fn refuse(mut socket: WebSocket, close: Close) {
 
 /// Serves a watch to its end. `is_over` is asked now and then: a mailbox's time may be over without
 /// anybody having removed it.
-pub(super) async fn serve(
+pub(super) async fn serve<F: Future<Output = bool>>(
     mut socket: WebSocket,
     mut watch: MailboxWatch,
     beat: Duration,
     stopping: CancellationToken,
-    is_over: impl Fn() -> bool + Send,
+    is_over: impl Fn() -> F + Send,
 ) {
     let mut beats = interval_at(Instant::now() + beat, beat);
     // After a pause of the whole process, beats that were missed must not come all at once:
@@ -96,7 +96,7 @@ pub(super) async fn serve(
                 None => Err(None),
             },
             message = socket.recv() => peer.hear(message),
-            _ = beats.tick() => if is_over() {
+            _ = beats.tick() => if is_over().await {
                 Err(Some(Close::Expired))
             } else {
                 peer.beat(&mut socket).await

@@ -22,7 +22,8 @@ use super::{NativeEndpoint, push, wire};
 use crate::admission::Submission;
 use crate::config::AccessMode;
 use crate::files::SessionGuard;
-use crate::store::StoreError;
+use crate::store::access_table::Registration;
+use crate::store::{PutFailure, StoreError};
 
 struct Session<'a> {
     endpoint: &'a NativeEndpoint,
@@ -164,10 +165,19 @@ async fn handle(
             member_token,
             keys,
         } => {
-            let tokens = (token.hash(), member_token);
-            access.set_group(tokens, holder, keys).await
+            let group = Registration::Group {
+                token: token.hash(),
+                holder,
+                member_token,
+                others: keys,
+            };
+            access.register(group).await
         }
-        Request::AddKeys { token, keys } => access.add_keys(token.hash(), keys).await,
+        Request::AddKeys { token, keys } => {
+            access
+                .register(Registration::Keys(token.hash(), keys))
+                .await
+        }
         Request::SetDeliveryTokens {
             inbox,
             proof,
@@ -190,15 +200,15 @@ async fn handle(
                 .answer(&refusal.map_or(Frame::Ack, Frame::Error));
             stored
         }
-        Request::Release { id, token } => endpoint.files.transfer(id).release(token.hash()).await,
-        Request::Delete { secret } => endpoint.files.transfer(secret.id()).cancel().await,
+        Request::Release { id, token } => endpoint.transfers.release(id, token.hash()).await,
+        Request::Delete { secret } => endpoint.transfers.cancel(secret.id()).await,
         _ => Err(Rejection::Unsupported),
     }
     .map(|()| Response::Done)
 }
 
 fn info(endpoint: &NativeEndpoint) -> RelayInfo {
-    let capacity = endpoint.store.capacity();
+    let capacity = endpoint.inboxes.capacity();
     let mut info = RelayInfo::default();
     info.features = RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS;
     info.envelope_bytes_max = endpoint
@@ -229,19 +239,26 @@ async fn store(
 ) -> Result<(), Rejection> {
     let (access, recipient) = (&endpoint.access, push.recipient);
     if let Some(token) = member_token
-        && access.admission.registry().excludes(&recipient)
+        && access.registry().excludes(&recipient)
     {
-        access.add_guest(token.hash(), recipient).await?;
+        access
+            .register(Registration::Guest(token.hash(), recipient))
+            .await?;
     }
-    match push::store(endpoint, push).await {
-        Ok(ticket) => ticket.outcome().await.map_err(|error| match error {
-            StoreError::DiskFull => Rejection::RelayFull,
-            _ => Rejection::Unavailable,
+    let stored = match push::store(endpoint, push).await {
+        Ok(ticket) => ticket.result().await.map_err(|failure| match failure {
+            PutFailure::Rejected(rejection) => {
+                push::count(endpoint, rejection);
+                rejection
+            }
+            PutFailure::Store(StoreError::DiskFull) => Rejection::RelayFull,
+            PutFailure::Store(_) => Rejection::Unavailable,
         }),
-        // A flood uses up the rate before the sender can learn of the lasting cause.
-        Err(Rejection::RateLimited) if access.admission.is_inbox_full(recipient) => {
-            Err(Rejection::InboxFull)
-        }
         Err(rejection) => Err(rejection),
+    };
+    // A flood uses up the rate before the sender can learn of the lasting cause.
+    if stored == Err(Rejection::RateLimited) && endpoint.inboxes.is_full(recipient).await {
+        return Err(Rejection::InboxFull);
     }
+    stored
 }

@@ -23,7 +23,7 @@ use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, extension, wire};
 use crate::admission::Submission;
 use crate::limits::charged_bytes;
-use crate::store::{PutRefusal, PutTicket, StoreError};
+use crate::store::{PutFailure, PutRefusal, PutTicket, StoreError};
 
 /// Frames that are read before the first of them is answered. Devices keep 32 unanswered.
 const UNANSWERED_MAX: usize = 64;
@@ -171,14 +171,19 @@ pub(super) async fn store(
     if !endpoint.clock.is_set() {
         return Err(Rejection::Unavailable);
     }
-    let admission = &endpoint.access.admission;
-    let queued = admission.put(push, room.into(), endpoint.clock.now_ms());
-    queued.inspect_err(|rejection| match rejection {
+    let now_ms = endpoint.clock.now_ms();
+    let queued = endpoint.inboxes.put(push, room.into(), now_ms);
+    queued.inspect_err(|rejection| count(endpoint, *rejection))
+}
+
+/// Counts a rejected push, whether it was queued or not.
+pub(super) fn count(endpoint: &NativeEndpoint, rejection: Rejection) {
+    match rejection {
         Rejection::NotRegistered => endpoint.metrics.unregistered.inc(),
         Rejection::ByteQuota => endpoint.metrics.over_quota.inc(),
         Rejection::InboxFull | Rejection::RelayFull => endpoint.no_room.notify_one(),
         _ => {}
-    })
+    }
 }
 
 /// What a frame is answered with, in its turn.
@@ -190,25 +195,29 @@ enum Answer {
 
 impl Answer {
     /// The frame, if it is known by now.
-    fn try_frame(&mut self) -> Option<Frame<'static>> {
+    fn try_frame(&mut self, endpoint: &NativeEndpoint) -> Option<Frame<'static>> {
         match self {
             Self::Refused(refusal) => Some(Frame::Error(*refusal)),
-            Self::Pending(ticket) => ticket.try_outcome().map(frame_of),
+            Self::Pending(ticket) => Some(frame_of(endpoint, ticket.try_result()?)),
         }
     }
 
-    async fn frame(self) -> Frame<'static> {
+    async fn frame(self, endpoint: &NativeEndpoint) -> Frame<'static> {
         match self {
             Self::Refused(refusal) => Frame::Error(refusal),
-            Self::Pending(ticket) => frame_of(ticket.outcome().await),
+            Self::Pending(ticket) => frame_of(endpoint, ticket.result().await),
         }
     }
 }
 
-fn frame_of(outcome: Result<(), StoreError>) -> Frame<'static> {
-    match outcome {
+fn frame_of(endpoint: &NativeEndpoint, result: Result<(), PutFailure>) -> Frame<'static> {
+    match result {
         Ok(()) => Frame::Ack,
-        Err(error) => Frame::Error(error.into()),
+        Err(PutFailure::Rejected(rejection)) => {
+            count(endpoint, rejection);
+            Frame::Error(rejection.refusal())
+        }
+        Err(PutFailure::Store(error)) => Frame::Error(error.into()),
     }
 }
 
@@ -226,10 +235,10 @@ async fn write_answers(
             endpoint.metrics.answer(&frame);
             sealer.seal_into(&frame, &mut records)
         };
-        seal(answer.frame().await)?;
+        seal(answer.frame(endpoint).await)?;
         next = None;
         while let Ok(mut answer) = pending.try_recv() {
-            let Some(frame) = answer.try_frame() else {
+            let Some(frame) = answer.try_frame(endpoint) else {
                 next = Some(answer);
                 break;
             };

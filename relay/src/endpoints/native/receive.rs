@@ -29,7 +29,8 @@ use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, wire};
-use crate::admission::Standing;
+use crate::access::Standing;
+use crate::backend::OpenInbox;
 use crate::store::BlobId;
 
 /// How long the last answers of a session that is closed for its malformed frames may take.
@@ -56,9 +57,9 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
         return refuse(stream, sealer).await;
     };
     let replies = Replies::default();
-    let _watch = endpoint.store.watch(device, Arc::clone(&replies.notifier));
-    let read = read_frames(endpoint, device, reader, opener, &replies);
-    let write = write_frames(endpoint, device, stream, sealer, &replies);
+    let inbox = endpoint.inboxes.open(device, Arc::clone(&replies.notifier));
+    let read = read_frames(endpoint, &*inbox, reader, opener, &replies);
+    let write = write_frames(endpoint, &*inbox, stream, sealer, &replies);
     let ending = tokio::select! {
         ending = read => ending,
         ending = write => ending,
@@ -91,11 +92,10 @@ async fn shake_hands<'a>(
 /// Gives the session the protection that its key has. Resolves if it loses its place among the
 /// strangers of a private relay, unless the key has been registered by then.
 async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) {
-    let standing = || endpoint.access.admission.standing(&device);
     slot.establish();
-    let mut place = None;
+    let (mut current, mut place) = (Standing::Anonymous, None);
     loop {
-        let current = standing();
+        current = endpoint.access.standing(device, current).await;
         match current {
             Standing::Member => slot.protect(),
             Standing::Known => slot.protect_if_room(),
@@ -114,7 +114,7 @@ async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) 
         let is_evicted = tokio::time::timeout(STANDING_INTERVAL, evicted)
             .await
             .is_ok();
-        if is_evicted && standing() == Standing::Stranger {
+        if is_evicted && endpoint.access.registry().excludes(&device) {
             return;
         }
     }
@@ -162,7 +162,7 @@ impl Replies {
 /// Takes heartbeats and acknowledgements until the device is silent, gone or wrong too often.
 async fn read_frames(
     endpoint: &NativeEndpoint,
-    device: NoisePublic,
+    inbox: &dyn OpenInbox,
     mut reader: RecordReader<'_>,
     mut opener: Opener,
     replies: &Replies,
@@ -170,19 +170,23 @@ async fn read_frames(
     let mut strikes = 0;
     let mut acknowledged = Vec::new();
     while strikes < MALFORMED_FRAMES_MAX {
-        let record = match next_record(endpoint, device, &mut reader, &mut acknowledged).await {
+        let record = match next_record(endpoint, inbox, &mut reader, &mut acknowledged).await {
             Ok(record) => record,
             Err(ending) => return ending,
         };
         let frame = match opener.open(&record) {
             Ok(frame) => frame,
             Err(error) => {
-                delete_all(endpoint, device, &mut acknowledged);
+                let _ = delete_all(endpoint, inbox, &mut acknowledged).await;
                 return error.into();
             }
         };
         match Frame::decode(&frame) {
-            Ok(Frame::Heartbeat) => replies.add(&replies.echoes),
+            // The echo shows that the acknowledgements before it have taken effect.
+            Ok(Frame::Heartbeat) => match delete_all(endpoint, inbox, &mut acknowledged).await {
+                Ok(()) => replies.add(&replies.echoes),
+                Err(ending) => return ending,
+            },
             Ok(Frame::DeliverAck { blob_id }) => acknowledged.push(BlobId::from_u64(blob_id)),
             Ok(_) | Err(_) => {
                 strikes += 1;
@@ -190,7 +194,7 @@ async fn read_frames(
             }
         }
     }
-    delete_all(endpoint, device, &mut acknowledged);
+    let _ = delete_all(endpoint, inbox, &mut acknowledged).await;
     replies.close();
     // The writer ends the session once it has said everything, and this ends it for a device
     // that doesn't read.
@@ -202,13 +206,13 @@ async fn read_frames(
 /// in one read takes the store's lock once.
 async fn next_record(
     endpoint: &NativeEndpoint,
-    device: NoisePublic,
+    inbox: &dyn OpenInbox,
     reader: &mut RecordReader<'_>,
     acknowledged: &mut Vec<BlobId>,
 ) -> Result<Vec<u8>, Ending> {
     let read = reader.next_read();
     if !matches!(read, Ok(Some(_))) {
-        delete_all(endpoint, device, acknowledged);
+        delete_all(endpoint, inbox, acknowledged).await?;
     }
     match read? {
         Some(record) => Ok(record),
@@ -219,28 +223,33 @@ async fn next_record(
 }
 
 /// Leaves no memory behind, because a session may be idle for days afterwards.
-fn delete_all(endpoint: &NativeEndpoint, device: NoisePublic, acknowledged: &mut Vec<BlobId>) {
+async fn delete_all(
+    endpoint: &NativeEndpoint,
+    inbox: &dyn OpenInbox,
+    acknowledged: &mut Vec<BlobId>,
+) -> Result<(), Ending> {
     let acknowledged = std::mem::take(acknowledged);
     if !acknowledged.is_empty() {
         endpoint
             .metrics
             .delivery_acks
             .inc_by(acknowledged.len() as u64);
-        endpoint.access.admission.acknowledge(device, &acknowledged);
+        inbox.acknowledge(acknowledged).await?;
     }
+    Ok(())
 }
 
 /// Writes replies and blobs until the session ends.
 async fn write_frames(
     endpoint: &NativeEndpoint,
-    device: NoisePublic,
+    inbox: &dyn OpenInbox,
     stream: &Socket,
     mut sealer: Sealer,
     replies: &Replies,
 ) -> Ending {
     let mut cursor = BlobId::START;
     loop {
-        match write_round(endpoint, device, stream, &mut sealer, replies, &mut cursor).await {
+        match write_round(endpoint, inbox, stream, &mut sealer, replies, &mut cursor).await {
             Ok(true) => {}
             Ok(false) => replies.notifier.notified().await,
             Err(ending) => return ending,
@@ -251,7 +260,7 @@ async fn write_frames(
 /// Writes what there is to say now and one chunk of blobs; false if there was neither.
 async fn write_round(
     endpoint: &NativeEndpoint,
-    device: NoisePublic,
+    inbox: &dyn OpenInbox,
     stream: &Socket,
     sealer: &mut Sealer,
     replies: &Replies,
@@ -269,10 +278,7 @@ async fn write_round(
         wire::write(stream, &records).await?;
         return Err(Ending::Malformed);
     }
-    let chunk = endpoint
-        .store
-        .read(device, *cursor, endpoint.clock.now_ms())
-        .await?;
+    let chunk = inbox.read(*cursor, endpoint.clock.now_ms()).await?;
     for blob in &chunk.blobs {
         let (blob_id, envelope) = (blob.id.as_u64(), blob.envelope.as_ref());
         sealer.seal_into(&Frame::Deliver { blob_id, envelope }, &mut records)?;

@@ -80,13 +80,15 @@ pub(super) struct ChunkRoute {
 }
 
 /// Checks that a request has the token of `mailbox`.
-pub(super) fn authorize(
+pub(super) async fn authorize(
     mailboxes: &Mailboxes,
     mailbox: &MailboxId,
     parts: &Parts,
 ) -> Result<(), Problem> {
     let token = bearer(&parts.headers, false).ok_or(Problem::Unauthorized)?;
-    mailboxes.head_as(&MailboxAccess::new(mailbox, &token), Direction::AToB)?;
+    mailboxes
+        .head_as(&MailboxAccess::new(mailbox, &token), Direction::AToB)
+        .await?;
     Ok(())
 }
 

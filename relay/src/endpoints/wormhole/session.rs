@@ -23,10 +23,11 @@ use tokio_util::sync::CancellationToken;
 
 use super::Wormholes;
 use super::incoming::{Arrived, Incoming};
+use crate::backend::{Interruption, WormholeClient};
 use crate::config::WormholeConfig;
 use crate::endpoints::web::{Addresses, PeerPlace, is_too_large};
 use crate::limits::WormholeTimes;
-use crate::store::{Live, Visitor};
+use crate::store::Live;
 use crate::wormhole::{
     Answer, Connection, Frame, Opening, Outcome, Request, Rules, Then, error_text, message_text,
 };
@@ -70,13 +71,22 @@ impl Ending {
     }
 }
 
+impl From<Interruption> for Ending {
+    fn from(interruption: Interruption) -> Self {
+        match interruption {
+            Interruption::QueueFull => Self::TooSlow,
+            Interruption::StoreLost => Self::Stopping,
+        }
+    }
+}
+
 /// What serves one connection.
 pub(super) struct Session {
     wormholes: Wormholes,
     rules: Rules,
     times: WormholeTimes,
     connection: Connection,
-    visitor: Visitor,
+    client: Box<dyn WormholeClient>,
     caller: Caller,
     stopping: CancellationToken,
 }
@@ -87,13 +97,13 @@ impl Session {
         config: &WormholeConfig,
         (caller, stopping): (Caller, CancellationToken),
     ) -> Self {
-        let visitor = wormholes.store.visitor();
+        let client = wormholes.store.connect();
         Self {
             wormholes,
             rules: config.rules,
             times: config.times,
             connection: Connection::new(config.listing),
-            visitor,
+            client,
             caller,
             stopping,
         }
@@ -137,7 +147,7 @@ impl Session {
                     Arrived::TooLarge => Err(Ending::TooLarge),
                     Arrived::End => Err(Ending::Gone),
                 },
-                live = self.visitor.next() => match live {
+                live = self.client.next() => match live {
                     Ok(live) => {
                         let delivering = async {
                             self.deliver(&live, outgoing).await;
@@ -145,7 +155,7 @@ impl Session {
                         };
                         Box::pin(delivering).await
                     }
-                    Err(_) => Err(Ending::TooSlow),
+                    Err(interruption) => Err(interruption.into()),
                 },
                 _ = pings.tick() => {
                     if incoming.heard_at().elapsed() >= self.times.silence_max {
@@ -156,6 +166,7 @@ impl Session {
                 }
                 () = stopping.cancelled() => {
                     // What others were told that it was stored is still for this one, too.
+                    self.client.catch_up().await;
                     let _ = Box::pin(self.pass_on(outgoing)).await;
                     Err(Ending::Stopping)
                 }
@@ -230,9 +241,7 @@ impl Session {
             return Ok(Err(RATE_LIMITED.to_owned()));
         }
         let under = (self.rules, self.now_ms());
-        let store = &self.wormholes.store;
-        let asked = store.ask_wormhole(&self.visitor, who, request, under);
-        let Ok(outcome) = asked.await else {
+        let Ok(outcome) = self.client.ask(who, request, under).await else {
             return Ok(Err(UNAVAILABLE.to_owned()));
         };
         // What was committed before this command comes before its reply.
@@ -268,7 +277,7 @@ impl Session {
         let mut from = Some(0);
         while let Some(start) = from.filter(|_| !outgoing.is_broken) {
             let range = (start, opening.replay_below);
-            let read = self.wormholes.store.replay_wormhole(opening.number, range);
+            let read = self.wormholes.store.replay(opening.number, range);
             // A client that has seen only a part must not believe that it has seen all of it.
             let replay = read.await.map_err(|_| Ending::TooSlow)?;
             for message in &replay.messages {
@@ -277,16 +286,15 @@ impl Session {
                     .await;
             }
             outgoing.flush().await;
-            from = replay.next;
+            from = replay.has_more.then_some(replay.next);
         }
         Ok(())
     }
 
     /// Sends everything that is in the queue now.
-    async fn pass_on(&self, outgoing: &mut Outgoing) -> Result<(), Ending> {
-        while let Some(live) = self.visitor.try_next() {
-            let live = live.map_err(|_| Ending::TooSlow)?;
-            self.deliver(&live, outgoing).await;
+    async fn pass_on(&mut self, outgoing: &mut Outgoing) -> Result<(), Ending> {
+        while let Some(live) = self.client.try_next() {
+            self.deliver(&live?, outgoing).await;
         }
         Ok(())
     }

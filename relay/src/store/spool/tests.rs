@@ -17,9 +17,17 @@ const NEVER: Duration = Duration::from_secs(3_600);
 const MANY: u32 = 400;
 
 fn open(path: &Path, tidy_after: Duration) -> Result<SqliteStore, StoreOpenError> {
+    open_with_floor(path, tidy_after, 0)
+}
+
+fn open_with_floor(
+    path: &Path,
+    tidy_after: Duration,
+    disk_free_bytes_min: u64,
+) -> Result<SqliteStore, StoreOpenError> {
     let settings = StoreSettings {
         limits: StoreLimits {
-            disk_free_bytes_min: 0,
+            disk_free_bytes_min,
             ..StoreLimits::default()
         },
         life_ms: 60_000,
@@ -120,6 +128,24 @@ async fn small_store_is_one_file_when_closed_or_idle() {
     assert_holds(&store, (0..MANY).step_by(7)).await;
 }
 
+#[tokio::test]
+async fn refused_pushes_free_sparse_segments_on_a_disk_at_its_floor() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("inbox.db");
+    let store = open(&path, NEVER).unwrap();
+    fill(&store, MANY).await;
+    store.close().await.unwrap();
+
+    let store = open_with_floor(&path, NEVER, 1 << 60).unwrap();
+    delete_unless(&store, |number| number % 7 == 0).await;
+    for _ in 0..2 {
+        let put = store.put(DEVICE, envelope(0), PutRoom::uncounted(), NOW_MS);
+        assert!(put.unwrap().outcome().await.is_err());
+    }
+    until("the segments are compacted", || segments(&path).is_empty()).await;
+    assert_holds(&store, (0..MANY).step_by(7)).await;
+}
+
 #[test]
 fn busy_store_compacts_only_when_most_of_its_segments_is_waste() {
     let spool = |live_bytes: &[u64]| Spool {
@@ -129,6 +155,7 @@ fn busy_store_compacts_only_when_most_of_its_segments_is_waste() {
                 bytes: SEGMENT_BYTES,
                 live_bytes: *live_bytes,
                 last_id,
+                is_unreadable: false,
             };
             (last_id, segment)
         })),
@@ -138,8 +165,10 @@ fn busy_store_compacts_only_when_most_of_its_segments_is_waste() {
     assert_eq!(spool(&[full, full]).sparse_segment(true), None);
     assert_eq!(spool(&[full, few, full]).sparse_segment(true), Some(2));
     assert_eq!(spool(&[full, few, full]).sparse_segment(false), None);
-    let pinned = spool(&[few, few, 1, few, few]);
+    let mut pinned = spool(&[few, few, 1, few, few]);
     assert_eq!(pinned.sparse_segment(false), Some(3));
+    pinned.segments.get_mut(&3).unwrap().is_unreadable = true;
+    assert_eq!(pinned.sparse_segment(false), Some(1));
 }
 
 #[tokio::test]

@@ -1,27 +1,15 @@
 //! Wormhole mailboxes in the database: commands go to the writer, replays to the readers.
 
-use rusqlite::params;
+use rusqlite::Connection;
 use tokio::sync::oneshot;
 
 use super::super::StoreError;
-use super::super::whole::Whole;
 use super::super::wormhole_table::{WormholeCommand, WormholeSums};
-use super::super::wormhole_transaction::{MESSAGE_COLUMNS, message_of};
+use super::super::wormhole_transaction::{Replay, replay};
 use super::super::wormholes::Visitor;
 use super::super::writer::Write;
 use super::SqliteStore;
-use crate::limits::BLOB_OVERHEAD_BYTES;
-use crate::wormhole::{Answer, AppId, Message, Outcome, Request, Rules, Side};
-
-/// Bytes of messages that are read at once for a replay. One message may be larger.
-const CHUNK_BYTES_MAX: u64 = 256 * 1_024;
-
-/// Messages of a mailbox in order of arrival, and where the next ones start.
-pub(crate) struct Replay {
-    pub(crate) messages: Vec<Message>,
-    /// Nothing if these were the last.
-    pub(crate) next: Option<u64>,
-}
+use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
 impl SqliteStore {
     /// A connection that has nothing open yet.
@@ -66,31 +54,10 @@ impl SqliteStore {
     pub(crate) async fn replay_wormhole(
         &self,
         mailbox: u64,
-        (from, below): (u64, u64),
+        range: (u64, u64),
     ) -> Result<Replay, StoreError> {
-        let read = self.readers.run(move |connection| {
-            let sql = format!(
-                "SELECT {MESSAGE_COLUMNS}, arrival FROM wormhole_messages
-                 WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival"
-            );
-            let mut statement = connection.prepare_cached(&sql)?;
-            let mut rows = statement.query(params![Whole(mailbox), Whole(from), Whole(below)])?;
-            let (mut messages, mut bytes, mut next) = (Vec::new(), 0_u64, None);
-            while let Some(row) = rows.next()? {
-                let arrival: Whole = row.get("arrival")?;
-                if bytes >= CHUNK_BYTES_MAX {
-                    next = Some(arrival.0);
-                    break;
-                }
-                let message = message_of(row)?;
-                bytes = bytes
-                    .saturating_add(message.bytes())
-                    .saturating_add(BLOB_OVERHEAD_BYTES);
-                messages.push(message);
-            }
-            Ok(Replay { messages, next })
-        });
-        read.await
+        let read = move |connection: &Connection| replay(connection, mailbox, range);
+        self.readers.run(read).await
     }
 
     /// What is stored, and how many connections have a mailbox open.

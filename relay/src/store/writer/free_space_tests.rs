@@ -16,7 +16,8 @@ const WAL_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
 /// A store of 40 MB, the older half of which is deleted while nobody reads.
 fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
     let (mut writer, commands) = writer(path);
-    let sound = "INSERT INTO recipients VALUES (7, zeroblob(32), 1, 1);
+    let sound = "INSERT INTO recipients VALUES (7, zeroblob(32));
+        UPDATE meta SET blobs = 1, bytes = 1;
         WITH RECURSIVE n(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM n WHERE id < 640)
         INSERT INTO blobs SELECT id, 7, 10, zeroblob(60000) FROM n;
         DELETE FROM blobs WHERE id <= 320;";
@@ -31,7 +32,7 @@ fn wal_bytes(path: &Path) -> u64 {
 }
 
 /// The longest WAL, and how the writer is left, once there is nothing to do in silence.
-fn tidy_up(writer: &Writer, path: &Path) -> (u64, Tidiness) {
+fn tidy_up(writer: &mut Writer, path: &Path) -> (u64, Tidiness) {
     let (mut longest, mut tidiness) = (0, Tidiness::Dirty);
     loop {
         tidiness = writer.tidy(tidiness);
@@ -46,9 +47,9 @@ fn tidy_up(writer: &Writer, path: &Path) -> (u64, Tidiness) {
 fn giving_space_back_in_silence_keeps_the_log_short() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (writer, _commands) = half_drained(&path);
+    let (mut writer, _commands) = half_drained(&path);
     let before = std::fs::metadata(&path).unwrap().len();
-    let (longest, tidiness) = tidy_up(&writer, &path);
+    let (longest, tidiness) = tidy_up(&mut writer, &path);
     assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
     assert_eq!((tidiness, wal_bytes(&path)), (Tidiness::Tidy, 0));
     let after = std::fs::metadata(&path).unwrap().len();
@@ -59,18 +60,18 @@ fn giving_space_back_in_silence_keeps_the_log_short() {
 fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
-    let (writer, _commands) = half_drained(&path);
+    let (mut writer, _commands) = half_drained(&path);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let mut longest = 0;
     for _ in 0..3 {
-        let (bytes, tidiness) = tidy_up(&writer, &path);
+        let (bytes, tidiness) = tidy_up(&mut writer, &path);
         longest = longest.max(bytes);
         assert_eq!(tidiness, Tidiness::Hindered(1));
     }
     assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
     drop(reader);
-    assert_eq!(tidy_up(&writer, &path).1, Tidiness::Tidy);
+    assert_eq!(tidy_up(&mut writer, &path).1, Tidiness::Tidy);
 }
 
 /// Where the disk has no room to spare, a WAL that can't be moved isn't made longer.

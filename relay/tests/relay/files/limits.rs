@@ -99,7 +99,7 @@ async fn private_relay_needs_a_registered_key_and_its_proof() {
             Rejected(Rejection::NotRegistered)
         );
     }
-    assert_eq!(relay.running().file_stats().transfers, 0);
+    assert_eq!(relay.file_stats().transfers, 0);
 }
 
 #[tokio::test]
@@ -138,7 +138,7 @@ async fn quota_is_reserved_at_creation_across_restarts_and_freed_by_deletion() {
     assert_eq!(info(&mut session).await.transfer_bytes_max, 5 * MIB);
     assert_eq!(session.begin(second).await, Rejected(Rejection::RelayFull));
     assert_eq!(session.begin(huge).await, Rejected(Rejection::TooLarge));
-    assert_eq!(relay.running().file_stats().refused, 2);
+    assert_eq!(relay.file_stats().refused, 2);
     assert_eq!(session.send(first.delete()).await, Done);
     assert_eq!(session.begin(second).await, stored(0));
 }
@@ -175,7 +175,9 @@ async fn abandoned_upload_goes_after_a_day_and_the_rest_after_the_lifetime() {
     }
     let folder = relay.store_path().with_extension("files");
     until("all is deleted", || {
-        folder.read_dir().unwrap().count() == 0 && relay.running().file_stats().expired == 3
+        folder.read_dir().into_iter().flatten().count() == 0
+            && !relay.has_chunks()
+            && relay.file_stats().expired == 3
     })
     .await;
 }

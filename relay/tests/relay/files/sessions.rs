@@ -17,7 +17,7 @@ async fn one_upload_serves_recipients_that_download_during_and_after_it() {
     tokio::join!(sender.put_all(sample, 0..21), download(&relay, sample));
     download(&relay, sample).await;
     assert_eq!(sender.begin(sample).await, stored(21));
-    let (stats, bytes) = (relay.running().file_stats(), sample.layout.sealed_bytes());
+    let (stats, bytes) = (relay.file_stats(), sample.layout.sealed_bytes());
     assert_eq!((stats.transfers, stats.bytes), (1, bytes));
     assert_eq!((stats.received_bytes, stats.sent_bytes), (bytes, 2 * bytes));
 }
@@ -34,16 +34,16 @@ async fn chunks_are_deleted_when_the_last_recipient_releases_them() {
     relay.restart().await;
     let mut session = Extension::open(&relay).await;
     assert_eq!(session.get(sample, 0).await, Ok(()));
-    assert!(sample.path(&relay, "chunks").exists());
+    assert!(relay.has_chunks());
     for _ in 0..2 {
         assert_eq!(session.send(sample.release(2)).await, Done);
     }
-    until("the chunks go", || !sample.path(&relay, "chunks").exists()).await;
+    until("the chunks go", || !relay.has_chunks()).await;
     relay.restart().await;
     let (mut session, released) = (Extension::open(&relay).await, Rejection::TransferReleased);
     assert_eq!(session.get(sample, 0).await, Err(released));
     assert_eq!(session.begin(sample).await, Rejected(released));
-    assert_eq!(relay.running().file_stats().bytes, 0);
+    assert_eq!(relay.file_stats().bytes, 0);
 }
 
 #[tokio::test]
@@ -58,7 +58,7 @@ async fn deletion_stops_the_uploader_and_the_waiting_recipient() {
     let cancelled = Rejection::TransferCancelled;
     assert_eq!(recipient.take(sample, 1).await, Err(cancelled));
     assert_eq!(sender.rejection().await, cancelled);
-    until("the chunks go", || !sample.path(&relay, "chunks").exists()).await;
+    until("the chunks go", || !relay.has_chunks()).await;
 }
 
 #[tokio::test]
@@ -265,6 +265,6 @@ async fn stalled_downloads_are_closed_if_no_buffer_is_free() {
             recipient.ask(sample, 0).await;
         }
     }
-    let is_any_closed = || relay.running().file_stats().sessions < 50;
+    let is_any_closed = || relay.file_stats().sessions < 50;
     until("a stalled download is closed", is_any_closed).await;
 }

@@ -87,9 +87,9 @@ impl Door {
 
     async fn start(relay: TestRelayBuilder, clock: Arc<TestClock>, web: WebConfig) -> Self {
         let key = NoiseSecret::from_bytes([0x77; 32]);
-        let relay = relay.key(key).clock(Arc::clone(&clock)).start().await;
-        let port = relay.running().open_web(web).unwrap();
-        assert_eq!(relay.running().ports().web, Some(port));
+        let relay = relay.key(key).clock(Arc::clone(&clock));
+        let relay = relay.web(|config| *config = web).start().await;
+        let port = relay.ports().web.unwrap();
         Self { relay, port, clock }
     }
 

@@ -82,7 +82,7 @@ async fn both_ends_need_the_token_of_the_link() {
 #[tokio::test]
 async fn computer_cannot_serve_a_page_or_a_redirect_from_the_servers_origin() {
     let door = server().await;
-    let service = service_fn(async |request: hyper::Request<_>| {
+    let service = service_fn(|request: hyper::Request<_>| {
         let status = if request.uri().path().ends_with("/0") {
             200
         } else {
@@ -93,7 +93,9 @@ async fn computer_cannot_serve_a_page_or_a_redirect_from_the_servers_origin() {
             .header("content-type", "text/html")
             .header("set-cookie", "a=b")
             .header("location", "/elsewhere");
-        Ok::<_, Infallible>(response.body(Body::from("<p>hello")).unwrap())
+        std::future::ready(Ok::<_, Infallible>(
+            response.body(Body::from("<p>hello")).unwrap(),
+        ))
     });
     let stream = TokioIo::new(computers_end(&door).await);
     tokio::spawn(http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service));

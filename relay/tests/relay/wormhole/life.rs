@@ -209,13 +209,20 @@ async fn use_is_recorded_where_an_operator_asks_for_it_and_nowhere_else() {
         let (mut person, _) = Person::opened(door.port, "a", "box").await;
         let (stays, _) = Person::opened(door.port, "a", "stays").await;
         person.ask(json!({"type": "close", "mood": "lonely"})).await;
-        let database = rusqlite::Connection::open(door.relay.store_path()).unwrap();
         let numbers = |sql: &str| -> Option<[u64; 4]> {
-            let read = |row: &rusqlite::Row<'_>| {
-                let column = |at| row.get::<_, i64>(at).map(|number| number as u64);
-                Ok([column(0)?, column(1)?, column(2)?, column(3)?])
+            let row = match door.relay.postgres_row(sql) {
+                Some(row) => Vec::from_iter(row.iter().map(|text| text.parse().unwrap())),
+                None => {
+                    let database = rusqlite::Connection::open(door.relay.store_path()).unwrap();
+                    let read = |row: &rusqlite::Row<'_>| {
+                        (0..4)
+                            .map(|at| row.get(at).map(i64::cast_unsigned))
+                            .collect()
+                    };
+                    database.query_row(sql, [], read).ok()?
+                }
             };
-            database.query_row(sql, [], read).ok()
+            row.try_into().ok()
         };
         let current = "SELECT id, at_ms, blur_ms, openings FROM wormhole_usage_current";
         let counts = "SELECT (SELECT count(*) FROM wormhole_usage_nameplates),

@@ -26,21 +26,23 @@ impl Session<'_> {
         index: u32,
     ) -> Result<Result<(), Rejection>, Ending> {
         let (endpoint, files) = (self.endpoint, &self.endpoint.files);
-        let transfer = files.transfer(id);
-        if transfer.progress() == Err(Rejection::TransferUnknown) {
+        let transfers = &endpoint.transfers;
+        let mut found = transfers.find(id).await;
+        if found == Err(Rejection::TransferUnknown) {
             endpoint.access.refresh().await;
             if endpoint.file_quota() == 0 {
                 return Ok(Err(Rejection::FilesDisabled));
             }
             if std::mem::take(&mut self.has_grace) {
-                let _ = timeout(CREATION_GRACE, transfer.created()).await;
+                let _ = timeout(CREATION_GRACE, transfers.created(id)).await;
             }
+            found = transfers.find(id).await;
         }
-        if let Err(rejection) = transfer.progress() {
-            return Ok(Err(rejection));
+        if found.is_err() {
+            return Ok(found);
         }
         self.become_transfer();
-        let mut reading = std::pin::pin!(transfer.read(index));
+        let mut reading = transfers.read(id, index);
         let mut delay = PENDING_DELAY;
         let (key, payload) = loop {
             match timeout(delay, &mut reading).await {

@@ -44,10 +44,10 @@ impl Session<'_> {
         (id, sealed_bytes): (TransferId, u64),
         recipients: Vec<TokenHash>,
         sender: Option<(NoisePublic, InboxProof)>,
-    ) -> Result<Upload, Rejection> {
+    ) -> Result<Box<dyn Upload>, Rejection> {
         let (endpoint, files) = (self.endpoint, &self.endpoint.files);
         endpoint.access.refresh().await;
-        let registry = endpoint.access.admission.registry();
+        let registry = endpoint.access.registry();
         let bytes_max = files.config.quota(registry.is_private);
         if bytes_max == 0 {
             return Err(Rejection::FilesDisabled);
@@ -71,15 +71,18 @@ impl Session<'_> {
             bytes_max,
             accounts,
         };
-        let upload = files.transfer(id).upload(request).await;
+        let upload = endpoint.transfers.upload(request).await;
         upload.inspect_err(|rejection| files.count_refusal(*rejection))
     }
 
     /// Receives chunks until the last one or another request, which is returned. Whatever was
     /// written is committed and acknowledged first, however the upload stops.
-    pub(super) async fn upload(&mut self, upload: Upload) -> Result<Option<Decoded>, Ending> {
+    pub(super) async fn upload(
+        &mut self,
+        upload: Box<dyn Upload>,
+    ) -> Result<Option<Decoded>, Ending> {
         self.become_transfer();
-        let (chunks, files) = (upload.first, &self.endpoint.files);
+        let (chunks, files) = (upload.first(), &self.endpoint.files);
         self.outgoing.response(Response::Stored { chunks }).await?;
         let ((written, to_commit), (stored, acknowledged)) =
             (watch::channel(chunks), watch::channel(chunks));
@@ -87,11 +90,11 @@ impl Session<'_> {
             let counts = (written, acknowledged);
             tokio::select! {
                 biased;
-                received = receive(&mut self.incoming, files, &upload, counts) => Ok(received),
+                received = receive(&mut self.incoming, files, &*upload, counts) => Ok(received),
                 rejection = upload.revoked() => Ok(Err(rejection.into())),
             }
         };
-        let committing = commit(&mut self.outgoing, &upload, to_commit, stored);
+        let committing = commit(&mut self.outgoing, &*upload, to_commit, stored);
         let result = tokio::try_join!(receiving, committing);
         drop(upload);
         match result.and_then(|(received, ())| received) {
@@ -119,11 +122,11 @@ impl Session<'_> {
 async fn receive(
     incoming: &mut Incoming<'_>,
     files: &Files,
-    upload: &Upload,
+    upload: &dyn Upload,
     (written, mut stored): (watch::Sender<u32>, watch::Receiver<u32>),
 ) -> Result<Option<Decoded>, Stop> {
-    let mut next = upload.first;
-    while let Some(length) = upload.layout.chunk_bytes(next) {
+    let mut next = upload.first();
+    while let Some(length) = upload.layout().chunk_bytes(next) {
         let key = match incoming.request().await? {
             Ok(Request::PutChunk { index, key }) if index == next => key,
             Ok(Request::PutChunk { .. }) | Err(Rejection::Malformed) => {
@@ -145,7 +148,7 @@ async fn receive(
 /// Commits all that was written since the last commit, until the writer is gone.
 async fn commit(
     outgoing: &mut Outgoing<'_>,
-    upload: &Upload,
+    upload: &dyn Upload,
     mut written: watch::Receiver<u32>,
     stored: watch::Sender<u32>,
 ) -> Result<(), Stop> {

@@ -1,6 +1,7 @@
 //! The order of storage operations, and storage faults, which sockets don't show.
 
 use std::pin::pin;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::FutureExt as _;
 use rand_core::OsRng;
@@ -8,9 +9,10 @@ use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_protocol::transfer::{Layout, PayloadKey};
 use sealpost_testkit::wait::blocking_until;
 
-use super::record::Record;
 use super::*;
 use crate::clock::SystemClock;
+use crate::config::FilesConfig;
+use crate::files::record::Record;
 
 const MIB: u64 = CHUNK_BYTES as u64;
 const FLOOR: u64 = 100 * MIB;
@@ -74,16 +76,16 @@ impl ChunkStore for Arc<Script> {
 }
 
 /// Files on a disk that has 5 MiB above the floor, half of which belongs to messages.
-async fn files(script: &Arc<Script>) -> Arc<Files> {
+async fn files(script: &Arc<Script>) -> Arc<LocalTransfers> {
     script.free_bytes.store(FLOOR + 5 * MIB, Ordering::Relaxed);
     let mut config = FilesConfig::bundled();
     config.disk_free_bytes_min = FLOOR / 2;
     let store = Box::new(Arc::clone(script));
-    Files::load(store, config, FLOOR / 2, Arc::new(SystemClock)).await
+    LocalTransfers::load(store, Files::new(config, Arc::new(SystemClock)), FLOOR / 2).await
 }
 
 /// Begins an upload of three chunks.
-async fn begin(files: &Arc<Files>, number: u8) -> Result<Upload, Rejection> {
+async fn begin(files: &Arc<LocalTransfers>, number: u8) -> Result<Box<dyn Upload>, Rejection> {
     let request = UploadRequest {
         id: TransferId::from_bytes([number; 32]),
         layout: Layout::new(3 * MIB).unwrap(),
@@ -91,11 +93,11 @@ async fn begin(files: &Arc<Files>, number: u8) -> Result<Upload, Rejection> {
         bytes_max: u64::MAX,
         accounts: None,
     };
-    files.transfer(request.id).upload(request).await
+    files.upload(request).await
 }
 
-async fn write(files: &Files, upload: &Upload, index: u32) -> Result<(), Rejection> {
-    let mut chunk = files.buffer(CHUNK_BYTES).await?;
+async fn write(files: &LocalTransfers, upload: &dyn Upload, index: u32) -> Result<(), Rejection> {
+    let mut chunk = files.files.buffer(CHUNK_BYTES).await?;
     let key = PayloadKey::seal(&mut chunk, &mut OsRng).unwrap();
     upload.write(index, key, chunk).await
 }
@@ -105,12 +107,12 @@ async fn commit_syncs_a_batch_once_and_then_records_its_count() {
     let script = Arc::default();
     let files = files(&script).await;
     let upload = begin(&files, 1).await.unwrap();
-    write(&files, &upload, 0).await.unwrap();
-    write(&files, &upload, 1).await.unwrap();
+    write(&files, &*upload, 0).await.unwrap();
+    write(&files, &*upload, 1).await.unwrap();
     upload.commit(2).await.unwrap();
     let expected = ["load", "create", "write", "write", "sync", "update"];
     assert_eq!(*lock(&script.calls), expected);
-    assert_eq!(begin(&files, 1).await.unwrap().first, 2);
+    assert_eq!(begin(&files, 1).await.unwrap().first(), 2);
     drop(upload);
     assert!(lock(&files.in_use).is_empty());
 }
@@ -125,10 +127,10 @@ async fn failed_commit_counts_no_chunk() {
         let script = Arc::default();
         let files = files(&script).await;
         let upload = begin(&files, 1).await.unwrap();
-        write(&files, &upload, 0).await.unwrap();
+        write(&files, &*upload, 0).await.unwrap();
         script.fail(failing, kind);
         assert_eq!(upload.commit(1).await, Err(rejection));
-        assert_eq!(begin(&files, 1).await.unwrap().first, 0);
+        assert_eq!(begin(&files, 1).await.unwrap().first(), 0);
     }
 }
 
@@ -138,7 +140,8 @@ async fn failed_creation_returns_its_reservation() {
     let files = files(&script).await;
     script.fail("create", io::ErrorKind::PermissionDenied);
     assert_eq!(begin(&files, 1).await.err(), Some(Rejection::Unavailable));
-    assert_eq!((files.stats().bytes, files.stats().failures), (0, 1));
+    let stats = files.files.stats(files.usage());
+    assert_eq!((stats.bytes, stats.failures), (0, 1));
 }
 
 #[tokio::test]
@@ -164,9 +167,9 @@ async fn failed_creation_ends_a_read_that_began_meanwhile() {
 async fn replaced_upload_can_neither_write_nor_commit() {
     let files = files(&Arc::default()).await;
     let old = begin(&files, 1).await.unwrap();
-    write(&files, &old, 0).await.unwrap();
+    write(&files, &*old, 0).await.unwrap();
     let _new = begin(&files, 1).await.unwrap();
-    assert_eq!(write(&files, &old, 1).await, Err(Rejection::Unavailable));
+    assert_eq!(write(&files, &*old, 1).await, Err(Rejection::Unavailable));
     assert_eq!(old.commit(1).await, Err(Rejection::Unavailable));
 }
 
@@ -185,9 +188,9 @@ async fn chunk_is_not_written_below_the_floor() {
     let files = files(&script).await;
     let upload = begin(&files, 1).await.unwrap();
     script.free_bytes.store(FLOOR + MIB - 1, Ordering::Relaxed);
-    assert_eq!(write(&files, &upload, 0).await, Err(Rejection::RelayFull));
+    assert_eq!(write(&files, &*upload, 0).await, Err(Rejection::RelayFull));
     script.free_bytes.store(FLOOR + MIB, Ordering::Relaxed);
-    assert_eq!(write(&files, &upload, 0).await, Ok(()));
+    assert_eq!(write(&files, &*upload, 0).await, Ok(()));
 }
 
 #[tokio::test]

@@ -1,0 +1,50 @@
+//! The back end of a single relay: SQLite, with its indexes in memory, and files beside it.
+
+mod inboxes;
+mod links;
+mod registrations;
+mod wormholes;
+
+use std::sync::Arc;
+
+use self::inboxes::LocalInboxes;
+use self::links::LocalLinks;
+use self::registrations::LocalRegistrations;
+use self::wormholes::LocalWormholes;
+use super::Backend;
+use crate::admission::Admission;
+use crate::clock::Clock;
+use crate::config::{Config, Options};
+use crate::files::{Files, LocalTransfers};
+use crate::store::{SqliteStore, StoreOpenError, StoreSettings, WriterPace};
+
+/// Opens the store of `config`, and creates it if there is none.
+pub(crate) async fn open(
+    config: &Config,
+    options: &Options,
+    clock: Arc<dyn Clock>,
+) -> Result<Backend, StoreOpenError> {
+    let (path, reset) = (config.store_path.clone(), config.reset_store);
+    let settings = StoreSettings {
+        limits: config.store,
+        life_ms: config.life_ms,
+        pace: WriterPace::default(),
+    };
+    let opening = tokio::task::spawn_blocking(move || SqliteStore::open(&path, settings, reset));
+    let store = Arc::new(opening.await.unwrap_or(Err(StoreOpenError::Panicked))?);
+    let (inboxes, rate) = (Arc::<SqliteStore>::clone(&store), config.sessions.push_rate);
+    let admission = Arc::new(Admission::new(inboxes, config.store, rate));
+    let registrations =
+        LocalRegistrations::load(Arc::clone(&store), Arc::clone(&admission), options.access);
+    let files = Files::new(options.files, clock);
+    Ok(Backend {
+        registrations: Arc::new(registrations.await?),
+        inboxes: Arc::new(LocalInboxes::new(Arc::clone(&store), admission)),
+        links: Arc::new(LocalLinks(Arc::clone(&store))),
+        transfers: Arc::new(LocalTransfers::open(config, Arc::clone(&files)).await),
+        files,
+        metrics: store.metrics(),
+        ended: store.ended(),
+        wormholes: Arc::new(LocalWormholes(store)),
+    })
+}

@@ -1,0 +1,127 @@
+//! Several relays on one PostgreSQL database (`docs/relay/cluster.md`).
+//!
+//! The relays share nothing but the database and an optional bucket, and none of them leads. Every
+//! limit on what is stored is checked inside the transaction, and a notification only says where to
+//! look again.
+//!
+//! [`Relay::start_in`](crate::Relay::start_in) is the only way from a relay to this module, so a
+//! program that doesn't call it links no PostgreSQL or S3 client.
+
+mod connection;
+mod database;
+mod import;
+mod inboxes;
+mod links;
+mod notifier;
+mod operator;
+mod registrations;
+mod schema;
+mod tls;
+mod totals;
+mod transaction;
+mod transfers;
+mod wormholes;
+
+use std::sync::Arc;
+
+use sealpost_protocol::key::NoisePublic;
+use tokio_util::sync::{CancellationToken, DropGuard};
+
+use self::database::Database;
+use self::inboxes::ClusterInboxes;
+use self::links::ClusterLinks;
+use self::registrations::ClusterRegistrations;
+use self::transfers::{ChunkStorage, ClusterTransfers};
+use self::wormholes::ClusterWormholes;
+use crate::backend::Backend;
+use crate::clock::Clock;
+use crate::config::{ClusterConfig, Config, Options};
+use crate::database_error::DatabaseError;
+use crate::files::Files;
+use crate::start_error::StartError;
+
+pub use import::{ImportError, Imported};
+pub use operator::open_operator;
+pub use transfers::BucketError;
+
+/// A connection to the store of a cluster. It reconnects by itself until it is dropped, and runs on
+/// the tokio runtime that it was made on.
+pub struct Cluster {
+    database: Arc<Database>,
+    chunks: Arc<dyn ChunkStorage>,
+    closing: DropGuard,
+}
+
+redacted_debug!(Cluster(..));
+
+/// Why a relay doesn't start in a cluster.
+#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
+#[non_exhaustive]
+pub enum ClusterError {
+    /// For a reason that a single relay can have too.
+    #[error("{0}")]
+    Start(#[from] StartError),
+    /// The database can't be used.
+    #[error("{0}")]
+    Database(#[from] DatabaseError),
+    /// The settings of the bucket are incomplete.
+    #[error("{0}")]
+    Bucket(#[from] BucketError),
+}
+
+impl Cluster {
+    /// Connects, and creates or migrates the schema. Several relays may do that at once.
+    ///
+    /// # Errors
+    ///
+    /// Why the database or the bucket's settings can't be used. The bucket isn't contacted.
+    pub async fn connect(config: &ClusterConfig) -> Result<Self, ClusterError> {
+        let (database, closing) = Database::connect(&config.dsn).await?;
+        Ok(Self {
+            chunks: transfers::chunk_storage(&database, config.bucket.as_ref())?,
+            database,
+            closing,
+        })
+    }
+
+    /// The key of the cluster's relays; `None` until the first one has started.
+    ///
+    /// # Errors
+    ///
+    /// The database can't be read.
+    pub async fn relay_key(&self) -> Result<Option<NoisePublic>, DatabaseError> {
+        self.database.read(|sql| Ok(schema::relay_key(sql)?)).await
+    }
+
+    /// Checks that the storage of file chunks answers.
+    ///
+    /// # Errors
+    ///
+    /// Why it doesn't. A relay serves messages all the same, and files once it does.
+    pub async fn check_chunks(&self) -> Result<(), BucketError> {
+        self.chunks.check().await
+    }
+
+    pub(crate) async fn into_backend(
+        self,
+        (config, options): (&Config, &Options),
+        key: NoisePublic,
+        clock: Arc<dyn Clock>,
+    ) -> Result<Backend, DatabaseError> {
+        let database = self.database;
+        database.join(key).await?;
+        let registrations = ClusterRegistrations::load(&database, config, options.access).await?;
+        let files = Files::new(options.files, clock);
+        Ok(Backend {
+            inboxes: ClusterInboxes::start(&database, config, &registrations, self.closing),
+            registrations,
+            links: ClusterLinks::new(&database, config),
+            wormholes: ClusterWormholes::new(&database, config),
+            transfers: ClusterTransfers::new(&database, self.chunks, Arc::clone(&files)),
+            files,
+            metrics: Arc::clone(&database.metrics),
+            // A database that is away may always come back.
+            ended: CancellationToken::new(),
+        })
+    }
+}

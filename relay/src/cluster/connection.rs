@@ -1,0 +1,224 @@
+//! The connections to one run of one primary server.
+//!
+//! Invariants:
+//! - all connections of a [`Primary`] are to the same server process, and end together. Ids and
+//!   cursors that were read through one `Primary` are never used with another, because a promoted
+//!   standby may give the same ids again;
+//! - a commit whose wait for a synchronous standby was cancelled is never reported as a success.
+
+use std::error::Error as _;
+use std::future::poll_fn;
+use std::io;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use deadpool_postgres::{Connect, Hook, HookError, Manager, Object, Pool, PoolError, Runtime};
+use tokio::task::JoinHandle;
+use tokio_postgres::error::SqlState;
+use tokio_postgres::{AsyncMessage, Client, Error};
+use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_util::sync::CancellationToken;
+
+use super::notifier::Notifier;
+use crate::database_error::DatabaseError;
+
+/// How long a request waits for a connection, and then for its answer.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The pooled connections of one relay. It has one more, for notifications.
+const POOL_SIZE: usize = 15;
+
+/// The statements are planned once, perhaps while a queue's table is empty, so the planner is kept
+/// to its indexes. A relay that stops in the middle of a transaction must not hold up the others.
+const SESSION: &str = "
+    SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off;
+    SET enable_bitmapscan = off; SET statement_timeout = 0; SET client_min_messages = warning;
+    SET default_transaction_isolation = 'read committed';
+    SET lock_timeout = '8s'; SET idle_in_transaction_session_timeout = '5s';
+    SELECT set_config('synchronous_commit', 'on', false)
+    WHERE current_setting('synchronous_commit') IN ('off', 'local')";
+
+const STARTED: &str = "SELECT pg_postmaster_start_time()";
+
+/// See the module.
+pub(super) struct Primary {
+    pool: Pool,
+    /// Listens, notifies and pings. Its commits aren't waited for.
+    pub(super) control: Client,
+    /// Cancelling it closes every connection, which fails the statements in progress.
+    pub(super) lost: CancellationToken,
+}
+
+impl Primary {
+    /// Fails unless the server accepts writes. `lost` is also cancelled when the control connection
+    /// ends.
+    pub(super) async fn connect(
+        server: &tokio_postgres::Config,
+        tls: MakeRustlsConnect,
+        notifier: Arc<Notifier>,
+        lost: CancellationToken,
+    ) -> Result<Self, DatabaseError> {
+        let connector = Connector {
+            tls,
+            lost: lost.clone(),
+        };
+        let (control, _) = connector.open(server.clone(), Some(notifier)).await?;
+        control.batch_execute(SESSION).await?;
+        control
+            .batch_execute("SET synchronous_commit = off")
+            .await?;
+        let started: SystemTime = control.query_one(STARTED, &[]).await?.try_get(0)?;
+        let prepare = Hook::async_fn(move |client, _| {
+            Box::pin(async move {
+                client
+                    .batch_execute(SESSION)
+                    .await
+                    .map_err(HookError::Backend)?;
+                let row = client
+                    .query_one(STARTED, &[])
+                    .await
+                    .map_err(HookError::Backend)?;
+                let is_same = row.try_get(0).ok() == Some(started);
+                is_same
+                    .then_some(())
+                    .ok_or(HookError::message("another server"))
+            })
+        });
+        let manager = Manager::from_connect(server.clone(), connector, Default::default());
+        let pool = Pool::builder(manager)
+            .max_size(POOL_SIZE)
+            .runtime(Runtime::Tokio1)
+            .wait_timeout(Some(TIMEOUT))
+            .create_timeout(Some(TIMEOUT))
+            .post_create(prepare)
+            .build();
+        Ok(Self {
+            pool: pool.map_err(|_| DatabaseError::Disconnected)?,
+            control,
+            lost,
+        })
+    }
+
+    /// Waits for `request` on a pooled connection. One that doesn't answer is closed, so that
+    /// nobody queues behind it.
+    pub(super) async fn request<T>(
+        &self,
+        request: impl AsyncFnOnce(&deadpool_postgres::Client) -> Result<T, Error>,
+    ) -> Result<T, DatabaseError> {
+        let client = self.client().await?;
+        let Ok(result) = tokio::time::timeout(TIMEOUT, request(&client)).await else {
+            drop(Object::take(client));
+            return Err(DatabaseError::TimedOut);
+        };
+        Ok(result?)
+    }
+
+    /// A connection outside of any transaction, which the caller must return like that.
+    pub(super) async fn client(&self) -> Result<deadpool_postgres::Client, DatabaseError> {
+        match self.lost.run_until_cancelled(self.pool.get()).await {
+            Some(Ok(client)) => Ok(client),
+            Some(Err(PoolError::Backend(error))) => Err(error.into()),
+            Some(Err(PoolError::Timeout(_))) => Err(DatabaseError::TimedOut),
+            Some(Err(_)) | None => Err(DatabaseError::Disconnected),
+        }
+    }
+}
+
+impl Drop for Primary {
+    fn drop(&mut self) {
+        self.lost.cancel();
+    }
+}
+
+struct Connector {
+    tls: MakeRustlsConnect,
+    lost: CancellationToken,
+}
+
+type Opened = Result<(Client, JoinHandle<()>), Error>;
+
+impl Connector {
+    /// With a `notifier`, it is the control connection.
+    async fn open(
+        &self,
+        server: tokio_postgres::Config,
+        notifier: Option<Arc<Notifier>>,
+    ) -> Opened {
+        let (client, mut connection) = server.connect(self.tls.clone()).await?;
+        let lost = self.lost.clone();
+        let ends_all = notifier.is_some().then(|| lost.clone().drop_guard());
+        let driving = async move {
+            let _ends_all = ends_all;
+            while let Some(Ok(message)) = poll_fn(|context| connection.poll_message(context)).await
+            {
+                match (message, &notifier) {
+                    (AsyncMessage::Notification(one), Some(to)) => to.receive(one.payload()),
+                    // The server goes on to report success, so the connection ends before that.
+                    (AsyncMessage::Notice(one), _) if one.file() == Some("syncrep.c") => break,
+                    _ => {}
+                }
+            }
+        };
+        let task =
+            tokio::spawn(async move { lost.run_until_cancelled(driving).await.unwrap_or(()) });
+        Ok((client, task))
+    }
+}
+
+impl Connect for Connector {
+    fn connect(
+        &self,
+        server: &tokio_postgres::Config,
+    ) -> Pin<Box<dyn Future<Output = Opened> + Send + '_>> {
+        Box::pin(self.open(server.clone(), None))
+    }
+}
+
+impl From<Error> for DatabaseError {
+    fn from(error: Error) -> Self {
+        if let Some(state) = error.code() {
+            return of_state(state);
+        }
+        // The library's kinds of errors are private, and show only in their first words.
+        let cause = error.source().and_then(|source| source.downcast_ref());
+        match (error.to_string().as_str(), cause) {
+            ("error performing TLS handshake", _) => Self::Tls,
+            ("invalid configuration" | "authentication error", _) => Self::Login,
+            ("error connecting to server", Some(cause)) => of_connect(cause),
+            _ if error.is_closed() || cause.is_some() => Self::Disconnected,
+            _ => Self::Damaged,
+        }
+    }
+}
+
+fn of_connect(error: &io::Error) -> DatabaseError {
+    match (error.kind(), error.raw_os_error()) {
+        (io::ErrorKind::PermissionDenied, None) => DatabaseError::NotPrimary,
+        (io::ErrorKind::TimedOut, _) | (_, Some(_)) => DatabaseError::Unreachable(error.kind()),
+        (_, None) => DatabaseError::UnknownHost,
+    }
+}
+
+fn of_state(state: &SqlState) -> DatabaseError {
+    match *state {
+        SqlState::DISK_FULL => DatabaseError::Full,
+        SqlState::TOO_MANY_CONNECTIONS => DatabaseError::TooManyConnections,
+        SqlState::INVALID_PASSWORD | SqlState::INVALID_AUTHORIZATION_SPECIFICATION => {
+            DatabaseError::Login
+        }
+        SqlState::INVALID_CATALOG_NAME => DatabaseError::NoDatabase,
+        SqlState::INVALID_SCHEMA_NAME => DatabaseError::NoSchema,
+        SqlState::INSUFFICIENT_PRIVILEGE => DatabaseError::Forbidden,
+        SqlState::DUPLICATE_TABLE => DatabaseError::Foreign,
+        SqlState::UNDEFINED_TABLE | SqlState::UNDEFINED_COLUMN => DatabaseError::Damaged,
+        SqlState::CANNOT_CONNECT_NOW | SqlState::READ_ONLY_SQL_TRANSACTION => {
+            DatabaseError::NotPrimary
+        }
+        SqlState::ADMIN_SHUTDOWN
+        | SqlState::CRASH_SHUTDOWN
+        | SqlState::IDLE_IN_TRANSACTION_SESSION_TIMEOUT => DatabaseError::Disconnected,
+        SqlState::LOCK_NOT_AVAILABLE | SqlState::QUERY_CANCELED => DatabaseError::TimedOut,
+        _ => DatabaseError::Other(state.code().as_bytes().try_into().unwrap_or(*b"?????")),
+    }
+}

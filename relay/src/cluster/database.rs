@@ -1,0 +1,288 @@
+//! The database as the parts of a relay use it, through restarts and failovers.
+//!
+//! A background task pings the primary. When that fails, it closes every connection, wakes every
+//! session so that it ends, and connects again. Until then, requests fail at once.
+
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::{Duration, Instant};
+
+use sealpost_protocol::key::NoisePublic;
+use tokio::runtime::Handle;
+use tokio::time::{sleep, timeout};
+use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
+use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_util::sync::{CancellationToken, DropGuard};
+
+use super::connection::{Primary, TIMEOUT};
+use super::notifier::Notifier;
+use super::totals::{self, Totals};
+use super::transaction::{self, Mode, Transaction};
+use super::{schema, tls};
+use crate::config::Dsn;
+use crate::database_error::DatabaseError;
+use crate::metrics::StoreMetrics;
+use crate::mutex::lock;
+use crate::sql::SqlError;
+
+const PING_INTERVAL: Duration = Duration::from_secs(1);
+const RECONNECT_INTERVAL: Duration = Duration::from_millis(250);
+
+/// How late a session learns of a change whose notification was lost.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
+
+/// How often the same failure is logged.
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
+
+/// What the cluster stores, as this relay last read it.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Stats {
+    pub(super) totals: Totals,
+    pub(super) full_inboxes: u64,
+    pub(super) first_expiry_ms: Option<u64>,
+    /// The count and the charge of live transfers.
+    pub(super) transfers: (usize, u64),
+}
+
+/// See the module.
+pub(super) struct Database {
+    dsn: Dsn,
+    runtime: Handle,
+    primary: Mutex<Result<Arc<Primary>, DatabaseError>>,
+    /// The relay's key, once it has joined.
+    key: OnceLock<NoisePublic>,
+    logged: Mutex<Option<(DatabaseError, Instant)>>,
+    pub(super) notifier: Arc<Notifier>,
+    pub(super) stats: Mutex<Stats>,
+    pub(super) metrics: Arc<StoreMetrics>,
+    pub(super) closed: CancellationToken,
+}
+
+/// An error of a job that can also be the database's.
+pub(super) trait JobError: From<SqlError> + Send + 'static {}
+
+impl<E: From<SqlError> + Send + 'static> JobError for E {}
+
+impl From<SqlError> for DatabaseError {
+    fn from(error: SqlError) -> Self {
+        match error {
+            SqlError::Postgres(error) => error,
+            SqlError::Sqlite(_) | SqlError::Damaged => Self::Damaged,
+        }
+    }
+}
+
+impl Database {
+    /// Dropping the guard closes it.
+    pub(super) async fn connect(dsn: &Dsn) -> Result<(Arc<Self>, DropGuard), DatabaseError> {
+        let database = Arc::new(Self {
+            dsn: dsn.clone(),
+            runtime: Handle::current(),
+            primary: Mutex::new(Err(DatabaseError::Disconnected)),
+            key: OnceLock::new(),
+            logged: Mutex::default(),
+            notifier: Notifier::new(),
+            stats: Mutex::default(),
+            metrics: Arc::default(),
+            closed: CancellationToken::new(),
+        });
+        let closing = database.closed.clone().drop_guard();
+        let primary = database.reconnect().await?;
+        let (monitoring, closed) = (Arc::clone(&database), database.closed.clone());
+        tokio::spawn(closed.run_until_cancelled_owned(monitoring.monitor(primary)));
+        Ok((database, closing))
+    }
+
+    /// Checks the relay's key against the cluster's, now and after every reconnection.
+    pub(super) async fn join(self: &Arc<Self>, key: NoisePublic) -> Result<(), DatabaseError> {
+        self.key.get_or_init(|| key);
+        self.write(move |transaction| Ok(schema::claim_key(transaction, key)?))
+            .await
+    }
+
+    pub(super) fn primary(&self) -> Result<Arc<Primary>, DatabaseError> {
+        let primary = lock(&self.primary).clone()?;
+        match primary.lost.is_cancelled() {
+            true => Err(DatabaseError::Disconnected),
+            false => Ok(primary),
+        }
+    }
+
+    pub(super) async fn read<T: Send + 'static, E: JobError>(
+        self: &Arc<Self>,
+        job: impl FnOnce(&Transaction<'_>) -> Result<T, E> + Send + 'static,
+    ) -> Result<T, E> {
+        let primary = self.primary().map_err(SqlError::from)?;
+        self.transact(&primary, Mode::Read, job).await
+    }
+
+    pub(super) async fn write<T: Send + 'static, E: JobError>(
+        self: &Arc<Self>,
+        job: impl FnOnce(&Transaction<'_>) -> Result<T, E> + Send + 'static,
+    ) -> Result<T, E> {
+        let primary = self.primary().map_err(SqlError::from)?;
+        self.transact(&primary, Mode::Write, job).await
+    }
+
+    /// Runs `job` on a blocking thread. It goes on, and may commit, after a timeout or a drop.
+    pub(super) async fn transact<T: Send + 'static, E: JobError>(
+        self: &Arc<Self>,
+        primary: &Primary,
+        mode: Mode,
+        job: impl FnOnce(&Transaction<'_>) -> Result<T, E> + Send + 'static,
+    ) -> Result<T, E> {
+        let failed = |error| E::from(self.note(error).into());
+        let client = primary.client().await.map_err(failed)?;
+        let this = Arc::clone(self);
+        let running = self
+            .runtime
+            .spawn_blocking(move || this.run(client, mode, job));
+        match timeout(TIMEOUT, running).await {
+            Ok(Ok(result)) => result,
+            Ok(Err(_)) => Err(failed(DatabaseError::Disconnected)),
+            Err(_) => Err(failed(DatabaseError::TimedOut)),
+        }
+    }
+
+    /// Runs `job` on this thread, which must not be a task's, for as long as it takes.
+    pub(super) fn transact_here<T, E: JobError>(
+        &self,
+        mode: Mode,
+        job: impl FnOnce(&Transaction<'_>) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let client = self
+            .runtime
+            .block_on(async { self.primary()?.client().await });
+        self.run(client.map_err(SqlError::from)?, mode, job)
+    }
+
+    fn run<T, E: JobError>(
+        &self,
+        client: deadpool_postgres::Client,
+        mode: Mode,
+        job: impl FnOnce(&Transaction<'_>) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let finished = transaction::run((client, &self.runtime), mode, job);
+        self.notifier.publish(&finished.topics);
+        if let Some(error) = finished.failure {
+            self.note(error);
+        }
+        finished.result
+    }
+
+    /// Runs one statement, as a transaction of its own.
+    pub(super) async fn query(
+        &self,
+        primary: &Primary,
+        statement: &str,
+        values: &[&(dyn ToSql + Sync)],
+    ) -> Result<Vec<Row>, DatabaseError> {
+        let querying = primary.request(async |client| {
+            client
+                .query(&client.prepare_cached(statement).await?, values)
+                .await
+        });
+        let result = querying.await;
+        result.map_err(|error| self.note(error))
+    }
+
+    /// Logs a failure of a relay that serves, unless it has just been logged, and returns it.
+    pub(super) fn note(&self, error: DatabaseError) -> DatabaseError {
+        let mut logged = lock(&self.logged);
+        let is_known =
+            logged.is_some_and(|(last, at)| last == error && at.elapsed() < LOG_INTERVAL);
+        if !is_known && self.key.get().is_some() && !self.closed.is_cancelled() {
+            *logged = Some((error, Instant::now()));
+            tracing::warn!(%error, "the database fails for now");
+        }
+        error
+    }
+
+    /// Connects to the first host that accepts writes, or returns the last one's error.
+    async fn find_primary(&self) -> Result<Primary, DatabaseError> {
+        // Read every time, so that renewed root certificates need no restart.
+        let tls = MakeRustlsConnect::new(tls::for_database(&self.dsn)?);
+        let mut connected = Err(DatabaseError::UnknownHost);
+        for server in &self.dsn.servers {
+            let (notifier, lost) = (Arc::clone(&self.notifier), self.closed.child_token());
+            let connecting = Primary::connect(server, tls.clone(), notifier, lost);
+            let limit = server.get_connect_timeout().copied().unwrap_or(TIMEOUT);
+            connected = (timeout(limit, connecting).await).unwrap_or(Err(DatabaseError::TimedOut));
+            if connected.is_ok() {
+                break;
+            }
+        }
+        connected
+    }
+
+    async fn reconnect(self: &Arc<Self>) -> Result<Arc<Primary>, DatabaseError> {
+        let primary = Arc::new(self.find_primary().await?);
+        let key = self.key.get().copied();
+        let prepare = move |transaction: &Transaction<'_>| {
+            schema::migrate(transaction)?;
+            schema::check_privileges(transaction)?;
+            key.map_or(Ok(()), |key| schema::claim_key(transaction, key))
+        };
+        self.transact(&primary, Mode::Write, prepare).await?;
+        Notifier::listen(&primary.control).await?;
+        *lock(&self.primary) = Ok(Arc::clone(&primary));
+        Ok(primary)
+    }
+
+    async fn monitor(self: Arc<Self>, mut primary: Arc<Primary>) {
+        loop {
+            let error = tokio::select! {
+                error = self.keep_pinging(&primary) => error,
+                Err(error) = self.notifier.keep_sending(&primary.control) => error.into(),
+                () = self.keep_sweeping(&primary) => DatabaseError::Disconnected,
+                () = primary.lost.cancelled() => DatabaseError::Disconnected,
+            };
+            *lock(&self.primary) = Err(self.note(error));
+            primary.lost.cancel();
+            self.notifier.wake_all();
+            primary = loop {
+                sleep(RECONNECT_INTERVAL).await;
+                match self.reconnect().await {
+                    Ok(primary) => break primary,
+                    Err(error) => *lock(&self.primary) = Err(self.note(error)),
+                }
+            };
+            *lock(&self.logged) = None;
+            tracing::info!("the database is back");
+        }
+    }
+
+    async fn keep_pinging(&self, primary: &Primary) -> DatabaseError {
+        let ping = async || {
+            let query = "SELECT version, pg_is_in_recovery() FROM sealpost_meta";
+            let row = primary.control.query_typed_one(query, &[]).await?;
+            schema::check_version(row.try_get::<_, i64>(0)?.try_into().unwrap_or(u32::MAX))?;
+            if row.try_get(1)? {
+                return Err(DatabaseError::NotPrimary);
+            }
+            let rows = primary.control.query_typed(totals::READ, &[]).await?;
+            lock(&self.stats).totals = Totals::of_rows(&rows)?;
+            Ok(())
+        };
+        loop {
+            match timeout(TIMEOUT, ping()).await {
+                Ok(Ok(())) => sleep(PING_INTERVAL).await,
+                Ok(Err(error)) => return error,
+                Err(_) => return DatabaseError::TimedOut,
+            }
+        }
+    }
+
+    async fn keep_sweeping(&self, primary: &Primary) {
+        let sweep = async || {
+            primary
+                .request(async |client| self.notifier.sweep(client).await)
+                .await?;
+            Ok(Notifier::forget_changes(&primary.control).await?)
+        };
+        loop {
+            sleep(SWEEP_INTERVAL).await;
+            let _ = sweep().await.map_err(|error| self.note(error));
+        }
+    }
+}

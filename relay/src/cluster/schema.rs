@@ -1,0 +1,81 @@
+//! The tables of a cluster, their version, and the key of its relays.
+//!
+//! A release that changes the tables adds a step. Relays of the release before stop serving once
+//! it has run.
+
+use rusqlite::params;
+use sealpost_protocol::key::NoisePublic;
+
+use super::transaction::Transaction;
+use crate::database_error::DatabaseError;
+use crate::sql::{Result, Sql as _};
+
+/// The SQL that leads to each version, the oldest first.
+const STEPS: [&str; 1] = [include_str!("schema/1.sql")];
+
+/// The version that this release reads and writes.
+const VERSION: u32 = STEPS.len() as u32;
+
+/// Refuses the schema of a later release.
+pub(super) const fn check_version(found: u32) -> Result<(), DatabaseError> {
+    if found > VERSION {
+        let supported = VERSION;
+        return Err(DatabaseError::Newer { found, supported });
+    }
+    Ok(())
+}
+
+/// Creates or migrates the tables. Of several relays that start at once, the first does it.
+pub(super) fn migrate(transaction: &Transaction<'_>) -> Result<()> {
+    let sql = transaction.sql();
+    if sql.value("SELECT current_schema() IS NULL", &[])? {
+        return Err(DatabaseError::NoSchema.into());
+    }
+    transaction.lock("schema", 0)?;
+    // `to_regclass` may answer from a cache that is older than the lock.
+    let exists = "SELECT EXISTS (SELECT FROM pg_catalog.pg_tables
+        WHERE schemaname = current_schema() AND tablename = 'sealpost_meta')";
+    let found: u32 = match sql.value(exists, &[])? {
+        true => sql.value("SELECT version FROM sealpost_meta", &[])?,
+        false => 0,
+    };
+    check_version(found)?;
+    for (version, step) in (1_u32..).zip(STEPS).skip(found as usize) {
+        transaction.batch(step)?;
+        sql.run("UPDATE sealpost_meta SET version = ?1", params![version])?;
+    }
+    Ok(())
+}
+
+/// Checks that the user may read and write every table, so that a missing privilege shows at once.
+pub(super) fn check_privileges(transaction: &Transaction<'_>) -> Result<()> {
+    let names = STEPS
+        .iter()
+        .flat_map(|step| step.split("CREATE TABLE ").skip(1));
+    let tables = Vec::from_iter(names.filter_map(|rest| rest.split(' ').next())).join(",");
+    let query = "SELECT bool_and(has_table_privilege(name, privilege))
+            AND has_sequence_privilege('numbers', 'USAGE')
+            AND has_sequence_privilege('blob_ids', 'USAGE')
+        FROM unnest(string_to_array(?1, ',')) AS name,
+            unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege";
+    match transaction.sql().value(query, params![tables])? {
+        true => Ok(()),
+        false => Err(DatabaseError::Forbidden.into()),
+    }
+}
+
+pub(super) fn relay_key(transaction: &Transaction<'_>) -> Result<Option<NoisePublic>> {
+    let query = "SELECT relay_key FROM sealpost_meta";
+    let key: Option<[u8; 32]> = transaction.sql().value(query, &[])?;
+    Ok(key.map(NoisePublic::from_bytes))
+}
+
+/// Makes `key` the cluster's if it has none yet, and refuses any other.
+pub(super) fn claim_key(transaction: &Transaction<'_>, key: NoisePublic) -> Result<()> {
+    let statement = "UPDATE sealpost_meta SET relay_key = ?1 WHERE relay_key IS NULL";
+    transaction.run(statement, params![key.as_bytes()])?;
+    match relay_key(transaction)? == Some(key) {
+        true => Ok(()),
+        false => Err(DatabaseError::OtherKey.into()),
+    }
+}

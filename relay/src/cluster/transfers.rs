@@ -1,0 +1,285 @@
+//! File transfers of a cluster: [`records`] in PostgreSQL, and [`chunks`] there or in a bucket.
+//!
+//! Every upload gets a random number, and its chunks are stored under that. A relay can't stop
+//! another one's writes, but those of a replaced upload are never counted, and so never read.
+
+mod bucket;
+mod chunks;
+pub(super) mod records;
+
+use std::collections::VecDeque;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex};
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::access::TokenHash;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
+use tokio::task::JoinHandle;
+
+pub use self::bucket::BucketError;
+pub(super) use self::chunks::{ChunkError, ChunkKey, ChunkStorage, chunk_storage};
+use self::records::{Failure, Found, LATEST, Records};
+use super::database::Database;
+use super::notifier::Topic;
+use crate::database_error::DatabaseError;
+use crate::files::record::Record;
+use crate::files::{Buffer, Files, Transfers, Upload, UploadRequest};
+use crate::mutex::lock;
+
+#[derive(Clone)]
+pub(super) struct ClusterTransfers {
+    database: Arc<Database>,
+    chunks: Arc<dyn ChunkStorage>,
+    files: Arc<Files>,
+    /// Held while garbage is deleted.
+    collecting: Arc<tokio::sync::Mutex<()>>,
+    /// Held by the one task that waits to collect next.
+    waiting: Arc<tokio::sync::Mutex<()>>,
+    /// Held while an upload is admitted, so that those who wait take no connections.
+    admitting: Arc<tokio::sync::Mutex<()>>,
+}
+
+impl ClusterTransfers {
+    pub(super) fn new(
+        database: &Arc<Database>,
+        chunks: Arc<dyn ChunkStorage>,
+        files: Arc<Files>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            database: Arc::clone(database),
+            chunks,
+            files,
+            collecting: Arc::default(),
+            waiting: Arc::default(),
+            admitting: Arc::default(),
+        })
+    }
+
+    /// Converts and counts a failure.
+    fn reject(&self, failure: impl Into<Failure>) -> Rejection {
+        match failure.into() {
+            Failure::Rejected(rejection) => rejection,
+            Failure::Storage(ChunkError::Database(DatabaseError::Full)) => Rejection::RelayFull,
+            Failure::Storage(error) => self.files.count_failure(error),
+        }
+    }
+
+    async fn change<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(Records<'_>) -> Result<T, Failure> + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let now_ms = self.files.clock.now_ms();
+        let writing = self.database.write(move |transaction| {
+            job(Records {
+                transaction,
+                now_ms,
+            })
+        });
+        writing.await.map_err(|failure| self.reject(failure))
+    }
+
+    /// A live transfer, with the upload that has the chunk `index`.
+    async fn look_up(&self, id: TransferId, index: u32) -> Result<Found, Rejection> {
+        let found = records::look_up(&self.database, id, index).await;
+        let found = found.map_err(|error| self.reject(error))?;
+        Found::live(found, self.files.clock.now_ms())
+    }
+
+    /// Looks the transfer up now and after every change, until `probe` has a result.
+    async fn wait_for<T>(
+        &self,
+        (id, index): (TransferId, u32),
+        probe: impl Fn(Result<Found, Rejection>) -> Option<T>,
+    ) -> T {
+        let changes = self
+            .database
+            .notifier
+            .subscribe(Topic::transfer(&id), Arc::default());
+        loop {
+            changes.changed().await;
+            if let Some(result) = probe(self.look_up(id, index).await) {
+                return result;
+            }
+        }
+    }
+
+    async fn edit(
+        &self,
+        id: TransferId,
+        edit: impl FnOnce(&mut Record) -> Result<(), Rejection> + Send + 'static,
+    ) -> Result<(), Rejection> {
+        if self.change(move |records| records.edit(id, edit)).await? {
+            self.collect_later();
+        }
+        Ok(())
+    }
+
+    /// In the background, because deleting a large file takes seconds.
+    fn collect_later(&self) {
+        let Ok(waiting) = Arc::clone(&self.waiting).try_lock_owned() else {
+            return;
+        };
+        let (this, closed) = (self.clone(), self.database.closed.clone());
+        tokio::spawn(closed.run_until_cancelled_owned(async move {
+            let _collecting = this.collecting.lock().await;
+            drop(waiting);
+            this.collect().await
+        }));
+    }
+
+    /// Deletes the chunks that nothing refers to. What fails is left for the next time.
+    async fn collect(&self) -> Result<(), Rejection> {
+        while let Some(garbage) = self.change(|records| Ok(records.next_garbage()?)).await? {
+            let deleted = self.chunks.delete_from(garbage.from).await;
+            deleted.map_err(|error| self.reject(error))?;
+            self.change(move |records| Ok(records.forget_garbage(garbage)?))
+                .await?;
+        }
+        Ok(())
+    }
+
+    async fn expire_all(&self) -> Result<(), Rejection> {
+        for id in self.change(|records| Ok(records.due()?)).await? {
+            let was_live = self.change(move |records| Ok(records.expire(id)?)).await?;
+            self.files
+                .counters
+                .expired
+                .fetch_add(was_live.into(), Ordering::Relaxed);
+        }
+        let _collecting = self.collecting.lock().await;
+        self.collect().await
+    }
+}
+
+#[async_trait]
+impl Transfers for ClusterTransfers {
+    async fn upload(&self, request: UploadRequest) -> Result<Box<dyn Upload>, Rejection> {
+        if !self.files.clock.is_set() {
+            return Err(Rejection::Unavailable);
+        }
+        let (id, number) = (request.id, OsRng.next_u64().cast_signed());
+        let life_ms = self.files.config.life_ms;
+        let _admitting = self.admitting.lock().await;
+        let record = self
+            .change(move |records| records.begin(&request, number, life_ms))
+            .await?;
+        self.collect_later();
+        Ok(Box::new(ClusterUpload {
+            transfers: self.clone(),
+            id,
+            number,
+            record,
+            writes: Mutex::default(),
+        }))
+    }
+
+    async fn find(&self, id: TransferId) -> Result<(), Rejection> {
+        self.look_up(id, LATEST).await.map(drop)
+    }
+
+    async fn created(&self, id: TransferId) {
+        let is_known = |found| !matches!(found, Err(Rejection::TransferUnknown));
+        self.wait_for((id, LATEST), |found| is_known(found).then_some(()))
+            .await;
+    }
+
+    async fn read(&self, id: TransferId, index: u32) -> Result<(PayloadKey, Buffer), Rejection> {
+        let waiting = self.wait_for((id, index), |found| match found {
+            Ok(Found { record, upload }) => match record.layout.chunk_bytes(index) {
+                Some(length) => (index < record.chunks).then_some(Ok((upload, length))),
+                None => Some(Err(Rejection::Malformed)),
+            },
+            Err(rejection) => Some(Err(rejection)),
+        });
+        let (upload, length) = waiting.await?;
+        let mut chunk = self.files.buffer(length).await?;
+        if let Err(error) = self
+            .chunks
+            .read(ChunkKey { upload, index }, &mut chunk)
+            .await
+        {
+            // The transfer may have ended meanwhile, which is no failure of the storage.
+            self.find(id).await?;
+            return Err(self.reject(error));
+        }
+        let key = PayloadKey::seal(&mut chunk, &mut OsRng);
+        Ok((key.map_err(|_| Rejection::Unavailable)?, chunk))
+    }
+
+    async fn release(&self, id: TransferId, token: TokenHash) -> Result<(), Rejection> {
+        self.edit(id, move |record| record.release(token)).await
+    }
+
+    async fn cancel(&self, id: TransferId) -> Result<(), Rejection> {
+        self.edit(id, Record::cancel).await
+    }
+
+    async fn expire(&self) {
+        let _ = self.expire_all().await;
+    }
+
+    fn usage(&self) -> (usize, u64) {
+        lock(&self.database.stats).transfers
+    }
+}
+
+/// A chunk's index, and the task that stores it.
+type Write = (u32, JoinHandle<Result<(), ChunkError>>);
+
+struct ClusterUpload {
+    transfers: ClusterTransfers,
+    id: TransferId,
+    number: i64,
+    /// As it was when the upload began.
+    record: Record,
+    /// The writes overlap, as far as the session's window lets them.
+    writes: Mutex<VecDeque<Write>>,
+}
+
+#[async_trait]
+impl Upload for ClusterUpload {
+    fn layout(&self) -> Layout {
+        self.record.layout
+    }
+
+    fn first(&self) -> u32 {
+        self.record.chunks
+    }
+
+    async fn write(&self, index: u32, key: PayloadKey, mut chunk: Buffer) -> Result<(), Rejection> {
+        key.open(&mut chunk).map_err(|_| Rejection::Malformed)?;
+        let (counters, upload) = (&self.transfers.files.counters, self.number);
+        counters
+            .received_bytes
+            .fetch_add(chunk.len() as u64, Ordering::Relaxed);
+        let (chunks, chunk) = (Arc::clone(&self.transfers.chunks), Bytes::from_owner(chunk));
+        let writing = async move { chunks.write(ChunkKey { upload, index }, chunk).await };
+        lock(&self.writes).push_back((index, tokio::spawn(writing)));
+        Ok(())
+    }
+
+    async fn commit(&self, chunks: u32) -> Result<(), Rejection> {
+        let next = || lock(&self.writes).pop_front_if(|(index, _)| *index < chunks);
+        while let Some((_, writing)) = next() {
+            let written = writing.await.map_err(|_| Rejection::Unavailable)?;
+            written.map_err(|error| self.transfers.reject(error))?;
+        }
+        let (id, number) = (self.id, self.number);
+        self.transfers
+            .change(move |records| records.advance(id, number, chunks))
+            .await
+    }
+
+    async fn revoked(&self) -> Rejection {
+        let waiting = self
+            .transfers
+            .wait_for((self.id, LATEST), |found| match found {
+                Ok(found) => (found.upload != self.number).then_some(Rejection::Unavailable),
+                Err(rejection) => Some(rejection),
+            });
+        waiting.await
+    }
+}

@@ -1,0 +1,51 @@
+//! Where the relays of a cluster store everything.
+
+use super::Dsn;
+
+/// The database that several relays share, and optionally a bucket for the chunks of files.
+#[derive(Clone, Debug, Eq, PartialEq)]
+#[non_exhaustive]
+pub struct ClusterConfig {
+    /// The database. The tables are in the first schema of the user's search path.
+    pub dsn: Dsn,
+    /// Without one, chunks are stored in the database.
+    pub bucket: Option<BucketConfig>,
+}
+
+impl ClusterConfig {
+    /// A cluster without a bucket.
+    pub const fn new(dsn: Dsn) -> Self {
+        Self { dsn, bucket: None }
+    }
+}
+
+/// A bucket of an S3-compatible service. The credentials and the region come from the usual `AWS_`
+/// variables of the process.
+#[derive(Clone, Debug, Eq, PartialEq)]
+#[non_exhaustive]
+pub struct BucketConfig {
+    /// The bucket's name.
+    pub name: String,
+    /// What the keys of all objects begin with; may be empty.
+    pub prefix: String,
+    /// The service's URL, unless it is Amazon's.
+    pub endpoint: Option<String>,
+}
+
+impl BucketConfig {
+    /// Parses `NAME` or `NAME/PREFIX`, with or without `s3://` in front.
+    pub fn parse(text: &str) -> Option<Self> {
+        let text = text.strip_prefix("s3://").unwrap_or(text);
+        let text = text.trim_end_matches('/');
+        let is_plain = |part: &str| {
+            let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
+            part.bytes().all(is_allowed) && !part.trim_matches('.').is_empty()
+        };
+        let (name, prefix) = text.split_once('/').unwrap_or((text, ""));
+        text.split('/').all(is_plain).then(|| Self {
+            name: name.to_owned(),
+            prefix: prefix.to_owned(),
+            endpoint: None,
+        })
+    }
+}

@@ -1,0 +1,181 @@
+//! Transfers on the relay's own disk: the ledger is in memory, and [`super::transfer`] keeps it in
+//! step with the [`ChunkStore`].
+//!
+//! Invariants:
+//! - storage is used only on blocking threads, at most [`JOBS_MAX`] of them;
+//! - chunks never take the disk below the floor of messages plus the margin of files.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use sealpost_protocol::access::TokenHash;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::transfer::{PayloadKey, TransferId};
+use tokio::sync::Semaphore;
+
+use super::chunk_store::{ChunkFolder, ChunkStore};
+use super::ledger::Ledger;
+use super::transfer::Transfer;
+use super::{Buffer, Files, Transfers, Upload, UploadRequest};
+use crate::config::Config;
+use crate::mutex::lock;
+
+/// Blocking threads that files may use. The rest of the runtime's pool stays free for messages.
+const JOBS_MAX: u32 = 16;
+
+/// How long a stopping relay waits for the disk.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// See the module.
+pub(crate) struct LocalTransfers {
+    pub(super) files: Arc<Files>,
+    pub(super) store: Box<dyn ChunkStore>,
+    disk_free_bytes_min: u64,
+    ledger: Mutex<Ledger>,
+    /// The ids that a session or a job is using.
+    pub(super) in_use: Mutex<BTreeMap<TransferId, Weak<Transfer>>>,
+    /// Closed when the relay stops, or if the store couldn't be loaded.
+    jobs: Arc<Semaphore>,
+}
+
+impl LocalTransfers {
+    /// Loads the transfers beside the database, which the caller must have locked.
+    pub(crate) async fn open(relay: &Config, files: Arc<Files>) -> Arc<Self> {
+        let store = Box::new(ChunkFolder::beside(&relay.store_path));
+        Self::load(store, files, relay.store.disk_free_bytes_min).await
+    }
+
+    /// If the store can't be read, file requests fail and the relay still serves messages.
+    async fn load(store: Box<dyn ChunkStore>, files: Arc<Files>, message_floor: u64) -> Arc<Self> {
+        let local = Arc::new(Self {
+            disk_free_bytes_min: message_floor.saturating_add(files.config.disk_free_bytes_min),
+            files,
+            store,
+            ledger: Mutex::default(),
+            in_use: Mutex::default(),
+            jobs: Arc::new(Semaphore::new(JOBS_MAX as usize)),
+        });
+        let loading = Arc::clone(&local);
+        let loaded = local.run(move || loading.checked(loading.store.load()));
+        match loaded.await {
+            Ok(records) => {
+                let mut ledger = local.ledger();
+                for (id, record) in records {
+                    ledger.insert(id, record);
+                }
+            }
+            Err(_) => {
+                tracing::error!("the folder of file transfers can't be read; fix it and restart");
+                local.jobs.close();
+            }
+        }
+        local
+    }
+
+    /// The transfer with this id, whether it exists or not.
+    pub(super) fn transfer(self: &Arc<Self>, id: TransferId) -> Arc<Transfer> {
+        let mut in_use = lock(&self.in_use);
+        in_use.get(&id).and_then(Weak::upgrade).unwrap_or_else(|| {
+            let transfer = Arc::new(Transfer::new(Arc::clone(self), id));
+            in_use.insert(id, Arc::downgrade(&transfer));
+            transfer
+        })
+    }
+
+    /// Runs `job` on a blocking thread. Once started, it finishes even if the caller is dropped.
+    pub(super) async fn run<T: Send + 'static>(
+        &self,
+        job: impl FnOnce() -> Result<T, Rejection> + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let permit = Arc::clone(&self.jobs).acquire_owned().await;
+        let permit = permit.map_err(|_| Rejection::Unavailable)?;
+        let running = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            job()
+        });
+        running.await.unwrap_or(Err(Rejection::Unavailable))
+    }
+
+    /// Fails if the ledger doesn't show what is stored, so that no transfer is called unknown.
+    pub(super) fn check_open(&self) -> Result<(), Rejection> {
+        let is_open = !self.jobs.is_closed();
+        is_open.then_some(()).ok_or(Rejection::Unavailable)
+    }
+
+    /// Converts and counts a storage error.
+    pub(super) fn checked<T>(&self, result: io::Result<T>) -> Result<T, Rejection> {
+        result.map_err(|error| match error.kind() {
+            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Rejection::RelayFull,
+            _ => self.files.count_failure(error),
+        })
+    }
+
+    /// Checks that `bytes` more leave the floor free. Blocks.
+    pub(super) fn check_disk(&self, bytes: u64) -> Result<(), Rejection> {
+        let needed = self.disk_free_bytes_min.saturating_add(bytes);
+        let has_room = self.store.free_bytes().is_none_or(|free| free >= needed);
+        has_room.then_some(()).ok_or(Rejection::RelayFull)
+    }
+
+    /// The bytes that the connected uploaders of other transfers are still going to write.
+    pub(super) fn promised_bytes(&self, except: &TransferId) -> u64 {
+        let in_use = Vec::from_iter(lock(&self.in_use).values().filter_map(Weak::upgrade));
+        let uploading = in_use.iter().filter(|one| one.is_uploading());
+        let others = uploading.filter(|one| one.id() != except);
+        let missing = |one: &Arc<Transfer>| Some(self.ledger().get(one.id())?.missing_bytes());
+        others.filter_map(missing).sum()
+    }
+
+    pub(super) fn ledger(&self) -> MutexGuard<'_, Ledger> {
+        lock(&self.ledger)
+    }
+}
+
+#[async_trait]
+impl Transfers for Arc<LocalTransfers> {
+    async fn upload(&self, request: UploadRequest) -> Result<Box<dyn Upload>, Rejection> {
+        Ok(Box::new(self.transfer(request.id).upload(request).await?))
+    }
+
+    async fn find(&self, id: TransferId) -> Result<(), Rejection> {
+        self.transfer(id).progress().map(drop)
+    }
+
+    async fn created(&self, id: TransferId) {
+        self.transfer(id).created().await;
+    }
+
+    async fn read(&self, id: TransferId, index: u32) -> Result<(PayloadKey, Buffer), Rejection> {
+        self.transfer(id).read(index).await
+    }
+
+    async fn release(&self, id: TransferId, token: TokenHash) -> Result<(), Rejection> {
+        self.transfer(id).release(token).await
+    }
+
+    async fn cancel(&self, id: TransferId) -> Result<(), Rejection> {
+        self.transfer(id).cancel().await
+    }
+
+    async fn expire(&self) {
+        let due = self.ledger().due(self.files.clock.now_ms());
+        for id in due {
+            let _ = self.transfer(id).expire().await;
+        }
+    }
+
+    fn usage(&self) -> (usize, u64) {
+        self.ledger().usage()
+    }
+
+    async fn close(&self) {
+        let _idle = tokio::time::timeout(CLOSE_TIMEOUT, self.jobs.acquire_many(JOBS_MAX)).await;
+        self.jobs.close();
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,122 @@
+//! Putting a relay together from its ports and its store.
+
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock};
+
+use sealpost_protocol::key::NoiseSecret;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+
+use super::{Ports, Relay, upkeep};
+use crate::backend::Backend;
+use crate::clock::Clock;
+use crate::config::{Config, Options};
+use crate::endpoints::native::{NativeEndpoint, SessionKind};
+use crate::endpoints::transit::Transit;
+use crate::endpoints::web::WebPort;
+use crate::endpoints::wormhole::Wormholes;
+use crate::health::{self, Health, Source};
+use crate::in_process::Mailboxes;
+use crate::limits::HealthLimits;
+use crate::listener::{listen, number_of};
+use crate::start_error::{Port, StartError};
+
+/// The sockets of a relay that is about to start.
+pub(super) struct Listeners {
+    receive: TcpListener,
+    push: TcpListener,
+    health: Option<TcpListener>,
+    web: Option<WebPort>,
+    ports: Ports,
+}
+
+impl Listeners {
+    /// Checks the settings first.
+    pub(super) fn open(config: &Config, options: &Options) -> Result<Self, StartError> {
+        options.check(config)?;
+        let receive = listen(Port::Receive, config.listen_receive)?;
+        let push = listen(Port::Push, config.listen_push)?;
+        let health = (config.listen_health).map(|address| listen(Port::Health, address));
+        let health = health.transpose()?;
+        let health_port = health.as_ref().map(|one| number_of(Port::Health, one));
+        Ok(Self {
+            ports: Ports {
+                receive: number_of(Port::Receive, &receive)?,
+                push: number_of(Port::Push, &push)?,
+                health: health_port.transpose()?,
+                web: None,
+            },
+            receive,
+            push,
+            health,
+            web: config.web.clone().map(WebPort::open).transpose()?,
+        })
+    }
+}
+
+impl Relay {
+    /// Serves `backend`, whose file is `store_path` if it has one.
+    pub(super) fn serve(
+        (config, options): (Config, Options),
+        key: NoiseSecret,
+        clock: Arc<dyn Clock>,
+        (backend, store_path): (Backend, Option<PathBuf>),
+        listeners: Listeners,
+    ) -> Self {
+        let links = Arc::clone(&backend.links);
+        let mut relay = Self {
+            public_key: key.public(),
+            ports: listeners.ports,
+            drain: config.shutdown_drain,
+            endpoint: NativeEndpoint::new(key, &backend, Arc::clone(&clock), config.sessions),
+            store: Arc::clone(&backend.inboxes),
+            mailboxes: Mailboxes::new(links, Arc::clone(&clock), config.mailboxes),
+            wormholes: Wormholes::new(Arc::clone(&backend.wormholes), Arc::clone(&clock)),
+            web: Mutex::default(),
+            web_sessions: options.web_sessions,
+            wormhole_port: OnceLock::new(),
+            transit: Transit::new(options.transit),
+            announcer: Mutex::new(None),
+            listen_receive: config.listen_receive,
+            web_metrics: Arc::default(),
+            clock,
+            stop: CancellationToken::new(),
+            ended: backend.ended,
+            tasks: Vec::new(),
+        };
+        relay.tasks = upkeep::spawn(&relay, backend.transfers, config.reap_interval);
+        if let Some(listener) = listeners.health {
+            let source = Source {
+                endpoint: Arc::clone(&relay.endpoint),
+                store: backend.inboxes,
+                mailboxes: relay.mailboxes.clone(),
+                wormholes: backend.wormholes,
+                web: Arc::clone(&relay.web_metrics),
+                transit: relay.transit.metrics(),
+                commits: backend.metrics,
+                store_path,
+                started_at_ms: relay.clock.now_ms(),
+            };
+            let health = Health {
+                metrics: Arc::new(source),
+                dev_mode: config.dev_mode,
+            };
+            let stopped = relay.stop.clone().cancelled_owned();
+            let serving = health::serve(listener, health, HealthLimits::default(), stopped);
+            relay.tasks.push(tokio::spawn(serving));
+        }
+        relay
+            .endpoint
+            .serve(SessionKind::Receive, listeners.receive);
+        relay.endpoint.serve(SessionKind::Push, listeners.push);
+        tracing::info!("relay started");
+        *relay.web() = listeners.web.map(|port| relay.serve_port(port));
+        // A network that can't be told of the relay is no reason not to serve those who know it.
+        if config.announce
+            && let Err(error) = relay.announce(config.announce_name.as_deref())
+        {
+            tracing::warn!(%error, "relay not announced");
+        }
+        relay
+    }
+}
