@@ -29,6 +29,8 @@
 //! - The peers' clients only encode and count, which leaves their servers more CPU than a client
 //!   library would.
 //! - Each peer also runs over TLS 1.3, since the relay always encrypts.
+//! - The relays on PostgreSQL have a server with the settings of the plain table's, without TLS.
+//!   Their CPU time and memory include that server's.
 //!
 //! # Columns
 //!
@@ -54,6 +56,7 @@ mod options;
 mod peer;
 pub(crate) mod process;
 mod run;
+mod scale;
 mod system;
 mod table;
 

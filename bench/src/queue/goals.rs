@@ -80,6 +80,8 @@ pub(super) fn render(results: &Results) -> String {
     let mut goals = store_goals(results);
     goals.extend(release_goals(results));
     goals.extend(peer_goals(results));
+    goals.extend(size_goals(results));
+    goals.extend(cost_goals(results));
     goals.extend(sync_goals(results));
     goals.extend(latency_goals(results));
     let rows: Vec<Vec<String>> = goals.iter().map(Goal::row).collect();
@@ -154,34 +156,93 @@ fn store_goals(results: &Results) -> Vec<Goal> {
     goals
 }
 
+/// The worse of the ratios with and without consumers.
+fn worse(results: &Results, ours: System, theirs: System, bytes: usize) -> f64 {
+    let of = |is_online| {
+        let load = at(bytes, GOAL_DEPTH, is_online);
+        ratio(results, (ours, load), (theirs, load))
+    };
+    // `min` would hide a NaN.
+    let (online, offline): (f64, f64) = (of(true), of(false));
+    if offline < online || offline.is_nan() {
+        offline
+    } else {
+        online
+    }
+}
+
+/// Against the peers without TLS.
 fn peer_goals(results: &Results) -> Vec<Goal> {
-    let worse = |ours, theirs| {
-        let of = |is_online| {
-            let load = at(GOAL_BYTES, GOAL_DEPTH, is_online);
-            ratio(results, (ours, load), (theirs, load))
-        };
-        // `min` would hide a NaN.
-        let (online, offline): (f64, f64) = (of(true), of(false));
-        if offline < online { offline } else { online }
-    };
-    let goal = |ours: System, theirs: System, floor, aim| Goal {
-        text: format!("{} / {}", ours.name(), theirs.name()),
-        floor,
-        aim,
-        is_upper: false,
-        measured: worse(ours, theirs),
-    };
-    let (relay, fresh) = (System::Relay, System::RelayFresh);
-    vec![
-        goal(relay, System::Nats, Some(3.0), Some(4.0)),
-        goal(relay, System::NatsShared, Some(3.0), Some(4.0)),
-        goal(relay, System::Postgres, Some(1.5), Some(2.0)),
-        goal(relay, System::RabbitMq, Some(1.0), Some(1.5)),
-        goal(relay, System::Redis, Some(0.4), None),
-        goal(relay, System::RedisTls, None, Some(1.0)),
-        goal(fresh, System::Nats, Some(0.8), Some(1.0)),
-        goal(fresh, System::NatsShared, Some(0.8), Some(1.0)),
-    ]
+    let goals = [
+        (System::Relay, System::Nats, 3.0, 4.0),
+        (System::Relay, System::NatsShared, 3.0, 4.0),
+        (System::Relay, System::Postgres, 1.5, 2.0),
+        (System::Relay, System::RabbitMq, 1.0, 1.5),
+        (System::Relay, System::Redis, 0.4, 1.0),
+        (System::RelayOnPostgres, System::Postgres, 1.5, 2.0),
+        (System::TwoRelays, System::Postgres, 1.5, 2.0),
+    ];
+    Vec::from(goals.map(|(ours, theirs, floor, aim)| {
+        let text = format!("{} / {}", ours.name(), theirs.name());
+        Goal::at_least(text, floor, aim, worse(results, ours, theirs, GOAL_BYTES))
+    }))
+}
+
+/// Against every peer over TLS, and against the disk, at each size.
+fn size_goals(results: &Results) -> Vec<Goal> {
+    let mut goals = Vec::new();
+    for bytes in SIZES {
+        for theirs in System::ALL.into_iter().filter(|one| one.is_secured()) {
+            let text = format!("relay / {}, {}", theirs.name(), size_name(bytes));
+            goals.push(Goal::at_least(
+                text,
+                1.0,
+                1.5,
+                worse(results, System::Relay, theirs, bytes),
+            ));
+        }
+        for (is_online, who) in [(true, "with"), (false, "without")] {
+            let ours = (System::Relay, at(bytes, GOAL_DEPTH, is_online));
+            let measured = ratio(results, ours, (System::Log, at(bytes, GOAL_DEPTH, false)));
+            let text = format!("relay {who} receivers / bare log, {}", size_name(bytes));
+            goals.push(Goal {
+                floor: None,
+                ..Goal::at_least(text, 0.6, 0.6, measured)
+            });
+        }
+    }
+    goals
+}
+
+fn cost_goals(results: &Results) -> Vec<Goal> {
+    let cells = |system, is_online| results.cells(system, at(GOAL_BYTES, GOAL_DEPTH, is_online));
+    let pairs = cells(System::RelayFresh, false)
+        .into_iter()
+        .zip(cells(System::RelayHandshake, false));
+    let fresh = Vec::from_iter(pairs.map(|(push, handshake)| push.cpu / handshake.cpu));
+    let across = cells(System::TwoRelays, true).into_iter();
+    let across_ms = Vec::from_iter(across.map(|cell| cell.deliver.p50 * 1_000.0));
+    let mut goals = vec![
+        Goal::at_most(
+            "relay, CPU of a connection with / without a push",
+            1.5,
+            1.25,
+            median(&fresh),
+        ),
+        Goal::at_most(
+            "two relays, push → deliver p50, 64 in flight, ms",
+            25.0,
+            10.0,
+            median(&across_ms),
+        ),
+    ];
+    for system in [System::Relay, System::RelayOnPostgres] {
+        let rounds = results.scale.get(&system).into_iter().flatten();
+        let growth = Vec::from_iter(rounds.map(|[few, many]| many.cpu / few.cpu));
+        let text = format!("{}, CPU per push with ten times the inboxes", system.name());
+        goals.push(Goal::at_most(&text, 1.3, 1.1, median(&growth)));
+    }
+    goals
 }
 
 fn sync_goals(results: &Results) -> Vec<Goal> {

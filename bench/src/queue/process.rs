@@ -35,6 +35,8 @@ pub(crate) struct Probe {
     pub(crate) pid: u32,
     /// The trace of its synchronous calls, in the runs that count them.
     pub(crate) trace: Option<PathBuf>,
+    /// Further processes whose time and memory count.
+    pub(crate) others: Vec<u32>,
 }
 
 /// What a process tree has used so far.
@@ -93,7 +95,11 @@ impl Server {
         let pid = child.id();
         Ok(Self {
             child,
-            probe: Probe { pid, trace },
+            probe: Probe {
+                pid,
+                trace,
+                others: Vec::new(),
+            },
         })
     }
 
@@ -156,11 +162,13 @@ impl Probe {
         Self {
             pid: std::process::id(),
             trace,
+            others: Vec::new(),
         }
     }
 
     pub(crate) fn usage(&self) -> Usage {
-        let tree = tree(self.pid);
+        let mut tree = tree(self.pid);
+        tree.extend(&self.others);
         // In this order, because the later readings take longer.
         Usage {
             cpu: tree.iter().copied().map(cpu).sum(),

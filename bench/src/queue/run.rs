@@ -15,8 +15,8 @@ use super::certificate::Certificate;
 use super::load::{Load, Pace, size_name};
 use super::local::worker::{self, WORKER};
 use super::options::Options;
-use super::system::{Family, Place, Running, System};
-use super::{goals, table};
+use super::system::{Family, Place, Running, System, open_to_all};
+use super::{goals, scale, table};
 use crate::figures::median;
 
 /// Appends before each load, for F.
@@ -41,6 +41,7 @@ pub(super) struct Results {
     /// F of each round, in seconds.
     pub(super) appends: Vec<f64>,
     pub(super) syncs: BTreeMap<(System, Load), f64>,
+    pub(super) scale: BTreeMap<System, scale::Rounds>,
     /// What went wrong.
     pub(super) failures: Vec<String>,
 }
@@ -84,9 +85,8 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         measure_round(options, &place, &mut running, &mut results, round).await?;
     }
     drop(running);
-    let traced = folder.path().join("traced");
-    std::fs::create_dir(&traced)?;
-    open_to_all(&traced)?;
+    measure_scale(options, &place, &mut results).await?;
+    let traced = place.subfolder("traced")?;
     place.folder = &traced;
     place.is_traced = true;
     count_syncs(options, &place, &mut results).await?;
@@ -100,12 +100,6 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         std::fs::write(path, report).context("the Markdown can't be written")?;
     }
     Ok(())
-}
-
-/// PostgreSQL runs as a user of its own and must find its data.
-fn open_to_all(folder: &Path) -> std::io::Result<()> {
-    use std::os::unix::fs::PermissionsExt;
-    std::fs::set_permissions(folder, std::fs::Permissions::from_mode(0o755))
 }
 
 fn families(options: &Options) -> Vec<Family> {
@@ -163,6 +157,25 @@ async fn measure_round(
     Ok(())
 }
 
+async fn measure_scale(
+    options: &Options,
+    place: &Place<'_>,
+    results: &mut Results,
+) -> anyhow::Result<()> {
+    for system in [System::Relay, System::RelayOnPostgres] {
+        if options.systems.contains(&system) && options.sizes.contains(&GOAL_BYTES) {
+            say(&format!("many inboxes: {}\n", system.name()))?;
+            match scale::measure(system, options, place).await {
+                Ok(rounds) => drop(results.scale.insert(system, rounds)),
+                Err(error) => {
+                    results.fail(&format!("{}, many inboxes: {error:#}", system.name()))?
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
 fn title(system: System, load: Load) -> String {
     let size = size_name(load.bytes);
     let nobody = if load.is_online || !system.delivers() {
@@ -187,14 +200,11 @@ fn plan(options: &Options) -> Vec<(System, Load)> {
                 in_flight: *in_flight,
                 is_online,
             };
-            for system in &options.systems {
-                plan.push((*system, load(system.delivers())));
-            }
-            let wanted = |system: &&System| {
-                system.delivers() && (**system == System::Store || *bytes == GOAL_BYTES)
-            };
+            let is_wanted = |system: &&System| *bytes == GOAL_BYTES || !system.is_small_only();
+            let systems = || options.systems.iter().filter(is_wanted);
+            plan.extend(systems().map(|system| (*system, load(system.delivers()))));
             if *in_flight == GOAL_DEPTH {
-                let offline = options.systems.iter().filter(wanted);
+                let offline = systems().filter(|system| system.delivers());
                 plan.extend(offline.map(|system| (*system, load(false))));
             }
         }
@@ -231,7 +241,8 @@ async fn count_syncs(
         };
         let rows = plan(options);
         for (system, load) in rows {
-            if system.family() != family || system.is_secured() {
+            if system.family() != family || system.is_secured() || system == System::RelayHandshake
+            {
                 continue;
             }
             match measure_traced(&mut server, system, load, place.tls).await {

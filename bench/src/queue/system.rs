@@ -1,9 +1,9 @@
 //! The queues of the tables, and the servers behind them.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::bail;
+use anyhow::{Context as _, bail};
 use tokio_rustls::rustls::ClientConfig;
 
 use super::cell::{self, Cell};
@@ -27,6 +27,9 @@ pub(super) enum System {
     OldRelay,
     RelayFresh,
     OldRelayFresh,
+    RelayHandshake,
+    RelayOnPostgres,
+    TwoRelays,
     Nats,
     NatsTls,
     NatsShared,
@@ -46,6 +49,7 @@ pub(super) enum Family {
     Store,
     Relay,
     OldRelay,
+    Cluster,
     Nats,
     Redis,
     Postgres,
@@ -53,7 +57,7 @@ pub(super) enum Family {
 }
 
 impl System {
-    pub(super) const ALL: [Self; 16] = [
+    pub(super) const ALL: [Self; 19] = [
         Self::Log,
         Self::OneByOne,
         Self::Store,
@@ -61,6 +65,9 @@ impl System {
         Self::OldRelay,
         Self::RelayFresh,
         Self::OldRelayFresh,
+        Self::RelayHandshake,
+        Self::RelayOnPostgres,
+        Self::TwoRelays,
         Self::Nats,
         Self::NatsTls,
         Self::NatsShared,
@@ -81,6 +88,9 @@ impl System {
             Self::RelayFresh => "Sealpost relay, connection per push",
             Self::OldRelay => "Sealpost relay 0.1, reused sessions",
             Self::OldRelayFresh => "Sealpost relay 0.1, connection per push",
+            Self::RelayHandshake => "Sealpost relay, connection without a push",
+            Self::RelayOnPostgres => "one relay on PostgreSQL",
+            Self::TwoRelays => "two relays on PostgreSQL",
             Self::Nats => "NATS JetStream",
             Self::NatsTls => "NATS JetStream, TLS",
             Self::NatsShared => "NATS JetStream, one stream",
@@ -98,7 +108,8 @@ impl System {
             Self::Log => Family::Log,
             Self::OneByOne => Family::OneByOne,
             Self::Store => Family::Store,
-            Self::Relay | Self::RelayFresh => Family::Relay,
+            Self::Relay | Self::RelayFresh | Self::RelayHandshake => Family::Relay,
+            Self::RelayOnPostgres | Self::TwoRelays => Family::Cluster,
             Self::OldRelay | Self::OldRelayFresh => Family::OldRelay,
             Self::Nats | Self::NatsTls | Self::NatsShared => Family::Nats,
             Self::Redis | Self::RedisTls => Family::Redis,
@@ -109,7 +120,12 @@ impl System {
 
     /// Whether it can hand messages to a consumer.
     pub(super) fn delivers(self) -> bool {
-        !matches!(self, Self::Log | Self::OneByOne)
+        !matches!(self, Self::Log | Self::OneByOne | Self::RelayHandshake)
+    }
+
+    /// Whether it is measured with the smallest messages only.
+    pub(super) fn is_small_only(self) -> bool {
+        self == Self::RelayHandshake || self.family() == Family::Cluster
     }
 
     /// TLS changes nothing about what is synced.
@@ -132,10 +148,90 @@ pub(super) struct Place<'a> {
     pub(super) is_traced: bool,
 }
 
+impl Place<'_> {
+    /// Creates a folder that PostgreSQL, which runs as a user of its own, can enter.
+    pub(super) fn subfolder(&self, name: &str) -> std::io::Result<PathBuf> {
+        let folder = self.folder.join(name);
+        std::fs::create_dir(&folder)?;
+        open_to_all(&folder).map(|()| folder)
+    }
+}
+
+pub(super) fn open_to_all(folder: &Path) -> std::io::Result<()> {
+    use std::os::unix::fs::PermissionsExt;
+    std::fs::set_permissions(folder, std::fs::Permissions::from_mode(0o755))
+}
+
+/// Relays on one store.
+pub(super) struct Relays {
+    /// The last one writes to the disk.
+    servers: Vec<Server>,
+    pub(super) first: Sealpost,
+    last: Sealpost,
+}
+
+impl Relays {
+    /// Starts the program `name`, which is beside this one.
+    pub(super) fn on_sqlite(start: &Start<'_>, name: &str) -> anyhow::Result<Self> {
+        let program = std::env::current_exe()?.with_file_name(name);
+        let (server, first) = Sealpost::start(start, &program, None)?;
+        let (servers, last) = (vec![server], first);
+        Ok(Self {
+            servers,
+            first,
+            last,
+        })
+    }
+
+    pub(super) async fn on_postgres(
+        start: &Start<'_>,
+        certificate: &Certificate,
+        count: usize,
+    ) -> anyhow::Result<Self> {
+        let program = std::env::current_exe()?.with_file_name("sealpost-relay");
+        let (database, postgres) = Postgres::start(
+            &Start {
+                name: "postgres",
+                ..*start
+            },
+            certificate,
+        )
+        .await?;
+        let relay = |number| {
+            let (name, is_traced) = (&format!("relay-{number}"), false);
+            Sealpost::start(
+                &Start {
+                    name,
+                    is_traced,
+                    ..*start
+                },
+                &program,
+                Some(&postgres.dsn()),
+            )
+        };
+        let (mut servers, relays): (Vec<_>, Vec<_>) =
+            (0..count).map(relay).collect::<Result<_, _>>()?;
+        servers.push(database);
+        let (first, last) = relays.first().zip(relays.last()).context("no relay")?;
+        Ok(Self {
+            servers,
+            first: *first,
+            last: *last,
+        })
+    }
+
+    pub(super) fn probe(&self) -> Probe {
+        let mut probes = self.servers.iter().rev().map(|server| server.probe.clone());
+        let mut probe = probes.next().unwrap_or_else(|| Probe::own(None));
+        probe.others.extend(probes.map(|other| other.pid));
+        probe
+    }
+}
+
 /// A family that runs.
 pub(super) enum Running {
     Worker(Worker),
-    Relay(Server, Sealpost),
+    Relay(Relays),
     Nats(Server, Nats),
     Redis(Server, Redis),
     Postgres(Server, Postgres),
@@ -150,17 +246,21 @@ impl Running {
             is_traced: place.is_traced,
         };
         let worker = |name, kind| Worker::start(&start(name), kind).map(Self::Worker);
-        let relay = |name, program| {
-            let program = std::env::current_exe()?.with_file_name(program);
-            let (server, relay) = Sealpost::start(&start(name), &program)?;
-            anyhow::Ok(Self::Relay(server, relay))
-        };
+        let relay = |name, program| Relays::on_sqlite(&start(name), program).map(Self::Relay);
         Ok(match family {
             Family::Log => worker("log", Kind::Log)?,
             Family::OneByOne => worker("one-by-one", Kind::OneByOne)?,
             Family::Store => worker("store", Kind::Store)?,
             Family::Relay => relay("relay", "sealpost-relay")?,
             Family::OldRelay => relay("relay-0.1", "sealpost-relay-0.1")?,
+            Family::Cluster => {
+                let folder = &place.subfolder("cluster")?;
+                let start = Start {
+                    folder,
+                    ..start("cluster")
+                };
+                Self::Relay(Relays::on_postgres(&start, place.certificate, 2).await?)
+            }
             Family::Nats => {
                 let program = place.tools.join("nats-server");
                 let (server, nats) = Nats::start(&start("nats"), place.certificate, &program)?;
@@ -196,11 +296,14 @@ impl Running {
             (Self::Worker(worker), System::Log | System::OneByOne | System::Store) => {
                 worker.measure(load, pace)
             }
-            (Self::Relay(_, relay), System::Relay | System::OldRelay) => {
-                cell::measure(relay, load, pace, &probe).await
-            }
-            (Self::Relay(_, relay), System::RelayFresh | System::OldRelayFresh) => {
-                cell::measure(&relay.fresh(), load, pace, &probe).await
+            (Self::Relay(Relays { first, last, .. }), _) => {
+                let peer = match system {
+                    System::RelayFresh | System::OldRelayFresh => first.fresh(),
+                    System::RelayHandshake => first.handshakes(),
+                    System::TwoRelays => first.delivering_by(*last),
+                    _ => *first,
+                };
+                cell::measure(&peer, load, pace, &probe).await
             }
             (Self::Nats(_, nats), System::Nats) => cell::measure(nats, load, pace, &probe).await,
             (Self::Nats(_, nats), System::NatsTls) => {
@@ -235,10 +338,10 @@ impl Running {
         match self {
             // A worker measures itself.
             Self::Worker(_) => Probe::own(None),
-            Self::Relay(server, _)
-            | Self::Nats(server, _)
-            | Self::Redis(server, _)
-            | Self::Postgres(server, _) => server.probe.clone(),
+            Self::Relay(relays) => relays.probe(),
+            Self::Nats(server, _) | Self::Redis(server, _) | Self::Postgres(server, _) => {
+                server.probe.clone()
+            }
             Self::RabbitMq(servers, _) => servers.rabbitmq.probe.clone(),
         }
     }

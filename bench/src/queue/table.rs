@@ -4,6 +4,7 @@ use super::cell::Cell;
 use super::load::{Load, size_name};
 use super::options::Options;
 use super::run::{GOAL_BYTES, GOAL_DEPTH, Results};
+use super::scale::INBOXES;
 use super::system::System;
 use crate::figures::median;
 
@@ -38,16 +39,19 @@ pub(super) fn render(options: &Options, results: &Results) -> String {
             text.push_str(&part(&title, results, |system| load(system.delivers())));
         }
     }
-    let offline = Load {
-        bytes: GOAL_BYTES,
-        in_flight: GOAL_DEPTH,
-        is_online: false,
-    };
-    let title = format!(
-        "{}, {GOAL_DEPTH} in flight, nobody connected to receive",
-        size_name(GOAL_BYTES)
-    );
-    text.push_str(&part(&title, results, |_| offline));
+    for bytes in options.sizes.iter().copied() {
+        let offline = Load {
+            bytes,
+            in_flight: GOAL_DEPTH,
+            is_online: false,
+        };
+        let title = format!(
+            "{}, {GOAL_DEPTH} in flight, nobody connected to receive",
+            size_name(bytes)
+        );
+        text.push_str(&part(&title, results, |_| offline));
+    }
+    text.push_str(&many_inboxes(results));
     if !results.failures.is_empty() {
         text.push_str("\nFailed:\n\n");
         for failure in &results.failures {
@@ -64,7 +68,7 @@ fn part(title: &str, results: &Results, load: impl Fn(System) -> Load) -> String
         let cells = results.cells(system, load);
         if !cells.is_empty() {
             let syncs = results.syncs.get(&(system, load)).copied();
-            rows.push(row(system, &cells, syncs));
+            rows.push(row(system.name(), &cells, syncs));
         }
     }
     if rows.is_empty() {
@@ -73,11 +77,30 @@ fn part(title: &str, results: &Results, load: impl Fn(System) -> Load) -> String
     format!("\n### {title}\n\n{}", grid(&HEAD, &rows))
 }
 
-fn row(system: System, cells: &[Cell], syncs: Option<f64>) -> Vec<String> {
+fn many_inboxes(results: &Results) -> String {
+    let mut rows = Vec::new();
+    for (system, rounds) in &results.scale {
+        for (index, inboxes) in INBOXES.into_iter().enumerate() {
+            let cells = Vec::from_iter(rounds.iter().map(|round| round[index]));
+            rows.push(row(
+                &format!("{}, {inboxes} inboxes", system.name()),
+                &cells,
+                None,
+            ));
+        }
+    }
+    let title = format!(
+        "{}, {GOAL_DEPTH} in flight, to random inboxes",
+        size_name(GOAL_BYTES)
+    );
+    format!("\n### {title}\n\n{}", grid(&HEAD, &rows))
+}
+
+fn row(name: &str, cells: &[Cell], syncs: Option<f64>) -> Vec<String> {
     let middle = |of: fn(&Cell) -> f64| median(&cells.iter().map(of).collect::<Vec<f64>>());
     let ms = |seconds: f64| number(seconds * 1_000.0);
     vec![
-        system.name().to_owned(),
+        name.to_owned(),
         format!("{:.0}", middle(|cell| cell.per_second)),
         ms(middle(|cell| cell.confirm.p50)),
         ms(middle(|cell| cell.confirm.p99)),

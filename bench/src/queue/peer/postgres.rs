@@ -104,6 +104,14 @@ impl Postgres {
         Ok((server, postgres))
     }
 
+    /// The DSN for a relay.
+    pub(in super::super) fn dsn(&self) -> String {
+        format!(
+            "host=127.0.0.1 port={} user=bench dbname=postgres sslmode=disable",
+            self.port
+        )
+    }
+
     /// The same server over TLS.
     pub(in super::super) fn secured(&self, tls: &Arc<ClientConfig>) -> Self {
         Self {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, bail};
-use rand_core::OsRng;
+use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::channel::{self, Channel, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
@@ -22,7 +22,8 @@ use super::{Consumer, InOrder, Mark, Peer, Publisher};
 const RELAY_KEY: [u8; 32] = [0x42; 32];
 
 /// Raised limits, so that the defaults don't throttle the load.
-const RAISED: [(&str, &str); 8] = [
+const RAISED: [(&str, &str); 9] = [
+    ("MAX_INBOXES", "1000000000"),
     ("PUSH_RATE", "1000000000"),
     ("PUSH_BURST", "1000000000"),
     ("INBOX_MAX_BLOBS", "1000000000"),
@@ -39,14 +40,32 @@ pub(in super::super) struct Sealpost {
     receive: u16,
     push: u16,
     key: NoisePublic,
-    /// Whether each push has a connection of its own.
-    is_fresh: bool,
+    mode: Mode,
+}
+
+/// How a publisher pushes.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+enum Mode {
+    Reused,
+    /// Each push has a connection of its own.
+    Fresh,
+    /// The same connections without their push.
+    Handshake,
+    /// Each push goes to one of so many inboxes, at random.
+    Spread(u64),
+}
+
+impl Mode {
+    const fn reconnects(self) -> bool {
+        matches!(self, Self::Fresh | Self::Handshake)
+    }
 }
 
 impl Sealpost {
     pub(in super::super) fn start(
         start: &Start<'_>,
         program: &Path,
+        dsn: Option<&str>,
     ) -> anyhow::Result<(Server, Self)> {
         let (receive, push) = (process::free_port()?, process::free_port()?);
         let mut command = Command::new(program);
@@ -64,6 +83,10 @@ impl Sealpost {
         for (name, value) in RAISED {
             command.env(format!("TRUESEAL_RELAY_{name}"), value);
         }
+        if let Some(dsn) = dsn {
+            command.env("TRUESEAL_RELAY_STORE_TYPE", "postgres");
+            command.env("TRUESEAL_RELAY_STORE_POSTGRES_DSN", dsn);
+        }
         let hex: String = RELAY_KEY.iter().map(|byte| format!("{byte:02x}")).collect();
         command.env("TRUESEAL_RELAY_KEYPAIR_HEX", hex);
         let mut server = Server::start(&command, start)?;
@@ -75,7 +98,7 @@ impl Sealpost {
                 receive,
                 push,
                 key,
-                is_fresh: false,
+                mode: Mode::Reused,
             },
         ))
     }
@@ -83,10 +106,60 @@ impl Sealpost {
     /// The same relay with a connection and handshake per push.
     pub(in super::super) fn fresh(self) -> Self {
         Self {
-            is_fresh: true,
+            mode: Mode::Fresh,
             ..self
         }
     }
+
+    /// The same without the pushes.
+    pub(in super::super) fn handshakes(self) -> Self {
+        let mode = Mode::Handshake;
+        Self { mode, ..self }
+    }
+
+    /// The same relay with pushes to so many inboxes.
+    pub(in super::super) fn spread_over(self, inboxes: u64) -> Self {
+        let mode = Mode::Spread(inboxes);
+        Self { mode, ..self }
+    }
+
+    /// The same relay for publishers, and `other` for consumers.
+    pub(in super::super) fn delivering_by(self, other: Self) -> Self {
+        let receive = other.receive;
+        Self { receive, ..self }
+    }
+
+    /// Puts one message into each inbox of [`Self::spread_over`].
+    pub(in super::super) async fn fill(self, bytes: usize) -> anyhow::Result<()> {
+        let Mode::Spread(inboxes) = self.mode else {
+            return Ok(());
+        };
+        let (mut push, envelope) = (self.publisher(0).await?, &vec![0x5a; bytes]);
+        let mut confirmed = Vec::new();
+        for first in (0..inboxes).step_by(FILLED_AT_ONCE) {
+            let session = push.session.as_mut().context("no session")?;
+            let end = inboxes.min(first + FILLED_AT_ONCE as u64);
+            for recipient in (first..end).map(scattered_key) {
+                session.add(&Frame::Push {
+                    recipient,
+                    envelope,
+                })?;
+            }
+            push.flush().await?;
+            while (confirmed.len() as u64) < end {
+                push.confirmed(&mut confirmed).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+const FILLED_AT_ONCE: usize = 64;
+
+/// The key of an inbox that nobody opens. Like real keys, these are in no order.
+fn scattered_key(number: u64) -> NoisePublic {
+    let scattered = number.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes();
+    NoisePublic::from_bytes(std::array::from_fn(|index| scattered[index % 8]))
 }
 
 /// The device of an inbox.
@@ -103,7 +176,11 @@ impl Peer for Sealpost {
     type Consumer = Receive;
 
     fn publishers_per_inbox(&self, load: Load) -> usize {
-        if self.is_fresh { load.window() } else { 1 }
+        if self.mode.reconnects() {
+            load.window()
+        } else {
+            1
+        }
     }
 
     async fn make(&self, _number: u64) -> anyhow::Result<()> {
@@ -115,7 +192,7 @@ impl Peer for Sealpost {
     }
 
     async fn publisher(&self, number: u64) -> anyhow::Result<Push> {
-        let session = if self.is_fresh {
+        let session = if self.mode.reconnects() {
             None
         } else {
             Some(Session::push(*self).await?)
@@ -150,8 +227,13 @@ impl Publisher for Push {
             self.session = Some(Session::push(self.relay).await?);
         }
         let session = self.session.as_mut().context("no session")?;
+        let recipient = match self.relay.mode {
+            Mode::Handshake => return Ok(()),
+            Mode::Spread(inboxes) => scattered_key(OsRng.next_u64() % inboxes),
+            Mode::Reused | Mode::Fresh => self.recipient,
+        };
         session.add(&Frame::Push {
-            recipient: self.recipient,
+            recipient,
             envelope: body,
         })
     }
@@ -164,6 +246,11 @@ impl Publisher for Push {
     }
 
     async fn confirmed(&mut self, into: &mut Vec<u64>) -> anyhow::Result<()> {
+        if self.relay.mode == Mode::Handshake {
+            self.session = None;
+            self.order.next(into);
+            return Ok(());
+        }
         let session = self.session.as_mut().context("no session")?;
         let order = &mut self.order;
         session
@@ -175,7 +262,7 @@ impl Publisher for Push {
                 other => bail!("the relay says {other:?}"),
             })
             .await?;
-        if self.relay.is_fresh {
+        if self.relay.mode.reconnects() {
             self.session = None;
         }
         Ok(())
