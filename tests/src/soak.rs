@@ -35,7 +35,7 @@ use crate::stream_account::{StreamAccount, StreamId, StreamTally};
 /// Devices that push, and devices that receive.
 const SENDERS: u32 = 12;
 const RECIPIENTS: u32 = 24;
-/// Pushes that a sender keeps unanswered.
+/// Pushes that a sender keeps unanswered; at most [`RECIPIENTS`].
 const UNANSWERED_MAX: usize = 24;
 /// Blobs that may be acknowledged and not yet delivered before senders pause.
 const BACKLOG_MAX: u64 = 20_000;
@@ -242,6 +242,11 @@ async fn push(
                 sender: number,
                 recipient,
             };
+            // A refused push doesn't stop those behind it, so the protocol promises order only to
+            // a sender with one unanswered push for each recipient.
+            if shared.may_refuse && unanswered.iter().any(|(other, _)| *other == id) {
+                continue;
+            }
             let blob = shared.account().send(id);
             unanswered.push_back((id, blob));
             say_push(session, id, blob).await?;
