@@ -257,7 +257,7 @@ fn the_containers_commands_keep_its_health_check_its_store_and_its_life() {
 
 #[test]
 fn no_key_no_store_and_no_build_of_this_machine_gets_into_the_image() {
-    let ignored = file(".containerignore");
+    let ignored = file(".dockerignore");
     let ignored: Vec<&str> = ignored.lines().collect();
     for pattern in [
         ".git",
@@ -268,6 +268,7 @@ fn no_key_no_store_and_no_build_of_this_machine_gets_into_the_image() {
         "**/*.hex",
         "**/*.db",
         "**/*.db-*",
+        "**/.env",
     ] {
         assert!(ignored.contains(&pattern), "{pattern}");
     }
