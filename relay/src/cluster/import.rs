@@ -125,7 +125,8 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Why it can't be copied. The cluster then has none of it.
+    /// Why it can't be copied. The cluster then has none of it, except for chunks that nothing
+    /// refers to, which the next attempt overwrites.
     pub async fn import(&self, path: &Path, key: NoisePublic) -> Result<Imported> {
         if !path.is_file() {
             return Err(ImportError::Missing);

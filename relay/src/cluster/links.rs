@@ -47,10 +47,23 @@ impl ClusterLinks {
         })
     }
 
-    /// Runs `rule` under the mailbox's lock, and writes what it changes, even if it refuses.
+    /// Applies a `rule` that stores no envelope and reads only its mailbox.
     async fn change<T: Send + 'static>(
         &self,
-        (id, envelope): (MailboxId, Bytes),
+        id: MailboxId,
+        now_ms: u64,
+        rule: impl FnOnce(&mut MailboxIndex) -> Result<T, Refusal> + Send + 'static,
+    ) -> Result<T, MailboxError> {
+        let applying = self.apply(id, Bytes::new(), now_ms, |index, _| Ok(rule(index)));
+        applying.await
+    }
+
+    /// Runs `rule` under the mailbox's lock, and writes what it changes, even if it refuses.
+    /// `envelope` is the one that it may store.
+    async fn apply<T: Send + 'static>(
+        &self,
+        id: MailboxId,
+        envelope: Bytes,
         now_ms: u64,
         rule: impl FnOnce(&mut MailboxIndex, &Transaction<'_>) -> sql::Result<Result<T, Refusal>>
         + Send
@@ -77,7 +90,7 @@ impl ClusterLinks {
         making: Making,
         now_ms: u64,
     ) -> Result<Claimed, MailboxError> {
-        let claiming = self.change((access.mailbox, Bytes::new()), now_ms, move |index, sql| {
+        let claiming = self.apply(access.mailbox, Bytes::new(), now_ms, move |index, sql| {
             let all = Totals::read(sql)?.links.mailboxes;
             let others = all.saturating_sub(index.sums().mailboxes);
             let making = match making {
@@ -105,11 +118,11 @@ impl ClusterLinks {
             .unused_since(now_ms.saturating_sub(LINK_MAILBOX_LIFE_MS))
             .await?;
         for id in expired.iter().copied() {
-            let expire = move |index: &mut MailboxIndex, _: &Transaction<'_>| {
+            let expire = move |index: &mut MailboxIndex| {
                 index.expire(id, now_ms);
-                Ok(Ok(()))
+                Ok(())
             };
-            self.change((id, Bytes::new()), now_ms, expire).await?;
+            self.change(id, now_ms, expire).await?;
         }
         Ok(expired.len())
     }
@@ -204,7 +217,7 @@ impl Links for ClusterLinks {
         now_ms: u64,
     ) -> Result<Stored, MailboxError> {
         let (digest, bytes_max) = (EnvelopeDigest::of(&envelope)?, self.total_bytes_max);
-        let storing = self.change((access.mailbox, envelope), now_ms, move |index, sql| {
+        let storing = self.apply(access.mailbox, envelope, now_ms, move |index, sql| {
             let (_room, charge) = (room, charged_bytes(1, digest.bytes().into()));
             let has_room = Totals::read(sql)?.charged() + charge <= bytes_max;
             Ok(index.put(&access, direction, (sequence, digest), || has_room, now_ms))
@@ -218,27 +231,24 @@ impl Links for ClusterLinks {
         through: u64,
         now_ms: u64,
     ) -> Result<DirectionHead, MailboxError> {
-        let pruning = self.change((access.mailbox, Bytes::new()), now_ms, move |index, _| {
-            Ok(index.prune(&access, direction, through, now_ms))
-        });
-        pruning.await
+        let prune =
+            move |index: &mut MailboxIndex| index.prune(&access, direction, through, now_ms);
+        self.change(access.mailbox, now_ms, prune).await
     }
 
     async fn erase(&self, access: MailboxAccess, now_ms: u64) -> Result<(), MailboxError> {
-        let erasing = self.change((access.mailbox, Bytes::new()), now_ms, move |index, _| {
-            Ok(index.erase(&access, now_ms))
-        });
-        erasing.await
+        let erase = move |index: &mut MailboxIndex| index.erase(&access, now_ms);
+        self.change(access.mailbox, now_ms, erase).await
     }
 
     async fn retain(&self, known: &[MailboxId], now_ms: u64) -> Result<(), MailboxError> {
         let all = self.unused_since(i64::MAX.cast_unsigned()).await?;
         for id in all.into_iter().filter(|id| !known.contains(id)) {
-            let forget = move |index: &mut MailboxIndex, _: &Transaction<'_>| {
+            let forget = move |index: &mut MailboxIndex| {
                 index.forget(id);
-                Ok(Ok(()))
+                Ok(())
             };
-            self.change((id, Bytes::new()), now_ms, forget).await?;
+            self.change(id, now_ms, forget).await?;
         }
         Ok(())
     }

@@ -1,7 +1,8 @@
 //! The tables of a cluster, their version, and the key of its relays.
 //!
 //! A release that changes the tables adds a step. Relays of the release before stop serving once
-//! it has run.
+//! it has run. The steps share one transaction, which must end within a request's timeout, so a step
+//! can't rewrite a large table.
 
 use rusqlite::params;
 use sealpost_protocol::key::NoisePublic;
