@@ -20,7 +20,16 @@ impl CountingProxy {
     ///
     /// When there is no free port.
     pub fn start(target: u16) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        Self::start_on(0, target)
+    }
+
+    /// Forwards `port` to `target`.
+    ///
+    /// # Errors
+    ///
+    /// When the port is taken.
+    pub fn start_on(port: u16, target: u16) -> io::Result<Self> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         let (port, counts) = (listener.local_addr()?.port(), Arc::default());
         let weak = Arc::downgrade(&counts);
         thread::spawn(move || {
