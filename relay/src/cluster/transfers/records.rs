@@ -234,7 +234,6 @@ impl Records<'_> {
             .map(drop)
     }
 
-    /// Locks a transfer, and reads it with its latest upload.
     /// Reads a record without locking it.
     pub(in crate::cluster) fn read(&self, id: TransferId) -> Result<Option<Record>> {
         let sql = self.transaction.sql();
@@ -242,6 +241,7 @@ impl Records<'_> {
         Ok(found.map(|found| found.record))
     }
 
+    /// Locks a transfer, and reads it with its latest upload.
     fn lock(&self, id: TransferId) -> Result<Option<Found>> {
         self.transaction.lock_id("transfer", id.as_bytes())?;
         self.transaction
