@@ -1,7 +1,7 @@
 //! Standard input, whole or line by line. Nothing is cut or dropped without an error, and memory
 //! is bounded.
 
-use std::io::{self, BufRead, Read as _};
+use std::io::{self, BufRead, IsTerminal as _, Read as _};
 
 use sealpost_client::{Error, ErrorCode};
 use sealpost_relay::command_line::{decode_text, without_bom};
@@ -15,6 +15,9 @@ const TEXT_BYTES_MAX: u64 = 2_000_000;
 
 /// How many lines are read ahead.
 const LINES_AHEAD: usize = 8;
+
+/// How many lines of a pipe may fail to answer a question. `yes` would never stop sending them.
+const UNCLEAR_LINES_MAX: usize = 20;
 
 /// The text of a message: the argument, or for `-` the input without its final line breaks.
 pub(crate) fn message(argument: &str) -> Result<String, Failure> {
@@ -42,7 +45,10 @@ pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
 }
 
 /// The lines of the input. They are read on a thread of their own, which ends with the process.
-pub(crate) struct Lines(mpsc::Receiver<Result<String, Failure>>);
+pub(crate) struct Lines {
+    receiver: mpsc::Receiver<Result<String, Failure>>,
+    unclear: usize,
+}
 
 impl Lines {
     pub(crate) fn of_input() -> Self {
@@ -57,13 +63,23 @@ impl Lines {
                 }
             }
         });
-        Self(receiver)
+        Self {
+            receiver,
+            unclear: 0,
+        }
+    }
+
+    /// Counts a line that was no answer, and returns whether to ask again. A terminal is always
+    /// asked again, so that the rest of a pasted text doesn't reach the shell.
+    pub(crate) fn allows_retry(&mut self) -> bool {
+        self.unclear += 1;
+        self.unclear < UNCLEAR_LINES_MAX || io::stdin().is_terminal()
     }
 
     /// The next line; one that can't be read is reported and skipped. Cancel safe.
     pub(crate) async fn next(&mut self, output: Output) -> Option<String> {
         loop {
-            match self.0.recv().await? {
+            match self.receiver.recv().await? {
                 Ok(line) => return Some(line),
                 Err(failure) => output.fail(&failure),
             }

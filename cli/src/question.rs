@@ -57,13 +57,14 @@ impl Question {
         output: Output,
     ) -> Result<bool, Failure> {
         let lines = lines.get_or_insert_with(Lines::of_input);
-        loop {
-            let line = lines.next(output).await;
-            match self.understand(&line.ok_or_else(|| Failure::new("no-answer", Exit::Refused))?) {
+        while let Some(line) = lines.next(output).await {
+            match self.understand(&line) {
                 Some(answer) => return Ok(answer),
-                None => self.ask(output)?,
+                None if lines.allows_retry() => self.ask(output)?,
+                None => break,
             }
         }
+        Err(Failure::new("no-answer", Exit::Refused))
     }
 
     /// Asks before something that can't be undone, unless `--yes` has answered.

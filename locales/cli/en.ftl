@@ -733,11 +733,11 @@ error-man-unwritable = The man pages can't be written.
     .why = { system-says }
     .action = Name a folder that you can write to.
 error-no-answer = Nobody answered the question.
-    .why = The input has ended.
+    .why = The input has ended, or has none of the offered answers.
     .action = Run this in a terminal, and compare what both screens show.
 error-not-confirmed = Nothing was done.
     .why = { $reason ->
-            [ended] The input has ended.
+            [ended] The input has ended, or has none of the offered answers.
            *[no] The answer was no.
         }
     .action = Answer yes, or pass --yes, if you mean it.

@@ -47,7 +47,8 @@ pub(super) async fn choose(
             output.ask(CODE, &question(&candidates), &answers)?;
             match understood(&lines.next(output).await.ok_or_else(needed)?, &candidates) {
                 Ok(url) => return Ok(url),
-                Err(failure) => output.warn(&failure, "plain"),
+                Err(failure) if lines.allows_retry() => output.warn(&failure, "plain"),
+                Err(_) => return Err(needed()),
             }
         }
     };

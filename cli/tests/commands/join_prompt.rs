@@ -1,5 +1,6 @@
 //! What a person sees while `join` waits for an answer.
 
+use std::fs::File;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::Stdio;
 
@@ -39,5 +40,33 @@ fn status_lines_do_not_share_a_line_with_the_question() {
     assert!(screen.ends_with(question), "{screen}");
     for line in screen.lines().filter(|line| line.contains(question)) {
         assert_eq!(line.trim_end(), question);
+    }
+}
+
+#[test]
+fn pipe_without_an_answer_is_not_asked_for_ever() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let (_relay, address) = relay(folder);
+    for profile in ["host", "guest"] {
+        Ended::run(folder, profile, &["init", "--key-store", "file"]);
+    }
+    Ended::run(folder, "host", &["group", "new", "A", "--relay", &address]);
+    let mut pair = Running::start(folder, "host", &["pair"]);
+    let link = pair.wait_for_type("invitation")["link"].clone();
+    let input = folder.join("input");
+    for (target, line, questions, code) in [
+        ("3-civil-venture-define", "99\n", 20, "web-needed"),
+        // The first line answers the question about the relay.
+        (link.as_str().unwrap(), "y\n", 21, "no-answer"),
+    ] {
+        std::fs::write(&input, line.repeat(1_000)).unwrap();
+        let mut join = program(folder);
+        join.args(["--json", "--profile", "guest", "join", target]);
+        let output = join.stdin(File::open(&input).unwrap()).output().unwrap();
+        let screen = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(!output.status.success(), "{screen}");
+        assert_eq!(screen.matches(r#""type":"question""#).count(), questions);
+        assert!(screen.lines().last().unwrap().contains(code), "{screen}");
     }
 }
