@@ -97,7 +97,15 @@ impl Computer {
         let has_focus = format!("shown({}).includes(document.activeElement)", json!(field));
         self.until(&has_focus).await?;
         self.keys("ctrl+a").await?;
-        self.type_text(text).await
+        let (typed, rest) = text.split_at(text.find('\n').unwrap_or(text.len()));
+        self.type_text(typed).await?;
+        // WebKit queues keys and clicks separately, so a click could overtake the last keys.
+        let has_text = format!("document.activeElement.value === {}", json!(typed));
+        self.until(&has_text).await?;
+        match rest.is_empty() {
+            true => Ok(()),
+            false => self.type_text(rest).await,
+        }
     }
 
     pub(super) async fn resize(&self, [width, height]: Point) -> anyhow::Result<()> {
