@@ -135,8 +135,9 @@ struct GroupState {
     published: Option<Published>,
     /// The first message that was stored since the view was last built.
     stored_from: Option<u64>,
-    /// Whether messages are fetched from the relay.
-    is_receiving: bool,
+    /// Set while messages are fetched from the relay. Their handler has a weak reference to it,
+    /// because a strong one would keep the engine from being dropped.
+    receiver: Option<Arc<Engine>>,
     /// The features that each member has announced.
     features: BTreeMap<MemberId, u64>,
     /// Counts the reports after which the member history may have a new line.

@@ -43,12 +43,9 @@ impl Groups {
 
     /// Stores the device info in a received message, if it is one. Delivery works without it, so a
     /// failure is no reason to hold up the inbox.
-    pub(crate) async fn record_device_info(&self, group: &str, message: Message) {
-        let Ok(engine) = self.engine(group) else {
-            return;
-        };
+    pub(crate) async fn record_device_info(&self, group: &str, engine: &Engine, message: Message) {
         if engine.record_device_info(message).await == Ok(true) {
-            self.load_device_infos(group, &engine).await;
+            self.load_device_infos(group, engine).await;
         }
     }
 

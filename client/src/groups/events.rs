@@ -56,17 +56,22 @@ impl Groups {
     }
 
     fn start_receiving(&self, group: &str, engine: &Engine) {
-        if !self.set_flag(group, |group| &mut group.is_receiving) {
+        let start = |group: &mut GroupState| {
+            let is_first = group.receiver.is_none();
+            is_first.then(|| Arc::downgrade(group.receiver.insert(Arc::new(engine.clone()))))
+        };
+        let Some(receiver) = self.with(group, start).flatten() else {
             return;
-        }
+        };
         self.start_transfers(group);
         let (this, group) = (self.this.clone(), group.to_owned());
         // The engine stores the message itself. This fails only if the engine is closed.
         let _ = engine.on_message(move |message| {
-            let (this, group) = (this.clone(), group.clone());
+            let (this, group, receiver) = (this.clone(), group.clone(), receiver.clone());
             Box::pin(async move {
-                if let Some(this) = this.upgrade() {
-                    this.record_device_info(&group, message).await;
+                // A group that is closing is no longer listed, but its engine still receives.
+                if let (Some(this), Some(engine)) = (this.upgrade(), receiver.upgrade()) {
+                    this.record_device_info(&group, &engine, message).await;
                 }
                 Ok(())
             })
