@@ -47,10 +47,12 @@ async fn until_trace(phone: &Phone, marker: &str, is_wanted: bool) -> anyhow::Re
 async fn act(phone: &Phone, text: &str, buttons: &[&str]) -> anyhow::Result<()> {
     let row = format!("//li[.//*[@data-testid='message-text'][contains(., '{text}')]]");
     let more = format!("{row}//*[@data-testid='message-actions']");
-    // A receipt may redraw the row between the look and the tap.
+    // A receipt may redraw the row at any moment, also between the press and the release.
     let tap = async || {
-        let more = phone.client().find(Locator::XPath(&more)).await.ok()?;
-        more.click().await.ok()
+        if let Ok(more) = phone.client().find(Locator::XPath(&more)).await {
+            let _ = more.click().await;
+        }
+        phone.is_shown("actions").await.then_some(())
     };
     until_some(text, tap).await;
     for button in buttons {
