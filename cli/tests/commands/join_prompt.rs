@@ -2,23 +2,30 @@
 
 use std::fs::File;
 use std::io::{BufRead as _, BufReader, Write as _};
+use std::path::Path;
 use std::process::Stdio;
 
 use crate::program::{Ended, Running, program, relay};
 
-#[test]
-fn status_lines_do_not_share_a_line_with_the_question() {
-    let folder = tempfile::tempdir().unwrap();
-    let folder = folder.path();
-    let (_relay, address) = relay(folder);
+/// A relay, the host's `pair` and its invitation, with a profile `guest` that has yet to join.
+fn invite(folder: &Path) -> (Running, Running, String) {
+    let (relay, address) = relay(folder);
     for profile in ["host", "guest"] {
         Ended::run(folder, profile, &["init", "--key-store", "file"]);
     }
     Ended::run(folder, "host", &["group", "new", "A", "--relay", &address]);
     let mut pair = Running::start(folder, "host", &["pair"]);
     let link = pair.wait_for_type("invitation")["link"].clone();
-    let link = link.as_str().unwrap();
-    Ended::run(folder, "guest", &["join", link, "--yes", "--no-wait"]);
+    let link = link.as_str().expect("the link is a text");
+    (relay, pair, link.to_owned())
+}
+
+#[test]
+fn status_lines_do_not_share_a_line_with_the_question() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let (_relay, mut pair, link) = invite(folder);
+    Ended::run(folder, "guest", &["join", &link, "--yes", "--no-wait"]);
     let mut join = program(folder);
     join.args(["--profile", "guest", "join"]);
     let join = join.stdin(Stdio::piped()).stderr(Stdio::piped());
@@ -47,18 +54,12 @@ fn status_lines_do_not_share_a_line_with_the_question() {
 fn pipe_without_an_answer_is_not_asked_for_ever() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let (_relay, address) = relay(folder);
-    for profile in ["host", "guest"] {
-        Ended::run(folder, profile, &["init", "--key-store", "file"]);
-    }
-    Ended::run(folder, "host", &["group", "new", "A", "--relay", &address]);
-    let mut pair = Running::start(folder, "host", &["pair"]);
-    let link = pair.wait_for_type("invitation")["link"].clone();
+    let (_relay, _pair, link) = invite(folder);
     let input = folder.join("input");
     for (target, line, questions, code) in [
         ("3-civil-venture-define", "99\n", 20, "web-needed"),
         // The first line answers the question about the relay.
-        (link.as_str().unwrap(), "y\n", 21, "no-answer"),
+        (link.as_str(), "y\n", 21, "no-answer"),
     ] {
         std::fs::write(&input, line.repeat(1_000)).unwrap();
         let mut join = program(folder);
