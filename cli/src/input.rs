@@ -76,23 +76,29 @@ impl Lines {
         self.unclear < UNCLEAR_LINES_MAX || io::stdin().is_terminal()
     }
 
-    /// The next line; one that can't be read is reported and skipped. Cancel safe.
-    pub(crate) async fn next(&mut self, output: Output) -> Option<String> {
+    /// The next line, as an answer. One that can't be read is reported and counts as no answer.
+    /// Cancel safe.
+    pub(crate) async fn next_answer(&mut self, output: Output) -> Option<String> {
         loop {
             match self.receiver.recv().await? {
                 Ok(line) => return Some(line),
                 Err(failure) => output.fail(&failure),
             }
+            if !self.allows_retry() {
+                return None;
+            }
         }
     }
 }
 
-/// The next line to send. Never returns without an input, or after its end. Cancel safe.
+/// The next line to send; one that can't be read is reported and skipped. Never returns without an
+/// input, or after its end. Cancel safe.
 pub(crate) async fn next_text(lines: &mut Option<Lines>, output: Output) -> String {
     while let Some(input) = lines {
-        match input.next(output).await {
-            Some(line) if line.trim().is_empty() => {}
-            Some(line) => return line,
+        match input.receiver.recv().await {
+            Some(Ok(line)) if line.trim().is_empty() => {}
+            Some(Ok(line)) => return line,
+            Some(Err(failure)) => output.fail(&failure),
             None => *lines = None,
         }
     }

@@ -57,7 +57,7 @@ impl Question {
         output: Output,
     ) -> Result<bool, Failure> {
         let lines = lines.get_or_insert_with(Lines::of_input);
-        while let Some(line) = lines.next(output).await {
+        while let Some(line) = lines.next_answer(output).await {
             match self.understand(&line) {
                 Some(answer) => return Ok(answer),
                 None if lines.allows_retry() => self.ask(output)?,

@@ -45,7 +45,8 @@ pub(super) async fn choose(
         let answers: Vec<String> = candidates.iter().map(|one| one.web.to_text()).collect();
         loop {
             output.ask(CODE, &question(&candidates), &answers)?;
-            match understood(&lines.next(output).await.ok_or_else(needed)?, &candidates) {
+            let line = lines.next_answer(output).await.ok_or_else(needed)?;
+            match understood(&line, &candidates) {
                 Ok(url) => return Ok(url),
                 Err(failure) if lines.allows_retry() => output.warn(&failure, "plain"),
                 Err(_) => return Err(needed()),

@@ -56,10 +56,13 @@ fn pipe_without_an_answer_is_not_asked_for_ever() {
     let folder = folder.path();
     let (_relay, _pair, link) = invite(folder);
     let input = folder.join("input");
-    for (target, line, questions, code) in [
-        ("3-civil-venture-define", "99\n", 20, "web-needed"),
+    let (words, question) = ("3-civil-venture-define", r#""type":"question""#);
+    for (target, line, repeated, count, code) in [
+        (words, &b"99\n"[..], question, 20, "web-needed"),
+        (words, b"\xff\n", "text-not-utf8", 20, "web-needed"),
+        (&link, b"\xff\n", "text-not-utf8", 20, "no-answer"),
         // The first line answers the question about the relay.
-        (link.as_str(), "y\n", 21, "no-answer"),
+        (&link, b"y\n", question, 21, "no-answer"),
     ] {
         std::fs::write(&input, line.repeat(1_000)).unwrap();
         let mut join = program(folder);
@@ -67,7 +70,7 @@ fn pipe_without_an_answer_is_not_asked_for_ever() {
         let output = join.stdin(File::open(&input).unwrap()).output().unwrap();
         let screen = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(!output.status.success(), "{screen}");
-        assert_eq!(screen.matches(r#""type":"question""#).count(), questions);
+        assert_eq!(screen.matches(repeated).count(), count, "{screen}");
         assert!(screen.lines().last().unwrap().contains(code), "{screen}");
     }
 }

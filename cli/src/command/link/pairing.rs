@@ -60,7 +60,7 @@ pub(super) async fn join(api: &Connection, args: &LinkJoin, output: Output) -> R
     let url = match args.url.as_str() {
         "-" => lines
             .insert(Lines::of_input())
-            .next(output)
+            .next_answer(output)
             .await
             .unwrap_or_default(),
         url => url.to_owned(),
