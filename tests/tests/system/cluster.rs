@@ -103,13 +103,10 @@ fn file_arrives_through_rolling_restarts() -> anyhow::Result<()> {
     let _receiving = recipient.start(&["tail", "--save-to", &inbox.path().to_string_lossy()])?;
     let mut sending =
         sender.start(&["send", "--file", &source.to_string_lossy(), "--wait", "600"])?;
-    let chunks = || {
-        cluster
-            .primary
-            .relay_sql("SELECT count(*) FROM chunks")
-            .ok()
-    };
-    wait_until("the first chunk", || chunks().filter(|count| count != "0"))?;
+    wait_until("the first chunk", || {
+        let count = cluster.primary.relay_sql("SELECT count(*) FROM chunks");
+        count.ok().filter(|count| count != "0")
+    })?;
     // Otherwise the transfer could end before its relay's turn.
     sending.freeze(true)?;
     for index in 0..3 {
@@ -121,14 +118,29 @@ fn file_arrives_through_rolling_restarts() -> anyhow::Result<()> {
     ensure!(sending.wait()?.success(), "{:?}", sending.error()?);
     wait_until("the file", || target.exists().then_some(()))?;
     ensure!(digest(&target)? == digest(&source)?, "the file differs");
-    let chunks = || {
-        cluster
-            .primary
-            .relay_sql("SELECT count(*) FROM chunks")
-            .ok()
-    };
-    wait_until("the chunks' deletion", || {
-        chunks().filter(|count| count == "0")
+    expect_no_chunk_stays(&mut cluster)
+}
+
+/// A stopping relay's last writes may land after its upload's chunks were deleted. Those go in a
+/// second pass, ten minutes later.
+fn expect_no_chunk_stays(cluster: &mut Cluster) -> anyhow::Result<()> {
+    wait_until_empty(cluster, "uploads")?;
+    wait_until_empty(cluster, "garbage WHERE due_ms = 0")?;
+    let late_write = "INSERT INTO chunks SELECT upload, first, '' FROM garbage LIMIT 1
+        ON CONFLICT (upload, position) DO UPDATE SET chunk = '' RETURNING 'written'";
+    let written = cluster.primary.relay_sql(late_write)?;
+    ensure!(written.contains("written"), "no second pass is planned");
+    let ten_minutes_later = "UPDATE garbage SET due_ms = due_ms - 600000";
+    cluster.primary.relay_sql(ten_minutes_later)?;
+    // A relay collects garbage when it starts.
+    cluster.restart(0)?;
+    wait_until_empty(cluster, "garbage")?;
+    wait_until_empty(cluster, "chunks")
+}
+
+fn wait_until_empty(cluster: &Cluster, rows: &str) -> anyhow::Result<()> {
+    let query = format!("SELECT count(*) FROM {rows}");
+    wait_until(&format!("the deletion of {rows}"), || {
+        (cluster.primary.relay_sql(&query).ok()? == "0").then_some(())
     })
-    .map(drop)
 }
