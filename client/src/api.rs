@@ -52,6 +52,17 @@ macro_rules! api {
             $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body;)*)*
         }
 
+        /// Decodes a command's parameters and encodes them again. For fuzzing.
+        pub(crate) fn echo_params(method: &str, params: Value) -> Result<Value, Error> {
+            match method {
+                $($(stringify!($name) => {
+                    let [echo, ..] = [$(encode(decode::<$args>(params)?)?,)? Value::Null];
+                    Ok(echo)
+                })*)*
+                _ => Err(Error::new(ErrorCode::InvalidRequest).with_reason("method")),
+            }
+        }
+
         impl Connection {
             $($($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
                 let params = [$(encode($arg)?,)? Value::Null];

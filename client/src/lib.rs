@@ -15,6 +15,8 @@ mod context;
 pub mod doctor;
 mod error;
 pub mod event;
+#[doc(hidden)]
+pub mod fuzzing;
 mod groups;
 mod invitation;
 mod keys;

@@ -3,7 +3,7 @@
 //! Everything here blocks. An image is recognised by its content, never by its name, and only JPEG,
 //! PNG, GIF and WebP are decoded, under limits of size and memory.
 
-mod location;
+pub(crate) mod location;
 mod search;
 #[cfg(test)]
 pub(crate) mod tests;

@@ -5,6 +5,7 @@
 
 mod channel;
 mod connection;
+pub(crate) mod fuzzing;
 mod server;
 mod socket;
 

@@ -25,6 +25,8 @@ mod durable_file;
 pub mod engine;
 pub mod export;
 mod folding;
+#[doc(hidden)]
+pub mod fuzzing;
 pub mod history;
 pub mod keys;
 pub mod link;

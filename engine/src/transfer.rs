@@ -13,7 +13,7 @@ mod error;
 mod file_name;
 mod folder;
 mod handle;
-mod history;
+pub(crate) mod history;
 mod job;
 mod reading;
 mod relay;

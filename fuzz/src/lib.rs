@@ -1,4 +1,4 @@
-//! What strangers can send to a relay, a link or a wormhole, or leave on a disk, as functions of bytes.
+//! What strangers can send to a relay or a device, or leave on a disk, as functions of bytes.
 //!
 //! Owns: one function per target, which panics when a rule is broken, and the bytes that each
 //! search starts from. Never does: search. `make fuzz` runs the targets under libFuzzer, and
@@ -9,6 +9,8 @@
 
 mod access_token;
 mod announcement;
+mod api_line;
+mod backup;
 mod chunk;
 mod control_message;
 mod conversation;
@@ -17,9 +19,13 @@ mod file_name;
 mod file_offer;
 mod frame;
 mod handshake;
+mod history;
 mod link;
 mod listing;
+mod phone_files;
+mod photo;
 mod prefix;
+mod protobuf;
 mod record;
 mod seeded;
 mod store_opener;
@@ -39,7 +45,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 19] = [
+pub const TARGETS: [Target; 24] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -134,6 +140,31 @@ pub const TARGETS: [Target; 19] = [
         name: "file_name",
         run: file_name::run,
         seeds: file_name::seeds,
+    },
+    Target {
+        name: "history",
+        run: history::run,
+        seeds: history::seeds,
+    },
+    Target {
+        name: "backup",
+        run: backup::run,
+        seeds: backup::seeds,
+    },
+    Target {
+        name: "photo",
+        run: photo::run,
+        seeds: photo::seeds,
+    },
+    Target {
+        name: "api_line",
+        run: api_line::run,
+        seeds: api_line::seeds,
+    },
+    Target {
+        name: "phone_files",
+        run: phone_files::run,
+        seeds: phone_files::seeds,
     },
 ];
 

@@ -123,6 +123,31 @@ fn file_names_are_replayed() {
 }
 
 #[test]
+fn histories_are_replayed() {
+    replay("history");
+}
+
+#[test]
+fn backups_are_replayed() {
+    replay("backup");
+}
+
+#[test]
+fn photos_are_replayed() {
+    replay("photo");
+}
+
+#[test]
+fn api_lines_are_replayed() {
+    replay("api_line");
+}
+
+#[test]
+fn phone_file_requests_are_replayed() {
+    replay("phone_files");
+}
+
+#[test]
 fn corpora_belong_to_targets_and_are_small() {
     let mut bytes = 0;
     for folder in std::fs::read_dir(corpora()).unwrap() {

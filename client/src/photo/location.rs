@@ -80,7 +80,7 @@ pub(super) fn may_keep_location(start: &[u8]) -> bool {
 }
 
 /// Patches in ascending order that don't overlap.
-pub(super) fn patches(photo: &[u8]) -> Vec<Patch> {
+pub(crate) fn patches(photo: &[u8]) -> Vec<Patch> {
     let mut edited = photo.to_vec();
     match Container::of(photo) {
         Some(Container::Png) => png::erase(&mut edited),

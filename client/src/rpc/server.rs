@@ -217,18 +217,11 @@ impl Peer {
 
     /// The response to a line; none for a notification.
     async fn answer(&self, line: &[u8]) -> Option<Value> {
-        let Ok(mut request) = serde_json::from_slice::<Value>(line) else {
-            return Some(response(Value::Null, Err(invalid("parse"))));
+        let (id, method, params) = match parse_request(line) {
+            Ok(request) => request,
+            Err(refusal) => return Some(refusal),
         };
-        let params = request
-            .get_mut("params")
-            .map(Value::take)
-            .unwrap_or_default();
-        let id = request.get("id").cloned();
-        let Some(method) = request.get("method").and_then(Value::as_str) else {
-            return Some(response(id.unwrap_or_default(), Err(invalid("request"))));
-        };
-        let outcome = self.call(method, params).await;
+        let outcome = self.call(&method, params).await;
         Some(response(id?, outcome))
     }
 
@@ -361,11 +354,22 @@ impl Listener for Peer {
     }
 }
 
+/// The id, the method and the parameters in a line, or the response that refuses it.
+pub(super) fn parse_request(line: &[u8]) -> Result<(Option<Value>, String, Value), Value> {
+    let Ok(mut request) = serde_json::from_slice::<Value>(line) else {
+        return Err(response(Value::Null, Err(invalid("parse"))));
+    };
+    match ["id", "method", "params"].map(|key| request.get_mut(key).map(Value::take)) {
+        [id, Some(Value::String(method)), params] => Ok((id, method, params.unwrap_or_default())),
+        [id, ..] => Err(response(id.unwrap_or_default(), Err(invalid("request")))),
+    }
+}
+
 fn invalid(reason: &str) -> Error {
     Error::new(ErrorCode::InvalidRequest).with_reason(reason)
 }
 
-fn response(id: Value, outcome: Result<Value, Error>) -> Value {
+pub(super) fn response(id: Value, outcome: Result<Value, Error>) -> Value {
     let error = match outcome {
         Ok(result) => return json!({ "id": id, "result": result }),
         Err(error) => error,

@@ -9,7 +9,7 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng, OsRng, RngCore};
 
 use super::record::{GroupPart, Kind, ProfilePart, read};
 use super::seal::Opener;
@@ -64,6 +64,24 @@ pub fn restore(
     let staging = Staging::start(profile, key_store)?;
     let (restored, plan) = staging.fill(opener, progress, rng)?;
     progress.check()?;
+    staging.commit(&restored.groups, &plan)?;
+    Ok(restored)
+}
+
+/// As [`restore`], from records that are already decrypted. For fuzzing.
+pub(crate) fn restore_plaintext(
+    profile: &Profile,
+    key_store: &dyn KeyStore,
+    plaintext: &[u8],
+) -> Result<Restored, BackupError> {
+    // Most inputs end here, before they have cost a database.
+    let mut records = Opener::of_plaintext(plaintext);
+    while !matches!(read(&mut records)?, Kind::End(_)) {}
+    let (staging, opener) = (
+        Staging::start(profile, key_store)?,
+        Opener::of_plaintext(plaintext),
+    );
+    let (restored, plan) = staging.fill(opener, &Progress::default(), &mut OsRng)?;
     staging.commit(&restored.groups, &plan)?;
     Ok(restored)
 }

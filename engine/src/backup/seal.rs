@@ -157,6 +157,21 @@ pub(super) struct Opener<R: Read> {
     taken: usize,
 }
 
+impl Opener<std::io::Empty> {
+    /// An opener that has just decrypted its last part.
+    pub(super) fn of_plaintext(text: &[u8]) -> Self {
+        Self {
+            from: std::io::empty(),
+            cipher: ChaCha20Poly1305::new(&Key::default()),
+            head: [0; HEAD_BYTES],
+            number: 1,
+            is_last: true,
+            text: Zeroizing::new(text.to_vec()),
+            taken: 0,
+        }
+    }
+}
+
 impl<R: Read> Opener<R> {
     /// Reads the head. Takes as long and as much as it says, within limits.
     pub(super) fn start(mut from: R, passphrase: &str) -> Result<Self, BackupError> {

@@ -256,7 +256,7 @@ impl Transfers {
 }
 
 /// The first whole records of `bytes`, and their length.
-fn records(bytes: &[u8]) -> (Vec<MessagePart>, usize) {
+pub(crate) fn records(bytes: &[u8]) -> (Vec<MessagePart>, usize) {
     let (mut found, mut rest) = (Vec::new(), bytes);
     while found.len() < MESSAGES_AT_ONCE {
         let mut next = rest;

@@ -89,7 +89,12 @@ const CRATE_RULES: [CrateRule; 10] = [
     },
     CrateRule {
         name: "sealpost-fuzz",
-        may_use: &["sealpost-protocol", "sealpost-relay"],
+        may_use: &[
+            "sealpost-protocol",
+            "sealpost-engine",
+            "sealpost-relay",
+            "sealpost-client",
+        ],
         tests_may_use: &["sealpost-testkit"],
         sentence: "fuzzing feeds what takes bytes from outside, and nothing stands on it",
     },
