@@ -59,7 +59,8 @@ impl Channel {
                 } else if let Some(id) = message["id"].as_u64() {
                     let outcome = match message.get_mut("error") {
                         Some(error) => {
-                            Err(decode(error["data"].take()).unwrap_or_else(|error| error))
+                            let data = error.get_mut("data").map(Value::take);
+                            Err(decode(data.unwrap_or_default()).unwrap_or_else(|error| error))
                         }
                         None => Ok(message["result"].take()),
                     };
