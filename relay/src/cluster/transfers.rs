@@ -38,7 +38,7 @@ pub(super) struct ClusterTransfers {
     collecting: Arc<tokio::sync::Mutex<()>>,
     /// Held by the one task that waits to collect next.
     waiting: Arc<tokio::sync::Mutex<()>>,
-    /// Held while an upload is admitted, so that those who wait take no connections.
+    /// Held while an upload is admitted or grows, so that those who wait take no connections.
     admitting: Arc<tokio::sync::Mutex<()>>,
 }
 
@@ -161,7 +161,7 @@ impl Transfers for ClusterTransfers {
             return Err(Rejection::Unavailable);
         }
         let (id, number) = (request.id, OsRng.next_u64().cast_signed());
-        let life_ms = self.files.config.life_ms;
+        let (life_ms, growing) = (self.files.config.life_ms, request.clone());
         let _admitting = self.admitting.lock().await;
         let record = self
             .change(move |records| records.begin(&request, number, life_ms))
@@ -171,6 +171,7 @@ impl Transfers for ClusterTransfers {
             transfers: self.clone(),
             id,
             number,
+            growing: (record.unreserved_bytes() > 0).then_some(growing),
             record,
             writes: Mutex::default(),
         }))
@@ -233,6 +234,8 @@ struct ClusterUpload {
     transfers: ClusterTransfers,
     id: TransferId,
     number: i64,
+    /// See [`Records::advance`].
+    growing: Option<UploadRequest>,
     /// As it was when the upload began.
     record: Record,
     /// The writes overlap, as far as the session's window lets them.
@@ -267,9 +270,13 @@ impl Upload for ClusterUpload {
             let written = writing.await.map_err(|_| Rejection::Unavailable)?;
             written.map_err(|error| self.transfers.reject(error))?;
         }
-        let (id, number) = (self.id, self.number);
+        let (id, number, growing) = (self.id, self.number, self.growing.clone());
+        let _admitting = match growing {
+            Some(_) => Some(self.transfers.admitting.lock().await),
+            None => None,
+        };
         self.transfers
-            .change(move |records| records.advance(id, number, chunks))
+            .change(move |records| records.advance(id, number, chunks, growing.as_ref()))
             .await
     }
 

@@ -2,8 +2,10 @@
 //!
 //! Pure: the time and the quotas are arguments, and the caller stores what changes.
 //!
-//! Invariant: at most [`TRANSFERS_MAX`] transfers are live, and their charges fitted the relay's
-//! quota and their token's when they were admitted.
+//! Invariants:
+//! - at most [`TRANSFERS_MAX`] transfers are live;
+//! - a transfer is created, and its charge grows, only while its whole size fits beside the charges
+//!   of the others. So the quotas hold, and the last one to grow can always finish.
 
 use std::collections::BTreeMap;
 
@@ -23,6 +25,7 @@ const TOKEN_TRANSFERS_MAX: usize = TRANSFERS_MAX / 2;
 pub(crate) const TOMBSTONES_MAX: usize = 10_000;
 
 /// A request to create a transfer or to resume its upload.
+#[derive(Clone)]
 pub(crate) struct UploadRequest {
     pub(crate) id: TransferId,
     pub(crate) layout: Layout,
@@ -35,7 +38,8 @@ pub(crate) struct UploadRequest {
 
 impl UploadRequest {
     /// The record with which the upload continues: the existing one, or a new one if it fits.
-    /// `usage` returns the count and the charge of an access token's live transfers, or of all.
+    /// `usage` returns the count and the charge of an access token's live transfers, or of all,
+    /// without this one.
     pub(crate) fn admit(
         &self,
         existing: Option<&Record>,
@@ -45,8 +49,10 @@ impl UploadRequest {
     ) -> Result<Record, Rejection> {
         if let Some(record) = existing {
             record.stored()?;
-            let is_same = record.layout == self.layout;
-            return is_same.then(|| record.clone()).ok_or(Rejection::Malformed);
+            if record.layout != self.layout {
+                return Err(Rejection::Malformed);
+            }
+            return self.check_growth(record, usage).map(|()| record.clone());
         }
         let charge = self.layout.sealed_bytes().max(CHARGE_BYTES_MIN);
         if self.layout.sealed_bytes() > self.bytes_max {
@@ -71,6 +77,29 @@ impl UploadRequest {
         })
     }
 
+    /// Checks that `record` may gain chunks. `usage` is as in [`Self::admit`].
+    pub(crate) fn check_growth(
+        &self,
+        record: &Record,
+        usage: impl Fn(Option<TokenHash>) -> (usize, u64),
+    ) -> Result<(), Rejection> {
+        if record.unreserved_bytes() == 0 {
+            return Ok(());
+        }
+        let bytes = record.layout.sealed_bytes();
+        // After a quota was lowered below its size, it can still finish alone.
+        let has_room = |account, max: u64| fits(usage(account).1, bytes, max.max(bytes));
+        // A sender that has changed its token since must not escape the quota.
+        let accounts = self.accounts.iter().flatten();
+        let own = accounts.max_by_key(|(token, _)| Some(*token) == record.account);
+        if own.is_some_and(|(_, max)| record.account.is_some() && !has_room(record.account, *max)) {
+            return Err(Rejection::ByteQuota);
+        }
+        has_room(None, self.bytes_max)
+            .then_some(())
+            .ok_or(Rejection::RelayFull)
+    }
+
     fn choose_account(
         &self,
         accounts: &[(TokenHash, u64)],
@@ -93,6 +122,8 @@ impl UploadRequest {
 #[derive(Default)]
 pub(super) struct Ledger {
     records: BTreeMap<TransferId, Record>,
+    /// The next charges of the records that are being saved.
+    growing: BTreeMap<TransferId, u64>,
 }
 
 impl Ledger {
@@ -108,10 +139,12 @@ impl Ledger {
     }
 
     pub(super) fn insert(&mut self, id: TransferId, record: Record) {
+        self.growing.remove(&id);
         self.records.insert(id, record);
     }
 
     pub(super) fn remove(&mut self, id: &TransferId) {
+        self.growing.remove(id);
         self.records.remove(id);
     }
 
@@ -122,16 +155,33 @@ impl Ledger {
         now_ms: u64,
         life_ms: u64,
     ) -> Result<Record, Rejection> {
-        let usage = |account: Option<TokenHash>| {
-            let records = self.records.values();
-            usage_of(records.filter(|record| account.is_none() || record.account == account))
-        };
+        let usage = |account| self.usage_of(account, Some(request.id));
         request.admit(self.get(&request.id), usage, now_ms, life_ms)
+    }
+
+    /// Reserves the charge of `next`, which the caller then stores and inserts.
+    pub(super) fn grow(&mut self, request: &UploadRequest, next: &Record) -> Result<(), Rejection> {
+        let record = self.get(&request.id).ok_or(Rejection::TransferUnknown)?;
+        request.check_growth(record, |account| self.usage_of(account, Some(request.id)))?;
+        self.growing.insert(request.id, next.charge());
+        Ok(())
     }
 
     /// How many transfers are live, and what they count against the relay's quota.
     pub(super) fn usage(&self) -> (usize, u64) {
-        usage_of(self.records.values())
+        self.usage_of(None, None)
+    }
+
+    fn usage_of(&self, account: Option<TokenHash>, except: Option<TransferId>) -> (usize, u64) {
+        let counted = self.records.iter().filter(|(id, record)| {
+            record.is_live()
+                && Some(**id) != except
+                && (account.is_none() || record.account == account)
+        });
+        counted.fold((0, 0), |(count, bytes), (id, record)| {
+            let charge = self.growing.get(id).copied().unwrap_or(record.charge());
+            (count + 1, bytes + charge)
+        })
     }
 
     /// The records whose time is over.
@@ -151,13 +201,6 @@ impl Ledger {
         }
         ended.iter().take(surplus).map(|(_, id)| **id).collect()
     }
-}
-
-fn usage_of<'a>(records: impl Iterator<Item = &'a Record>) -> (usize, u64) {
-    let live = records.filter(|record| record.is_live());
-    live.fold((0, 0), |(count, bytes), record| {
-        (count + 1, bytes + record.charge())
-    })
 }
 
 /// A quota below the minimum charge still holds one transfer.

@@ -18,6 +18,7 @@ use tokio::sync::Semaphore;
 
 use super::chunk_store::{ChunkFolder, ChunkStore};
 use super::ledger::Ledger;
+use super::record::Record;
 use super::transfer::Transfer;
 use super::{Buffer, Files, Transfers, Upload, UploadRequest};
 use crate::config::Config;
@@ -120,13 +121,15 @@ impl LocalTransfers {
         has_room.then_some(()).ok_or(Rejection::RelayFull)
     }
 
-    /// The bytes that the connected uploaders of other transfers are still going to write.
+    /// The bytes that the connected uploaders of other transfers may write before their next commit.
     pub(super) fn promised_bytes(&self, except: &TransferId) -> u64 {
         let in_use = Vec::from_iter(lock(&self.in_use).values().filter_map(Weak::upgrade));
         let uploading = in_use.iter().filter(|one| one.is_uploading());
         let others = uploading.filter(|one| one.id() != except);
-        let missing = |one: &Arc<Transfer>| Some(self.ledger().get(one.id())?.missing_bytes());
-        others.filter_map(missing).sum()
+        let promised = |one: &Record| one.missing_bytes().saturating_sub(one.unreserved_bytes());
+        others
+            .filter_map(|one| self.ledger().get(one.id()).map(promised))
+            .sum()
     }
 
     pub(super) fn ledger(&self) -> MutexGuard<'_, Ledger> {

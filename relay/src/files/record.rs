@@ -6,6 +6,7 @@
 
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::limit::CHUNKS_IN_FLIGHT_MAX;
 use sealpost_protocol::transfer::Layout;
 
 /// Identifies the encoding and its version.
@@ -16,6 +17,14 @@ pub(crate) const ABANDONED_AFTER_MS: u64 = 24 * 3_600_000;
 
 /// The least that a transfer counts against a quota, so that a quota also bounds their number.
 pub(crate) const CHARGE_BYTES_MIN: u64 = 1 << 20;
+
+/// How many leading chunks an upload may have written while `stored` are durable.
+pub(crate) const fn writable_chunks(stored: u32) -> u32 {
+    match stored {
+        0 => 1,
+        _ => stored.saturating_add(CHUNKS_IN_FLIGHT_MAX),
+    }
+}
 
 /// One transfer, or its tombstone.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -55,12 +64,19 @@ impl Record {
         }
     }
 
-    /// What it counts against quotas: its whole size, from the start.
+    /// What it counts against quotas: the chunks that it has or may be writing. The size that
+    /// its sender has merely declared takes nothing from others.
     pub(crate) fn charge(&self) -> u64 {
         match self.is_live() {
-            true => self.layout.sealed_bytes().max(CHARGE_BYTES_MIN),
+            true => (self.layout.sealed_bytes() - self.unreserved_bytes()).max(CHARGE_BYTES_MIN),
             false => 0,
         }
+    }
+
+    /// The bytes that its charge doesn't cover yet.
+    pub(crate) fn unreserved_bytes(&self) -> u64 {
+        let reserved = Layout::offset(writable_chunks(self.chunks));
+        self.layout.sealed_bytes().saturating_sub(reserved)
     }
 
     /// The bytes of its durable chunks.

@@ -38,7 +38,7 @@ type Locked<'a> = MutexGuard<'a, ()>;
 pub(super) struct LocalUpload {
     transfer: Arc<Transfer>,
     epoch: u64,
-    layout: Layout,
+    request: UploadRequest,
     first: u32,
 }
 
@@ -94,7 +94,7 @@ impl Transfer {
             Ok(LocalUpload {
                 transfer: Arc::clone(this),
                 epoch: this.revoke_upload(locked),
-                layout: record.layout,
+                request,
                 first: record.chunks,
             })
         })
@@ -307,7 +307,7 @@ impl Drop for Transfer {
 #[async_trait]
 impl Upload for LocalUpload {
     fn layout(&self) -> Layout {
-        self.layout
+        self.request.layout
     }
 
     fn first(&self) -> u32 {
@@ -334,6 +334,7 @@ impl Upload for LocalUpload {
 
     async fn commit(&self, chunks: u32) -> Result<(), Rejection> {
         let (this, epoch) = (Arc::clone(&self.transfer), self.epoch);
+        let request = self.request.clone();
         let job = move || {
             let synced = this.local.store.sync_chunks(&this.id);
             let locked = lock(&this.record_lock);
@@ -341,6 +342,12 @@ impl Upload for LocalUpload {
             this.local.checked(synced)?;
             let mut record = this.record()?;
             (record.chunks, record.active_at_ms) = (chunks, this.local.files.clock.now_ms());
+            // Of several uploads that would fill the disk together, some stop while one still fits.
+            if let rest @ 1.. = record.unreserved_bytes() {
+                this.local
+                    .check_disk(rest + this.local.promised_bytes(&this.id))?;
+            }
+            this.local.ledger().grow(&request, &record)?;
             this.save(&locked, record)
         };
         self.transfer.local.run(job).await

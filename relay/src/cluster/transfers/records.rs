@@ -114,7 +114,7 @@ impl Records<'_> {
         upload: i64,
         life_ms: u64,
     ) -> Result<Record, Failure> {
-        // The quotas are exact, because transfers are admitted one at a time.
+        // The quotas are exact, because transfers are admitted and grow one at a time.
         self.transaction.lock("transfers", 0)?;
         let (id, mut found) = (request.id, self.lock(request.id)?);
         if found
@@ -123,13 +123,7 @@ impl Records<'_> {
         {
             self.remove(id)?;
         }
-        let usage = self.usage()?;
-        let usage = |account: Option<TokenHash>| {
-            let own = usage
-                .iter()
-                .filter(|(one, _)| account.is_none() || **one == account);
-            own.fold((0, 0), |sum, (_, one)| (sum.0 + one.0, sum.1 + one.1))
-        };
+        let usage = self.usage_without(id)?;
         let existing = found.as_ref().map(|found| &found.record);
         let record = request.admit(existing, usage, self.now_ms, life_ms)?;
         if let Some(Found { upload, .. }) = found {
@@ -141,10 +135,23 @@ impl Records<'_> {
     }
 
     /// Records that the first `chunks` chunks are stored, unless `upload` has been replaced.
-    pub(super) fn advance(&self, id: TransferId, upload: i64, chunks: u32) -> Result<(), Failure> {
+    /// `growing` is its request, unless its whole size was reserved when it began.
+    pub(super) fn advance(
+        &self,
+        id: TransferId,
+        upload: i64,
+        chunks: u32,
+        growing: Option<&UploadRequest>,
+    ) -> Result<(), Failure> {
+        if growing.is_some() {
+            self.transaction.lock("transfers", 0)?;
+        }
         let mut found = Found::live(self.lock(id)?, self.now_ms)?;
         if found.upload != upload {
             return Err(Rejection::Unavailable.into());
+        }
+        if let Some(request) = growing {
+            request.check_growth(&found.record, self.usage_without(id)?)?;
         }
         (found.record.chunks, found.record.active_at_ms) = (chunks, self.now_ms);
         Ok(self.save(id, &found.record)?)
@@ -249,13 +256,22 @@ impl Records<'_> {
             .optional(LOOK_UP, params![id.as_bytes(), LATEST], Found::of)
     }
 
-    /// The count and the charge of live transfers, by their access token.
-    fn usage(&self) -> Result<BTreeMap<Option<TokenHash>, (usize, u64)>> {
-        let query = "SELECT account, count(*), sum(charge)::bigint FROM transfers WHERE charge > 0
-            GROUP BY account";
-        self.transaction.sql().all(query, &[], |row| {
-            let account = row.get::<Option<[u8; 32]>>(0)?.map(TokenHash::from_bytes);
-            Ok((account, (row.whole(1)? as usize, row.whole(2)?)))
+    /// The count and the charge of the other live transfers, for [`UploadRequest::admit`].
+    fn usage_without(&self, id: TransferId) -> Result<impl Fn(Option<TokenHash>) -> (usize, u64)> {
+        let query = "SELECT account, count(*), sum(charge)::bigint FROM transfers
+            WHERE charge > 0 AND id != ?1 GROUP BY account";
+        let usage: BTreeMap<_, _> =
+            self.transaction
+                .sql()
+                .all(query, params![id.as_bytes()], |row| {
+                    let account = row.get::<Option<[u8; 32]>>(0)?.map(TokenHash::from_bytes);
+                    Ok((account, (row.whole(1)? as usize, row.whole(2)?)))
+                })?;
+        Ok(move |account: Option<TokenHash>| {
+            let own = usage
+                .iter()
+                .filter(|(one, _)| account.is_none() || **one == account);
+            own.fold((0, 0), |sum, (_, one)| (sum.0 + one.0, sum.1 + one.1))
         })
     }
 

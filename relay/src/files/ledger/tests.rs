@@ -28,6 +28,17 @@ fn add(ledger: &mut Ledger, request: &UploadRequest) -> Result<Record, Rejection
     Ok(record)
 }
 
+/// Resumes or creates a transfer, and commits up to `more` chunks.
+fn upload(ledger: &mut Ledger, request: &UploadRequest, more: u32) -> Result<Record, Rejection> {
+    let mut record = add(ledger, request)?;
+    record.chunks = (record.chunks + more).min(record.layout.chunks());
+    ledger.grow(request, &record)?;
+    let reserved = ledger.usage();
+    ledger.insert(request.id, record.clone());
+    assert_eq!(ledger.usage(), reserved);
+    Ok(record)
+}
+
 fn record(bytes: u64) -> Record {
     add(&mut Ledger::default(), &request(0, bytes, u64::MAX)).unwrap()
 }
@@ -52,7 +63,7 @@ fn first_token_with_room_is_charged() {
     let mut charged = |number, bytes| {
         let mut request = request(number, bytes, u64::MAX);
         request.accounts = Some(vec![(hash(7), 2 * MIB), (hash(8), 3 * MIB)]);
-        add(&mut ledger, &request).map(|record| record.account.unwrap())
+        upload(&mut ledger, &request, 1).map(|record| record.account.unwrap())
     };
     assert_eq!(charged(0, 2 * MIB), Ok(hash(7)));
     assert_eq!(charged(1, 2 * MIB), Ok(hash(8)));
@@ -127,6 +138,25 @@ fn record_has_fixed_bytes_and_a_tombstone_can_overwrite_it() {
 
 proptest! {
     #[test]
+    fn interleaved_uploads_stay_within_the_quota_and_can_all_finish(
+        sizes in prop::array::uniform5(1_u64..=100),
+        steps in prop::collection::vec((0_usize..5, 0_u32..=12), 1..60),
+    ) {
+        let mut ledger = Ledger::default();
+        let request = |number| request(number, sizes[number] * MIB, 100 * MIB);
+        for (number, more) in steps {
+            let _ = upload(&mut ledger, &request(number), more);
+            prop_assert!(ledger.usage().1 <= 100 * MIB);
+        }
+        for request in (0..25).map(|turn| request(turn % 5)) {
+            if upload(&mut ledger, &request, 100).is_ok() {
+                ledger.remove(&request.id);
+            }
+        }
+        prop_assert_eq!(ledger.usage(), (0, 0));
+    }
+
+    #[test]
     fn live_transfers_never_exceed_the_quota(
         steps in prop::collection::vec((0_usize..12, 1_u64..6, any::<bool>()), 1..60),
     ) {
@@ -134,7 +164,7 @@ proptest! {
         for (number, chunks, cancels) in steps {
             let request = request(number, chunks * MIB, 10 * MIB);
             let fits = model.values().sum::<u64>() + chunks <= 10;
-            let result = add(&mut ledger, &request);
+            let result = upload(&mut ledger, &request, 1);
             if !model.contains_key(&number) {
                 prop_assert_eq!(result.is_ok(), fits);
             }

@@ -175,8 +175,16 @@ async fn replaced_upload_can_neither_write_nor_commit() {
 
 #[tokio::test]
 async fn disk_space_is_promised_to_connected_uploaders_only() {
-    let files = files(&Arc::default()).await;
+    let script = Arc::default();
+    let files = files(&script).await;
     let first = begin(&files, 1).await.unwrap();
+    assert!(
+        begin(&files, 2).await.is_ok(),
+        "an empty upload holds one chunk"
+    );
+    write(&files, &*first, 0).await.unwrap();
+    first.commit(1).await.unwrap();
+    script.free_bytes.fetch_sub(MIB, Ordering::Relaxed);
     assert_eq!(begin(&files, 2).await.err(), Some(Rejection::RelayFull));
     drop(first);
     assert!(begin(&files, 2).await.is_ok());

@@ -112,6 +112,7 @@ async fn token_quota_bounds_its_files_but_not_its_messages_or_other_tokens() {
     let (one, two) = (Some(&device(1)), Some(&device(2)));
     let [all, more, huge] = [(1, 3), (2, 1), (3, 4)].map(|(n, size)| Sample::new(n, size * MIB));
     assert_eq!(session.begin_as(all, one).await, stored(0));
+    session.put_all(all, 0..1).await;
     relay.restart().await;
     let mut session = Extension::open(&relay).await;
     assert_eq!(
@@ -128,11 +129,11 @@ async fn token_quota_bounds_its_files_but_not_its_messages_or_other_tokens() {
 }
 
 #[tokio::test]
-async fn quota_is_reserved_at_creation_across_restarts_and_freed_by_deletion() {
+async fn quota_is_reserved_by_chunks_across_restarts_and_freed_by_deletion() {
     let mut relay = with_quota(Some(5 * MIB)).await;
     let [first, second, huge] =
         [(1, 3), (2, 3), (3, 6)].map(|(n, size)| Sample::new(n, size * MIB));
-    upload(&relay, first, 0).await;
+    upload(&relay, first, 1).await;
     relay.restart().await;
     let mut session = Extension::open(&relay).await;
     assert_eq!(info(&mut session).await.transfer_bytes_max, 5 * MIB);
@@ -141,6 +142,46 @@ async fn quota_is_reserved_at_creation_across_restarts_and_freed_by_deletion() {
     assert_eq!(relay.file_stats().refused, 2);
     assert_eq!(session.send(first.delete()).await, Done);
     assert_eq!(session.begin(second).await, stored(0));
+}
+
+#[tokio::test]
+async fn empty_upload_leaves_the_tokens_quota_to_others() {
+    let builder = TestRelay::builder().files(|files| files.token_bytes_max = 4 * MIB);
+    let (relay, sender) = (builder.start().await, Some(&device(1)));
+    let (empty, real) = (Sample::new(1, 4 * MIB), Sample::new(2, 3 * MIB));
+    let mut idle = register(&relay, 1, MIB).await;
+    assert_eq!(idle.begin_as(empty, sender).await, stored(0));
+    let mut session = Extension::open(&relay).await;
+    assert_eq!(session.begin_as(real, sender).await, stored(0));
+    session.put_all(real, 0..3).await;
+    download(&relay, real).await;
+    // The quota still holds: the first upload has to wait for room.
+    idle.put(empty, 0).await.unwrap();
+    assert_eq!(idle.rejection().await, Rejection::ByteQuota);
+    assert_eq!(
+        session.begin_as(empty, sender).await,
+        Rejected(Rejection::ByteQuota)
+    );
+    assert_eq!(session.send(real.delete()).await, Done);
+    assert_eq!(session.begin_as(empty, sender).await, stored(0));
+    session.put_all(empty, 0..4).await;
+    download(&relay, empty).await;
+}
+
+#[tokio::test]
+async fn of_two_uploads_that_do_not_fit_together_one_finishes_and_then_the_other() {
+    let relay = with_quota(Some(29 * MIB)).await;
+    let [slow, fast] = [1, 2].map(|number| Sample::new(number, 16 * MIB));
+    let mut waiting = upload(&relay, slow, 1).await;
+    let mut session = upload(&relay, fast, 2).await;
+    waiting.put(slow, 1).await.unwrap();
+    assert_eq!(waiting.rejection().await, Rejection::RelayFull);
+    session.put_all(fast, 2..16).await;
+    assert_eq!(relay.file_stats().bytes, 29 * MIB);
+    assert_eq!(session.send(fast.delete()).await, Done);
+    assert_eq!(session.begin(slow).await, stored(1));
+    session.put_all(slow, 1..16).await;
+    download(&relay, slow).await;
 }
 
 #[tokio::test]

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use super::channel::{Decoded, Incoming, Outgoing};
 use super::{Ending, Session};
 use crate::endpoints::native::wire;
+use crate::files::record::writable_chunks;
 use crate::files::{Files, Upload, UploadRequest};
 
 /// What a device may have sent before it reads that its upload has stopped, and how long the
@@ -134,7 +135,7 @@ async fn receive(
             }
             other => return Ok(Some(other)),
         };
-        let has_room = stored.wait_for(|stored| next - stored < CHUNKS_IN_FLIGHT_MAX);
+        let has_room = stored.wait_for(|stored| next < writable_chunks(*stored));
         has_room.await.map_err(|_| Rejection::Unavailable)?;
         let mut payload = files.buffer(length + TAG_BYTES).await?;
         incoming.payload(&mut payload).await?;
