@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface::is_local;
 
-pub(crate) use self::near::{OwnNetwork, is_near};
+pub(crate) use self::near::{OwnNetwork, is_near, is_outside};
 use super::neighbourhood::AnnouncedService;
 use super::status::{ConnectFailure, Connection};
 use super::timing::{

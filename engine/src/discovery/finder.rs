@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 use super::{Discovery, Wish};
 use crate::actor::RelayRoute;
 use crate::clock::Clock;
-use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near};
+use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near, is_outside};
 use crate::core::neighbourhood::AnnouncedService;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
@@ -104,12 +104,14 @@ impl Search {
         let mut finding = Finding::new(places);
         // Nobody knows where this computer was before.
         finding.handle_network_change(self.clock.now_ms());
+        let mut public = Vec::new();
         loop {
             let now_ms = self.clock.now_ms();
             self.take_route(&mut finding, now_ms);
             if std::mem::take(&mut self.is_public_stale) {
-                finding.handle_public(self.public_addresses().await);
+                public = self.public_addresses().await;
             }
+            finding.handle_public(outside(&public));
             self.wish.look_for(*finding.places().given.public_key());
             finding.handle_announced(self.announced(finding.places()));
             // A query would tell the local network what the proxy is meant to hide.
@@ -198,7 +200,7 @@ impl Search {
     fn announced(&self, places: &RelayPlaces) -> Vec<AnnouncedService> {
         let mut services = self.discovery.announced_with(places.given.public_key());
         if !services.is_empty() {
-            let own = own_networks();
+            let own = own_networks(|one| fact(one).is_of_network());
             for service in &mut services {
                 service.addresses.retain(|address| is_near(address, &own));
             }
@@ -241,16 +243,28 @@ async fn probe(
     answer
 }
 
-/// The networks that this computer is in.
-fn own_networks() -> Vec<OwnNetwork> {
+/// Those of `addresses` that are in none of this computer's present networks, tunnels included.
+fn outside(addresses: &[RelayAddress]) -> Vec<RelayAddress> {
+    let mut addresses = addresses.to_vec();
+    if !addresses.is_empty() {
+        let own = own_networks(|_| true);
+        addresses.retain(|address| is_outside(address, &own));
+    }
+    addresses
+}
+
+/// The networks of this computer's chosen interfaces.
+fn own_networks(is_chosen: fn(&if_addrs::Interface) -> bool) -> Vec<OwnNetwork> {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
-    let of_network = interfaces.iter().filter(|one| fact(one).is_of_network());
-    let own = of_network.map(|one| OwnNetwork {
-        address: one.ip(),
-        prefix: match &one.addr {
-            if_addrs::IfAddr::V4(address) => address.prefixlen,
-            if_addrs::IfAddr::V6(address) => address.prefixlen,
-        },
-    });
+    let own = interfaces
+        .into_iter()
+        .filter(is_chosen)
+        .map(|one| OwnNetwork {
+            address: one.ip(),
+            prefix: match &one.addr {
+                if_addrs::IfAddr::V4(address) => address.prefixlen,
+                if_addrs::IfAddr::V6(address) => address.prefixlen,
+            },
+        });
     own.collect()
 }

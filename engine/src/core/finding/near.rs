@@ -1,13 +1,14 @@
-//! Which announced addresses may be those of a relay in the local network.
+//! Which announced addresses may be those of a relay in the local network, and which public
+//! addresses lie outside it.
 //!
-//! Owns one rule. Whoever announces chooses the address, and every device that looks for the
+//! Whoever announces chooses the address, and every device that looks for the
 //! relay connects there: an address that no network of this computer has could be anybody's, and
 //! a whole network of devices would be sent there together.
 
 use std::net::IpAddr;
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::interface::is_local;
+use sealpost_protocol::interface::{is_local, is_public};
 
 /// The shortest prefixes that are believed to be one network: a wrong one mustn't hold the world.
 const PREFIX_V4_MIN: u8 = 16;
@@ -44,6 +45,21 @@ pub(crate) fn is_near(relay: &RelayAddress, own: &[OwnNetwork]) -> bool {
     let is_own = |address| own.iter().any(|network| network.has(address));
     let is_believed = |address| is_local(address) || is_own(address);
     relay.ip().is_some_and(is_believed)
+}
+
+/// Whether a public address that a member has sent is tried: only outside this computer's networks,
+/// whose hosts can have global addresses behind a firewall. An IPv6 site has up to a /48
+/// (RFC 6177), of which an interface shows only its own subnet.
+pub(crate) fn is_outside(relay: &RelayAddress, own: &[OwnNetwork]) -> bool {
+    let site = |&OwnNetwork { address, prefix }| {
+        let prefix = match address {
+            IpAddr::V4(_) => prefix.max(PREFIX_V4_MIN),
+            IpAddr::V6(_) => PREFIX_V6_MIN,
+        };
+        OwnNetwork { address, prefix }
+    };
+    let is_own = |address| own.iter().map(site).any(|site| site.has(address));
+    relay.ip().is_some_and(|ip| is_public(ip) && !is_own(ip))
 }
 
 #[cfg(test)]
@@ -98,6 +114,32 @@ mod tests {
         }
         assert!(!near("203.0.113.200", &[]));
         assert!(near("203.0.113.200", &[("203.0.113.200", 32)]));
+    }
+
+    #[test]
+    fn public_address_in_the_recipients_own_network_is_not_tried() {
+        let own = [
+            ("2001:db8:1:2::9", 64),
+            ("2001:db8:7::9", 128),
+            ("203.0.113.9", 24),
+        ];
+        let own = own.map(|(address, prefix)| OwnNetwork {
+            address: address.parse().unwrap(),
+            prefix,
+        });
+        for (host, expected) in [
+            ("2001:db8:1:2::1", false),
+            ("2001:db8:1:2::9", false),
+            ("2001:db8:1:ff::1", false),
+            ("2001:db8:7::1", false),
+            ("203.0.113.1", false),
+            ("192.168.1.1", false),
+            ("2001:db8:2::1", true),
+            ("198.51.100.7", true),
+        ] {
+            let relay = RelayAddress::new(NoisePublic::from_bytes([7; 32]), host, 1, 2).unwrap();
+            assert_eq!(is_outside(&relay, &own), expected, "{host}");
+        }
     }
 
     #[test]
