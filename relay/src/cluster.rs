@@ -76,7 +76,7 @@ impl Cluster {
     ///
     /// Why the database or the bucket's settings can't be used. The bucket isn't contacted.
     pub async fn connect(config: &ClusterConfig) -> Result<Self, ClusterError> {
-        let (database, closing) = Database::connect(&config.dsn).await?;
+        let (database, closing) = Database::connect(config).await?;
         Ok(Self {
             chunks: transfers::chunk_storage(&database, config.bucket.as_ref())?,
             database,

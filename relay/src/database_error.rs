@@ -66,6 +66,15 @@ pub enum DatabaseError {
     /// Anything else, with its SQLSTATE.
     #[error("the database reports SQLSTATE {}", .0.escape_ascii())]
     Other([u8; 5]),
+    /// No relay has used it, and a new cluster was not to be created.
+    #[error("the database holds no relay's data")]
+    Empty,
+    /// Indexes or triggers are missing, which a dump creates after its rows.
+    #[error("the relay's tables in the database are incomplete, as during a restore")]
+    Incomplete,
+    /// Connections don't keep their server session, so settings and `LISTEN` don't work.
+    #[error("the database is behind a connection pooler in transaction mode, such as PgBouncer")]
+    Pooler,
 }
 
 impl DatabaseError {

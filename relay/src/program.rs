@@ -14,6 +14,7 @@ pub(crate) mod manual;
 pub(crate) mod run;
 mod setup;
 mod size;
+mod store_choice;
 pub(crate) mod token;
 
 use std::fmt::Display;

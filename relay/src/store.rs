@@ -31,6 +31,7 @@ mod mailboxes;
 mod memory;
 mod migration;
 mod operator;
+mod private_marker;
 mod reader;
 mod registry;
 mod schema;

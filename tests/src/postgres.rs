@@ -134,6 +134,37 @@ impl Postgres {
         Ok(())
     }
 
+    /// Saves the database `relay` with `pg_dump`, and replaces it with an empty one.
+    ///
+    /// # Errors
+    ///
+    /// When a step fails.
+    pub fn dump_and_recreate(&self) -> anyhow::Result<()> {
+        self.use_dump("pg_dump", &["--format=custom", "--file"])?;
+        self.sql("DROP DATABASE relay WITH (FORCE)")?;
+        self.sql("CREATE DATABASE relay OWNER relay").map(drop)
+    }
+
+    /// Loads `pre-data`, `data` or `post-data` of that dump.
+    ///
+    /// # Errors
+    ///
+    /// When `pg_restore` reports any error.
+    pub fn restore_section(&self, section: &str) -> anyhow::Result<()> {
+        self.use_dump("pg_restore", &["--section", section])
+    }
+
+    fn use_dump(&self, program: &str, options: &[&str]) -> anyhow::Result<()> {
+        let mut command = Command::new(script());
+        command.args([program, &self.port.to_string(), "--dbname=relay"]);
+        let output = command
+            .args(options)
+            .arg(self.folder().join("dump"))
+            .output()?;
+        ensure!(output.status.success(), "{output:?}");
+        Ok(())
+    }
+
     /// Changes a setting of the running server.
     ///
     /// # Errors

@@ -4,7 +4,8 @@
 //! - all connections of a [`Primary`] are to the same server process, and end together. Ids and
 //!   cursors that were read through one `Primary` are never used with another, because a promoted
 //!   standby may give the same ids again;
-//! - a commit whose wait for a synchronous standby was cancelled is never reported as a success.
+//! - a commit whose wait for a synchronous standby was cancelled is never reported as a success;
+//! - durability is relaxed for single transactions only, never for a session.
 
 use std::error::Error as _;
 use std::future::poll_fn;
@@ -31,20 +32,22 @@ const POOL_SIZE: usize = 15;
 
 /// The statements are planned once, perhaps while a queue's table is empty, so the planner is kept
 /// to its indexes. A relay that stops in the middle of a transaction must not hold up the others.
+/// `synchronous_commit` is always set, so that a reload of the server's settings can't lower it.
 const SESSION: &str = "
     SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off;
     SET enable_bitmapscan = off; SET statement_timeout = 0; SET client_min_messages = warning;
     SET default_transaction_isolation = 'read committed';
     SET lock_timeout = '8s'; SET idle_in_transaction_session_timeout = '5s';
-    SELECT set_config('synchronous_commit', 'on', false)
-    WHERE current_setting('synchronous_commit') IN ('off', 'local')";
+    SELECT set_config('synchronous_commit',
+        CASE WHEN level IN ('off', 'local') THEN 'on' ELSE level END, false)
+    FROM current_setting('synchronous_commit') AS level";
 
 const STARTED: &str = "SELECT pg_postmaster_start_time()";
 
 /// See the module.
 pub(super) struct Primary {
     pool: Pool,
-    /// Listens, notifies and pings. Its commits aren't waited for.
+    /// Listens, notifies and pings.
     pub(super) control: Client,
     /// Cancelling it closes every connection, which fails the statements in progress.
     pub(super) lost: CancellationToken,
@@ -63,11 +66,16 @@ impl Primary {
             tls,
             lost: lost.clone(),
         };
-        let (control, _) = connector.open(server.clone(), Some(notifier)).await?;
+        let limit = server.get_connect_timeout().copied().unwrap_or(TIMEOUT);
+        let opening = connector.open(server.clone(), Some(Arc::clone(&notifier)));
+        let opened = tokio::time::timeout(limit, opening).await;
+        let (control, _) = opened.map_err(|_| DatabaseError::TimedOut)??;
+        // Before any setting, which a pooler would pass on to its other clients.
+        let (other, _) = connector.open(server.clone(), None).await?;
+        if !notifier.can_listen(&control, other).await? {
+            return Err(DatabaseError::Pooler);
+        }
         control.batch_execute(SESSION).await?;
-        control
-            .batch_execute("SET synchronous_commit = off")
-            .await?;
         let started: SystemTime = control.query_one(STARTED, &[]).await?.try_get(0)?;
         let prepare = Hook::async_fn(move |client, _| {
             Box::pin(async move {

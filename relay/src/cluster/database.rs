@@ -19,7 +19,7 @@ use super::notifier::Notifier;
 use super::totals::{self, Totals};
 use super::transaction::{self, Mode, Transaction};
 use super::{schema, tls};
-use crate::config::Dsn;
+use crate::config::{ClusterConfig, Dsn};
 use crate::database_error::DatabaseError;
 use crate::metrics::StoreMetrics;
 use crate::mutex::lock;
@@ -74,9 +74,11 @@ impl From<SqlError> for DatabaseError {
 
 impl Database {
     /// Dropping the guard closes it.
-    pub(super) async fn connect(dsn: &Dsn) -> Result<(Arc<Self>, DropGuard), DatabaseError> {
+    pub(super) async fn connect(
+        config: &ClusterConfig,
+    ) -> Result<(Arc<Self>, DropGuard), DatabaseError> {
         let database = Arc::new(Self {
-            dsn: dsn.clone(),
+            dsn: config.dsn.clone(),
             runtime: Handle::current(),
             primary: Mutex::new(Err(DatabaseError::Disconnected)),
             key: OnceLock::new(),
@@ -87,7 +89,7 @@ impl Database {
             closed: CancellationToken::new(),
         });
         let closing = database.closed.clone().drop_guard();
-        let primary = database.reconnect().await?;
+        let primary = database.reconnect(!config.must_exist).await?;
         let (monitoring, closed) = (Arc::clone(&database), database.closed.clone());
         tokio::spawn(closed.run_until_cancelled_owned(monitoring.monitor(primary)));
         Ok((database, closing))
@@ -206,7 +208,10 @@ impl Database {
         for server in &self.dsn.servers {
             let (notifier, lost) = (Arc::clone(&self.notifier), self.closed.child_token());
             let connecting = Primary::connect(server, tls.clone(), notifier, lost);
-            let limit = server.get_connect_timeout().copied().unwrap_or(TIMEOUT);
+            // The login has the DSN's limit, and the checks after it that of a request.
+            let limit = server
+                .get_connect_timeout()
+                .map_or(TIMEOUT, |login| login.saturating_add(TIMEOUT));
             connected = (timeout(limit, connecting).await).unwrap_or(Err(DatabaseError::TimedOut));
             if connected.is_ok() {
                 break;
@@ -215,11 +220,13 @@ impl Database {
         connected
     }
 
-    async fn reconnect(self: &Arc<Self>) -> Result<Arc<Primary>, DatabaseError> {
+    /// Only the first connection `may_create` a cluster. A database that is empty later has been
+    /// recreated, and new tables would make a private cluster open and break its restore.
+    async fn reconnect(self: &Arc<Self>, may_create: bool) -> Result<Arc<Primary>, DatabaseError> {
         let primary = Arc::new(self.find_primary().await?);
         let key = self.key.get().copied();
         let prepare = move |transaction: &Transaction<'_>| {
-            schema::migrate(transaction)?;
+            schema::migrate(transaction, may_create)?;
             schema::check_privileges(transaction)?;
             key.map_or(Ok(()), |key| schema::claim_key(transaction, key))
         };
@@ -242,7 +249,7 @@ impl Database {
             self.notifier.wake_all();
             primary = loop {
                 sleep(RECONNECT_INTERVAL).await;
-                match self.reconnect().await {
+                match self.reconnect(false).await {
                     Ok(primary) => break primary,
                     Err(error) => *lock(&self.primary) = Err(self.note(error)),
                 }
@@ -253,9 +260,16 @@ impl Database {
     }
 
     async fn keep_pinging(&self, primary: &Primary) -> DatabaseError {
+        let first = OnceLock::new();
         let ping = async || {
-            let query = "SELECT version, pg_is_in_recovery() FROM sealpost_meta";
+            let query = "SELECT version, pg_is_in_recovery(), tableoid, pg_backend_pid()
+                FROM sealpost_meta";
             let row = primary.control.query_typed_one(query, &[]).await?;
+            // A dump has replaced the tables, or a pooler the session. Reconnecting checks both.
+            let ids: (u32, i32) = (row.try_get(2)?, row.try_get(3)?);
+            if *first.get_or_init(|| ids) != ids {
+                return Err(DatabaseError::Disconnected);
+            }
             schema::check_version(row.try_get::<_, i64>(0)?.try_into().unwrap_or(u32::MAX))?;
             if row.try_get(1)? {
                 return Err(DatabaseError::NotPrimary);

@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::key::NoisePublic;
@@ -25,6 +26,9 @@ const TOPICS_PER_PAYLOAD: usize = 120;
 /// Topics in one query of a sweep.
 const SWEPT_AT_ONCE: usize = 4_096;
 
+/// How long a test notification is awaited before the server is asked for it.
+const PROBE_WAIT: Duration = Duration::from_secs(1);
+
 /// A kind, and an id that is padded with zeros.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) struct Topic(pub(super) [u8; 33]);
@@ -32,6 +36,7 @@ pub(super) struct Topic(pub(super) [u8; 33]);
 impl Topic {
     const INBOX: u8 = 0;
     const WORMHOLE: u8 = 2;
+    const PROBE: u8 = 4;
 
     fn new(kind: u8, id: &[u8]) -> Self {
         let mut bytes = [kind].into_iter().chain(id.iter().copied());
@@ -152,6 +157,36 @@ impl Notifier {
             .for_each(|signal| signal.raise());
     }
 
+    /// Whether a notification from `other` reaches `control`. Behind a pooler in transaction mode it
+    /// doesn't, because an idle client has no server session.
+    pub(super) async fn can_listen(
+        self: &Arc<Self>,
+        control: &Client,
+        other: Client,
+    ) -> Result<bool, Error> {
+        let id = OsRng.next_u64();
+        let (channel, topic) = (
+            format!("sealpost_probe_{id}"),
+            Topic::new(Topic::PROBE, &id.to_be_bytes()),
+        );
+        let probe = self.subscribe(topic, Arc::default());
+        probe.take();
+        control.batch_execute(&format!("LISTEN {channel}")).await?;
+        let payload = hex::encode(topic.0);
+        let notify =
+            format!("SET LOCAL synchronous_commit = off; NOTIFY {channel}, 'probe {payload}'");
+        other.batch_execute(&notify).await?;
+        let has_arrived = tokio::time::timeout(PROBE_WAIT, probe.changed())
+            .await
+            .is_ok();
+        // A server that is only slow sends the notification before it answers this.
+        control.batch_execute("SELECT").await?;
+        control
+            .batch_execute(&format!("UNLISTEN {channel}"))
+            .await?;
+        Ok(has_arrived || probe.take())
+    }
+
     /// Listens on the channel of the connection's schema.
     pub(super) async fn listen(control: &Client) -> Result<(), Error> {
         let listen = "DO $$ BEGIN EXECUTE 'LISTEN sealpost_' || md5(current_schema()); END $$";
@@ -210,13 +245,16 @@ impl Notifier {
 
     /// Deletes the rows of `changes` that every relay has swept several times.
     pub(super) async fn forget_changes(control: &Client) -> Result<(), Error> {
-        let statement = "DELETE FROM changes WHERE topic = ANY (ARRAY(SELECT topic FROM changes
+        let statement = "SET LOCAL synchronous_commit = off;
+            DELETE FROM changes WHERE topic = ANY (ARRAY(SELECT topic FROM changes
             WHERE changed_at < now() - interval '30 seconds' FOR UPDATE SKIP LOCKED))";
         control.batch_execute(statement).await
     }
 }
 
-const NOTIFY: &str = "SELECT pg_notify('sealpost_' || md5(current_schema()), payload)
+/// The last argument makes `set_config` a `SET LOCAL`.
+const NOTIFY: &str = "SELECT set_config('synchronous_commit', 'off', true),
+        pg_notify('sealpost_' || md5(current_schema()), payload)
     FROM unnest($1::text[]) AS payload";
 
 /// Dropping it unsubscribes.

@@ -25,7 +25,7 @@ pub fn open_operator(config: &ClusterConfig) -> Result<Operator, AccessError> {
     let runtime = runtime.map_err(|error| StoreOpenError::Thread(error.kind()))?;
     let handle = runtime.handle().clone();
     let runtime = OwnRuntime(Some(runtime));
-    let (database, closing) = off_task(|| handle.block_on(Database::connect(&config.dsn)))?;
+    let (database, closing) = off_task(|| handle.block_on(Database::connect(config)))?;
     Ok(Operator::new(Tables {
         database,
         _closing: closing,

@@ -27,7 +27,7 @@ pub(super) const fn check_version(found: u32) -> Result<(), DatabaseError> {
 }
 
 /// Creates or migrates the tables. Of several relays that start at once, the first does it.
-pub(super) fn migrate(transaction: &Transaction<'_>) -> Result<()> {
+pub(super) fn migrate(transaction: &Transaction<'_>, may_create: bool) -> Result<()> {
     let sql = transaction.sql();
     if sql.value("SELECT current_schema() IS NULL", &[])? {
         return Err(DatabaseError::NoSchema.into());
@@ -37,10 +37,12 @@ pub(super) fn migrate(transaction: &Transaction<'_>) -> Result<()> {
     let exists = "SELECT EXISTS (SELECT FROM pg_catalog.pg_tables
         WHERE schemaname = current_schema() AND tablename = 'sealpost_meta')";
     let found: u32 = match sql.value(exists, &[])? {
-        true => sql.value("SELECT version FROM sealpost_meta", &[])?,
+        true => checked_version(transaction)?,
         false => 0,
     };
-    check_version(found)?;
+    if !may_create && (found == 0 || relay_key(transaction)?.is_none()) {
+        return Err(DatabaseError::Empty.into());
+    }
     for (version, step) in (1_u32..).zip(STEPS).skip(found as usize) {
         transaction.batch(step)?;
         sql.run("UPDATE sealpost_meta SET version = ?1", params![version])?;
@@ -48,18 +50,44 @@ pub(super) fn migrate(transaction: &Transaction<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Checks that the user may read and write every table, so that a missing privilege shows at once.
-pub(super) fn check_privileges(transaction: &Transaction<'_>) -> Result<()> {
+/// The version of existing tables, unless it is too new or their restore hasn't finished. A dump
+/// creates a table's indexes and triggers after its rows.
+fn checked_version(transaction: &Transaction<'_>) -> Result<u32> {
+    let sql = transaction.sql();
+    let found = sql.optional("SELECT version FROM sealpost_meta", &[], |row| row.get(0))?;
+    let found: u32 = found.ok_or(DatabaseError::Incomplete)?;
+    check_version(found)?;
+    let steps = STEPS[..found as usize].concat();
+    let expected = ["PRIMARY KEY", "UNIQUE", "CREATE INDEX", "CREATE TRIGGER"]
+        .map(|words| steps.matches(words).count());
+    let query = "SELECT count(*) FROM (SELECT indrelid AS owner FROM pg_catalog.pg_index
+            UNION ALL SELECT tgrelid FROM pg_catalog.pg_trigger) AS parts
+        JOIN pg_catalog.pg_class ON pg_class.oid = owner
+        JOIN pg_catalog.pg_namespace ON pg_namespace.oid = relnamespace
+        WHERE nspname = current_schema() AND relname::text = ANY (string_to_array(?1, ','))";
+    let present: u32 = sql.value(query, params![table_names()])?;
+    match present as usize >= expected.iter().sum() {
+        true => Ok(found),
+        false => Err(DatabaseError::Incomplete.into()),
+    }
+}
+
+/// The names of all tables, separated by commas.
+fn table_names() -> String {
     let names = STEPS
         .iter()
         .flat_map(|step| step.split("CREATE TABLE ").skip(1));
-    let tables = Vec::from_iter(names.filter_map(|rest| rest.split(' ').next())).join(",");
+    Vec::from_iter(names.filter_map(|rest| rest.split(' ').next())).join(",")
+}
+
+/// Checks that the user may read and write every table, so that a missing privilege shows at once.
+pub(super) fn check_privileges(transaction: &Transaction<'_>) -> Result<()> {
     let query = "SELECT bool_and(has_table_privilege(name, privilege))
             AND has_sequence_privilege('numbers', 'USAGE')
             AND has_sequence_privilege('blob_ids', 'USAGE')
         FROM unnest(string_to_array(?1, ',')) AS name,
             unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege";
-    match transaction.sql().value(query, params![tables])? {
+    match transaction.sql().value(query, params![table_names()])? {
         true => Ok(()),
         false => Err(DatabaseError::Forbidden.into()),
     }

@@ -10,12 +10,18 @@ pub struct ClusterConfig {
     pub dsn: Dsn,
     /// Without one, chunks are stored in the database.
     pub bucket: Option<BucketConfig>,
+    /// Refuses a database that no relay has used, instead of creating an open, empty cluster in it.
+    pub must_exist: bool,
 }
 
 impl ClusterConfig {
     /// A cluster without a bucket.
     pub const fn new(dsn: Dsn) -> Self {
-        Self { dsn, bucket: None }
+        Self {
+            dsn,
+            bucket: None,
+            must_exist: false,
+        }
     }
 }
 

@@ -10,10 +10,12 @@ use super::arguments::{MakePrivateOptions, Place};
 use super::cluster::explain_database;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{count, key, print, report, shown};
+use super::{count, key, print, report, shown, store_choice};
 
 /// How to get a token, for a private relay that has none.
 pub(super) const NEW_TOKEN: &str = "sealpost-relay token new NAME";
+
+const UNUSABLE: &str = "The database can't be used.";
 
 /// The access tables of the relay that the options select.
 pub(super) struct Tables {
@@ -25,6 +27,7 @@ impl Tables {
     /// Opens an existing store.
     pub(super) fn open(place: &Place) -> Result<Self, Explanation> {
         let setup = Setup::load(place, &[])?;
+        store_choice::check_not_moved(&setup)?;
         if is_missing(&setup) {
             return Err(Explanation::new(
                 format!(
@@ -40,6 +43,7 @@ impl Tables {
 
     /// Opens the store, and creates it unless the operator seems to mean another relay.
     pub(super) fn open_or_create(setup: Setup) -> Result<Self, Explanation> {
+        store_choice::check_not_moved(&setup)?;
         if !is_missing(&setup) {
             return Self::connect(setup);
         }
@@ -59,10 +63,9 @@ impl Tables {
             let path = shown(&setup.config.store_path);
             report(format!("Warning: this uses {path}, but {cause}"));
         }
-        match open_operator(&setup) {
-            Ok(operator) => Ok(Self { operator, setup }),
-            Err(error) => Err(explain(&setup, error)),
-        }
+        let operator = open_operator(&setup).map_err(|error| explain(&setup, error))?;
+        store_choice::check_migrated(&setup, UNUSABLE)?;
+        Ok(Self { operator, setup })
     }
 
     /// Explains a failed call of the operator.
@@ -168,7 +171,7 @@ pub(crate) fn make_open(place: &Place) -> Result<(), Explanation> {
 }
 
 pub(super) fn open_operator(setup: &Setup) -> Result<Operator, AccessError> {
-    match &setup.cluster {
+    match &store_choice::cluster(setup) {
         Some(config) => sealpost_relay::cluster::open_operator(config),
         None => Operator::open(&setup.config.store_path),
     }
@@ -191,7 +194,7 @@ fn explain(setup: &Setup, error: AccessError) -> Explanation {
     let advice = match error {
         AccessError::Store(error) => return explain_store(setup, error),
         AccessError::Database(error) => {
-            return explain_database("The database can't be used.", error);
+            return explain_database(setup, UNUSABLE, error);
         }
         AccessError::NameInvalid => "choose a short name, such as the group's.",
         AccessError::NameTaken => "choose another name, or revoke that token first.",

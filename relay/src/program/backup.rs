@@ -7,7 +7,7 @@ use sealpost_relay::store::{BackupError, BackupProgress, back_up};
 use super::arguments::BackupOptions;
 use super::explanation::Explanation;
 use super::setup::{Setup, check_path};
-use super::{print, shown};
+use super::{print, shown, store_choice};
 
 /// Between two lines about a backup that takes long.
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
@@ -16,6 +16,7 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> {
     check_path(&options.file)?;
     let setup = Setup::load(&options.place, &[])?;
+    store_choice::check_not_moved(&setup)?;
     if setup.cluster.is_some() {
         return Err(Explanation::new(
             "No backup was made.",

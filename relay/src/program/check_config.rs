@@ -5,11 +5,12 @@ use sealpost_relay::{check_certificate, effective_toml_in};
 use super::arguments::Place;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{escape, key, print, shown};
+use super::{escape, key, print, shown, store_choice};
 
 /// Reads everything `run` reads, and starts and makes nothing.
 pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
     let setup = Setup::load(place, &[])?;
+    store_choice::check_not_moved(&setup)?;
     setup
         .config
         .check()

@@ -9,7 +9,7 @@ use tokio::runtime::Runtime;
 use super::arguments::Place;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{count, key, print, report, shown};
+use super::{count, key, print, report, shown, store_choice};
 
 /// How long a starting relay waits for a database that may be starting too.
 const WAIT: Duration = Duration::from_secs(30);
@@ -42,7 +42,7 @@ pub(super) async fn connect(setup: &Setup, config: &ClusterConfig) -> Result<Clu
 /// Copies the SQLite store of the configuration into its database.
 pub(crate) fn migrate(place: &Place) -> Result<(), Explanation> {
     let setup = Setup::load(place, &[])?;
-    let Some(config) = &setup.cluster else {
+    let Some(mut config) = setup.cluster.clone() else {
         return Err(Explanation::new(
             NOT_COPIED,
             "the configuration names no database to copy to.",
@@ -55,11 +55,14 @@ pub(crate) fn migrate(place: &Place) -> Result<(), Explanation> {
     }
     let key = key::existing(&setup, "the relay's store is of no use without its key.")?;
     let runtime = Runtime::new().map_err(|error| Explanation::runtime(&error))?;
-    let cluster = runtime.block_on(Cluster::connect(config));
+    // A store that was copied before is out of date, and would bring revoked tokens back.
+    config.must_exist = store_choice::has_used_postgres(&setup);
+    let cluster = runtime.block_on(Cluster::connect(&config));
     let cluster = cluster.map_err(|error| explain(&setup, NOT_COPIED, &error))?;
     report(format!("Copying {}.", shown(path)));
     let imported = runtime.block_on(cluster.import(path, key.public()));
     let imported = imported.map_err(|error| explain_import(&setup, error))?;
+    store_choice::remember_postgres(&setup);
     print(format!(
         "Copied and verified {}, {}, {}, {} and {}.\n\
          Start the relays with this configuration and the key in {}.\n\
@@ -75,7 +78,7 @@ pub(crate) fn migrate(place: &Place) -> Result<(), Explanation> {
 
 fn explain_import(setup: &Setup, error: ImportError) -> Explanation {
     let advice = match error {
-        ImportError::Database(error) => return explain_database(NOT_COPIED, error),
+        ImportError::Database(error) => return explain_database(setup, NOT_COPIED, error),
         ImportError::Bucket(error) => bucket_advice(error),
         ImportError::Missing => "pass the --config or --data-dir that the single relay uses.",
         ImportError::Source(StoreOpenError::InUse) => "stop that relay, and run this again.",
@@ -95,7 +98,7 @@ fn explain_import(setup: &Setup, error: ImportError) -> Explanation {
 pub(super) fn explain(setup: &Setup, what: &str, error: &ClusterError) -> Explanation {
     match error {
         ClusterError::Start(error) => Explanation::start(&setup.config.store_path, error),
-        ClusterError::Database(error) => explain_database(what, *error),
+        ClusterError::Database(error) => explain_database(setup, what, *error),
         ClusterError::Bucket(error) => {
             Explanation::new(what, format!("{error}."), bucket_advice(*error))
         }
@@ -116,7 +119,7 @@ pub(super) const fn bucket_advice(error: BucketError) -> &'static str {
     }
 }
 
-pub(super) fn explain_database(what: &str, error: DatabaseError) -> Explanation {
+pub(super) fn explain_database(setup: &Setup, what: &str, error: DatabaseError) -> Explanation {
     let advice = match error {
         DatabaseError::Unreachable(_) | DatabaseError::UnknownHost => {
             "check that PostgreSQL runs, and the host and port in store.postgres_dsn."
@@ -137,6 +140,13 @@ pub(super) fn explain_database(what: &str, error: DatabaseError) -> Explanation 
         DatabaseError::Foreign => "give the relays a database or a schema of their own.",
         DatabaseError::Newer { .. } => {
             "use a release at least as new as the cluster's newest relay."
+        }
+        DatabaseError::Empty => return store_choice::explain_empty(setup, what),
+        DatabaseError::Incomplete => {
+            "wait until the restore has finished, or repeat it in a new database."
+        }
+        DatabaseError::Pooler => {
+            "put the database's direct host and port in store.postgres_dsn, or use session mode."
         }
         DatabaseError::OtherKey => key::CLUSTER_ADVICE,
         _ => "look at the database server's log.",

@@ -12,7 +12,7 @@ use super::access::{NEW_TOKEN, open_operator};
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{cluster, key, print, report, shown, size};
+use super::{cluster, key, print, report, shown, size, store_choice};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -81,15 +81,23 @@ async fn start(setup: &Setup) -> Result<Relay, Explanation> {
         setup.options.clone(),
         Arc::new(SystemClock),
     );
-    let Some(store) = &setup.cluster else {
+    store_choice::check_not_moved(setup)?;
+    let Some(store) = &store_choice::cluster(setup) else {
         let started = Relay::start_with(config, options, key::for_run(setup)?, clock).await;
         return started.map_err(|error| Explanation::start(&setup.config.store_path, &error));
     };
     let cluster = cluster::connect(setup, store).await?;
+    store_choice::check_migrated(setup, cluster::NOT_STARTED)?;
     let key = match cluster.relay_key().await {
         Ok(None) if setup.supplied_key.is_none() => key::for_run(setup)?,
         Ok(_) => key::existing(setup, "the relays of this database already have a key.")?,
-        Err(error) => return Err(cluster::explain_database(cluster::NOT_STARTED, error)),
+        Err(error) => {
+            return Err(cluster::explain_database(
+                setup,
+                cluster::NOT_STARTED,
+                error,
+            ));
+        }
     };
     if let Err(error) = cluster.check_chunks().await {
         let advice = cluster::bucket_advice(error);
@@ -98,7 +106,9 @@ async fn start(setup: &Setup) -> Result<Relay, Explanation> {
         ));
     }
     let started = Relay::start_in(cluster, config, options, key, clock).await;
-    started.map_err(|error| cluster::explain(setup, cluster::NOT_STARTED, &error))
+    let relay = started.map_err(|error| cluster::explain(setup, cluster::NOT_STARTED, &error))?;
+    store_choice::remember_postgres(setup);
+    Ok(relay)
 }
 
 /// Stops the relay when somebody asks for it, or when it has `ended`: a process that lives on

@@ -9,7 +9,8 @@ use sealpost_protocol::limit::NAME_BYTES_MAX;
 use sealpost_protocol::name;
 
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
-use super::schema;
+use super::private_marker::PrivateMarker;
+use super::schema::{self, StoreOpenError};
 use crate::sql::Sql;
 
 /// Work on the access tables.
@@ -49,6 +50,8 @@ impl AccessTables for Connection {
 /// A change is on disk, and in force in a running relay, on return.
 pub struct Operator {
     tables: Box<dyn AccessTables>,
+    /// A cluster has none.
+    marker: Option<PrivateMarker>,
 }
 
 redacted_debug!(Operator(..));
@@ -60,12 +63,18 @@ impl Operator {
     ///
     /// Why it can't be opened; `InUse` if a relay of an earlier release runs on it.
     pub fn open(path: &Path) -> Result<Self, AccessError> {
-        Ok(Self::new(schema::open_shared(path)?))
+        Ok(Self {
+            tables: Box::new(schema::open_shared(path)?),
+            marker: Some(PrivateMarker::beside(path)),
+        })
     }
 
     pub(crate) fn new(tables: impl AccessTables + 'static) -> Self {
         let tables = Box::new(tables);
-        Self { tables }
+        Self {
+            tables,
+            marker: None,
+        }
     }
 
     /// Whether the relay is private, unless its configuration says otherwise.
@@ -83,8 +92,18 @@ impl Operator {
     ///
     /// See the type.
     pub fn set_private(&self, is_private: bool) -> Result<(), AccessError> {
+        // The marker goes first and comes last, so a failure in between leaves the relay private.
+        if let (false, Some(marker)) = (is_private, &self.marker) {
+            marker
+                .remove()
+                .map_err(|error| StoreOpenError::NotWritable(error.kind()))?;
+        }
         let statement = "UPDATE access SET is_private = ?1 WHERE is_private != ?1";
-        self.write(|sql| Ok(sql.run(statement, params![is_private]).map(drop)?))
+        self.write(|sql| Ok(sql.run(statement, params![is_private]).map(drop)?))?;
+        if let (true, Some(marker)) = (is_private, &self.marker) {
+            marker.create();
+        }
+        Ok(())
     }
 
     /// Adds a token, and returns its cleaned name. Adding the same token again changes nothing.

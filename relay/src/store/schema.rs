@@ -31,6 +31,7 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use super::migration;
+use super::private_marker::PrivateMarker;
 use crate::folder::{beside, create_private_folder, create_with_owner_of, folder_of, private_file};
 use crate::sql::SqlError;
 
@@ -167,7 +168,9 @@ pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), 
         }
         checked => checked?,
     }
-    Ok((prepare(connection)?, lock))
+    let connection = prepare(connection)?;
+    PrivateMarker::beside(path).reconcile(&connection)?;
+    Ok((connection, lock))
 }
 
 /// Opens the store of a relay that isn't running, and keeps one from starting.

@@ -1,21 +1,24 @@
 //! Relay programs on a PostgreSQL server of their own. The rules of the endpoints are tested on it
 //! by `scripts/test-cluster`.
 
+mod accidents;
 mod faults;
 mod migration;
+mod pooler;
 mod startup;
 
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{bail, ensure};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_testkit::wait::within;
+use sealpost_testkit::wait::{TIMEOUT, within};
 use sealpost_tests::cluster::{Cluster, member};
 use sealpost_tests::device_process::{Device, pair};
 use sealpost_tests::file_tree::{digest, write_random};
 use sealpost_tests::postgres::{PASSWORD, Postgres};
-use sealpost_tests::process::wait_until;
+use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
 use sealpost_tests::relay_session::RelaySession;
 use sealpost_tests::soak::{Plan, run_cluster};
@@ -51,6 +54,23 @@ fn run(relay: &RelayProcess, arguments: &[&str]) -> Result<String, String> {
     } else {
         Err(errors)
     }
+}
+
+/// Checks that a command fails with `cause`, and ends a relay that starts instead.
+fn expect_refusal(relay: &RelayProcess, arguments: &[&str], cause: &str) -> anyhow::Result<()> {
+    let (mut command, log) = (relay.command(arguments), tempfile::NamedTempFile::new()?);
+    command
+        .stdout(log.as_file().try_clone()?)
+        .stderr(log.as_file().try_clone()?);
+    let mut process = OwnedProcess::start("sealpost-relay", command.stdin(Stdio::null()))?;
+    let output = wait_until("the command", || {
+        let has_ended = !process.is_running();
+        let output = std::fs::read_to_string(&log).ok()?;
+        (has_ended || output.contains("Stop it with")).then_some(output)
+    })?;
+    ensure!(output.contains(cause), "{arguments:?}: {output}");
+    ensure!(!process.wait(TIMEOUT)?.success());
+    Ok(())
 }
 
 async fn push(relay: &RelayProcess, envelope: &[u8]) -> anyhow::Result<Result<(), Refusal>> {

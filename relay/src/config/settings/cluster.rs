@@ -62,7 +62,10 @@ impl Settings {
             (_, dsn, bucket) => {
                 let endpoint = draft.endpoint.clone();
                 let bucket = bucket.clone().map(|one| BucketConfig { endpoint, ..one });
-                return Ok(dsn.clone().map(|dsn| ClusterConfig { dsn, bucket }));
+                return Ok(dsn.clone().map(|dsn| ClusterConfig {
+                    bucket,
+                    ..ClusterConfig::new(dsn)
+                }));
             }
         };
         Err(ConfigError::Invalid {

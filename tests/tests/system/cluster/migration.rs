@@ -33,7 +33,7 @@ async fn push_large_blobs(address: &RelayAddress) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn configure_for(relay: &mut RelayProcess, server: &Postgres) {
+pub(super) fn configure_for(relay: &mut RelayProcess, server: &Postgres) {
     relay.configure(&[
         ("TRUESEAL_RELAY_STORE_TYPE", "postgres"),
         (
@@ -128,7 +128,8 @@ fn copy_that_reads_back_differently_is_rolled_back() -> anyhow::Result<()> {
     relay.stop()?;
     let server = Postgres::start()?;
     configure_for(&mut relay, &server);
-    ensure!(run(&relay, &["token", "list"]).unwrap().is_empty());
+    let without_store = member(&Postgres::dsn(&[&server]), &key(), &[])?;
+    ensure!(run(&without_store, &["token", "list"]).unwrap().is_empty());
     server.relay_sql(
         "CREATE FUNCTION harm() RETURNS trigger LANGUAGE plpgsql
              AS 'BEGIN NEW.bytes_max = 1; RETURN NEW; END';
