@@ -545,6 +545,9 @@ pub(crate) enum RelayAccess {
         /// Its name in `relay users`.
         name: String,
     },
+    /// Replace the leaked key of the app's or the daemon's relay. All other devices then need the
+    /// new address, which is printed.
+    ReplaceKey,
 }
 
 // Arguments of `doctor` and of `relay test`.

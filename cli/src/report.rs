@@ -308,6 +308,9 @@ pub(crate) enum Report {
         name: String,
         access_token: String,
     },
+    RelayKeyReplaced {
+        address: String,
+    },
     TokenRevoked {
         name: String,
     },

@@ -328,6 +328,8 @@ api! {
         allow_group(args: RelayUserName) -> NewAccessToken = this.client.relay.allow(args.name).await;
         /// Revokes an access token of the embedded relay, and unregisters its devices.
         revoke_group(args: RelayUserName) -> () = this.client.relay.revoke(args.name).await;
+        /// Gives the embedded relay a new key, and returns the address that all other devices then need.
+        replace_relay_key() -> String = this.client.replace_relay_key().await;
 
         /// Gets a short code for a group's open invitation.
         start_code(args: StartCode) -> () = this.client.codes.start_code(args).await;

@@ -10,6 +10,7 @@
 
 mod hosting;
 mod joining;
+mod relay_key;
 mod unlocking;
 mod upkeep;
 

@@ -335,6 +335,13 @@ async fn load_key(
     .map_err(Error::from)
 }
 
+/// Overwrites the relay's key with a new one.
+pub(crate) async fn replace_key((profile, keys): &Unlocked) -> Result<(), Error> {
+    let (id, keys) = (profile.id(), Arc::clone(keys));
+    let item = KeyItem::from_relay_key(&id, &NoiseSecret::generate(&mut OsRng));
+    Ok(blocking(move || keys.save(&KeyItemName::relay(&id), &item)).await??)
+}
+
 /// The URL of a web port at a host name or an IP address.
 pub(crate) fn web_url(host: &str, port: u16) -> Result<RelayUrl, Error> {
     Ok(RelayUrl::parse(&format!(

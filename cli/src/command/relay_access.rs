@@ -1,4 +1,5 @@
-//! `relay users`, `make-private`, `make-open`, `allow` and `revoke`: who may use the profile's relay.
+//! `relay users`, `make-private`, `make-open`, `allow`, `revoke` and `replace-key`: who may use the
+//! profile's relay.
 
 use sealpost_client::view::{NewAccessToken, RelayUserName, SetRelayPrivate};
 
@@ -23,6 +24,10 @@ pub(super) async fn run(cli: &Invocation, command: &RelayAccess) -> Result<(), F
         RelayAccess::Allow { name } => {
             let NewAccessToken { name, access_token } = api.allow_group(named(name)).await?;
             return cli.output.print(Report::AccessToken { name, access_token });
+        }
+        RelayAccess::ReplaceKey => {
+            let address = api.replace_relay_key().await?;
+            return cli.output.print(Report::RelayKeyReplaced { address });
         }
         RelayAccess::Revoke { name } => {
             api.revoke_group(named(name)).await?;

@@ -231,6 +231,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::RelayAddressInvalid, "query", "address-query", Exit::Input),
     (E::RelayAddressInvalid, "fragment", "address-fragment", Exit::Input),
     (E::RelayAddressInvalid, "", "address-scheme", Exit::Input),
+    (E::RelayNeeded, "neverRan", "relay-never-ran", Exit::Relay),
     (E::RelayNeeded, "", "relay-none", Exit::Relay),
     (E::RelayPortForbidden, "", "port-forbidden", Exit::Relay),
     (E::RelayPortInUse, "", "port-in-use", Exit::Relay),

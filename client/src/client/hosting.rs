@@ -211,7 +211,7 @@ impl Client {
         Ok(())
     }
 
-    async fn run_relay(&self, unlocked: &Unlocked) -> Result<(), Error> {
+    pub(super) async fn run_relay(&self, unlocked: &Unlocked) -> Result<(), Error> {
         if self.relay.start(unlocked).await? {
             self.phones.let_phones_in(&unlocked.0).await;
         }

@@ -107,6 +107,11 @@ impl Groups {
         grant
     }
 
+    /// Makes [`Self::owner_grant`] read the key store again.
+    pub(crate) fn forget_owner_grant(&self) {
+        self.state().owner = None;
+    }
+
     /// The embedded relay's key, once a group was opened.
     pub(crate) fn own_relay_key(&self) -> Option<NoisePublic> {
         self.state().owner.as_ref().map(|(key, _)| *key)

@@ -24,9 +24,9 @@ fn enter(test: &str) -> Result<Option<Internet>> {
 }
 
 /// The desktop at home, whose daemon runs the relay of a group.
-struct Desktop {
-    device: Device,
-    daemon: RunningCommand,
+pub(crate) struct Desktop {
+    pub(crate) device: Device,
+    pub(crate) daemon: RunningCommand,
     socket: String,
 }
 
@@ -41,7 +41,7 @@ impl Desktop {
         Ok(desktop)
     }
 
-    fn resume(device: Device) -> Result<Self> {
+    pub(crate) fn resume(device: Device) -> Result<Self> {
         let mut daemon = device.start(&["daemon"])?;
         let running = daemon.wait_for("daemon_running")?;
         let socket = running["socket"].as_str().context("no socket")?.to_owned();
@@ -52,7 +52,7 @@ impl Desktop {
         })
     }
 
-    fn call(&self, method: &str, params: &Value) -> Result<Value> {
+    pub(crate) fn call(&self, method: &str, params: &Value) -> Result<Value> {
         let mut socket = UnixStream::connect(std::fs::canonicalize(&self.socket)?)?;
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
         writeln!(socket, "{request}")?;

@@ -19,6 +19,7 @@ mod home_network;
 mod hostile_relay;
 mod kept_data;
 mod keychain;
+mod leaked_key;
 mod link_simulation;
 mod macos_package;
 mod membership;
