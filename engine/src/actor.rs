@@ -222,6 +222,7 @@ impl Actor {
         }
         self.commit(answers);
         self.expire();
+        self.queue_missed_actions();
         self.tidy();
         None
     }

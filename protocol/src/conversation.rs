@@ -5,6 +5,7 @@
 //! name, which release 0.1 ignores. `docs/wire/conversation.md` has the bytes and the rules.
 
 mod action;
+mod history_notice;
 mod receipt;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,7 @@ use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 pub use self::action::{Action, is_emoji, with_text};
+pub use self::history_notice::HistoryNotice;
 pub use self::receipt::{CounterRange, Receipt, ReceiptMessage, ReceiptRequest};
 use crate::key::SigningPublic;
 use crate::limit::{APP_MESSAGE_ID_BYTES, LIFETIME_S_MAX, LIFETIME_S_MIN, SEQUENCE_MAX};

@@ -119,6 +119,9 @@ pub const LIFETIME_S_MAX: u32 = 365 * 24 * 60 * 60;
 /// How many ranges a receipt names.
 pub const RECEIPT_RANGES_MAX: usize = 128;
 
+/// How many messages one history notice lists.
+pub const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;
+
 /// How many messages are passed on to a new device.
 pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
 

@@ -1,4 +1,5 @@
-//! What the actor does to its store between inputs: expiring messages, and tidying when idle.
+//! What the actor does to its store between inputs: expiring messages, queueing the actions that
+//! new members have missed, and tidying when idle.
 
 use std::time::Instant;
 
@@ -26,6 +27,21 @@ impl Actor {
         self.group.device.handle_expired(positions);
         self.commit(Vec::new());
         true
+    }
+
+    /// Queues the edits and deletions that passed-on histories lack. If the store can't be read or
+    /// written, they stay listed for the next turn.
+    pub(super) fn queue_missed_actions(&mut self) {
+        while self.stale.is_none() && !self.is_backing_off() {
+            let missed = self.group.store.missed_actions().unwrap_or_default();
+            if missed.is_empty() {
+                return;
+            }
+            for action in missed {
+                self.group.device.handle_missed(action, self.clock.now_ms());
+            }
+            self.commit(Vec::new());
+        }
     }
 
     /// Once nothing was written for a while, does step by step what waited for that, and gives

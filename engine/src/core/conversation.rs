@@ -15,6 +15,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::error::EngineError;
 use super::event::Member;
+use super::message::AppMessageId;
 use super::receipts::Peer;
 
 /// What the machine keeps of the conversation.
@@ -136,6 +137,33 @@ pub struct Resendable {
 }
 
 redacted_debug!(Resendable(..));
+
+/// The id and version of each message in a history, by author.
+#[derive(Default)]
+pub(crate) struct PassedMessages(pub(super) BTreeMap<SigningPublic, Vec<(AppMessageId, u64)>>);
+
+impl PassedMessages {
+    /// Adds a message by its author's Member ID and its body.
+    pub(crate) fn add(&mut self, author: &str, body: &[u8]) {
+        if let Some(author) = MemberId::parse(author).and_then(|id| id.signing_key())
+            && let Ok(message) = AppMessage::decode(body)
+        {
+            let version = Attributes::of_body(body).version;
+            self.0
+                .entry(author)
+                .or_default()
+                .push((message.id, version));
+        }
+    }
+}
+
+/// An own edit or deletion of a message that was passed on to `member` without it.
+pub(crate) struct MissedAction {
+    pub(crate) member: SigningPublic,
+    pub(crate) counter: u64,
+    /// `None` if it was replaced by a later edit, or its message is gone.
+    pub(crate) body: Option<Vec<u8>>,
+}
 
 /// A change to the history other than a new message. Each follows its commit.
 #[derive(Clone, Debug, PartialEq, Eq)]

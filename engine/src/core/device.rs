@@ -50,6 +50,7 @@ use super::step::{
 use super::timing;
 
 mod announcing;
+mod audience;
 mod conversing;
 mod ending;
 mod joining;

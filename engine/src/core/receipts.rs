@@ -10,8 +10,9 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use sealpost_protocol::conversation::{
-    Action, Attributes, CounterRange, Receipt, ReceiptRequest, Serial,
+    Action, Attributes, CounterRange, HistoryNotice, Receipt, ReceiptRequest, Serial,
 };
+use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
 use super::timing::{
@@ -168,6 +169,9 @@ pub(super) struct Outgoing {
     /// The counter of the history that was offered to the member, or 0.
     #[prost(uint64, tag = "7")]
     history: u64,
+    /// The last counter at which the member is known to have sent no receipts.
+    #[prost(uint64, tag = "8")]
+    unreceipted: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -177,6 +181,9 @@ struct Missing {
     /// The sequence number of the last attempt.
     #[prost(uint64, tag = "2")]
     sequence: u64,
+    /// Whether it changes a message that was passed on to the member, and so may predate the member.
+    #[prost(bool, tag = "3")]
+    is_for_history: bool,
 }
 
 /// What follows from a receipt.
@@ -215,7 +222,7 @@ impl Outgoing {
             self.checked = self.checked.saturating_add(1);
             match range_of(self.checked) {
                 Some(range) => self.checked = range.last,
-                None => drop(self.missing.insert(self.checked, Missing::default())),
+                None => _ = self.missing.entry(self.checked).or_default(),
             }
         }
 
@@ -250,19 +257,60 @@ impl Outgoing {
         self.history = counter;
     }
 
-    /// Whether the member may have the message with this counter and body.
-    pub(super) fn is_entitled(&self, counter: u64, body: &[u8]) -> bool {
+    /// An action that the member's history lacks was queued under `sequence`.
+    pub(super) fn handle_missed(&mut self, counter: u64, sequence: u64) {
+        if self.missing.len() < RESENDS_AT_ONCE_MAX || self.missing.contains_key(&counter) {
+            let missing = Missing {
+                attempts: 0,
+                sequence,
+                is_for_history: true,
+            };
+            self.missing.insert(counter, missing);
+        }
+    }
+
+    /// The member has sent no receipts up to `last_counter`. That those messages are unconfirmed is
+    /// no sign of a loss, and whoever gets hold of its keys later must not be able to fetch them.
+    pub(super) const fn handle_receipts_off(&mut self, last_counter: u64) {
+        self.unreceipted = last_counter;
+    }
+
+    /// Whether this device knew of the member when it used `counter`.
+    pub(super) const fn was_member_at(&self, counter: u64) -> bool {
+        counter > self.joined
+    }
+
+    /// Whether the member, whose key is `member`, may be resent the message with this counter and
+    /// body. The store checks that it is in the audience of a text.
+    pub(super) fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
+        if matches!(Action::of_body(body), Some(Action::Delete { .. })) {
+            return true;
+        }
+        if let Some(notice) = HistoryNotice::of_body(body) {
+            return notice.author == *member;
+        }
+        if counter <= self.unreceipted {
+            return false;
+        }
         if Attributes::of_body(body).history_messages.is_some() {
             return counter == self.history;
         }
-        counter > self.joined || matches!(Action::of_body(body), Some(Action::Delete { .. }))
+        let missing = self.missing.get(&counter);
+        self.was_member_at(counter) || missing.is_some_and(|missing| missing.is_for_history)
     }
 
     /// A lost message was queued under `sequence`, or with `None`, can't be sent again.
     pub(super) fn handle_resent(&mut self, counter: u64, sequence: Option<u64>) {
         if let (Some(last), Some(sequence)) = (self.missing.remove(&counter), sequence) {
             let attempts = last.attempts.saturating_add(1);
-            self.missing.insert(counter, Missing { attempts, sequence });
+            self.missing.insert(
+                counter,
+                Missing {
+                    attempts,
+                    sequence,
+                    ..last
+                },
+            );
         }
     }
 

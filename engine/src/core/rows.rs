@@ -268,7 +268,11 @@ impl Rows {
             Change::ConversationSaved(options) => self.roster.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
             Change::HistoryOffered(offer) if offer.is_own => self.count(None, &offer.body),
-            Change::HistoryOffered(_) => {}
+            Change::HistoryNoticeSent(body) => self.count(None, &body),
+            // These rows hold no passed-on history.
+            Change::HistoryOffered(_)
+            | Change::HistoryNoticeStored(..)
+            | Change::MissedActionQueued(..) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {
                 let peers = &mut self.roster.conversation.peers;
@@ -420,10 +424,17 @@ impl Lookup for Rows {
                 Some(DeliveryState::OnRelay { .. })
             ) && !self.delivered.contains(&key)
         };
+        let is_meant = |message: &Resendable| match Action::of_body(&message.body) {
+            Some(Action::Edit { id, .. }) => self.rows.iter().any(|(position, row)| {
+                row.app_id == Some(id) && self.deliveries.contains_key(&(*position, member.clone()))
+            }),
+            _ => true,
+        };
         let message = self
             .counted
             .get(&counter)
-            .map(|(_, message)| message.clone());
+            .map(|(_, message)| message.clone())
+            .filter(is_meant);
         Ok(message.filter(|message| message.position.is_none_or(is_unconfirmed)))
     }
 }

@@ -15,6 +15,7 @@
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::conversation::HistoryNotice;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
 use sealpost_protocol::message_id::MessageId;
@@ -235,6 +236,12 @@ pub enum Change {
     Confirmed(Confirmation),
     /// The state of receipts with a member; `None` deletes it.
     PeerSaved(SigningPublic, Option<Box<Peer>>),
+    /// This member, which may be this device, says that it has passed own messages on.
+    HistoryNoticeStored(SigningPublic, Box<HistoryNotice>),
+    /// The body of a history notice to another author, which is kept to be sent again.
+    HistoryNoticeSent(Vec<u8>),
+    /// The own action with this counter no longer waits to be queued for the member.
+    MissedActionQueued(SigningPublic, u64),
 }
 
 redacted_debug!(
@@ -244,7 +251,8 @@ redacted_debug!(
     MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
-    HistoryOffered, Confirmed, PeerSaved
+    HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
+    MissedActionQueued
 );
 
 /// What to do once the changes are durable.
@@ -571,7 +579,8 @@ pub trait Lookup {
     }
 
     /// The own message or action with this counter, unless it is deleted. A message must also be
-    /// on the relay for the member, and unconfirmed.
+    /// on the relay for the member, and unconfirmed. An edit must be of a message that was sent or
+    /// passed on to the member.
     ///
     /// # Errors
     ///

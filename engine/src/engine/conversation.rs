@@ -15,10 +15,11 @@ use tokio::time::{sleep, timeout};
 use super::Engine;
 use crate::core::conversation::{ConversationError, ConversationEvent, Options, Receipts};
 use crate::core::device::Device;
-use crate::core::error::EngineError;
+use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::JoinRequestId;
 use crate::core::message::MessageHandle;
 use crate::history::Details;
+use crate::store::Store;
 use crate::subscription::Subscription;
 
 /// How long [`Engine::flush_receipts`] waits for the relay, and how often it looks.
@@ -94,17 +95,23 @@ impl Engine {
         .await
     }
 
-    /// Replaces the text of an own message.
+    /// Replaces the text of an own message, for the members that it was sent or passed on to.
     ///
     /// # Errors
     ///
     /// [`ConversationError::MessageUnknown`], [`ConversationError::NotAuthor`],
     /// [`ConversationError::NotText`], or as [`Self::send`].
     pub async fn edit(&self, position: u64, text: String) -> Result<(), ConversationError> {
-        self.act_on(position, |device, target, message, now_ms| {
-            device.handle_edit(target, &message.body, text, now_ms)
-        })
-        .await
+        let edited = self.actor.call_with(
+            move |store| Ok((find(store, position)?, store.audience(position)?)),
+            |device, (found, audience), now_ms| {
+                let found = found.ok_or(ConversationError::MessageUnknown);
+                Ok(found.and_then(|(target, message)| {
+                    device.handle_edit_for(&audience, (target, &message.body), text, now_ms)
+                }))
+            },
+        );
+        edited.await?
     }
 
     /// Deletes an own message here and on the members' devices.
@@ -259,11 +266,7 @@ impl Engine {
         A: Send + 'static,
     {
         let acted = self.actor.call_with(
-            move |store| {
-                Ok(store
-                    .reference(position)?
-                    .zip(store.message_handle(position)?))
-            },
+            move |store| find(store, position),
             |device, found, now_ms| {
                 let found = found.ok_or(ConversationError::MessageUnknown);
                 Ok(found.and_then(|(target, message)| act(device, target, &message, now_ms)))
@@ -271,4 +274,10 @@ impl Engine {
         );
         acted.await?
     }
+}
+
+fn find(store: &Store, position: u64) -> Result<Option<(MessageRef, MessageHandle)>, StorageFault> {
+    Ok(store
+        .reference(position)?
+        .zip(store.message_handle(position)?))
 }

@@ -8,8 +8,8 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
 use super::{
-    Queries, Store, actions, begin, erasure, integer, issues, membership, number, passed_on,
-    receipts, roster, search, wipe,
+    Queries, Store, actions, audience, begin, erasure, integer, issues, membership, number,
+    passed_on, receipts, roster, search, wipe,
 };
 use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
@@ -192,6 +192,13 @@ fn write(
         Change::Confirmed(confirmation) => receipts::confirm(transaction, confirmation, applied),
         Change::PeerSaved(member, peer) => {
             receipts::save_peer(transaction, member, peer.as_deref())
+        }
+        Change::HistoryNoticeStored(from, notice) => {
+            audience::store_notice(transaction, from, notice)
+        }
+        Change::HistoryNoticeSent(body) => receipts::count_action(transaction, body, None),
+        Change::MissedActionQueued(member, counter) => {
+            audience::mark_queued(transaction, member, *counter)
         }
         Change::GroupWiped => wipe::wipe(transaction),
         Change::IdentityReplaced(_) => match identity {

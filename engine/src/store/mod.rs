@@ -14,6 +14,7 @@
 
 mod actions;
 mod apply;
+mod audience;
 mod backup;
 mod details;
 mod device_info;

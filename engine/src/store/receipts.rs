@@ -155,6 +155,13 @@ impl Store {
         counter: u64,
         member: &MemberId,
     ) -> Result<Option<Resendable>, StorageFault> {
+        // Both a message and its edit have a position.
+        let sql = "SELECT position FROM counted WHERE counter = ?1 AND position IS NOT NULL";
+        if let Some(position) = self.connection.optional(sql, [integer(counter)])?
+            && !self.may_be_sent(number(position)?, member)?
+        {
+            return Ok(None);
+        }
         let sql = "SELECT NULL, body FROM counted WHERE counter = ?1 AND body IS NOT NULL
                    UNION ALL
                    SELECT position, message.body

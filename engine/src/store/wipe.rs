@@ -29,6 +29,8 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM pin;
          DELETE FROM peer;
          DELETE FROM counted;
+         DELETE FROM passed_to;
+         DELETE FROM missed_action;
          DELETE FROM early_action;
          DELETE FROM history_offer;
          UPDATE device SET lifetime_s = NULL, timer_version = 0, history_from = NULL;

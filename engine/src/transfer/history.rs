@@ -16,6 +16,7 @@ use tokio::time::sleep;
 use super::sending::Prepared;
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::backup::MessagePart;
+use crate::core::conversation::PassedMessages;
 use crate::core::error::EngineError;
 use crate::core::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
@@ -64,7 +65,7 @@ impl Transfers {
         let (this, group) = (self.clone(), Arc::clone(&self.group));
         let send = self.group.background.spawn(async move {
             let limits = group.relay_limits().await?;
-            let (spool, messages) = this.export(since_ms).await?;
+            let (spool, messages, passed) = this.export(since_ms).await?;
             if messages == 0 {
                 return Ok(0);
             }
@@ -86,7 +87,8 @@ impl Transfers {
             let actor = group.engine.actor();
             actor
                 .call(move |device, now_ms, _| {
-                    device.handle_offer_history(&to, &body, messages, now_ms)
+                    device.handle_offer_history(&to, &body, messages, now_ms)?;
+                    device.handle_passed_on(&to, &passed, now_ms)
                 })
                 .await?;
             drop(creating);
@@ -198,7 +200,7 @@ impl Transfers {
         }
     }
 
-    async fn export(&self, since_ms: u64) -> Result<(Spool, u32), TransferError> {
+    async fn export(&self, since_ms: u64) -> Result<(Spool, u32, PassedMessages), TransferError> {
         let (actor, folder) = (self.group.engine.actor(), self.group.folder.clone());
         let (mut after, last) = actor
             .query(move |store, _| store.history_range(since_ms))
@@ -206,14 +208,14 @@ impl Transfers {
         let mut spool = blocking(move || Spool::new(folder))
             .await
             .map_err(TransferError::storage)?;
-        let mut messages = 0;
+        let (mut messages, mut passed) = (0, PassedMessages::default());
         loop {
             self.group.check_open()?;
             let page = actor
                 .query(move |store, _| store.backup_messages(after, last))
                 .await?;
             let Some(newest) = page.last() else {
-                return Ok((spool, messages));
+                return Ok((spool, messages, passed));
             };
             after = newest.position;
             let mut bytes = Vec::new();
@@ -221,6 +223,7 @@ impl Transfers {
             let is_chosen =
                 |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
             for part in page.into_iter().filter(is_chosen) {
+                passed.add(&part.author, &part.body);
                 bytes.extend(part.for_new_device().encode_length_delimited_to_vec());
                 messages += 1;
             }

@@ -110,6 +110,8 @@ impl Device {
         if self.phase != Phase::Member || self.member(&from).is_none() {
             return true;
         }
+        // The announcement may switch receipts on.
+        self.note_receipts_off(&from);
         let is_first = self
             .pin(&from)
             .is_some_and(|pin| pin.announcement.is_none());

@@ -2,11 +2,13 @@
 //!
 //! The rules are in `docs/wire/conversation.md`.
 
+use std::collections::BTreeSet;
+
 use sealpost_protocol::conversation::{
-    Action, Attributes, MessageRef, Serial, is_emoji, is_hidden, with_text,
+    Action, Attributes, HistoryNotice, MessageRef, Serial, is_emoji, is_hidden, with_text,
 };
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::key::{DeviceKeys, MemberId};
+use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::transfer::FileOffer;
@@ -70,7 +72,9 @@ impl Device {
         )?)
     }
 
-    /// Replaces the text of an own message, whose stored body is `body`.
+    /// Replaces the text of an own message, whose stored body is `body`. The edit goes to the
+    /// members that its serial shows it was sent to. [`Engine::edit`](crate::Engine::edit) also
+    /// knows to whom it was passed on, and the recipients of a message without a serial.
     ///
     /// # Errors
     ///
@@ -83,6 +87,21 @@ impl Device {
         text: String,
         now_ms: u64,
     ) -> Result<(), ConversationError> {
+        let counter = counted(body).map_or(0, |(counter, _)| counter);
+        let peers = self.conversation().into_iter().flat_map(|of| &of.peers);
+        let audience = peers.filter(|(_, peer)| peer.outgoing.was_member_at(counter));
+        let audience = audience.map(|(member, _)| *member).collect();
+        self.handle_edit_for(&audience, (target, body), text, now_ms)
+    }
+
+    /// Like [`Device::handle_edit`], for the members in `audience`.
+    pub(crate) fn handle_edit_for(
+        &mut self,
+        audience: &BTreeSet<SigningPublic>,
+        (target, body): (MessageRef, &[u8]),
+        text: String,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
         self.check_author(target)?;
         with_text(body, "", 0).ok_or(ConversationError::NotText)?;
         let max = self.body_bytes_max;
@@ -92,7 +111,9 @@ impl Device {
         let id = target.id;
         let mut attributes = Attributes::default();
         attributes.lifetime_s = Attributes::of_body(body).lifetime_s;
-        Ok(self.act(&Action::Edit { id, text }, attributes, now_ms)?)
+        let mut recipients = self.members();
+        recipients.retain(|member| audience.contains(&member.keys.signing));
+        Ok(self.act_for(&recipients, &Action::Edit { id, text }, attributes, now_ms)?)
     }
 
     /// Deletes an own message for everyone, and takes back its copies that still wait.
@@ -192,8 +213,8 @@ impl Device {
         self.conversation().map(|of| of.options).unwrap_or_default()
     }
 
-    /// Handles a member's `Sync` if it is an action or the offer of a history, and returns whether
-    /// it was. Handling one twice changes nothing, so they need no record.
+    /// Handles a member's `Sync` if it is an action, or the offer or notice of a history, and returns
+    /// whether it was. Handling one twice changes nothing, so they need no record.
     pub(super) fn receive_action(
         &mut self,
         from: &Member,
@@ -223,7 +244,10 @@ impl Device {
                     self.step.changes.push(Change::HistoryOffered(hidden));
                 }
             }
-            None => return false,
+            None => match HistoryNotice::of_body(body) {
+                Some(notice) => self.take_notice(from.keys.signing, notice),
+                None => return false,
+            },
         }
         self.note_stored(&from.keys.signing, body, false, now_ms);
         true
@@ -272,10 +296,21 @@ impl Device {
         }
     }
 
-    /// Stores an action and queues it for the other members. Without a version it gets its
-    /// sequence number, which is above those of this device's earlier actions.
+    /// Stores an action that holds no text, and queues it for all other members.
     fn act(
         &mut self,
+        action: &Action,
+        attributes: Attributes,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
+        self.act_for(&self.members(), action, attributes, now_ms)
+    }
+
+    /// Stores an action and queues it for `recipients`. Without a version it gets its
+    /// sequence number, which is above those of this device's earlier actions.
+    fn act_for(
+        &mut self,
+        recipients: &[Member],
         action: &Action,
         mut attributes: Attributes,
         now_ms: u64,
@@ -293,7 +328,7 @@ impl Device {
         self.check_size(&body)?;
         self.take_sequence(sequence);
         self.count(counted(&body));
-        let recipients: Vec<DeviceKeys> = self.members().iter().map(|to| to.keys).collect();
+        let recipients: Vec<DeviceKeys> = recipients.iter().map(|to| to.keys).collect();
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
         self.queue(sequence, kind, None, body.clone(), &recipients);
         self.step
@@ -334,7 +369,7 @@ impl Device {
     }
 
     /// `None` if the message goes to nobody.
-    fn next_serial(&self) -> Option<Serial> {
+    pub(super) fn next_serial(&self) -> Option<Serial> {
         let conversation = self
             .conversation()
             .filter(|_| self.phase == Phase::Member)?;
@@ -344,7 +379,7 @@ impl Device {
         Some(serial)
     }
 
-    fn count(&mut self, counted: Option<(u64, u32)>) {
+    pub(super) fn count(&mut self, counted: Option<(u64, u32)>) {
         if let (Some(roster), Some(counted)) = (&mut self.roster, counted) {
             roster.conversation.last_counted = counted;
         }

@@ -111,6 +111,10 @@ impl Device {
                 receipt.ranges.push(range);
             }
         }
+        // Without an announcement, the receipt itself shows that the member sends them.
+        if self.pin(from).is_some_and(|pin| pin.announcement.is_some()) {
+            self.note_receipts_off(from);
+        }
         let last_counter = self.last_counter();
         let take = |peer: &mut Peer| peer.outgoing.handle_receipt(&receipt, last_counter);
         let (Some(verdict), Some(member)) = (self.change_peer(from, take), self.member(from))
@@ -153,7 +157,10 @@ impl Device {
         let member = to.signing.member_id();
         let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
         let is_entitled = |message: &Resendable| {
-            peer.is_some_and(|peer| peer.outgoing.is_entitled(counter, &message.body))
+            peer.is_some_and(|peer| {
+                peer.outgoing
+                    .is_entitled(&to.signing, counter, &message.body)
+            })
         };
         let message = lookup.resendable(counter, &member)?.filter(is_entitled);
         let Some((message, sequence)) = message.zip(self.next_sequence(now_ms).ok()) else {
@@ -259,18 +266,27 @@ impl Device {
 
     /// A request must not overtake a copy in the outbox, which would then look lost.
     fn may_request(&self, to: &DeviceKeys) -> bool {
-        let announcement = self
-            .pin(&to.signing)
-            .and_then(|pin| pin.announcement.as_ref());
-        let sends_receipts = match announcement {
+        self.sends_receipts(&to.signing) && !self.outbox.has_copies_for(&to.noise)
+    }
+
+    /// Rules out resending the messages so far, if the member sends no receipts.
+    pub(super) fn note_receipts_off(&mut self, member: &SigningPublic) {
+        if !self.sends_receipts(member) {
+            let counter = self.last_counter();
+            self.change_peer(member, |peer| peer.outgoing.handle_receipts_off(counter));
+        }
+    }
+
+    fn sends_receipts(&self, member: &SigningPublic) -> bool {
+        let announcement = self.pin(member).and_then(|pin| pin.announcement.as_ref());
+        match announcement {
             Some((_, stated)) => stated.capabilities.features & Capabilities::RECEIPTS != 0,
             // It runs release 0.1, or the relay has lost its announcement.
             None => {
-                let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
+                let peer = self.conversation().and_then(|of| of.peers.get(member));
                 peer.is_some_and(|peer| !peer.outgoing.is_silent())
             }
-        };
-        sends_receipts && !self.outbox.has_copies_for(&to.noise)
+        }
     }
 
     pub(super) fn change_peer<T>(

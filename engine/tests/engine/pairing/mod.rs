@@ -1,5 +1,6 @@
 //! Two engines and a relay: pairing, messages both ways, crashes, and a relay that is away.
 
+mod audience;
 mod codes;
 mod copies;
 mod devices;

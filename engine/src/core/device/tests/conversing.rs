@@ -3,14 +3,17 @@
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::conversation::{
-    Action, Attributes, CounterRange, MessageRef, Receipt, ReceiptMessage, ReceiptRequest,
+    Action, Attributes, CounterRange, HistoryNotice, MessageRef, Receipt, ReceiptMessage,
+    ReceiptRequest,
 };
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
 
 use super::pins::{deliver_sync, group, upgrade};
-use crate::core::conversation::{ConversationError, Options};
-use crate::core::message::MessageHandle;
+use crate::core::conversation::{
+    ConversationError, MissedAction, Options, PassedMessages, Receipts,
+};
+use crate::core::message::{DeliveryState, MessageHandle};
 use crate::core::rig::{Post, Rig, SECOND_MS, START_MS, issues};
 use crate::core::step::{Change, Effect};
 use crate::core::timing::RESEND_ATTEMPTS_MAX;
@@ -165,6 +168,97 @@ fn a_lost_history_is_offered_again_to_its_recipient_only() {
     post.settle(0);
     assert_eq!(resent_to(&mut post, 1).len(), 0);
     assert!(resent_to(&mut post, 2)[0].starts_with(&body));
+}
+
+/// Device 0 edits its first message.
+fn edit_first(post: &mut Post) {
+    let rig = &mut post.rigs[0];
+    let (row, author) = (rig.store.rows[&1].clone(), rig.device.keys().signing);
+    let target = MessageRef {
+        author,
+        id: row.app_id.unwrap(),
+    };
+    let edited = rig
+        .device
+        .handle_edit(target, &row.body, "new".to_owned(), START_MS);
+    edited.unwrap();
+}
+
+#[test]
+fn an_edit_is_sealed_only_for_the_recipients_of_its_message() {
+    let mut post = before_third_joins();
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    post.pair(0, 2);
+    edit_first(&mut post);
+    let sealed_for = post.rigs[0]
+        .drain()
+        .into_iter()
+        .filter_map(|effect| match effect {
+            Effect::Push(push) => Some(push.recipient),
+            _ => None,
+        });
+    assert_eq!(Vec::from_iter(sealed_for), [post.rigs[1].noise()]);
+    let waiting = post.rigs[0].store.bodies.len();
+    assert_eq!(resent_to(&mut post, 2).len(), waiting);
+}
+
+#[test]
+fn a_missed_edit_from_before_a_member_joined_is_resent_if_it_is_lost() {
+    let mut post = before_third_joins();
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    edit_first(&mut post);
+    post.settle(0);
+    post.pair(0, 2);
+    let member = post.rigs[2].device.keys().signing;
+    let rig = &mut post.rigs[0];
+    // Puts the member in the audience, as a notice does in the real store.
+    rig.store
+        .deliveries
+        .insert((1, member.member_id()), DeliveryState::Withdrawn);
+    let edit = rig.store.counted[&2].1.body.clone();
+    let (counter, body) = (2, Some(edit.clone()));
+    rig.device.handle_missed(
+        MissedAction {
+            member,
+            counter,
+            body,
+        },
+        START_MS,
+    );
+    post.settle(0);
+    assert_eq!(resent_to(&mut post, 2), [edit]);
+}
+
+#[test]
+fn a_lost_history_notice_is_resent_to_its_author_only() {
+    let mut post = group(3, &[0, 1, 2]);
+    let [author, joiner] = [1, 2].map(|index| post.rigs[index].device.me().id);
+    let mut passed = PassedMessages::default();
+    passed.add(author.as_str(), &offer().to_hidden_body([1; 16]));
+    post.rigs[0]
+        .device
+        .handle_passed_on(&joiner, &passed, START_MS)
+        .unwrap();
+    post.settle(0);
+    assert_eq!(resent_to(&mut post, 2).len(), 0);
+    assert!(HistoryNotice::of_body(&resent_to(&mut post, 1)[0]).is_some());
+}
+
+#[test]
+fn resending_begins_with_the_first_message_after_receipts_are_switched_on() {
+    for (second, resent) in [(Receipts::Off, 0), (Receipts::Delivery, 1)] {
+        let mut post = group(2, &[0, 1]);
+        for receipts in [Receipts::Off, second] {
+            post.rigs[1].device.handle_receipts(receipts);
+            post.settle(1);
+            compose(&mut post.rigs[0]);
+            post.settle(0);
+        }
+        upgrade(&mut post, 0);
+        assert_eq!(resent_to(&mut post, 1).len(), resent);
+    }
 }
 
 #[test]

@@ -1,0 +1,30 @@
+-- Session State, Store Version 12: from version 11.
+
+-- `voucher` says that it has passed an own message on to `member` (audience.rs). Both are signing
+-- keys. An empty voucher is this device.
+CREATE TABLE passed_to (
+    position INTEGER NOT NULL REFERENCES message (position) ON DELETE CASCADE,
+    voucher  BLOB    NOT NULL,
+    member   BLOB    NOT NULL,
+    PRIMARY KEY (position, voucher, member)
+) STRICT, WITHOUT ROWID;
+
+-- Version 11 recorded only the size of a history that this device sent. Either choice of history
+-- included the last 30 days.
+INSERT OR IGNORE INTO passed_to (position, voucher, member)
+SELECT position, x'', member FROM (
+    SELECT position, own, member, number,
+        row_number() OVER (PARTITION BY member_change.id ORDER BY position DESC) AS place
+    FROM member_change JOIN message ON stored_at_ms BETWEEN seen_ms - 30 * 86400000 AND seen_ms
+    WHERE kind = 'historySent')
+WHERE own AND place <= number;
+
+-- The own edits and deletions that a member's history lacks. A row stays when its action is queued,
+-- so that a repeated notice queues nothing.
+CREATE TABLE missed_action (
+    member    BLOB    NOT NULL,
+    counter   INTEGER NOT NULL,
+    is_queued INTEGER NOT NULL DEFAULT 0,
+    PRIMARY KEY (member, counter)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX missed_action_waiting ON missed_action (member) WHERE NOT is_queued;
