@@ -53,7 +53,11 @@ pub(crate) enum OpenedExport {
 }
 
 impl OpenedExport {
-    pub(crate) async fn messages_after(&self, position: u64) -> Result<Vec<MessageView>, Error> {
+    pub(crate) async fn messages_after(
+        &self,
+        position: u64,
+        now_ms: u64,
+    ) -> Result<Vec<MessageView>, Error> {
         match self {
             Self::Live(groups, group) => {
                 let engine = groups.engine(group)?;
@@ -61,7 +65,8 @@ impl OpenedExport {
                 groups.message_views(group, rows).await
             }
             Self::Copy(copy) => {
-                let export = &lock(copy).0;
+                let export = &mut lock(copy).0;
+                export.set_time(now_ms);
                 let rows = export.messages_after(position)?;
                 let mut details = export.details(rows.iter().map(|row| row.position).collect())?;
                 let mut views: Vec<_> = rows.into_iter().map(message_view).collect();

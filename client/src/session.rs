@@ -105,7 +105,9 @@ impl Session {
 
     pub(crate) async fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
         let opened = lock(&self.export).clone().ok_or(ErrorCode::GroupUnknown)?;
-        opened.messages_after(after).await
+        opened
+            .messages_after(after, self.client.context.now_ms())
+            .await
     }
 
     pub(crate) async fn append_to_spool(&self, piece: SpoolPiece) -> Result<(), Error> {

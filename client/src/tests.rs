@@ -9,6 +9,7 @@ mod codes;
 mod codes_given_up;
 mod device_info;
 mod disk;
+mod expiry;
 mod files;
 mod keeping;
 mod keychain;

@@ -130,7 +130,7 @@ impl Actor {
     /// Runs until the group is closed.
     fn run(mut self) {
         self.commit(Vec::new());
-        // No query sees what expired while the group was closed.
+        // Even the shortest run erases what expired while the group was closed.
         while self.expire() {}
         let end = loop {
             let first = self.wait();
@@ -391,6 +391,8 @@ impl Actor {
     /// Drains the machine, commits, answers and runs the effects.
     fn commit(&mut self, mut answers: Vec<Answer>) {
         self.is_ahead = false;
+        // Every query follows a call of this, also while nothing can be written.
+        self.group.store.set_time(self.clock.now_ms());
         if let Some(fault) = self.stale {
             answers
                 .into_iter()

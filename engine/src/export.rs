@@ -54,13 +54,20 @@ impl Export {
         let path = database_path(profile.directory(), namespace);
         let key = keys.database_key();
         let nobody = IdentityId::generate(&mut OsRng);
-        let (store, is_damaged) = salvage::read_out(&path, key, &nobody, scratch, now_ms)?;
+        let (mut store, is_damaged) = salvage::read_out(&path, key, &nobody, scratch, now_ms)?;
+        store.set_time(now_ms);
         Ok(Self {
             name: store.label()?,
             messages: store.message_count()?,
             store,
             is_damaged,
         })
+    }
+
+    /// Leaves what has expired at `now_ms` out of the following pages. Until then, the time given
+    /// to [`Self::read`] applies.
+    pub const fn set_time(&mut self, now_ms: u64) {
+        self.store.set_time(now_ms);
     }
 
     /// Up to a page of messages after `position`, oldest first; empty at the end.

@@ -37,6 +37,7 @@ pub(crate) struct Counted {
     read_position: u64,
     last_position: u64,
     last_message: Option<LastMessage>,
+    last_has_timer: bool,
     cleared_at_ms: u64,
     pub(crate) cohesion: CohesionView,
 }
@@ -109,7 +110,9 @@ impl Groups {
                 rows.iter().flatten().for_each(|row| group.observe(row))
             });
         }
-        if self.set_flag(id, |group| &mut group.counted_is_current) {
+        // The engine reports an expiry only once it has deleted the message.
+        let may_expire = self.with(id, |group| group.counted.last_has_timer) == Some(true);
+        if self.set_flag(id, |group| &mut group.counted_is_current) || may_expire {
             let counted = count(engine).await;
             self.with(id, |group| group.counted = counted);
         }
@@ -195,8 +198,11 @@ async fn count(engine: &Engine) -> Counted {
         .await
         .unwrap_or_default()
         .pop();
+    let details = engine.details(newest.iter().map(|row| row.position).collect());
+    let details = details.await.unwrap_or_default().into_values().next();
     Counted {
         unread,
+        last_has_timer: details.is_some_and(|details| details.expires_at_ms.is_some()),
         read_position: engine.read_position().await.unwrap_or_default(),
         last_position: newest.as_ref().map_or(0, |message| message.position),
         last_message: newest.map(last_message),

@@ -4,10 +4,12 @@
 //! Owns the queue of destinations and the task that shows notifications in time. When there
 //! is one is decided in [`crate::notification`].
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use sealpost_engine::history::StoredMessage;
+use sealpost_protocol::transfer::FileOffer;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
@@ -217,6 +219,26 @@ impl WindowSession {
             .collect();
         let offers = engine.file_offers(rows.iter().map(|row| row.position).collect());
         let offers = offers.await.unwrap_or_default();
+        let newest = rows.last().cloned();
+        self.add_to_notification(group, rows, &offers);
+        // The event of an edit or deletion since the read found no notification to correct.
+        if let Some(read) = newest {
+            let current = engine.message(read.id).await.ok().flatten();
+            if current.is_none_or(|current| current.content != read.content) {
+                self.state()
+                    .notifications
+                    .handle_outdated(group, read.position, false);
+            }
+        }
+        self.notifications_due.notify_one();
+    }
+
+    fn add_to_notification(
+        &self,
+        group: &str,
+        rows: Vec<StoredMessage>,
+        offers: &BTreeMap<u64, FileOffer>,
+    ) {
         let mut state = self.state();
         // The app may have been locked while they were read.
         for row in rows.into_iter().filter(|_| self.context.is_unlocked()) {
@@ -234,7 +256,6 @@ impl WindowSession {
                 .notifications
                 .handle_message(message, self.context.now_ms());
         }
-        self.notifications_due.notify_one();
     }
 
     fn group_name(&self, subject: &Subject) -> Option<String> {

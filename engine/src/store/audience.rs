@@ -148,7 +148,8 @@ impl Store {
         let audience = self.audience(position)?;
         Ok(member
             .signing_key()
-            .is_some_and(|key| audience.contains(&key)))
+            .is_some_and(|key| audience.contains(&key))
+            && self.is_unexpired(position)?)
     }
 
     /// The next actions to queue. Those for a member that this device doesn't know yet wait.

@@ -80,13 +80,14 @@ impl Store {
         after: u64,
         last: u64,
     ) -> Result<Vec<MessagePart>, StorageFault> {
+        let messages = self.unexpired()?;
         let mut statement = self
             .connection
-            .prepare_cached(
+            .prepare_cached(&format!(
                 "SELECT position, id, own, author, author_name, app_id, body, sent_at_ms,
                      stored_at_ms, expires_at_ms, passed_on_by
-                 FROM message WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
-            )
+                 FROM {messages} WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
+            ))
             .map_err(fault)?;
         let page = params![integer(after), integer(last), PAGE_ROWS];
         let mut rows = statement.query(page).map_err(fault)?;

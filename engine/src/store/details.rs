@@ -91,7 +91,8 @@ impl Store {
     }
 
     fn quoted(&self, message: &MessageRef) -> Result<Option<StoredMessage>, StorageFault> {
-        let sql = format!("SELECT {COLUMNS} FROM message WHERE author = ?1 AND app_id = ?2");
+        let messages = self.unexpired()?;
+        let sql = format!("SELECT {COLUMNS} FROM {messages} WHERE author = ?1 AND app_id = ?2");
         let author = message.author.member_id();
         let values = params![author.as_str(), message.id];
         Ok(self.connection.all(&sql, values, read_message)?.pop())

@@ -23,8 +23,10 @@ impl Store {
         position: u64,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, StorageFault> {
-        let sql =
-            format!("SELECT {COLUMNS} FROM message WHERE position > ?1 ORDER BY position LIMIT ?2");
+        let messages = self.unexpired()?;
+        let sql = format!(
+            "SELECT {COLUMNS} FROM {messages} WHERE position > ?1 ORDER BY position LIMIT ?2"
+        );
         self.page(&sql, integer(position), limit)
     }
 
@@ -34,8 +36,9 @@ impl Store {
         position: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, StorageFault> {
+        let messages = self.unexpired()?;
         let sql = format!(
-            "SELECT {COLUMNS} FROM message WHERE position < ?1 ORDER BY position DESC LIMIT ?2"
+            "SELECT {COLUMNS} FROM {messages} WHERE position < ?1 ORDER BY position DESC LIMIT ?2"
         );
         let mut found = self.page(&sql, position.map_or(i64::MAX, integer), limit)?;
         found.reverse();
@@ -44,8 +47,9 @@ impl Store {
 
     /// The message called `id`, under whichever of its ids.
     pub(crate) fn message(&self, id: &MessageId) -> Result<Option<StoredMessage>, StorageFault> {
+        let messages = self.unexpired()?;
         let sql = format!(
-            "SELECT {COLUMNS} FROM message WHERE position = (
+            "SELECT {COLUMNS} FROM {messages} WHERE position = (
                  SELECT position FROM message WHERE id = ?1
                  UNION ALL SELECT position FROM resend WHERE id = ?1)"
         );
@@ -67,8 +71,9 @@ impl Store {
 
     /// How many messages there are.
     pub(crate) fn message_count(&self) -> Result<u64, StorageFault> {
-        let sql = "SELECT count(*) FROM message";
-        number(self.connection.value(sql, [])?)
+        let messages = self.unexpired()?;
+        let sql = format!("SELECT count(*) FROM {messages}");
+        number(self.connection.value(&sql, [])?)
     }
 
     /// The Message ID under which an author's message with this id in its body is kept, or

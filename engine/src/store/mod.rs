@@ -38,6 +38,7 @@ mod search;
 mod sent;
 #[cfg(test)]
 mod tests;
+mod unexpired;
 mod wal;
 mod wipe;
 
@@ -75,6 +76,8 @@ pub(crate) struct Store {
     has_left: bool,
     /// The earliest time for the next VACUUM.
     next_vacuum: Option<Instant>,
+    /// Reads hide the messages that have expired by this time.
+    now_ms: u64,
 }
 
 impl Store {
@@ -106,6 +109,7 @@ impl Store {
             path: path.to_owned(),
             has_left: true,
             next_vacuum: None,
+            now_ms: 0,
         };
         schema::migrate(&mut store.connection, found, first)?;
         match store.finish_sends_left() {

@@ -45,7 +45,8 @@ impl Store {
 
     /// How many messages are offers. Some may turn out malformed.
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
-        let sql = format!("SELECT count(*) FROM message WHERE {IS_OFFER}");
+        let messages = self.unexpired()?;
+        let sql = format!("SELECT count(*) FROM {messages} WHERE {IS_OFFER}");
         number(self.connection.optional(&sql, [])?.unwrap_or(0))
     }
 
@@ -65,8 +66,9 @@ impl Store {
         position: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, StorageFault> {
+        let messages = self.unexpired()?;
         let sql = format!(
-            "SELECT {COLUMNS} FROM message
+            "SELECT {COLUMNS} FROM {messages}
              WHERE {IS_OFFER} AND position < ?1 ORDER BY position DESC LIMIT ?2"
         );
         self.page(&sql, position.map_or(i64::MAX, integer), limit)

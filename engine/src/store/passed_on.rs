@@ -137,6 +137,10 @@ impl Store {
             }
         }
         transaction.commit().map_err(fault)?;
+        // A deletion may have waited for one of the messages.
+        if applied.has_erased {
+            self.truncate_wal();
+        }
         applied.events.push(ConversationEvent::PassedOn(first));
         Ok(Some(applied))
     }

@@ -278,6 +278,9 @@ impl Store {
         let Some(places) = query.places(&message) else {
             return Ok(None);
         };
+        if !self.is_unexpired(message.position)? {
+            return Ok(None);
+        }
         if message.own {
             message.deliveries = self.deliveries(message.position)?;
         }

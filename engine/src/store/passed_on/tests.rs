@@ -1,10 +1,11 @@
 use sealpost_protocol::conversation::hidden_body;
+use sealpost_testkit::sqlcipher;
 
 use super::*;
 use crate::core::message::NewMessage;
 use crate::core::step::{Change, Lookup as _};
 use crate::store::actions::tests::{action, delete, edit, text};
-use crate::store::tests::{Home, member};
+use crate::store::tests::{Home, KEY, member};
 
 /// Stores the offer of a history of `messages` from device 3.
 fn offered(store: &mut Store, messages: u32) -> HistoryOffer {
@@ -106,6 +107,16 @@ fn the_authors_own_copy_and_edits_replace_what_the_admitter_wrote() {
         )
         .unwrap();
     assert_eq!(shown(&store), texts([("real", false), ("edited", true)]));
+}
+
+#[test]
+fn a_text_that_was_deleted_before_its_history_arrived_is_not_in_the_file() {
+    let home = Home::new();
+    let mut store = home.open();
+    let offer = offered(&mut store, 1);
+    store.apply(&[action(2, 10, &delete(1))], None).unwrap();
+    import(&store, &offer, &[part(text(2, 1, "hunter2"))]);
+    assert!(!sqlcipher::contains(&home.path(), &KEY, "hunter2"));
 }
 
 #[test]
