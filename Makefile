@@ -67,7 +67,7 @@ sim-link: setup ## faults of links, HISTORIES=4000 for each combination of fault
 bench: setup ## measure the relay against this disk
 	@cargo bench --package sealpost-relay --bench push
 
-bench-engine: setup ## measure what a device promises: catch-up, send, outbox, log; about two minutes
+bench-engine: setup ## measure what a device promises: catch-up, send, outbox, log, expiry; about three minutes
 	@cargo bench --package sealpost-engine --bench engine
 
 bench-files: setup ## files beside croc and magic-wormhole; fails on a missed floor; ONLY=file,folder,group,large

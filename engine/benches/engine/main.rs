@@ -4,13 +4,15 @@
 //! machine is slow and fast by the minute: beside F, the median of one append of 300 bytes
 //! with fdatasync in the same turns, a time by itself means little.
 //!
-//! `ONLY=send make bench-engine` runs one part; the others are `catch-up` and `log`.
+//! `ONLY=send make bench-engine` runs one part; the others are `catch-up`, `log` and `expiry`.
 //!
 //! - `send` times calls that are 5 ms apart.
 //! - `catch-up` runs from opening a group until 10,000 waiting messages are in its history.
 //!   Meanwhile a page of 50 messages, the unread count and the status are queried every 16 ms.
 //! - `log` records the largest WAL while another program tries to read the database, and over a
 //!   day on a stepped clock.
+//! - `expiry` takes the CPU time of the group's thread while it deletes searchable messages, by
+//!   their timer or by clearing the history. It runs on Linux only.
 
 #![expect(
     clippy::unwrap_used,
@@ -22,6 +24,7 @@ mod catch_up;
 #[expect(dead_code, reason = "the tests of whole engines use more of it")]
 #[path = "../../tests/engine/pairing/devices.rs"]
 mod devices;
+mod expiry;
 mod log_size;
 #[path = "../../../relay/benches/push/open_relay.rs"]
 mod open_relay;
@@ -58,6 +61,9 @@ fn main() {
         }
         if is_wanted("log") {
             log_size::measure(&mut report).await;
+        }
+        if is_wanted("expiry") && cfg!(target_os = "linux") {
+            expiry::measure(&mut report).await;
         }
     });
     report.print().unwrap();

@@ -242,11 +242,12 @@ impl Table {
     }
 }
 
+/// The tables to copy. Those of the search are refilled from the messages.
 fn tables(connection: &Connection) -> rusqlite::Result<Vec<Table>> {
     let mut statement = connection.prepare(
         "SELECT name, wr FROM pragma_table_list
          WHERE type = 'table' AND schema = 'main' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
-             AND name <> 'store_version'",
+             AND name NOT IN ('store_version', 'search_expiring')",
     )?;
     let found = statement
         .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?

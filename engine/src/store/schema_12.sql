@@ -28,3 +28,13 @@ CREATE TABLE missed_action (
     PRIMARY KEY (member, counter)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX missed_action_waiting ON missed_action (member) WHERE NOT is_queued;
+
+-- The folded texts of the messages that have a timer, which stay out of the index (search.rs).
+CREATE TABLE search_expiring (
+    position INTEGER PRIMARY KEY NOT NULL REFERENCES message (position) ON DELETE CASCADE,
+    text     TEXT NOT NULL
+) STRICT;
+
+-- An index that may hold such messages is emptied, and refilled in the background.
+DELETE FROM search_content WHERE EXISTS (SELECT 1 FROM message WHERE expires_at_ms IS NOT NULL);
+INSERT INTO search (search) SELECT 'rebuild' WHERE NOT EXISTS (SELECT 1 FROM search_content);

@@ -5,6 +5,10 @@
 //! compared, so what is answered never rests on it. Terms of one or two letters have no such piece:
 //! for them the messages themselves are looked at.
 //!
+//! Erasing a text from that index costs many times as much as deleting its message, and messages
+//! with a timer are all erased, often together. Their folded texts are therefore in the plain table
+//! `search_expiring`, which a search scans.
+//!
 //! A text is added after its message, in steps while nothing else goes on. Neither `send` nor a
 //! full inbox pays for it, and an old store is taken up the same way. A search writes nothing, so
 //! that a full disk doesn't keep it: messages behind the index are looked at themselves.
@@ -38,6 +42,10 @@ const PLACES_MAX: usize = 100;
 
 /// Letters in a piece.
 const PIECE: usize = 3;
+
+/// An expression for the last position that either table holds, or 0.
+const LAST_INDEXED: &str = "max((SELECT coalesce(max(id), 0) FROM search_docsize),
+    (SELECT coalesce(max(position), 0) FROM search_expiring))";
 
 /// What is looked for: messages that hold every term.
 pub(crate) struct Query {
@@ -132,8 +140,13 @@ fn pieces_of(term: &str) -> Vec<String> {
 fn index(connection: &Connection, message: &StoredMessage) -> Result<(), StorageFault> {
     let text = message.content.text().unwrap_or_default();
     let folded = Folded::of(&format!("{text}\n{}", sender(message)));
-    let sql = "INSERT OR REPLACE INTO search (rowid, text) VALUES (?1, ?2)";
-    connection.write(sql, params![integer(message.position), folded.text()])
+    let position = integer(message.position);
+    let sql = "SELECT expires_at_ms IS NOT NULL FROM message WHERE position = ?1";
+    let sql = match connection.value(sql, [position])? {
+        true => "INSERT OR REPLACE INTO search_expiring (position, text) VALUES (?1, ?2)",
+        false => "INSERT OR REPLACE INTO search (rowid, text) VALUES (?1, ?2)",
+    };
+    connection.write(sql, params![position, folded.text()])
 }
 
 /// Brings the index up to date with a message that was edited or added among older ones, unless the
@@ -141,17 +154,26 @@ fn index(connection: &Connection, message: &StoredMessage) -> Result<(), Storage
 pub(super) fn reindex(connection: &Connection, position: u64) -> Result<(), StorageFault> {
     let sql = format!(
         "SELECT {COLUMNS} FROM message
-         WHERE position = ?1 AND position <= (SELECT max(id) FROM search_docsize)"
+         WHERE position = ?1 AND position <= {LAST_INDEXED}"
     );
     let found = connection.all(&sql, [integer(position)], read_message)?;
-    found
-        .iter()
-        .try_for_each(|message| index(connection, message))
+    for message in found {
+        // The author's copy of a passed-on message may belong in the other table.
+        for sql in [
+            "DELETE FROM search WHERE rowid = ?1",
+            "DELETE FROM search_expiring WHERE position = ?1",
+        ] {
+            connection.write(sql, [integer(position)])?;
+        }
+        index(connection, &message)?;
+    }
+    Ok(())
 }
 
 /// Empties the index, which is then refilled in the background.
 pub(super) fn empty(connection: &Connection) -> Result<(), StorageFault> {
-    let sql = "DELETE FROM search_content; INSERT INTO search (search) VALUES ('rebuild')";
+    let sql = "DELETE FROM search_expiring; DELETE FROM search_content;
+               INSERT INTO search (search) VALUES ('rebuild')";
     connection.execute_batch(sql).map_err(fault)
 }
 
@@ -176,7 +198,7 @@ impl Store {
             .connection
             .prepare_cached(&format!(
                 "SELECT {COLUMNS} FROM message
-                 WHERE position > (SELECT coalesce(max(id), 0) FROM search_docsize)
+                 WHERE position > {LAST_INDEXED}
                  ORDER BY position LIMIT ?1"
             ))
             .map_err(fault)?;
@@ -206,12 +228,21 @@ impl Store {
                     return Ok(found);
                 }
                 let sql = format!(
-                    "SELECT {COLUMNS} FROM message WHERE position IN
-                         (SELECT rowid FROM search WHERE search MATCH ?3 AND rowid < ?1
-                          ORDER BY rowid DESC LIMIT ?2)
-                     ORDER BY position DESC"
+                    "SELECT {COLUMNS} FROM message WHERE position IN (
+                         SELECT * FROM (SELECT rowid FROM search
+                             WHERE search MATCH ?3 AND rowid < ?1 ORDER BY rowid DESC LIMIT ?2)
+                         UNION ALL
+                         SELECT * FROM (SELECT position FROM search_expiring
+                             WHERE instr(text, ?4) AND position < ?1 ORDER BY position DESC LIMIT ?2))
+                     ORDER BY position DESC LIMIT ?2"
                 );
-                self.look(&sql, &[&before, &LOOK_ROWS_MAX, pieces], query, limit)
+                let longest = query.terms.iter().max_by_key(|term| term.len());
+                self.look(
+                    &sql,
+                    &[&before, &LOOK_ROWS_MAX, pieces, &longest],
+                    query,
+                    limit,
+                )
             }
             None => {
                 let sql = format!(
@@ -231,8 +262,8 @@ impl Store {
         before: i64,
         limit: usize,
     ) -> Result<Option<Found>, StorageFault> {
-        let sql = "SELECT coalesce(max(id), 0) FROM search_docsize";
-        let indexed: i64 = self.connection.value(sql, [])?;
+        let sql = format!("SELECT {LAST_INDEXED}");
+        let indexed: i64 = self.connection.value(&sql, [])?;
         let sql = "SELECT EXISTS (SELECT 1 FROM message WHERE position > ?1 AND position < ?2)";
         let is_any: bool = self.connection.value(sql, [indexed, before])?;
         if !is_any {

@@ -183,3 +183,33 @@ fn an_edit_whose_message_never_came_disappears_with_its_lifetime() {
         assert_eq!(has_marker(&home), is_kept);
     }
 }
+
+#[test]
+fn a_text_with_a_timer_is_found_without_the_index_and_erased_when_it_expires() {
+    let home = Home::new();
+    let mut store = home.open();
+    let row = |number| {
+        let (mut row, mut attributes) = (text(2, number, "ordinary"), Attributes::default());
+        attributes.lifetime_s = (number % 2 == 0).then_some(5);
+        row.body = attributes.add_to(&row.body);
+        Change::MessageStored(row)
+    };
+    store
+        .apply(&Vec::from_iter((1..=300).map(row)), None)
+        .unwrap();
+    index(&store);
+    store
+        .apply(&[action(2, 400, &edit(300, MARKER))], None)
+        .unwrap();
+    assert_eq!((hits(&store, MARKER), hits(&store, "ORDINARY")), (1, 299));
+    let indexed = store
+        .connection
+        .value("SELECT count(*) FROM search_docsize", []);
+    assert_eq!(indexed, Ok(150));
+
+    let expired = store.expired(7_000).unwrap().into_iter();
+    let deleted = expired.map(|position| Change::MessageDeleted { position });
+    store.apply(&Vec::from_iter(deleted), None).unwrap();
+    assert!(!has_marker(&home));
+    assert_eq!(hits(&store, "ordinary"), 150);
+}

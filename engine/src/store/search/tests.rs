@@ -3,6 +3,7 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use super::*;
 use crate::core::step::Change;
 use crate::keys::IdentityId;
+use crate::store::actions::tests::text;
 use crate::store::tests::message;
 
 struct Shelf {
@@ -227,4 +228,21 @@ fn a_question_is_data_and_never_a_command() {
     }
     let long = "very long question ".repeat(1_000);
     assert!(shelf.find(&long).is_empty());
+}
+
+#[test]
+fn pages_list_texts_with_and_without_a_timer_in_one_order() {
+    let mut shelf = Shelf::new();
+    let row = |number| Change::MessageStored(text(2, number, "needle"));
+    shelf
+        .store
+        .apply(&Vec::from_iter((1..=1_200).map(row)), None)
+        .unwrap();
+    let sql = "UPDATE message SET expires_at_ms = 9000 WHERE position % 3 > 0";
+    shelf.store.connection.write(sql, []).unwrap();
+    shelf.index();
+    assert_eq!(
+        shelf.find_by("needle", PAGE_ROWS_MAX),
+        Vec::from_iter((1..=1_200).rev())
+    );
 }
