@@ -17,6 +17,7 @@ pub(crate) mod history;
 mod job;
 mod reading;
 mod relay;
+mod requests;
 mod sending;
 mod source;
 mod storage;
@@ -38,6 +39,7 @@ pub use self::error::TransferError;
 pub use self::folder::Destination;
 use self::handle::Transfer;
 pub use self::history::HistoryStatus;
+use self::requests::RequestTasks;
 pub use self::sending::{Outgoing, Sent};
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
 use crate::Engine;
@@ -115,7 +117,8 @@ struct Group {
     /// Held while the history is searched for offers, so that no two searches overlap.
     refreshing: tokio::sync::Mutex<()>,
     closing: CancellationToken,
-    /// Sends, and last requests for deleted transfers.
+    requests: RequestTasks,
+    /// The running sends.
     background: TaskTracker,
 }
 
@@ -141,6 +144,7 @@ impl Transfers {
             creating: tokio::sync::Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),
+            requests: RequestTasks::default(),
             background: TaskTracker::new(),
         };
         Self {
@@ -166,6 +170,7 @@ impl Transfers {
     /// Starts the work for the offers that have arrived. The first call also continues what an
     /// earlier run left unfinished, and removes files that belong to no message.
     pub async fn refresh(&self) {
+        self.group.start_requests();
         let _only = self.group.refreshing.lock().await;
         if let Err(error) = self.try_refresh().await {
             tracing::debug!(%error, "transfers weren't refreshed");
@@ -231,6 +236,7 @@ impl Transfers {
             self.group.background.wait().await;
         };
         let _ = tokio::time::timeout(crate::session::timing::LAST_REQUEST_GRACE, grace).await;
+        self.group.finish_requests().await;
         self.group.closing.cancel();
         self.group.background.wait().await;
         let _no_refresh = self.group.refreshing.lock().await;

@@ -38,3 +38,16 @@ CREATE TABLE search_expiring (
 -- An index that may hold such messages is emptied, and refilled in the background.
 DELETE FROM search_content WHERE EXISTS (SELECT 1 FROM message WHERE expires_at_ms IS NOT NULL);
 INSERT INTO search (search) SELECT 'rebuild' WHERE NOT EXISTS (SELECT 1 FROM search_content);
+
+-- The requests that end transfers on the relay, until it has answered them (transfer_requests.rs).
+-- A deletion has an upload secret and `sealed_bytes`; a release has a release token. One that names
+-- a `member` is held back until that member is removed.
+CREATE TABLE transfer_request (
+    secret       BLOB PRIMARY KEY NOT NULL,
+    transfer     BLOB    NOT NULL,
+    sealed_bytes INTEGER,
+    member       BLOB,
+    until_ms     INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX transfer_request_for ON transfer_request (member);
+CREATE INDEX transfer_request_expiring ON transfer_request (until_ms);

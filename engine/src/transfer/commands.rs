@@ -5,13 +5,10 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use tokio::time::timeout;
-
 use super::handle::Transfer;
 use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
 use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::mutex::lock;
-use crate::session::timing::probe_timeout;
 
 impl Transfers {
     /// Fetches a transfer into the profile, where it stays encrypted.
@@ -147,7 +144,7 @@ impl Transfers {
     }
 
     /// Removes all that the profile has of a transfer, before its message is deleted. An
-    /// unfinished upload is withdrawn, and a recipient releases the transfer, if the relay answers.
+    /// unfinished upload is withdrawn, and a recipient releases the transfer, once the relay answers.
     ///
     /// # Errors
     ///
@@ -156,7 +153,8 @@ impl Transfers {
         self.remove(self.load(position).await?).await
     }
 
-    /// Like [`Self::delete`], and also deletes a finished upload on the relay, if that answers.
+    /// Like [`Self::delete`], and also deletes a finished upload on the relay. That is retried
+    /// until the relay answers, also after a restart.
     ///
     /// # Errors
     ///
@@ -196,8 +194,15 @@ impl Transfers {
     pub(super) async fn remove(&self, transfer: Arc<Transfer>) -> Result<(), TransferError> {
         let _stopped = transfer.stop().await?;
         let (plan, held) = transfer.plan();
+        // This comes first, because it makes room for the request on a full disk.
+        transfer.on_disk(Transfer::remove_chunks).await?;
+        if matches!(plan.upload, UploadState::Pending | UploadState::Withdrawing) {
+            transfer.withdraw().await?;
+        } else if !held.is_own && !plan.is_released {
+            // If this fails, the transfer expires on the relay.
+            drop(transfer.release().await);
+        }
         let removed = transfer.on_disk(|transfer| {
-            transfer.remove_chunks()?;
             transfer.update(|record| record.plan = Plan::default())?;
             transfer
                 .storage
@@ -208,17 +213,6 @@ impl Transfers {
         transfer.live().is_deleted = true;
         lock(&self.loaded).remove(&transfer.position);
         lock(&self.unloaded).retain(|_, position| *position != transfer.position);
-        let task = match plan.upload {
-            UploadState::Pending | UploadState::Withdrawing => Task::Withdraw,
-            _ if !held.is_own && !plan.is_released => Task::Release,
-            _ => return Ok(()),
-        };
-        let (transfer, closing) = (Arc::clone(&transfer), self.group.closing.clone());
-        self.group.background.spawn(async move {
-            closing
-                .run_until_cancelled(timeout(probe_timeout(), transfer.attempt(task)))
-                .await
-        });
         Ok(())
     }
 

@@ -75,7 +75,7 @@ impl Transfer {
         }
     }
 
-    /// Returns once the job has ended, if all that it has left is one short request.
+    /// Returns once the job has ended, if all that it has left is to queue a request.
     pub(super) async fn finish_last_request(&self) {
         let end = self.job.lock().await.as_ref().map(|job| job.end.clone());
         if let (Some(end), Some(Task::Release | Task::Withdraw)) = (end, self.next_task()) {
@@ -150,13 +150,13 @@ impl Transfer {
         }
     }
 
-    pub(super) async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
+    async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
         match task {
             Task::Upload => self.upload().await,
-            Task::Withdraw => self.withdraw().await,
+            Task::Withdraw => Ok(self.withdraw().await?),
             Task::Fetch(chunks) => self.fetch(chunks).await,
             Task::Save => self.save().await,
-            Task::Release => self.release().await,
+            Task::Release => Ok(self.release().await?),
         }
     }
 

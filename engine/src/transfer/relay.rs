@@ -12,6 +12,7 @@ use crate::core::transfer::{Failure, Fault};
 use crate::session::dial::Dialler;
 use crate::session::extension::ExtensionSession;
 use crate::session::timing::{Timing, probe_timeout};
+use crate::store::transfer_requests::TransferRequest;
 
 impl Group {
     /// Opens a session, and returns it with the relay's key.
@@ -20,6 +21,20 @@ impl Group {
         let relay = places.current();
         let session = ExtensionSession::open(&Dialler::Network, &Timing::default(), relay).await?;
         Ok((session.ok_or(Failure::RelayTooOld)?, *relay.public_key()))
+    }
+
+    /// What a private relay wants to know of an uploader.
+    pub(super) async fn sender_proof(
+        &self,
+        session: &mut ExtensionSession,
+        relay: &NoisePublic,
+    ) -> Result<Option<(NoisePublic, InboxProof)>, Fault> {
+        if !info(session).await?.is_private {
+            return Ok(None);
+        }
+        let device = self.device_secret().await?;
+        let proof = InboxProof::new(&device, relay, session.handshake_hash());
+        Ok(proof.map(|proof| (device.public(), proof)))
     }
 
     async fn device_secret(&self) -> Result<NoiseSecret, TransferError> {
@@ -51,10 +66,6 @@ impl Transfer {
     pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
         let (mut session, relay) = self.group.connect().await?;
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
-        let proof = match info(&mut session).await?.is_private {
-            true => InboxProof::new(&device, &relay, session.handshake_hash()),
-            false => None,
-        };
         let recipients = self.recipients().await?;
         let tokens = recipients
             .iter()
@@ -63,7 +74,7 @@ impl Transfer {
             secret: self.seed()?.upload_secret(),
             sealed_bytes: access.layout().sealed_bytes(),
             recipients: tokens.map(|token| token.hash()).collect(),
-            sender: proof.map(|proof| (device.public(), proof)),
+            sender: self.group.sender_proof(&mut session, &relay).await?,
         };
         match session.request(&request).await? {
             Response::Stored { chunks } => Ok((session, chunks)),
@@ -87,14 +98,17 @@ impl Transfer {
         Ok(members.iter().map(|member| member.keys.noise).collect())
     }
 
-    pub(super) async fn withdraw(&self) -> Result<(), Fault> {
-        // The relay tells recipients only about the deletion of a transfer that it knew.
-        let mut session = match self.open_upload().await {
-            Ok((session, _)) => session,
-            Err(_) => self.group.connect().await?.0,
-        };
-        let secret = self.seed()?.upload_secret();
-        command(&mut session, &Request::Delete { secret }).await
+    /// Has the transfer deleted on the relay as soon as that answers. Durable on return.
+    pub(super) async fn withdraw(&self) -> Result<(), TransferError> {
+        // A transfer that was restored from a backup has no seed.
+        if let Ok(seed) = self.seed() {
+            let request = TransferRequest::Delete {
+                secret: seed.upload_secret(),
+                sealed_bytes: self.offer.access.layout().sealed_bytes(),
+            };
+            self.group.queue_request(request).await?;
+        }
+        Ok(())
     }
 
     /// Fails if the transfer has expired, or the relay says that it has deleted it.
@@ -115,7 +129,7 @@ impl Transfer {
     }
 
     /// A transfer whose sender has left the group can't be released, and expires instead.
-    pub(super) async fn release(&self) -> Result<(), Fault> {
+    pub(super) async fn release(&self) -> Result<(), TransferError> {
         let (device, id) = (self.group.device_secret().await?, *self.offer.access.id());
         let members = self.group.engine.members();
         let sender = members.iter().find(|member| member.id == self.author);
@@ -124,12 +138,8 @@ impl Transfer {
         let Some(token) = token else {
             return Ok(());
         };
-        let (mut session, _) = self.group.connect().await?;
-        command(&mut session, &Request::Release { id, token }).await
+        self.group
+            .queue_request(TransferRequest::Release { id, token })
+            .await
     }
-}
-
-async fn command(session: &mut ExtensionSession, request: &Request) -> Result<(), Fault> {
-    let rejection = session.command(request).await?;
-    rejection.map_or(Ok(()), |rejection| Err(Fault::Rejected(rejection)))
 }

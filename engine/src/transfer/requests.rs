@@ -1,0 +1,142 @@
+//! Sends the stored requests that end transfers on the relay, until it has answered them.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::extension::{Rejection, Request};
+use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use tokio::sync::Mutex;
+use tokio::time::timeout;
+
+use super::{Group, TransferError};
+use crate::core::error::EngineError;
+use crate::core::status::Connection;
+use crate::core::transfer::{Fault, Next, Retries, Task};
+use crate::session::extension::ExtensionSession;
+use crate::session::timing::{LAST_REQUEST_GRACE, probe_timeout};
+use crate::store::transfer_requests::TransferRequest;
+
+/// Lets one task retry the requests, and one more wait for its turn.
+#[derive(Default)]
+pub(super) struct RequestTasks {
+    is_waiting: AtomicBool,
+    retrying: Mutex<()>,
+    sending: Mutex<()>,
+}
+
+impl Group {
+    /// Sends a request in the background. Durable on return.
+    pub(super) async fn queue_request(
+        self: &Arc<Self>,
+        request: TransferRequest,
+    ) -> Result<(), TransferError> {
+        self.store_requests(vec![(request, None)]).await?;
+        self.start_requests();
+        Ok(())
+    }
+
+    /// Stores requests, each with the member whose removal it waits for, if any.
+    pub(super) async fn store_requests(
+        &self,
+        requests: Vec<(TransferRequest, Option<SigningPublic>)>,
+    ) -> Result<(), TransferError> {
+        let (actor, now_ms) = (self.engine.actor(), self.engine.now_ms());
+        let stored =
+            actor.change_store(move |store| store.add_transfer_requests(&requests, now_ms));
+        Ok(stored.await?)
+    }
+
+    /// Starts to send the requests that are due.
+    pub(super) fn start_requests(self: &Arc<Self>) {
+        if !self.requests.is_waiting.swap(true, Ordering::SeqCst) {
+            let group = Arc::clone(self);
+            tokio::spawn(async move {
+                group
+                    .closing
+                    .run_until_cancelled(group.retry_requests())
+                    .await
+            });
+        }
+    }
+
+    /// Makes one more attempt before the group closes. A relay that is known to answer gets longer.
+    pub(super) async fn finish_requests(&self) {
+        let grace = match self.engine.actor().view().connection {
+            Connection::Connected => probe_timeout(),
+            _ => LAST_REQUEST_GRACE,
+        };
+        let _ = timeout(grace, self.send_requests()).await;
+    }
+
+    async fn retry_requests(&self) {
+        let _only = self.requests.retrying.lock().await;
+        self.requests.is_waiting.store(false, Ordering::SeqCst);
+        let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
+        while let Err(fault) = self.send_requests().await
+            && let Next::Retry(_, delay_ms) =
+                retries.after(Task::Withdraw, fault, false, OsRng.next_u64())
+        {
+            let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+        }
+    }
+
+    async fn send_requests(&self) -> Result<(), Fault> {
+        let (_only, actor) = (self.requests.sending.lock().await, self.engine.actor());
+        loop {
+            let now_ms = self.engine.now_ms();
+            let due = actor.query(move |store, _| store.due_transfer_requests(now_ms));
+            let due = match due.await {
+                Ok(due) if !due.is_empty() => due,
+                Ok(_) | Err(EngineError::Closed) => return Ok(()),
+                Err(_) => return Err(Fault::Connection),
+            };
+            let (mut session, relay) = self.connect().await?;
+            let (mut answered, mut outcome) = (Vec::new(), Ok(()));
+            for request in due {
+                match self.send_request(&mut session, &relay, &request).await {
+                    Ok(Some(Rejection::Unavailable)) => outcome = Err(Fault::Connection),
+                    // Any other rejection would only be repeated.
+                    Ok(_) => answered.push(request),
+                    Err(fault) => {
+                        outcome = Err(fault);
+                        break;
+                    }
+                }
+            }
+            let removed =
+                actor.change_store(move |store| store.remove_transfer_requests(&answered));
+            removed.await.map_err(TransferError::from)?;
+            outcome?;
+        }
+    }
+
+    async fn send_request(
+        &self,
+        session: &mut ExtensionSession,
+        relay: &NoisePublic,
+        request: &TransferRequest,
+    ) -> Result<Option<Rejection>, Fault> {
+        let (secret, sealed_bytes) = match request {
+            TransferRequest::Delete {
+                secret,
+                sealed_bytes,
+            } => (secret, *sealed_bytes),
+            TransferRequest::Release { id, token } => {
+                let (id, token) = (*id, token.clone());
+                return Ok(session.command(&Request::Release { id, token }).await?);
+            }
+        };
+        // The relay tells recipients only about the deletion of a transfer that it knew.
+        let upload = Request::Upload {
+            secret: secret.clone(),
+            sealed_bytes,
+            recipients: Vec::new(),
+            sender: self.sender_proof(session, relay).await?,
+        };
+        session.request(&upload).await?;
+        let secret = secret.clone();
+        Ok(session.command(&Request::Delete { secret }).await?)
+    }
+}
