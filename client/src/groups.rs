@@ -144,8 +144,8 @@ struct GroupState {
     history_revision: u32,
     /// The earlier messages that are on their way from or to this device.
     history_transfer: Option<HistoryTransfer>,
-    /// Makes the transfers delete those whose messages are gone.
-    orphan_deletion: Option<tokio::sync::watch::Sender<()>>,
+    /// Makes the transfers clean up after deleted messages and removed members.
+    transfer_cleanup: Option<tokio::sync::watch::Sender<()>>,
     /// Whether files are fetched whatever their size.
     fetches_all_files: bool,
     /// Whether its messages raise no notification.

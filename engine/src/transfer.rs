@@ -7,6 +7,7 @@
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.
 
+mod cleanup;
 mod commands;
 mod download;
 mod error;
@@ -14,6 +15,7 @@ mod file_name;
 mod folder;
 mod handle;
 pub(crate) mod history;
+mod history_erasure;
 mod job;
 mod reading;
 mod relay;
@@ -32,6 +34,7 @@ use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinError;
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -46,6 +49,7 @@ use crate::Engine;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::history::PAGE_ROWS_MAX;
 use crate::mutex::lock;
+use crate::session::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
 use crate::store::offers::OfferRow;
 
 /// A transfer up to this size is copied into the profile when it is sent, and never queues behind
@@ -116,6 +120,8 @@ struct Group {
     creating: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
     refreshing: tokio::sync::Mutex<()>,
+    /// Held during a cleanup, so that closing waits for it.
+    cleaning: tokio::sync::Mutex<()>,
     closing: CancellationToken,
     requests: RequestTasks,
     /// The running sends.
@@ -143,6 +149,7 @@ impl Transfers {
             following_slots: Semaphore::new(FOLLOWING_MAX),
             creating: tokio::sync::Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
+            cleaning: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),
             requests: RequestTasks::default(),
             background: TaskTracker::new(),
@@ -167,10 +174,16 @@ impl Transfers {
         }
     }
 
+    /// Makes the next [`Self::refresh`] look again at the offers from `position` on, after
+    /// [`PassedOn`](crate::core::conversation::ConversationEvent::PassedOn).
+    pub fn revisit(&self, position: u64) {
+        self.unseen.fetch_min(position, Ordering::Relaxed);
+    }
+
     /// Starts the work for the offers that have arrived. The first call also continues what an
-    /// earlier run left unfinished, and removes files that belong to no message.
+    /// earlier run left unfinished. It begins with [`Self::clean_up`].
     pub async fn refresh(&self) {
-        self.group.start_requests();
+        self.clean_up().await;
         let _only = self.group.refreshing.lock().await;
         if let Err(error) = self.try_refresh().await {
             tracing::debug!(%error, "transfers weren't refreshed");
@@ -196,10 +209,7 @@ impl Transfers {
         for row in &rows {
             let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
             if is_recent || saving.contains(&label_of(row)) {
-                match self.start(row).await {
-                    Ok(()) | Err(TransferError::Unknown) => {}
-                    Err(error) => return Err(error),
-                }
+                unless_gone(self.start(row).await)?;
             }
         }
         // A higher limit meanwhile has reset it, and that must hold.
@@ -228,6 +238,7 @@ impl Transfers {
 
     /// Stops all work. What is unfinished continues after the next start.
     pub async fn close(&self) {
+        let _ = timeout(CLEANUP_GRACE, self.clean_up()).await;
         let loaded: Vec<_> = lock(&self.loaded).values().cloned().collect();
         let last_requests = loaded.iter().map(|transfer| transfer.finish_last_request());
         self.group.background.close();
@@ -235,7 +246,7 @@ impl Transfers {
             futures_util::future::join_all(last_requests).await;
             self.group.background.wait().await;
         };
-        let _ = tokio::time::timeout(crate::session::timing::LAST_REQUEST_GRACE, grace).await;
+        let _ = timeout(LAST_REQUEST_GRACE, grace).await;
         self.group.finish_requests().await;
         self.group.closing.cancel();
         self.group.background.wait().await;
@@ -253,7 +264,7 @@ impl Transfers {
     /// That message is no offer, or the group is closed.
     pub async fn status(&self, position: u64) -> Result<Status, TransferError> {
         self.group.check_open()?;
-        if let Some(transfer) = self.find_loaded(position) {
+        if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer.status());
         }
         let stored = self.read_stored(position).await?;
@@ -282,7 +293,7 @@ impl Transfers {
 
     async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
         self.group.check_open()?;
-        if let Some(transfer) = self.find_loaded(position) {
+        if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer);
         }
         Ok(self.keep(self.read_stored(position).await?))
@@ -292,6 +303,17 @@ impl Transfers {
     fn keep(&self, stored: Transfer) -> Arc<Transfer> {
         let mut loaded = lock(&self.loaded);
         Arc::clone(loaded.entry(stored.position).or_insert(Arc::new(stored)))
+    }
+
+    /// The loaded transfer, unless its offer has been deleted or replaced. It is then removed.
+    async fn find_current(&self, position: u64) -> Result<Option<Arc<Transfer>>, TransferError> {
+        let Some(transfer) = self.find_loaded(position) else {
+            return Ok(None);
+        };
+        match transfer.check_current().await {
+            Err(TransferError::Unknown) => unless_gone(self.remove(transfer).await).map(|()| None),
+            checked => checked.map(|()| Some(transfer)),
+        }
     }
 
     fn find_loaded(&self, position: u64) -> Option<Arc<Transfer>> {
@@ -306,14 +328,12 @@ impl Transfers {
     }
 
     async fn read_stored(&self, position: u64) -> Result<Transfer, TransferError> {
-        let found = self.group.engine.actor().query(move |store, _| {
-            Ok(store
-                .offer_rows(position, 1)?
-                .pop()
-                .zip(store.offer(position)?))
-        });
-        let found = found.await?.filter(|(row, _)| row.position == position);
-        let (row, offer) = found.ok_or(TransferError::Unknown)?;
+        let found = self
+            .group
+            .engine
+            .actor()
+            .query(move |store, _| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
+        let (row, offer) = found.await?.ok_or(TransferError::Unknown)?;
         let group = Arc::clone(&self.group);
         blocking(move || Transfer::load(group, row, offer)).await
     }
@@ -345,8 +365,18 @@ impl Group {
     }
 }
 
+/// An offer that replaces another gets files of its own, and those of the other become orphans.
 fn label_of(row: &OfferRow) -> String {
-    storage::label(&row.author, &row.app_id)
+    let suffix = if row.replaces_offer { "-2" } else { "" };
+    storage::label(&row.author, &row.app_id) + suffix
+}
+
+/// Succeeds also if another call has removed the transfer meanwhile.
+fn unless_gone(result: Result<(), TransferError>) -> Result<(), TransferError> {
+    match result {
+        Err(TransferError::Unknown) => Ok(()),
+        other => other,
+    }
 }
 
 /// Runs disk work off the runtime's threads.

@@ -83,7 +83,7 @@ impl Groups {
 
     pub(crate) async fn clear_history(&self, group: &str) -> Result<(), Error> {
         self.engine(group)?.clear_history().await?;
-        self.transfers(group)?.delete_orphans().await;
+        self.transfers(group)?.clean_up().await;
         self.with(group, |group| group.members_known = false);
         self.recount(group);
         Ok(())
@@ -172,11 +172,10 @@ impl Groups {
             ConversationEvent::Deleted {
                 position,
                 id: message,
-                had_files,
+                ..
             } => {
-                if had_files {
-                    self.delete_orphans(id);
-                }
+                // Also for a text, which a prepared history may hold.
+                self.clean_up_transfers(id);
                 Event::MessageDeleted {
                     group,
                     position,
@@ -190,7 +189,10 @@ impl Groups {
                     .context
                     .notify(&Event::MessageConfirmed { group, position });
             }
-            ConversationEvent::PassedOn(from) => Event::HistoryAdded { group, from },
+            ConversationEvent::PassedOn(from) => {
+                self.revisit_transfers(id, from);
+                Event::HistoryAdded { group, from }
+            }
             _ => {
                 self.refresh_transfers(id);
                 return self.context.changed();

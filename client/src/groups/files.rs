@@ -99,24 +99,34 @@ impl Groups {
         });
     }
 
-    /// From now on, deletes a group's transfers whose messages are gone when asked to.
+    /// Follows offers that were passed on from `position` on, or replaced by their author's.
+    pub(super) fn revisit_transfers(&self, group: &str, position: u64) {
+        if let Ok(transfers) = self.transfers(group) {
+            transfers.revisit(position);
+        }
+        self.clean_up_transfers(group);
+        self.refresh_transfers(group);
+    }
+
+    /// Cleans up a group's transfers now, and from now on when asked to.
     pub(super) fn follow_deletions(&self, group: &str) {
         let (sender, mut requests) = watch::channel(());
-        self.with(group, |group| group.orphan_deletion = Some(sender));
+        requests.mark_changed();
+        self.with(group, |group| group.transfer_cleanup = Some(sender));
         let (this, group) = (self.this.clone(), group.to_owned());
         tokio::spawn(async move {
             while requests.changed().await.is_ok()
                 && let Some(Ok(transfers)) = this.upgrade().map(|this| this.transfers(&group))
             {
-                transfers.delete_orphans().await;
+                transfers.clean_up().await;
             }
         });
     }
 
-    pub(super) fn delete_orphans(&self, group: &str) {
+    pub(super) fn clean_up_transfers(&self, group: &str) {
         self.with(group, |group| {
             group
-                .orphan_deletion
+                .transfer_cleanup
                 .as_ref()
                 .map(|requests| requests.send_replace(()))
         });

@@ -38,6 +38,10 @@ pub(crate) const FALLBACK_TIMEOUT: Duration = Duration::from_secs(3);
 /// a command that saves a file would exit before the relay can free its space.
 pub(crate) const LAST_REQUEST_GRACE: Duration = Duration::from_secs(1);
 
+/// How long closing waits for the files of deleted messages to be removed. A running send can hold
+/// that up.
+pub(crate) const CLEANUP_GRACE: Duration = Duration::from_secs(5);
+
 /// After how long a session looks for the first time whether the network has changed under it.
 /// Later it does so whenever the network monitor reports a change.
 pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);

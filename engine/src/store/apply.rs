@@ -337,6 +337,7 @@ fn replace_passed_on(
             attributes.serial.is_none(),
         ],
     )?;
+    super::offers::note_replaced(transaction, position, &body, message)?;
     applied
         .events
         .push(ConversationEvent::PassedOn(number(position)?));

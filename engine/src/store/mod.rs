@@ -38,6 +38,7 @@ mod search;
 mod sent;
 #[cfg(test)]
 mod tests;
+mod transfer_cleanup;
 pub(crate) mod transfer_requests;
 mod unexpired;
 mod wal;

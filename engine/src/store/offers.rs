@@ -1,6 +1,6 @@
 //! The messages that offer files, and the offers of histories.
 
-use rusqlite::{Row, params};
+use rusqlite::{Connection, Row, params};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::FileOffer;
 
@@ -8,7 +8,7 @@ use super::fault::fault;
 use super::history::{COLUMNS, member};
 use super::{Queries as _, Store, integer, number};
 use crate::core::error::StorageFault;
-use crate::core::message::AppMessageId;
+use crate::core::message::{AppMessageId, NewMessage};
 use crate::history::{PAGE_ROWS_MAX, StoredMessage};
 
 /// The condition of the index `message_offers`, which a query must repeat to use it.
@@ -18,10 +18,37 @@ pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 pub(crate) struct OfferRow {
     pub(crate) position: u64,
     pub(crate) is_own: bool,
+    pub(crate) is_history: bool,
     /// For an own history, its recipient.
     pub(crate) author: MemberId,
     pub(crate) app_id: AppMessageId,
     pub(crate) stored_at_ms: u64,
+    /// Whether it came from this device's admitter, which can have forged it.
+    pub(crate) is_passed_on: bool,
+    /// Whether it has replaced a passed-on message that offered other files.
+    pub(crate) replaces_offer: bool,
+}
+
+/// Notes that `message` has replaced the passed-on message at `position`, which had `passed_on` as
+/// its body. An offer's lifetime then counts from now, not from a time that the admitter chose.
+pub(super) fn note_replaced(
+    connection: &Connection,
+    position: i64,
+    passed_on: &[u8],
+    message: &NewMessage,
+) -> Result<(), StorageFault> {
+    let (old, new) = (
+        FileOffer::of_body(passed_on),
+        FileOffer::of_body(&message.body),
+    );
+    if old.is_none() && new.is_none() {
+        return Ok(());
+    }
+    connection.write(
+        "UPDATE message SET replaces_offer = ?2, stored_at_ms = ?3 WHERE position = ?1",
+        params![position, old != new, integer(message.stored_at_ms)],
+    )?;
+    connection.write("UPDATE device SET cleanups_due = cleanups_due + 1", [])
 }
 
 impl Store {
@@ -32,15 +59,23 @@ impl Store {
         limit: usize,
     ) -> Result<Vec<OfferRow>, StorageFault> {
         let sql = format!(
-            "SELECT position, own, author, app_id, stored_at_ms FROM message
-             WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
+            "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
+                 replaces_offer, 0
+             FROM message WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
              UNION ALL
-             SELECT position, own, member, app_id, stored_at_ms FROM history_offer WHERE position >= ?1
+             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1
+             FROM history_offer WHERE position >= ?1
              ORDER BY position LIMIT ?2"
         );
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection
             .all(&sql, params![integer(position), limit], read_row)
+    }
+
+    /// The row of the offer at `position`, if that message is one.
+    pub(crate) fn offer_row(&self, position: u64) -> Result<Option<OfferRow>, StorageFault> {
+        let next = self.offer_rows(position, 1)?.pop();
+        Ok(next.filter(|row| row.position == position))
     }
 
     /// How many messages are offers. Some may turn out malformed.
@@ -82,5 +117,8 @@ fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
         author: member(row.get(2).map_err(fault)?)?,
         app_id: row.get(3).map_err(fault)?,
         stored_at_ms: number(row.get(4).map_err(fault)?)?,
+        is_passed_on: row.get(5).map_err(fault)?,
+        replaces_offer: row.get(6).map_err(fault)?,
+        is_history: row.get(7).map_err(fault)?,
     })
 }

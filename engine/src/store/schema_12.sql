@@ -51,3 +51,23 @@ CREATE TABLE transfer_request (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX transfer_request_for ON transfer_request (member);
 CREATE INDEX transfer_request_expiring ON transfer_request (until_ms);
+
+-- The partial folder of a transfer's last save, which has to be found after its message is gone.
+CREATE TABLE partial_save (
+    label         TEXT PRIMARY KEY NOT NULL,
+    folder        TEXT NOT NULL,
+    partial_label TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- Whether the author's copy has replaced a passed-on message that offered other files.
+ALTER TABLE message ADD COLUMN replaces_offer INTEGER NOT NULL DEFAULT 0;
+
+-- Counts the changes that the transfers have yet to follow (transfer/cleanup.rs).
+ALTER TABLE device ADD COLUMN cleanups_due INTEGER NOT NULL DEFAULT 0;
+UPDATE device SET cleanups_due = 1;
+CREATE TRIGGER offer_deleted AFTER DELETE ON message WHEN substr(old.body, 19, 1) = x'22' BEGIN
+    UPDATE device SET cleanups_due = cleanups_due + 1;
+END;
+CREATE TRIGGER history_offer_deleted AFTER DELETE ON history_offer BEGIN
+    UPDATE device SET cleanups_due = cleanups_due + 1;
+END;

@@ -166,31 +166,6 @@ impl Transfers {
         self.delete(position).await
     }
 
-    /// Does what [`Self::delete`] does for all transfers whose messages are gone. What can't be
-    /// removed now is removed after the next start.
-    pub async fn delete_orphans(&self) {
-        // Neither a download nor a send begins meanwhile, whose files would look like orphans.
-        let _refreshing = self.group.refreshing.lock().await;
-        let _creating = self.group.creating.lock().await;
-        let mut gone = lock(&self.loaded).clone();
-        let Ok(rows) = self.rows_from(0).await else {
-            return;
-        };
-        for row in &rows {
-            gone.remove(&row.position);
-        }
-        let is_there = |at: &u64| rows.binary_search_by_key(at, |row| row.position).is_ok();
-        lock(&self.unloaded).retain(|_, position| is_there(position));
-        for transfer in gone.into_values() {
-            drop(self.remove(transfer).await);
-        }
-        let (folder, labels) = (
-            self.group.folder.clone(),
-            rows.iter().map(label_of).collect(),
-        );
-        blocking(move || storage::remove_orphans(&folder, &labels)).await;
-    }
-
     pub(super) async fn remove(&self, transfer: Arc<Transfer>) -> Result<(), TransferError> {
         let _stopped = transfer.stop().await?;
         let (plan, held) = transfer.plan();

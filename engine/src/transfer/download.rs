@@ -59,6 +59,7 @@ impl Transfer {
         let record = self.record();
         let destination = record.destination.ok_or(Failure::Destination)?;
         if record.names.is_empty() {
+            self.note_save(&destination).await?;
             let written = self.write_files(destination.clone()).await;
             if let Err(Fault::Failed(failure)) = written
                 && self
@@ -69,6 +70,7 @@ impl Transfer {
             }
             written?;
         }
+        self.check_current().await?;
         self.on_disk(move |transfer| transfer.publish(&destination))
             .await
     }

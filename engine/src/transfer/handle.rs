@@ -22,6 +22,9 @@ pub(super) struct Transfer {
     pub(super) group: Arc<Group>,
     pub(super) position: u64,
     pub(super) author: MemberId,
+    pub(super) is_history: bool,
+    /// For an own history, how many of the store's deletions its file reflects.
+    pub(super) erased_deletions: Arc<tokio::sync::Mutex<u64>>,
     /// Without its caption and thumbnail.
     pub(super) offer: FileOffer,
     pub(super) storage: Storage,
@@ -45,6 +48,8 @@ pub(super) struct Live {
     /// How many chunks the relay is known to have.
     pub(super) uploaded: u32,
     pub(super) is_deleted: bool,
+    /// Whether the offer came from this device's admitter, which can have forged it.
+    pub(super) is_passed_on: bool,
     wait: Option<Wait>,
     speed: Speed,
 }
@@ -77,11 +82,18 @@ impl Transfer {
         mut offer: FileOffer,
     ) -> Result<Self, TransferError> {
         (offer.caption, offer.thumbnail) = (String::new(), None);
-        let latest_ms = row.stored_at_ms.saturating_add(TRANSFER_LIFE_MS_MAX);
+        // The admitter chose the time of a passed-on offer, and the author's own copy may follow.
+        let since_ms = if row.is_passed_on {
+            group.engine.now_ms()
+        } else {
+            row.stored_at_ms
+        };
+        let latest_ms = since_ms.saturating_add(TRANSFER_LIFE_MS_MAX);
         offer.expires_at_ms = offer.expires_at_ms.min(latest_ms);
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
         let record = storage.record().map_err(TransferError::storage)?;
         let chunks = offer.access.layout().chunks();
+        let deletions = record.as_ref().map_or(0, |record| record.deletions);
         let live = Live {
             held: Holdings {
                 is_own: row.is_own,
@@ -93,6 +105,7 @@ impl Transfer {
             uploaded: record.as_ref().map_or(0, |record| record.uploaded),
             record,
             is_deleted: false,
+            is_passed_on: row.is_passed_on,
             wait: None,
             speed: Speed::default(),
         };
@@ -102,6 +115,8 @@ impl Transfer {
             group,
             position: row.position,
             author: row.author,
+            is_history: row.is_history,
+            erased_deletions: Arc::new(deletions.into()),
             offer,
             storage,
             job: tokio::sync::Mutex::default(),

@@ -23,7 +23,7 @@ use crate::core::transfer::Failure;
 use crate::store::HistoryOffer;
 
 /// How much of the file is read at once, and so the longest record.
-const READ_BYTES: u64 = 1 << 20;
+pub(super) const READ_BYTES: u64 = 1 << 20;
 
 /// How many messages share a commit. A query of the window may have to wait for one.
 const MESSAGES_AT_ONCE: usize = 500;
@@ -65,6 +65,8 @@ impl Transfers {
         let (this, group) = (self.clone(), Arc::clone(&self.group));
         let send = self.group.background.spawn(async move {
             let limits = group.relay_limits().await?;
+            let actor = group.engine.actor();
+            let deletions = actor.query(|store, _| store.deletion_count()).await?;
             let (spool, messages, passed) = this.export(since_ms).await?;
             if messages == 0 {
                 return Ok(0);
@@ -77,14 +79,14 @@ impl Transfers {
             let Prepared {
                 offer,
                 storage,
-                record,
+                mut record,
                 ..
             } = blocking(move || owner.prepare(label, items, limits)).await?;
+            record.deletions = deletions;
             blocking(move || storage.set_record(&record))
                 .await
                 .map_err(TransferError::storage)?;
             let body = offer.to_hidden_body(id);
-            let actor = group.engine.actor();
             actor
                 .call(move |device, now_ms, _| {
                     device.handle_offer_history(&to, &body, messages, now_ms)?;

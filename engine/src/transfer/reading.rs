@@ -113,7 +113,7 @@ impl Transfer {
             .ok_or(Failure::Damaged)?)
     }
 
-    fn read_content(&self, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
+    pub(super) fn read_content(&self, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
         let access = &self.offer.access;
         let (mut offset, end) = (range.start, range.end.min(access.content_bytes()));
         let (mut bytes, mut chunk) = (Vec::new(), Vec::new());

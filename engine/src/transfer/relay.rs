@@ -128,14 +128,15 @@ impl Transfer {
         }
     }
 
-    /// A transfer whose sender has left the group can't be released, and expires instead.
+    /// A transfer whose sender has left the group can't be released, and expires instead. So
+    /// does a passed-on one, because a forged offer can carry the id of a real transfer.
     pub(super) async fn release(&self) -> Result<(), TransferError> {
         let (device, id) = (self.group.device_secret().await?, *self.offer.access.id());
         let members = self.group.engine.members();
         let sender = members.iter().find(|member| member.id == self.author);
         let token =
             sender.and_then(|sender| ReleaseToken::from_sender(&device, &sender.keys.noise, &id));
-        let Some(token) = token else {
+        let Some(token) = token.filter(|_| !self.live().is_passed_on) else {
             return Ok(());
         };
         self.group

@@ -5,6 +5,7 @@
 //! | `LABEL.record` | the [`Record`], sealed |
 //! | `LABEL.source` | where the sender's files are, sealed |
 //! | `LABEL.chunks` | sealed chunks, end to end |
+//! | `LABEL.resealed` | the chunks that are about to replace them |
 //! | `LABEL.kept` | how many of them are durable |
 //! | `LABEL.saved` | how many chunks a running save has made durable |
 //!
@@ -25,7 +26,7 @@ use sealpost_protocol::transfer::{Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::Destination;
+use super::{Destination, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::durable_file;
@@ -33,6 +34,7 @@ use crate::durable_file;
 const RECORD: &str = "record";
 const SOURCE: &str = "source";
 const CHUNKS: &str = "chunks";
+const NEW_CHUNKS: &str = "resealed";
 const NONCE_BYTES: usize = 24;
 
 /// What a copy leaves free on the profile's disk, so that messages can still be stored.
@@ -55,6 +57,8 @@ pub(super) struct Record {
     pub(super) names: Vec<String>,
     /// The first items of the last save that finished.
     pub(super) saved: Vec<PathBuf>,
+    /// For an own history, how many messages had been deleted before it was prepared.
+    pub(super) deletions: u64,
 }
 
 /// A count of durable chunks. Its file is overwritten in place, which is atomic for four bytes.
@@ -99,6 +103,10 @@ impl Storage {
             cipher: XChaCha20Poly1305::new(&key.finalize()),
             layout: access.layout(),
         }
+    }
+
+    pub(super) fn label(&self) -> &str {
+        &self.label
     }
 
     /// `None` if there is none, or it is damaged.
@@ -158,6 +166,28 @@ impl Storage {
         let mut file = self.open_for_writing(CHUNKS)?;
         file.seek(SeekFrom::Start(Layout::offset(index)))?;
         file.write_all(chunk)
+    }
+
+    /// Replaces all chunks at once by those that `seal` makes.
+    pub(super) fn replace_chunks(
+        &self,
+        seal: impl Fn(u32, &mut Vec<u8>) -> Result<(), TransferError>,
+    ) -> Result<(), TransferError> {
+        let (path, failed) = (self.path(NEW_CHUNKS), TransferError::storage);
+        let replace = || {
+            let (mut file, mut chunk) = (
+                self.open_for_writing(NEW_CHUNKS).map_err(failed)?,
+                Vec::new(),
+            );
+            for index in 0..self.layout.chunks() {
+                seal(index, &mut chunk)?;
+                file.write_all(&chunk).map_err(failed)?;
+            }
+            file.sync_data().map_err(failed)?;
+            drop(file);
+            durable_file::rename(&path, &self.path(CHUNKS)).map_err(failed)
+        };
+        replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
     /// Makes the first `chunks` durable, and records that.

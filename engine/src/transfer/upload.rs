@@ -16,6 +16,7 @@ impl Transfer {
     pub(super) async fn upload(self: &Arc<Self>) -> Result<(), Fault> {
         let _slot = self.slot().await?;
         let (mut session, stored) = self.open_upload().await?;
+        self.erase_deleted().await?;
         let mut upload = Upload::new(self.offer.access.layout().chunks(), stored)?;
         self.advance(|live| live.uploaded = stored);
         // The next chunk is sealed in the spare buffer while this one is sent.
