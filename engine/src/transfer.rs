@@ -225,6 +225,11 @@ impl Transfers {
     async fn start(&self, row: &OfferRow) -> Result<(), TransferError> {
         let is_new = !lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
+        // The files of a passed-on offer can be here before its author's own copy is.
+        let (plan, held) = transfer.plan();
+        if row.has_timer && !held.is_own && plan.is_settled(held) {
+            transfer.start_timer().await;
+        }
         transfer.start_by_itself().await;
         let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
         let mut loaded = lock(&self.loaded);

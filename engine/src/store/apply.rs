@@ -7,6 +7,7 @@ use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::fault::fault;
+use super::file_timers::kept_seconds;
 use super::{
     Queries, Store, actions, audience, begin, erasure, integer, issues, membership, number,
     passed_on, receipts, roster, search, wipe,
@@ -279,10 +280,7 @@ fn store_message(
         message.body,
         integer(message.sent_at_ms),
         integer(message.stored_at_ms),
-        attributes
-            .lifetime_s
-            .map(|seconds| u64::from(seconds) + erasure::upload_seconds(message))
-            .map(integer),
+        kept_seconds(message, &attributes),
         attributes.serial.is_none(),
     ];
     if transaction.run(sql, values)? == 0 {
@@ -333,7 +331,7 @@ fn replace_passed_on(
             if is_edited { &body } else { &message.body },
             integer(message.sent_at_ms),
             integer(message.stored_at_ms),
-            attributes.lifetime_s,
+            kept_seconds(message, &attributes),
             attributes.serial.is_none(),
         ],
     )?;

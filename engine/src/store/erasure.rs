@@ -8,9 +8,7 @@
 use std::time::{Duration, Instant};
 
 use rusqlite::{Connection, params};
-use sealpost_protocol::conversation::Attributes;
 use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::transfer::FileOffer;
 
 use super::apply::Applied;
 use super::fault::fault;
@@ -18,7 +16,6 @@ use super::offers::IS_OFFER;
 use super::{Queries as _, Store, integer, number, search};
 use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
-use crate::core::message::NewMessage;
 
 /// How many messages are deleted in one transaction.
 const MESSAGES_AT_ONCE: i64 = 200;
@@ -66,33 +63,7 @@ pub(super) fn delete(
     Ok(())
 }
 
-/// The longest that an own message's files can take to upload. Its timer waits for that, because
-/// deleting the message would cancel the upload.
-pub(super) fn upload_seconds(message: &NewMessage) -> u64 {
-    let offer = Some(message).filter(|one| one.own && !one.recipients.is_empty());
-    let offer = offer.and_then(|message| FileOffer::of_body(&message.body));
-    offer.map_or(0, |offer| {
-        offer.expires_at_ms.saturating_sub(message.stored_at_ms) / 1_000
-    })
-}
-
 impl Store {
-    /// Starts the timer of an own message whose upload is finished, if it has one.
-    pub(crate) fn start_timer(&self, position: u64, now_ms: u64) -> Result<Applied, StorageFault> {
-        let sql = "SELECT body FROM message WHERE position = ?1";
-        let body: Option<Vec<u8>> = self.connection.optional(sql, [integer(position)])?;
-        let mut applied = Applied::default();
-        if let Some(seconds) = body.and_then(|body| Attributes::of_body(&body).lifetime_s) {
-            let sql = "UPDATE message SET expires_at_ms = min(expires_at_ms, ?2 + 1000 * ?3)
-                WHERE position = ?1 RETURNING id";
-            let id = self
-                .connection
-                .value(sql, params![integer(position), integer(now_ms), seconds])?;
-            applied.changed.push(MessageId::from_bytes(id));
-        }
-        Ok(applied)
-    }
-
     /// When the next message expires.
     pub(crate) fn next_expiry_ms(&self) -> Result<Option<u64>, StorageFault> {
         let sql = "SELECT min(expires_at_ms) FROM message WHERE expires_at_ms IS NOT NULL";

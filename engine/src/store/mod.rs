@@ -21,6 +21,7 @@ mod device_info;
 pub(crate) mod encrypted;
 mod erasure;
 mod fault;
+mod file_timers;
 mod history;
 mod issues;
 mod membership;

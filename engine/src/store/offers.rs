@@ -19,6 +19,7 @@ pub(crate) struct OfferRow {
     pub(crate) position: u64,
     pub(crate) is_own: bool,
     pub(crate) is_history: bool,
+    pub(crate) has_timer: bool,
     /// For an own history, its recipient.
     pub(crate) author: MemberId,
     pub(crate) app_id: AppMessageId,
@@ -60,10 +61,10 @@ impl Store {
     ) -> Result<Vec<OfferRow>, StorageFault> {
         let sql = format!(
             "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
-                 replaces_offer, 0
+                 replaces_offer, 0, expires_at_ms IS NOT NULL
              FROM message WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
              UNION ALL
-             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1
+             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0
              FROM history_offer WHERE position >= ?1
              ORDER BY position LIMIT ?2"
         );
@@ -120,5 +121,6 @@ fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
         is_passed_on: row.get(5).map_err(fault)?,
         replaces_offer: row.get(6).map_err(fault)?,
         is_history: row.get(7).map_err(fault)?,
+        has_timer: row.get(8).map_err(fault)?,
     })
 }

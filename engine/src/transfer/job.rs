@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::handle::Transfer;
 use super::{SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
-use crate::core::transfer::{Failure, Fault, Next, Retries, Task};
+use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
 use crate::mutex::lock;
 
 /// The running job of a transfer.
@@ -130,7 +130,10 @@ impl Transfer {
                     continue;
                 }
             };
-            if (task, outcome) == (Task::Upload, Ok(())) {
+            // This comes first, so that the timer runs once the transfer is shown as done.
+            let (mut plan, held) = self.plan();
+            apply_outcome(&mut plan, task, outcome);
+            if plan.is_settled(held) {
                 self.start_timer().await;
             }
             self.on_disk(move |transfer| transfer.conclude(task, outcome))
@@ -139,7 +142,10 @@ impl Transfer {
     }
 
     /// If the store fails, a disappearing message stays until its transfer has expired.
-    async fn start_timer(&self) {
+    pub(super) async fn start_timer(&self) {
+        if self.check_current().await.is_err() {
+            return;
+        }
         let (engine, position) = (&self.group.engine, self.position);
         let (actor, now_ms) = (engine.actor(), engine.now_ms());
         if let Ok(applied) = actor
@@ -164,12 +170,9 @@ impl Transfer {
     fn conclude(&self, task: Task, outcome: Result<(), Failure>) {
         let _updating = lock(&self.updating);
         let mut record = self.record();
-        match outcome {
-            Ok(()) => record.plan.handle_done(task),
-            Err(failure) => {
-                tracing::debug!(%failure, "a transfer stopped");
-                record.plan.handle_failure(failure);
-            }
+        apply_outcome(&mut record.plan, task, outcome);
+        if let Err(failure) = outcome {
+            tracing::debug!(%failure, "a transfer stopped");
         }
         if let (Task::Save, Ok(()), Some(destination)) = (task, outcome, &record.destination) {
             let names = record.names.iter().take(self.offer.items.len());
@@ -203,5 +206,12 @@ impl Transfer {
             .acquire()
             .await
             .map_err(|_| EngineError::Closed.into())
+    }
+}
+
+fn apply_outcome(plan: &mut Plan, task: Task, outcome: Result<(), Failure>) {
+    match outcome {
+        Ok(()) => plan.handle_done(task),
+        Err(failure) => plan.handle_failure(failure),
     }
 }

@@ -145,6 +145,17 @@ impl Plan {
         self.wants_save || self.upload == UploadState::Pending || self.awaits_phone(held)
     }
 
+    /// Whether the files have reached their destination or never will, so that the message's timer
+    /// has nothing left to wait for.
+    pub(crate) fn is_settled(&self, held: Holdings) -> bool {
+        if held.is_own {
+            return self.upload != UploadState::Pending;
+        }
+        let is_saving = self.wants_save && self.failure.is_none();
+        let has_arrived = (held.is_kept() || self.is_saved) && !is_saving;
+        has_arrived || self.failure.is_some_and(Failure::is_final)
+    }
+
     const fn is_withdrawn(&self) -> bool {
         matches!(
             self.upload,

@@ -1,4 +1,4 @@
-use sealpost_protocol::conversation::Serial;
+use sealpost_protocol::conversation::{Attributes, Serial};
 use sealpost_testkit::sqlcipher;
 
 use super::*;
