@@ -19,6 +19,7 @@ mod history_erasure;
 mod job;
 mod reading;
 mod relay;
+mod removal;
 mod requests;
 mod sending;
 mod source;
@@ -231,14 +232,21 @@ impl Transfers {
             transfer.start_timer().await;
         }
         transfer.start_by_itself().await;
-        let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
-        let mut loaded = lock(&self.loaded);
-        // Only the map and this call hold it.
-        if is_new && is_idle && Arc::strong_count(&transfer) == 2 {
-            self.note_unloaded(&transfer);
-            loaded.remove(&row.position);
+        if is_new {
+            self.unload_if_idle(transfer).await;
         }
         Ok(())
+    }
+
+    async fn unload_if_idle(&self, transfer: Arc<Transfer>) {
+        let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
+        let is_deleted = transfer.live().is_deleted;
+        let mut loaded = lock(&self.loaded);
+        // Only the map and this call hold it.
+        if is_idle && !is_deleted && Arc::strong_count(&transfer) == 2 {
+            self.note_unloaded(&transfer);
+            loaded.remove(&transfer.position);
+        }
     }
 
     /// Stops all work. What is unfinished continues after the next start.

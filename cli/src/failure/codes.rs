@@ -105,6 +105,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::FileUnavailable, "expired", "transfer-expired", Exit::Group),
     (E::FileUnavailable, "cancelled", "transfer-cancelled", Exit::Group),
     (E::FileUnavailable, "released", "transfer-released", Exit::Group),
+    (E::FileUnavailable, "removed", "transfer-member-removed", Exit::Group),
     (E::FileUnavailable, "noRelay", "transfer-no-relay", Exit::Group),
     (E::FileUnavailable, "", "transfer-not-here", Exit::Group),
     (E::FileUnknown, "", "transfer-unknown", Exit::Input),

@@ -83,6 +83,7 @@ impl From<Failure> for Error {
             Failure::Expired => unavailable("expired"),
             Failure::Cancelled => unavailable("cancelled"),
             Failure::Released => unavailable("released"),
+            Failure::Removed => unavailable("removed"),
             Failure::RelayTooOld => refused("relayTooOld"),
             Failure::FilesDisabled => refused("disabled"),
             Failure::TooLarge => refused("tooLarge"),

@@ -163,6 +163,7 @@ impl Groups {
                 if let Some(reason) = reason {
                     self.note_status_reason(id, reason);
                 }
+                self.clean_up_transfers(id);
                 // A restored group gets a relay when it is joined again.
                 self.refresh_transfers(id);
                 Event::Status {
@@ -199,6 +200,7 @@ impl Groups {
                     group.history_revision = group.history_revision.wrapping_add(1);
                     group.issues.is_counted = false;
                 });
+                self.clean_up_transfers(id);
                 return self.recount(id);
             }
             EngineEvent::PairingChanged

@@ -248,7 +248,7 @@ fn state_of(status: &Status) -> FileState {
 const fn state_after(failure: Failure) -> FileState {
     match failure {
         Failure::Expired => FileState::Expired,
-        Failure::Cancelled => FileState::Cancelled,
+        Failure::Cancelled | Failure::Removed => FileState::Cancelled,
         Failure::Released | Failure::SourceChanged | Failure::SourceMissing => FileState::Gone,
         Failure::Damaged => FileState::Damaged,
         _ => FileState::Failed,

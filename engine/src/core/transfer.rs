@@ -97,6 +97,9 @@ pub enum Failure {
     /// The profile's folder can't be read or written.
     #[error("the profile can't be written")]
     Storage,
+    /// The sender, or every recipient, is no longer in the group.
+    #[error("the sender or the recipient is no longer a member")]
+    Removed,
 }
 
 impl Failure {
@@ -105,7 +108,7 @@ impl Failure {
     pub const fn is_final(self) -> bool {
         matches!(
             self,
-            Self::SourceChanged | Self::Expired | Self::Cancelled | Self::Released
+            Self::SourceChanged | Self::Expired | Self::Cancelled | Self::Released | Self::Removed
         )
     }
 }

@@ -14,6 +14,15 @@ use crate::history::{PAGE_ROWS_MAX, StoredMessage};
 /// The condition of the index `message_offers`, which a query must repeat to use it.
 pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 
+/// How a member has gone from the group.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Departure {
+    /// It left, or was gone before this device knew of it.
+    Left,
+    /// Another member removed it.
+    Removed,
+}
+
 /// What identifies an offer, without its body.
 pub(crate) struct OfferRow {
     pub(crate) position: u64,
@@ -22,6 +31,8 @@ pub(crate) struct OfferRow {
     pub(crate) has_timer: bool,
     /// For an own history, its recipient.
     pub(crate) author: MemberId,
+    /// Set if `author` is no longer a member.
+    pub(crate) departure: Option<Departure>,
     pub(crate) app_id: AppMessageId,
     pub(crate) stored_at_ms: u64,
     /// Whether it came from this device's admitter, which can have forged it.
@@ -70,7 +81,25 @@ impl Store {
         );
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection
-            .all(&sql, params![integer(position), limit], read_row)
+            .all(&sql, params![integer(position), limit], |row| {
+                let mut row = read_row(row)?;
+                row.departure = self.departure(&row.author)?;
+                Ok(row)
+            })
+    }
+
+    pub(super) fn departure(&self, member: &MemberId) -> Result<Option<Departure>, StorageFault> {
+        let Some(key) = member.signing_key() else {
+            return Ok(None);
+        };
+        let sql = "SELECT EXISTS (SELECT 1 FROM membership_note
+                                  WHERE member = ?1 AND NOT is_added AND issuer IS NOT ?1)
+                   FROM membership_removal WHERE member = ?1";
+        let is_removed = self.connection.optional(sql, [key.as_bytes()])?;
+        Ok(is_removed.map(|is_removed| match is_removed {
+            true => Departure::Removed,
+            false => Departure::Left,
+        }))
     }
 
     /// The row of the offer at `position`, if that message is one.
@@ -116,6 +145,7 @@ fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
         position: number(row.get(0).map_err(fault)?)?,
         is_own: row.get(1).map_err(fault)?,
         author: member(row.get(2).map_err(fault)?)?,
+        departure: None,
         app_id: row.get(3).map_err(fault)?,
         stored_at_ms: number(row.get(4).map_err(fault)?)?,
         is_passed_on: row.get(5).map_err(fault)?,

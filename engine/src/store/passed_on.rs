@@ -14,6 +14,7 @@ use sha2::{Digest as _, Sha256};
 use super::apply::Applied;
 use super::backup::{clean_name, moment};
 use super::fault::fault;
+use super::offers::Departure;
 use super::{Queries as _, Store, actions, integer, number, receipts, roster, search};
 use crate::backup::MessagePart;
 use crate::core::conversation::{ConversationEvent, HiddenMessage};
@@ -107,7 +108,7 @@ impl Store {
     }
 
     /// Adds messages of a received history, of which `done` came before. Adding one twice changes
-    /// nothing. `None` if the offer is gone, because the history was cleared or the group has ended.
+    /// nothing. `None` if the history was cleared, the admitter was removed or the group has ended.
     pub(crate) fn import(
         &self,
         offer: &HistoryOffer,
@@ -116,7 +117,8 @@ impl Store {
         (me, now_ms): (&MemberId, u64),
     ) -> Result<Option<Applied>, StorageFault> {
         let sql = "SELECT EXISTS (SELECT 1 FROM history_offer WHERE position = ?1)";
-        if !self.connection.value(sql, [integer(offer.position)])? {
+        let is_offered: bool = self.connection.value(sql, [integer(offer.position)])?;
+        if !is_offered || self.departure(&offer.member.member_id())? == Some(Departure::Removed) {
             return Ok(None);
         }
         let first = offer

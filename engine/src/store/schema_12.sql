@@ -71,3 +71,14 @@ END;
 CREATE TRIGGER history_offer_deleted AFTER DELETE ON history_offer BEGIN
     UPDATE device SET cleanups_due = cleanups_due + 1;
 END;
+CREATE TRIGGER member_removed AFTER INSERT ON membership_removal BEGIN
+    UPDATE transfer_request SET member = NULL WHERE member = new.member;
+    UPDATE device SET cleanups_due = cleanups_due + 1;
+END;
+CREATE TRIGGER membership_ended AFTER UPDATE OF phase ON device
+WHEN old.phase = 'member' AND new.phase <> 'member' BEGIN
+    UPDATE device SET cleanups_due = cleanups_due + 1;
+END;
+
+-- Tells a member that was removed from one that left (offers.rs).
+CREATE INDEX membership_note_removals ON membership_note (member) WHERE NOT is_added;

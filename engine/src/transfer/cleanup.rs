@@ -29,7 +29,10 @@ impl Transfers {
         let actor = self.group.engine.actor();
         let due = actor.query(|store, _| store.cleanups_due()).await?;
         if due > 0 {
-            self.try_delete_orphans().await?;
+            let ended = self.end_removed().await;
+            // The relay needn't wait for the next step, which a running send holds up.
+            self.group.start_requests();
+            self.try_delete_orphans().await.and(ended)?;
             actor
                 .change_store(move |store| store.finish_cleanups(due))
                 .await?;
@@ -100,7 +103,8 @@ impl Transfers {
 }
 
 impl Transfer {
-    /// Fails with [`TransferError::Unknown`] if its offer has been deleted or replaced.
+    /// Reads again who stands behind its offer. Fails with [`TransferError::Unknown`] if that has
+    /// been deleted or replaced.
     pub(super) async fn check_current(&self) -> Result<(), TransferError> {
         let (actor, position) = (self.group.engine.actor(), self.position);
         let row = actor
@@ -108,7 +112,8 @@ impl Transfer {
             .await?;
         let row = row.filter(|row| label_of(row) == self.storage.label());
         let row = row.ok_or(TransferError::Unknown)?;
-        self.live().is_passed_on = row.is_passed_on;
+        let mut live = self.live();
+        (live.is_passed_on, live.departure) = (row.is_passed_on, row.departure);
         Ok(())
     }
 

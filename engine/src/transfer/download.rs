@@ -118,6 +118,10 @@ impl Transfer {
 
     async fn fetcher(&self) -> Result<Fetcher<'_>, Fault> {
         let slot = self.slot().await?;
+        self.check_current().await?;
+        if self.is_cut_off(&self.live()) {
+            return Err(Failure::Removed.into());
+        }
         let (session, _) = self.group.connect().await?;
         Ok(Fetcher {
             session,
@@ -201,6 +205,11 @@ impl Transfer {
                 // Nobody else is going to upload an own transfer.
                 Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
                     return Err(Failure::Released.into());
+                }
+                Response::Rejected(Rejection::TransferUnknown)
+                    if self.live().departure.is_some() =>
+                {
+                    return Err(Failure::Removed.into());
                 }
                 other => return Err(unexpected(other)),
             }

@@ -16,7 +16,7 @@ use super::storage::{Count, Record, Storage};
 use super::{Group, Status, TransferError, folder, joined, label_of};
 use crate::core::transfer::{Failure, Holdings, Plan, Speed, State, UploadState, Wait};
 use crate::mutex::lock;
-use crate::store::offers::OfferRow;
+use crate::store::offers::{Departure, OfferRow};
 
 pub(super) struct Transfer {
     pub(super) group: Arc<Group>,
@@ -50,6 +50,8 @@ pub(super) struct Live {
     pub(super) is_deleted: bool,
     /// Whether the offer came from this device's admitter, which can have forged it.
     pub(super) is_passed_on: bool,
+    /// Set if its author is no longer a member.
+    pub(super) departure: Option<Departure>,
     wait: Option<Wait>,
     speed: Speed,
 }
@@ -106,6 +108,7 @@ impl Transfer {
             record,
             is_deleted: false,
             is_passed_on: row.is_passed_on,
+            departure: row.departure,
             wait: None,
             speed: Speed::default(),
         };
@@ -167,13 +170,18 @@ impl Transfer {
         let is_new = live.record.is_none() && !live.held.is_own && !self.is_expired();
         // A listing alone can be large, and the sender chooses it.
         let access = &self.offer.access;
-        is_new && access.content_bytes().max(access.listing_bytes()) <= bytes_max
+        is_new
+            && !self.is_cut_off(&live)
+            && access.content_bytes().max(access.listing_bytes()) <= bytes_max
     }
 
     pub(super) fn status(&self) -> Status {
         let live = self.live();
         let (plan, held, record) = (live.plan(), live.held, live.record.as_ref());
-        let state = plan.state(held, live.wait, self.is_expired());
+        let state = match plan.state(held, live.wait, self.is_expired()) {
+            State::Offered if self.is_cut_off(&live) => State::Failed(Failure::Removed),
+            state => state,
+        };
         let total_bytes = self.offer.access.content_bytes();
         let is_moving = matches!(state, State::Uploading | State::Downloading | State::Saving);
         let destination = record.and_then(|record| record.destination.as_ref());

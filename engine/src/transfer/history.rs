@@ -166,6 +166,15 @@ impl Transfers {
                 Err(error) => return Err(error),
             }
         };
+        self.finish_history(offer, kind).await
+    }
+
+    /// Replaces a history's offer by a line of the member history, and removes its file.
+    pub(super) async fn finish_history(
+        &self,
+        offer: &HistoryOffer,
+        kind: MemberChangeKind,
+    ) -> Result<(), TransferError> {
         let transfer = self.load(offer.position).await;
         let (finished, engine) = (offer.clone(), &self.group.engine);
         let now_ms = engine.now_ms();
@@ -237,6 +246,11 @@ impl Transfers {
     /// Returns how many messages the file holds, up to the number in its offer.
     async fn import(&self, offer: &HistoryOffer) -> Result<u32, TransferError> {
         let engine = &self.group.engine;
+        // The removal of either device may be waiting behind the offer.
+        engine.catch_up().await;
+        if self.group.has_ended() {
+            return Err(Failure::Removed.into());
+        }
         let (mut offset, mut done) = (0, 0);
         while done < offer.messages {
             let bytes = self

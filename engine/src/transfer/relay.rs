@@ -2,7 +2,7 @@
 
 use sealpost_protocol::access::InboxProof;
 use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
-use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::ReleaseToken;
 use tokio::time::timeout;
 
@@ -64,16 +64,25 @@ pub(super) const fn unexpected(response: Response) -> Fault {
 impl Transfer {
     /// Creates the transfer on the relay unless it is there. Returns how many chunks it has.
     pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
+        let recipients = self.recipients().await?;
+        if recipients.is_empty() {
+            return Err(Failure::Removed.into());
+        }
         let (mut session, relay) = self.group.connect().await?;
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
-        let recipients = self.recipients().await?;
-        let tokens = recipients
-            .iter()
-            .filter_map(|key| ReleaseToken::for_recipient(&device, key, access.id()));
+        let (id, mut hashes, mut releases) = (*access.id(), Vec::new(), Vec::new());
+        for keys in recipients {
+            if let Some(token) = ReleaseToken::for_recipient(&device, &keys.noise, &id) {
+                hashes.push(token.hash());
+                releases.push((TransferRequest::Release { id, token }, Some(keys.signing)));
+            }
+        }
+        // The sender releases for a recipient that is removed, even after the message has gone.
+        self.group.store_requests(releases).await?;
         let request = Request::Upload {
             secret: self.seed()?.upload_secret(),
             sealed_bytes: access.layout().sealed_bytes(),
-            recipients: tokens.map(|token| token.hash()).collect(),
+            recipients: hashes,
             sender: self.group.sender_proof(&mut session, &relay).await?,
         };
         match session.request(&request).await? {
@@ -82,8 +91,11 @@ impl Transfer {
         }
     }
 
-    /// The members that the offer was sent to.
-    async fn recipients(&self) -> Result<Vec<NoisePublic>, TransferError> {
+    /// The present members that the offer was sent to.
+    pub(super) async fn recipients(&self) -> Result<Vec<DeviceKeys>, TransferError> {
+        if self.group.has_ended() {
+            return Ok(Vec::new());
+        }
         let engine = &self.group.engine;
         let message = engine.messages_after(self.position - 1, 1).await?.pop();
         let deliveries = message
@@ -95,7 +107,7 @@ impl Transfer {
         members.retain(|member| {
             member.id == self.author || deliveries.iter().any(|copy| copy.member == member.id)
         });
-        Ok(members.iter().map(|member| member.keys.noise).collect())
+        Ok(members.iter().map(|member| member.keys).collect())
     }
 
     /// Has the transfer deleted on the relay as soon as that answers. Durable on return.

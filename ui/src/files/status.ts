@@ -25,7 +25,7 @@ const waitKeys: Record<TransferWait, string> = {
 };
 
 /** The kinds of failure that only sending the files again can fix. */
-const FINAL = ["expired", "cancelled", "released", "changed"];
+const FINAL = ["expired", "cancelled", "released", "removed", "changed"];
 
 export function isRunning({ state }: TransferView): boolean {
   return state in runningKeys;

@@ -1,0 +1,92 @@
+//! Ends the unfinished transfers from and to devices that are no longer members.
+//!
+//! What has arrived stays. What a member had uploaded before it left by itself can still be
+//! fetched, so that a device can hand its history to its successor and go.
+
+use std::sync::Arc;
+
+use super::handle::{Live, Transfer};
+use super::{Group, TransferError, Transfers, unless_gone};
+use crate::core::roster::MemberChangeKind;
+use crate::core::status::Status;
+use crate::core::transfer::{Failure, UploadState};
+use crate::mutex::lock;
+use crate::store::offers::{Departure, OfferRow};
+
+impl Transfers {
+    /// An upload that isn't loaded ends when it is resumed, before it moves a chunk.
+    pub(super) async fn end_removed(&self) -> Result<(), TransferError> {
+        let mut outcome = Ok(());
+        for row in self.rows_from(0).await? {
+            let is_uploading = self
+                .find_loaded(row.position)
+                .is_some_and(|transfer| transfer.plan().0.upload == UploadState::Pending);
+            if is_uploading || row.departure.is_some() || self.group.has_ended() {
+                outcome = outcome.and(unless_gone(self.end_if_removed(&row).await));
+            }
+        }
+        outcome
+    }
+
+    async fn end_if_removed(&self, row: &OfferRow) -> Result<(), TransferError> {
+        let was_loaded = lock(&self.loaded).contains_key(&row.position);
+        let transfer = self.load(row.position).await?;
+        if transfer.is_pending_with_nobody().await? {
+            let histories = self.history_offers().await?;
+            match histories.iter().find(|one| one.position == row.position) {
+                Some(history) => {
+                    self.finish_history(history, MemberChangeKind::HistoryFailed)
+                        .await?
+                }
+                None => transfer.end_as_removed().await?,
+            }
+        }
+        if !was_loaded {
+            self.unload_if_idle(transfer).await;
+        }
+        Ok(())
+    }
+}
+
+impl Group {
+    /// Whether this device is no longer a member. A restored group has no relay, and says that.
+    pub(super) fn has_ended(&self) -> bool {
+        let engine = &self.engine;
+        let is_outside = !matches!(engine.status(), Status::Member | Status::PendingJoin);
+        is_outside && !engine.is_group_of_one() && engine.relay().is_some()
+    }
+}
+
+impl Transfer {
+    /// Whether a removal forbids fetching more of it.
+    pub(super) fn is_cut_off(&self, live: &Live) -> bool {
+        live.departure == Some(Departure::Removed) || self.group.has_ended()
+    }
+
+    async fn is_pending_with_nobody(&self) -> Result<bool, TransferError> {
+        let (plan, held) = self.plan();
+        if held.is_own {
+            return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
+        }
+        let is_pending = self.is_history || !(held.is_kept() || plan.is_settled(held));
+        Ok(is_pending && self.is_cut_off(&self.live()))
+    }
+
+    async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {
+        let _stopped = self.stop().await?;
+        // The job may have finished meanwhile.
+        if !self.is_pending_with_nobody().await? {
+            return Ok(());
+        }
+        self.start_timer().await;
+        self.on_disk(|transfer| {
+            if transfer.live().record.is_some() {
+                return transfer.update(|record| record.plan.handle_failure(Failure::Removed));
+            }
+            // An automatic download has no record until it ends, and a mere offer needs none.
+            transfer.report();
+            transfer.remove_chunks()
+        })
+        .await
+    }
+}
