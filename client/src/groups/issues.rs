@@ -75,6 +75,10 @@ impl IssueState {
         let repeated = [&summary.junk, &summary.held].map(|entry| u64::from(entry.is_some()));
         self.count = summary.individual + repeated.iter().sum::<u64>();
         self.announced_version = summary.announced_version;
+        // A removed member's message is reported but not stored, and must not hide later junk.
+        if summary.junk.is_none() && std::mem::take(&mut self.is_junk_reported) {
+            self.is_counted = false;
+        }
     }
 }
 

@@ -136,7 +136,7 @@ impl Device {
             return;
         }
         let Some(from) = self.member(&opened.author) else {
-            reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
+            self.reject_outsider(at, &opened, now_ms);
             return;
         };
         if self.phase != Phase::Member || self.receive_action(&from, &opened, now_ms) {
@@ -167,6 +167,18 @@ impl Device {
                 };
                 self.inbox.run_handler(at, message, &mut self.step);
             }
+        }
+    }
+
+    /// A removed member goes on sending until it learns of its removal. Nothing needs doing about
+    /// that, so its issue is raised but not stored.
+    fn reject_outsider(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
+        let (issue, membership) = (DeliveryIssue::Unauthorized, self.membership.as_ref());
+        if membership.is_some_and(|known| known.snapshot().tombs.contains_key(&opened.author)) {
+            self.step.effects.push(Effect::Raise(issue));
+            acknowledge(at, &mut self.step);
+        } else {
+            reject(at, issue, now_ms, &mut self.step);
         }
     }
 
