@@ -22,6 +22,7 @@ mod relay;
 mod removal;
 mod requests;
 mod sending;
+mod slots;
 mod source;
 mod storage;
 mod upload;
@@ -33,7 +34,7 @@ use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 use tokio::task::JoinError;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -45,6 +46,7 @@ use self::handle::Transfer;
 pub use self::history::HistoryStatus;
 use self::requests::RequestTasks;
 pub use self::sending::{Outgoing, Sent};
+use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
 use crate::Engine;
 pub use crate::core::transfer::{Failure, State, Wait};
@@ -57,10 +59,10 @@ use crate::store::offers::OfferRow;
 /// a larger one.
 const SMALL_BYTES_MAX: u64 = 25 << 20;
 
-/// How many small transfers move at once, and how many large ones.
+/// How many small transfers of one sender move at once, and how many large ones.
 const RUNNING_MAX: usize = 4;
 
-/// How many more downloads keep a connection because they have had to wait for their sender.
+/// How many more downloads from one sender keep a connection because they have had to wait for it.
 const FOLLOWING_MAX: usize = 8;
 
 /// How far one transfer is on this device.
@@ -114,9 +116,9 @@ struct Group {
     /// The positions of the histories that a task sees through.
     followed: Mutex<BTreeSet<u64>>,
     auto_fetch_bytes: AtomicU64,
-    small_slots: Semaphore,
-    large_slots: Semaphore,
-    following_slots: Semaphore,
+    small_slots: Slots,
+    large_slots: Slots,
+    following_slots: Slots,
     /// A send holds it, because its files exist before its message and would look like orphans.
     creating: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
@@ -145,9 +147,9 @@ impl Transfers {
             changes: watch::Sender::default(),
             followed: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
-            small_slots: Semaphore::new(RUNNING_MAX),
-            large_slots: Semaphore::new(RUNNING_MAX),
-            following_slots: Semaphore::new(FOLLOWING_MAX),
+            small_slots: Slots::new(RUNNING_MAX),
+            large_slots: Slots::new(RUNNING_MAX),
+            following_slots: Slots::new(FOLLOWING_MAX),
             creating: tokio::sync::Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             cleaning: tokio::sync::Mutex::default(),

@@ -9,11 +9,11 @@ use futures_util::future::OptionFuture;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, TAG_BYTES};
 use sealpost_protocol::transfer::PayloadKey;
-use tokio::sync::SemaphorePermit;
 
 use super::folder::{self, FolderWriter};
 use super::handle::Transfer;
 use super::relay::unexpected;
+use super::slots::Slot;
 use super::storage::{self, Count, Record};
 use super::{Destination, TransferError, joined};
 use crate::core::transfer::{Download, Failure, Fault, Wait};
@@ -33,7 +33,7 @@ struct Sink {
 /// A session that fetches chunks.
 struct Fetcher<'a> {
     session: ExtensionSession,
-    slot: SemaphorePermit<'a>,
+    slot: Slot<'a>,
     /// Whether the sender has kept it waiting. It then has another kind of slot, so that other
     /// transfers can move.
     is_following: bool,
@@ -197,8 +197,8 @@ impl Transfer {
                 Response::Pending => {
                     if !std::mem::replace(&mut relay.is_following, true) {
                         // Without a slot, it asks again later, as if the upload hadn't begun.
-                        let slot = self.group.following_slots.try_acquire();
-                        relay.slot = slot.or(Err(Fault::Rejected(Rejection::TransferUnknown)))?;
+                        let slot = self.group.following_slots.try_acquire(self.origin());
+                        relay.slot = slot.ok_or(Fault::Rejected(Rejection::TransferUnknown))?;
                     }
                     self.set_wait(Some(Wait::Sender));
                 }

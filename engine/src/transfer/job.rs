@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
-use tokio::sync::{MutexGuard, SemaphorePermit};
+use tokio::sync::MutexGuard;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::handle::Transfer;
+use super::slots::{Origin, Slot};
 use super::{SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
@@ -196,16 +197,22 @@ impl Transfer {
     }
 
     /// Waits for this transfer's turn to move chunks.
-    pub(super) async fn slot(&self) -> Result<SemaphorePermit<'_>, TransferError> {
+    pub(super) async fn slot(&self) -> Result<Slot<'_>, TransferError> {
         let slots = if self.offer.access.content_bytes() <= SMALL_BYTES_MAX {
             &self.group.small_slots
         } else {
             &self.group.large_slots
         };
-        slots
-            .acquire()
-            .await
-            .map_err(|_| EngineError::Closed.into())
+        let slot = slots.acquire(self.origin()).await;
+        Ok(slot.ok_or(EngineError::Closed)?)
+    }
+
+    pub(super) fn origin(&self) -> Origin {
+        match self.live() {
+            live if live.held.is_own => Origin::Own,
+            live if live.is_passed_on => Origin::Admitter,
+            _ => Origin::Member(self.author.clone()),
+        }
     }
 }
 

@@ -1,0 +1,87 @@
+//! Limits how many transfers move at once, so that no member can take every turn.
+//!
+//! A transfer first queues behind those of its own origin, and only then for one of the group's
+//! slots, of which an origin can hold half. Own transfers don't compete with received ones.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use sealpost_protocol::key::MemberId;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+
+use crate::mutex::lock;
+
+/// Who has put a transfer on this device.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Origin {
+    Own,
+    Member(MemberId),
+    /// It can name any author for what it passes on.
+    Admitter,
+}
+
+/// The slots for one kind of transfer.
+pub(super) struct Slots {
+    per_origin: usize,
+    origins: Mutex<BTreeMap<Origin, Arc<Semaphore>>>,
+    received: Semaphore,
+}
+
+/// A transfer's turn, which ends when this is dropped.
+pub(super) struct Slot<'a> {
+    _origin: OwnedSemaphorePermit,
+    _received: SemaphorePermit<'a>,
+}
+
+impl Slots {
+    pub(super) fn new(per_origin: usize) -> Self {
+        Self {
+            per_origin,
+            origins: Mutex::default(),
+            received: Semaphore::new(2 * per_origin),
+        }
+    }
+
+    /// Waits for a slot. The semaphores are never closed, so there always is one.
+    pub(super) async fn acquire(&self, origin: Origin) -> Option<Slot<'_>> {
+        let shared = u32::from(origin != Origin::Own);
+        Some(Slot {
+            _origin: self.of(origin).acquire_owned().await.ok()?,
+            _received: self.received.acquire_many(shared).await.ok()?,
+        })
+    }
+
+    /// Takes a slot if one is free.
+    pub(super) fn try_acquire(&self, origin: Origin) -> Option<Slot<'_>> {
+        let shared = u32::from(origin != Origin::Own);
+        Some(Slot {
+            _origin: self.of(origin).try_acquire_owned().ok()?,
+            _received: self.received.try_acquire_many(shared).ok()?,
+        })
+    }
+
+    fn of(&self, origin: Origin) -> Arc<Semaphore> {
+        let new = || Arc::new(Semaphore::new(self.per_origin));
+        Arc::clone(lock(&self.origins).entry(origin).or_insert_with(new))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+    use sealpost_protocol::key::SigningPublic;
+
+    use super::*;
+
+    #[test]
+    fn an_origin_gets_half_of_the_slots_and_own_transfers_need_none_of_them() {
+        let slots = Slots::new(1);
+        let member = |byte| Origin::Member(SigningPublic::from_bytes([byte; 32]).member_id());
+        let _first = slots.try_acquire(member(1)).unwrap();
+        assert!(slots.try_acquire(member(1)).is_none());
+        let _second = slots.try_acquire(member(2)).unwrap();
+        let mut waiting = Box::pin(slots.acquire(Origin::Admitter));
+        assert!(waiting.as_mut().now_or_never().is_none());
+        assert!(slots.acquire(Origin::Own).now_or_never().is_some());
+    }
+}
