@@ -98,8 +98,8 @@ redacted_debug!(Status { state, done_bytes });
 pub struct Transfers {
     group: Arc<Group>,
     loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
-    /// The positions of the transfers that were read but not kept loaded.
-    unloaded: Arc<Mutex<BTreeMap<TransferId, u64>>>,
+    /// The ids of the transfers that were read but not kept loaded, by position.
+    unloaded: Arc<Mutex<BTreeMap<u64, TransferId>>>,
     /// The first position that [`Self::refresh`] hasn't looked at.
     unseen: Arc<AtomicU64>,
 }
@@ -296,14 +296,16 @@ impl Transfers {
     /// asked for since the start.
     #[must_use]
     pub fn position_of(&self, id: &TransferId) -> Option<u64> {
-        let loaded = lock(&self.loaded);
-        let found = loaded.values().find(|one| one.offer.access.id() == id);
-        let unloaded = lock(&self.unloaded).get(id).copied();
-        found
-            .map(|one| one.position)
-            .into_iter()
-            .chain(unloaded)
-            .min()
+        self.positions_of(id).pop_first()
+    }
+
+    /// Like [`Self::position_of`], for all such offers. A member can copy an id into its own offer.
+    #[must_use]
+    pub fn positions_of(&self, id: &TransferId) -> BTreeSet<u64> {
+        let (loaded, unloaded) = (lock(&self.loaded), lock(&self.unloaded));
+        let loaded = loaded.iter().map(|(at, one)| (at, one.offer.access.id()));
+        let found = loaded.chain(&*unloaded).filter(|(_, other)| *other == id);
+        found.map(|(position, _)| *position).collect()
     }
 
     async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
@@ -336,10 +338,7 @@ impl Transfers {
     }
 
     fn note_unloaded(&self, transfer: &Transfer) {
-        let mut unloaded = lock(&self.unloaded);
-        let first = unloaded.entry(*transfer.offer.access.id());
-        let first = first.or_insert(transfer.position);
-        *first = transfer.position.min(*first);
+        lock(&self.unloaded).insert(transfer.position, *transfer.offer.access.id());
     }
 
     async fn read_stored(&self, position: u64) -> Result<Transfer, TransferError> {

@@ -1,8 +1,11 @@
 //! Files on phones: their details in the feed, and the phones' offers and chunk requests.
 //!
 //! Invariant: a phone reaches a transfer only through a group that it sees at that moment.
+//!
+//! A request names only a transfer's id, which any member can copy into an offer of its own, in
+//! any group. So every offer with that id is considered.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Weak;
 
 use sealpost_engine::BoxFuture;
@@ -17,6 +20,7 @@ use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles};
 
 use super::Phones;
 use crate::context::Stage;
+use crate::groups::message_at;
 use crate::view::{TransferChanged, TransferState, TransferWait};
 
 /// How many file messages are read at once in the search for an old transfer.
@@ -100,19 +104,16 @@ impl Phones {
     /// Cancels a transfer that came from one of this device's phones; `None` if it has to wait.
     pub(super) async fn cancel_files(&self, group: &str, id: &TransferId) -> Option<()> {
         let transfers = self.groups.transfers(group).ok()?;
-        let Some(position) = self.search(group, id).await? else {
-            return Some(());
-        };
         let engine = self.groups.engine(group).ok()?;
-        let rows = engine.messages_before(Some(position + 1), 1).await.ok()?;
-        if !rows.iter().any(|row| row.own && row.via.is_some()) {
-            return Some(());
+        for position in self.search(group, id).await? {
+            let rows = engine.messages_before(Some(position + 1), 1).await.ok()?;
+            if rows.iter().any(|row| row.own && row.via.is_some())
+                && let Err(TransferError::Engine(_)) = transfers.cancel(position).await
+            {
+                return None;
+            }
         }
-        let is_closed = matches!(
-            transfers.cancel(position).await,
-            Err(TransferError::Engine(_))
-        );
-        (!is_closed).then_some(())
+        Some(())
     }
 
     /// The thumbnail of a message, if it has one; `None` if it can't be read now.
@@ -140,22 +141,33 @@ impl Phones {
         let Some(groups) = self.transfers_seen_by(&mailbox) else {
             return ChunkAnswer::Unavailable;
         };
-        for (_, transfers) in &groups {
-            if let Some(position) = transfers.position_of(&id) {
-                return serve(transfers, position, request).await;
+        let mut offers = Vec::new();
+        for (group, transfers) in &groups {
+            // A phone asks to fetch what it can't get, so only that request pays for a search.
+            let positions = match request {
+                ChunkRequest::Fetch => self.search(group, &id).await,
+                _ => Some(transfers.positions_of(&id)),
+            };
+            let (Some(positions), Ok(engine)) = (positions, self.groups.engine(group)) else {
+                return ChunkAnswer::Unavailable;
+            };
+            for position in positions {
+                // An own offer is the original, and otherwise most likely the oldest.
+                let message = message_at(&engine, position).await;
+                let rank = message.map_or((true, u64::MAX), |one| (!one.own, one.stored_at_ms));
+                offers.push((rank, transfers, position));
             }
         }
-        // A phone asks to fetch what it can't get, so only that request pays for a search.
-        for (group, transfers) in groups.iter().filter(|_| request == ChunkRequest::Fetch) {
-            match self.search(group, &id).await {
-                Some(Some(position)) => {
-                    return serve(transfers, position, ChunkRequest::Fetch).await;
-                }
-                Some(None) => {}
-                None => return ChunkAnswer::Unavailable,
+        offers.sort_by_key(|(rank, ..)| *rank);
+        let mut best = ChunkAnswer::Unknown;
+        for ((is_received, _), transfers, position) in offers {
+            let answer = serve(transfers, position, request.clone()).await;
+            if !is_received || matches!(answer, ChunkAnswer::Chunk(_)) {
+                return answer;
             }
+            best = std::cmp::max_by_key(answer, best, prospect);
         }
-        ChunkAnswer::Unknown
+        best
     }
 
     /// The groups of the phone that has `mailbox`; `None` while the profile opens or closes.
@@ -170,20 +182,40 @@ impl Phones {
         Some(groups)
     }
 
-    /// The position of a transfer of any age; `None` if the history can't be read now.
-    async fn search(&self, group: &str, id: &TransferId) -> Option<Option<u64>> {
+    /// The positions of the offers with `id`, of any age; `None` if the history can't be read now.
+    async fn search(&self, group: &str, id: &TransferId) -> Option<BTreeSet<u64>> {
         let engine = self.groups.engine(group).ok()?;
-        let mut before = None;
+        let (mut before, mut found) = (None, BTreeSet::new());
         loop {
             let rows = engine.file_messages(before, SEARCH_PAGE).await.ok()?;
             let positions: Vec<u64> = rows.iter().map(|row| row.position).collect();
             before = positions.iter().copied().min();
-            let offers = engine.file_offers(positions).await.ok()?;
-            let found = offers.iter().find(|(_, offer)| offer.access.id() == id);
-            if found.is_some() || before.is_none() {
-                return Some(found.map(|(position, _)| *position));
+            let mut offers = engine.file_offers(positions).await.ok()?;
+            offers.retain(|_, offer| offer.access.id() == id);
+            found.extend(offers.into_keys());
+            if before.is_none() {
+                return Some(found);
             }
         }
+    }
+}
+
+/// Ranks the answers for offers with one id by how likely they lead the phone to the chunks.
+const fn prospect(answer: &ChunkAnswer) -> u8 {
+    match answer {
+        ChunkAnswer::Unknown => 0,
+        ChunkAnswer::Invalid => 1,
+        ChunkAnswer::Blocked(
+            FileState::Expired
+            | FileState::Cancelled
+            | FileState::Gone
+            | FileState::Damaged
+            | FileState::Failed
+            | FileState::DiskFull,
+        ) => 2,
+        // The phone then asks to fetch, which starts all of them.
+        ChunkAnswer::Blocked(FileState::Offered) | ChunkAnswer::Fetching => 4,
+        _ => 3,
     }
 }
 

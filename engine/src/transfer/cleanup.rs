@@ -60,7 +60,7 @@ impl Transfers {
         let rows = self.rows_from(0).await?;
         let labels: BTreeSet<String> = rows.iter().map(label_of).collect();
         let is_there = |at: &u64| rows.binary_search_by_key(at, |row| row.position).is_ok();
-        lock(&self.unloaded).retain(|_, position| is_there(position));
+        lock(&self.unloaded).retain(|position, _| is_there(position));
         let mut outcome = Ok(());
         for transfer in loaded.into_values() {
             if !labels.contains(transfer.storage.label()) {

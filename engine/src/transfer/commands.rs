@@ -187,7 +187,7 @@ impl Transfers {
         removed.await?;
         transfer.live().is_deleted = true;
         lock(&self.loaded).remove(&transfer.position);
-        lock(&self.unloaded).retain(|_, position| *position != transfer.position);
+        lock(&self.unloaded).remove(&transfer.position);
         Ok(())
     }
 
