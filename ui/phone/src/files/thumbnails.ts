@@ -17,7 +17,7 @@ export function thumbnailUrl(jpeg: string): string | null {
 
 export class Thumbnails {
   /** By transfer; null for one that can't be displayed. */
-  readonly #urls = new Map<string, string | null>();
+  readonly #urls = new Map<string, { group: string; url: string | null }>();
   /** Those that aren't loaded yet, by transfer. */
   readonly #awaited = new Map<string, { group: string; ask: () => void }>();
 
@@ -32,7 +32,7 @@ export class Thumbnails {
       this.#awaited.set(transfer, { group, ask });
       void this.#load(group, transfer).then((isStored) => isStored || ask());
     }
-    return this.#urls.get(transfer);
+    return this.#urls.get(transfer)?.url;
   }
 
   /** Loads those that have arrived. */
@@ -43,6 +43,7 @@ export class Thumbnails {
   /** Asks again for those of a group with a new revision, which erases the answers that wait. */
   askAgain(revised: string): void {
     for (const { group, ask } of this.#awaited.values()) if (group === revised) ask();
+    for (const [transfer, { group }] of this.#urls) if (group === revised) void this.#dropIfErased(group, transfer);
   }
 
   /** Forgets all, so that one whose answer was lost is asked for again. */
@@ -51,11 +52,16 @@ export class Thumbnails {
     this.#awaited.clear();
   }
 
+  async #dropIfErased(group: string, transfer: string): Promise<void> {
+    const jpeg = await this.store.thumbnail(group, transfer).catch(() => undefined);
+    if (jpeg === undefined && this.#urls.delete(transfer)) this.onchange();
+  }
+
   async #load(group: string, transfer: string): Promise<boolean> {
     const jpeg = await this.store.thumbnail(group, transfer).catch(() => undefined);
     if (jpeg === undefined) return false;
     this.#awaited.delete(transfer);
-    this.#urls.set(transfer, thumbnailUrl(jpeg));
+    this.#urls.set(transfer, { group, url: thumbnailUrl(jpeg) });
     const [oldest = ""] = this.#urls.keys();
     if (this.#urls.size > CACHED_MAX) this.#urls.delete(oldest);
     this.onchange();

@@ -15,6 +15,11 @@ import { Upload } from "./upload";
 /** Queues a request for the computer, with the record of its upload; false without a link. */
 type Queue = (request: FileRequest, upload?: UploadRecord) => Promise<boolean>;
 
+/** A member of two groups can use one transfer's id in both. */
+function inGroup(group: string, name: string): string {
+  return `${group} ${name}`;
+}
+
 export class Transfers {
   /** Called at every step of a transfer, far more often than the rest of the page changes. */
   readonly listeners = new Set<() => void>();
@@ -43,7 +48,7 @@ export class Transfers {
   async start(): Promise<void> {
     await this.#removeDownloads(FINISHED_LIFE_MS);
     for (const [key, record] of await this.#context.store.records<DownloadRecord>("download")) {
-      if (!record.isFinished && record.name !== null && !this.#downloads.has(key[2])) this.download(record);
+      if (!record.isFinished && record.name !== null && !this.#downloads.has(inGroup(key[1], key[2]))) this.download(record);
     }
     await this.refresh();
   }
@@ -95,7 +100,7 @@ export class Transfers {
 
   /** Starts a download, unless it is running or done. */
   download(wanted: Wanted): Download {
-    const name = downloadName(wanted);
+    const name = inGroup(wanted.group, downloadName(wanted));
     const known = this.#downloads.get(name);
     if (known !== undefined && (!known.isOver || known.state === "done")) return known;
     const download = new Download(wanted, this.#context, () => this.#removeDownloads(0));
@@ -106,16 +111,16 @@ export class Transfers {
   }
 
   /** The downloads of a transfer's files. */
-  downloads(transfer: string): Download[] {
+  downloads({ group, access }: Wanted): Download[] {
     return [...this.#downloads.values()].filter(
-      ({ wanted }) => wanted.access.transfer === transfer && wanted.name !== null,
+      ({ wanted }) => wanted.group === group && wanted.access.transfer === access.transfer && wanted.name !== null,
     );
   }
 
   /** Stops a download and deletes what it stored. */
   async discard(key: RecordKey): Promise<void> {
-    this.#downloads.get(key[2])?.stop();
-    this.#downloads.delete(key[2]);
+    this.#downloads.get(inGroup(key[1], key[2]))?.stop();
+    this.#downloads.delete(inGroup(key[1], key[2]));
     this.#context.onchange();
     await this.#context.store.remove(key);
   }
@@ -131,7 +136,7 @@ export class Transfers {
     const finished = [...this.#downloads].filter(([, { state }]) => state === "done");
     if (finished.length === 0) return;
     const records = await this.#context.store.records<DownloadRecord>("download");
-    for (const [name] of finished) if (!records.some(([key]) => key[2] === name)) this.#downloads.delete(name);
+    for (const [name] of finished) if (!records.some(([key]) => inGroup(key[1], key[2]) === name)) this.#downloads.delete(name);
   }
 
   async #matchUploads(): Promise<void> {

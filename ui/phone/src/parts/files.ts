@@ -95,7 +95,7 @@ class FilesCard {
   update(): void {
     const { transfers, desktop } = this.saving;
     const upload = transfers.upload(this.files.transfer);
-    const all = transfers.downloads(this.files.transfer);
+    const all = transfers.downloads(this.#wanted);
     // Of several files, the last one keeps a button, in case the browser didn't save it unasked.
     const downloads = all.filter((one) => one.state !== "done" || (this.#wanted.name === null && one === all.at(-1)));
     if (this.files.image !== null) this.#showPicture();

@@ -54,7 +54,7 @@ export function closeStaleViewers(isOffered: (transfer: string) => boolean): voi
 function load(saving: Saving, wanted: Wanted, dialog: HTMLDialogElement, show: (blob: Blob) => Promise<void>): void {
   const { transfers, desktop } = saving;
   const progress = new Progress();
-  const earlier = transfers.downloads(wanted.access.transfer);
+  const earlier = transfers.downloads(wanted);
   let download: Download;
   const start = (): void => {
     download = transfers.download(wanted);

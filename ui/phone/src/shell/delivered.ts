@@ -4,7 +4,7 @@ import { nextExpiry } from "../conversation/revise";
 import { applyChecked, applyRevised, forgetRecord, readRecord, trim, updateRecord } from "../conversation/store";
 import { readBody, type Groups } from "../feed";
 import type { Files } from "../files/feed";
-import { forgetFiles, thumbnailKey } from "../files/store";
+import { forgetFiles, forgetTransfer, thumbnailKey } from "../files/store";
 import { type Batch, keepBatch, type KeptMessage } from "../history";
 import type { Payload } from "../link/payload";
 import { done, range, type Stores } from "./database";
@@ -75,6 +75,9 @@ async function deliverBatch(batch: Batch, of: Stores): Promise<void> {
   const asked = batch.type === "page" ? await done<{ before: number } | undefined>(of("asked").get(batch.request)) : undefined;
   const written = await keepBatch(batch, asked?.before ?? null, kept);
   for (const message of written) {
+    // A passed-on offer may have been forged under the id of the author's own transfer.
+    const old = isPassedOn(message) ? undefined : await kept(message.position);
+    if (old?.files !== undefined && isPassedOn(old)) await forgetTransfer(of, group, old.files.transfer, null);
     await done(messages.put(message));
     await done(of("texts").delete(message.id));
   }
@@ -82,6 +85,10 @@ async function deliverBatch(batch: Batch, of: Stores): Promise<void> {
   if (expiresAt < (await readRecord(of, group)).expiresAt) await updateRecord(of, group, { expiresAt });
   if (batch.type === "page") await done(of("asked").delete(batch.request));
   if (batch.type === "tail") await trim(of, group);
+}
+
+function isPassedOn({ details }: KeptMessage): boolean {
+  return typeof details?.passedOnBy === "string";
 }
 
 /** Whether a message offers the transfer. It may have expired since its thumbnail was asked for. */
