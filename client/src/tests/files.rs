@@ -5,6 +5,7 @@ mod gate;
 mod interruptions;
 mod keeping;
 mod receiving;
+mod removal;
 mod sending;
 
 use std::fs;

@@ -139,3 +139,71 @@ async fn the_timer_of_sent_files_starts_when_they_are_uploaded() {
     anna.until_state(position, TransferState::Done).await;
     assert!((60..180).contains(&left_s(position).await));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn files_deleted_while_the_relay_is_off_are_deleted_there_by_the_next_command() {
+    let mut scene = Scene::new().await;
+    let anna = &scene.sender;
+    scene.recipient.quit().await;
+    let sent = anna.send(&scene.file("plan", 100).0).await.position;
+    anna.until_state(sent, TransferState::Done).await;
+    scene.relay.stop().await;
+    anna.api().delete_for_everyone(anna.at(sent)).await.unwrap();
+    anna.quit().await;
+    scene.relay.resume().await;
+    scene.until_relay_holds(1).await;
+    let command = anna.command().await;
+    command.file_space().await.unwrap();
+    command.close().await;
+    scene.until_relay_holds(0).await;
+}
+
+impl Device {
+    async fn set_timer(&self, seconds: u32) {
+        let (group, seconds) = (self.group.clone(), Some(seconds));
+        let timer = SetTimer { group, seconds };
+        self.api().set_timer(timer).await.unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn any_command_removes_the_files_that_expired_while_the_profile_was_closed() {
+    let scene = Scene::new().await;
+    let anna = &scene.sender;
+    anna.set_timer(60).await;
+    let sent = anna.send(&scene.file("plan", 100).0).await.position;
+    anna.until_state(sent, TransferState::Done).await;
+    let profile = anna.api().context.opened().unwrap().0;
+    let folder = profile.directory().join("files").join(&anna.group);
+    drop(profile);
+    anna.quit().await;
+    anna.app.clock.advance(61_000);
+    let command = anna.command().await;
+    command.file_space().await.unwrap();
+    command.close().await;
+    assert_eq!(names_in(&folder), [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_timer_of_received_files_starts_when_they_have_arrived() {
+    let scene = Scene::new().await;
+    let ben = &scene.recipient;
+    scene.sender.set_timer(60).await;
+    scene.gate.downloads.stop_at(MIB as u64);
+    let (path, bytes) = scene.file("plan", 3 * MIB);
+    let (_, position) = scene.offer(&path).await;
+    ben.save(position, &scene.downloads()).await.unwrap();
+    let engine = ben.api().client.groups.engine(&ben.group).unwrap();
+    ben.app.clock.advance(120_000);
+    engine.wake();
+    scene.gate.downloads.lift();
+    assert!(fs::read(&ben.until_saved(position).await[0]).unwrap() == bytes);
+    until_async("the timer runs", async || {
+        let end_ms = ben.message(position).await.disappears_at_ms.unwrap();
+        end_ms <= ben.app.clock.now_ms() + 60_000
+    })
+    .await;
+    ben.app.clock.advance(60_000);
+    engine.wake();
+    until_async("an empty cache", async || ben.used_bytes().await == 0).await;
+}

@@ -278,3 +278,25 @@ async fn upload_is_cancelled_from_either_side_and_a_malformed_offer_is_refused()
     phone.say(&offer).await;
     assert_eq!(phone.refusal().await, "malformed");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_offer_that_reuses_a_transfer_id_in_another_group_shadows_nothing() {
+    let pair = Pair::new().await;
+    let (app, groups) = (&pair.laptop, &pair.laptop.controller.client.groups);
+    let second = app.start_group().await;
+    let phone = FilePhone::pair(app, &second).await;
+    let (upload, files) = phone.offer().await;
+    let engine = groups.engine(&second).unwrap();
+    let offers = engine.file_offers(vec![files.position]).await.unwrap();
+    let copy = offers[&files.position].to_body([1; 16], None);
+    let other = &pair.phone.controller.client.groups;
+    let other = other.engine(&pair.phone_group).unwrap();
+    other.send(copy).await.unwrap();
+    app.until_messages(&pair.laptop_group, "the copy", |rows| rows.len() == 1)
+        .await;
+
+    assert_eq!(phone.put(&upload, 0, &upload.chunks[0]).await, "204 1");
+    assert_eq!(phone.put(&upload, 1, &upload.chunks[1]).await, "204 2");
+    let chunk = format!("{}/1", upload.transfer);
+    assert!(phone.ask("GET", &chunk, &[]).await.1 == upload.chunks[1]);
+}

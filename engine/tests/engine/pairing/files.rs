@@ -1,5 +1,11 @@
 //! Transfers between engines when a relay, a disk or a sender misbehaves.
 
+mod deletion;
+mod fairness;
+mod passed_on;
+mod removal;
+mod timers;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -14,7 +20,7 @@ use sealpost_protocol::transfer::{
     ChunkError, ChunkSealer, Entry, FileOffer, Listing, TransferSeed,
 };
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::{until, until_some};
+use sealpost_testkit::wait::{until, until_async, until_some};
 use tempfile::TempDir;
 
 use super::devices::{Device, Home, pair};
@@ -23,7 +29,7 @@ struct Member {
     device: Device,
     transfers: Transfers,
     folder: TempDir,
-    _home: Home,
+    home: Home,
 }
 
 impl Member {
@@ -37,7 +43,7 @@ impl Member {
             device,
             transfers,
             folder,
-            _home: home,
+            home,
         }
     }
 
@@ -60,6 +66,10 @@ impl Member {
     async fn try_send_path(&self, path: PathBuf) -> Result<u64, TransferError> {
         let mut id = [0; 16];
         OsRng.fill_bytes(&mut id);
+        self.try_send_as(id, path).await
+    }
+
+    async fn try_send_as(&self, id: [u8; 16], path: PathBuf) -> Result<u64, TransferError> {
         let items = vec![Item::unpatched(path)];
         let outgoing = Outgoing {
             id,
@@ -102,6 +112,37 @@ impl Member {
         .await
     }
 
+    async fn until_failed(&self, position: u64) {
+        until_async("the transfer has failed", async || {
+            let status = self.transfers.status(position).await.unwrap();
+            matches!(status.state, State::Failed(_))
+        })
+        .await;
+    }
+
+    async fn remove(&self, other: &Self) {
+        let id = other.device.engine.me().id;
+        self.device.engine.remove(id).await.unwrap();
+        self.transfers.refresh().await;
+    }
+
+    async fn offer_history(&self, to: &Self) {
+        let id = to.device.engine.me().id;
+        self.transfers.send_history(id, 0).await.unwrap();
+    }
+
+    async fn until_histories(&self, count: usize) {
+        until_async("the number of histories", async || {
+            self.transfers.histories().await.unwrap().len() == count
+        })
+        .await;
+    }
+
+    async fn until_members(&self, count: usize) {
+        let members = || self.device.engine.members().len();
+        until("the number of members", || members() == count).await;
+    }
+
     async fn assert_saved(&self, position: u64, content: &[u8]) {
         let status = self.until(position, State::Done).await;
         assert!(fs::read(&status.saved[0]).unwrap() == content);
@@ -116,6 +157,13 @@ async fn two(relay: &TestRelay) -> (Member, Member) {
     );
     pair(&a.device, &b.device).await;
     (a, b)
+}
+
+/// Adds a third member to the group of `admitter`.
+async fn third(admitter: &Member, relay: &TestRelay) -> Member {
+    let c = Member::start(Home::new("C"), relay).await;
+    pair(&admitter.device, &c.device).await;
+    c
 }
 
 fn content(chunks: usize) -> Vec<u8> {

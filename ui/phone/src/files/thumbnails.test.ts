@@ -11,3 +11,13 @@ it("asks again for the missing thumbnails of a revised group only", async () => 
   thumbnails.askAgain("home");
   expect(ask).toHaveBeenCalledTimes(2);
 });
+
+it("forgets a thumbnail that a revision has erased from the store", async () => {
+  let stored: string | undefined = "";
+  const store = { thumbnail: () => Promise.resolve(stored) } as unknown as FileStore;
+  const [thumbnails, ask] = [new Thumbnails(store, vi.fn()), vi.fn()];
+  await vi.waitFor(() => expect(thumbnails.url("home", "transfer", ask)).toBeNull());
+  stored = undefined;
+  thumbnails.askAgain("home");
+  await vi.waitFor(() => expect(thumbnails.url("home", "transfer", ask)).toBeUndefined());
+});
