@@ -70,10 +70,11 @@ impl Store {
         position: u64,
         limit: usize,
     ) -> Result<Vec<OfferRow>, StorageFault> {
+        let messages = self.unexpired()?;
         let sql = format!(
             "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
                  replaces_offer, 0, expires_at_ms IS NOT NULL
-             FROM message WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
+             FROM {messages} WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
              UNION ALL
              SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0
              FROM history_offer WHERE position >= ?1
@@ -117,8 +118,9 @@ impl Store {
 
     /// The offer at `position`, if that message is one.
     pub(crate) fn offer(&self, position: u64) -> Result<Option<FileOffer>, StorageFault> {
+        let messages = self.unexpired()?;
         let sql = format!(
-            "SELECT body FROM message WHERE {IS_OFFER} AND position = ?1
+            "SELECT body FROM {messages} WHERE {IS_OFFER} AND position = ?1
              UNION ALL SELECT body FROM history_offer WHERE position = ?1"
         );
         let body: Option<Vec<u8>> = self.connection.optional(&sql, [integer(position)])?;
