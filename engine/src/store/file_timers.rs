@@ -5,7 +5,7 @@
 
 use rusqlite::params;
 use sealpost_protocol::conversation::Attributes;
-use sealpost_protocol::limit::TRANSFER_LIFE_MS;
+use sealpost_protocol::limit::{TRANSFER_LIFE_MS, TRANSFER_LIFE_MS_MAX};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::transfer::FileOffer;
 
@@ -22,7 +22,7 @@ pub(super) fn kept_seconds(message: &NewMessage, attributes: &Attributes) -> Opt
     });
     let wait_ms = match message.own {
         true if message.recipients.is_empty() => 0,
-        true => offered_ms,
+        true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
         // The sender chooses when its offer expires.
         false => offered_ms.min(TRANSFER_LIFE_MS),
     };
