@@ -13,10 +13,11 @@ use crate::rpc::Connection;
 use crate::session::Session;
 use crate::view::*;
 
-/// Declares commands: their methods on a type, the list of their names, and `dispatch`.
+/// Declares commands: their methods on a type, the list of their names, and `dispatch`. A function
+/// after `=>` adds fields to the JSON of the result; see `json.rs`.
 macro_rules! methods {
     ($(#[$list_doc:meta])* $list:ident of $target:ty as $this:ident;
-     $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*) => {
+     $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*) => {
         $(#[$list_doc])*
         pub const $list: &[&str] = &[$(stringify!($name)),*];
 
@@ -29,9 +30,13 @@ macro_rules! methods {
             })*
 
             async fn dispatch(&self, method: &str, params: Value) -> Result<Value, Error> {
+                #[allow(unused_variables, reason = "only rows with `=>` use it")]
+                let source = $crate::json::Source::new(self, &params);
                 match method {
                     $(stringify!($name) => {
-                        $crate::api::encode(Box::pin(self.$name($($crate::api::decode::<$args>(params)?)?)).await?)
+                        let result = Box::pin(self.$name($($crate::api::decode::<$args>(params)?)?)).await?;
+                        $(let result = Box::pin($json(&source, result)).await?;)?
+                        $crate::api::encode(result)
                     })*
                     _ => Err(Error::new($crate::ErrorCode::InvalidRequest).with_reason("method")),
                 }
@@ -44,12 +49,12 @@ pub(crate) use methods;
 /// Declares the API. A `repeatable` command can safely be sent again if its answer was lost.
 macro_rules! api {
     ($this:ident; $($repeatable:literal => {
-        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
+        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
     })*) => {
         methods! {
             /// The names of all commands of the API.
             METHODS of Session as $this;
-            $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body;)*)*
+            $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body $(=> $json)?;)*)*
         }
 
         /// Decodes a command's parameters and encodes them again. For fuzzing.
@@ -142,9 +147,9 @@ api! {
         /// Queues a text for the other members. It is on disk on return. Repeatable with an `id`.
         send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
         /// The messages before a position, oldest first.
-        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await;
+        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => crate::json::message_page;
         /// The messages after a position, oldest first.
-        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await;
+        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => crate::json::messages;
         /// The whole text of a message.
         message_text(args: MessageIn) -> MessageText = this.client.groups.message_text(args).await;
         /// What waits for the relay, and how far one message is.
@@ -152,7 +157,9 @@ api! {
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.delete_message(args).await;
         /// A message by its Message ID or its position.
-        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await;
+        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await => crate::json::message;
+        /// Who passed messages on, such as search hits or quoted ones. Unknown positions are left out.
+        provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.provenance(args).await;
         /// Sets or takes back this device's reaction to a message.
         react(args: React) -> () = this.client.groups.react(args).await;
         /// Replaces the text of an own message, for everyone.
@@ -166,7 +173,7 @@ api! {
         /// Stores what was typed and not sent.
         save_draft(args: SaveDraft) -> () = this.client.groups.save_draft(args).await;
         /// Searches the messages of all groups.
-        search(args: Search) -> SearchPage = this.client.groups.search(args).await;
+        search(args: Search) -> SearchPage = this.client.groups.search(args).await => crate::json::search_page;
         /// The delivery issues, newest first.
         delivery_issues(args: ReadIssues) -> IssuePage = this.client.groups.delivery_issues(args).await;
         /// Dismisses all delivery issues of a group.
@@ -181,7 +188,7 @@ api! {
         /// Queues files and folders for the other members. Repeatable with an `id`.
         send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, this.spools.clone()).await;
         /// The file messages before a position, newest first.
-        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await;
+        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
         /// How far a message's transfer is.
         file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
         /// The files and folders of a readable transfer.
@@ -378,7 +385,7 @@ api! {
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
         /// The messages after a position in what `open_export` opened.
-        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await;
+        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 
         /// Starts a link's pairing on a relay; `links` then has its code.
         start_link(args: LinkUrl) -> OnLink = this.client.links.start(&args.url).await;

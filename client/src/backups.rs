@@ -22,9 +22,9 @@ use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, count_file_messages};
 use crate::passphrase;
 use crate::settings::{PREFERENCES, stored_groups};
-use crate::timeline::message_view;
+use crate::timeline::{message_view, provenance};
 use crate::view::{
-    BackedUp, DataWork, DataWorkView, ExportView, Exported, MessageView, RestoredBackup,
+    BackedUp, DataWork, DataWorkView, ExportView, Exported, MessageView, Provenance, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -53,6 +53,14 @@ pub(crate) enum OpenedExport {
 }
 
 impl OpenedExport {
+    pub(crate) async fn provenance(&self, positions: Vec<u64>) -> Result<Vec<Provenance>, Error> {
+        let details = match self {
+            Self::Live(groups, group) => groups.engine(group)?.details(positions).await?,
+            Self::Copy(copy) => lock(copy).0.details(positions)?,
+        };
+        Ok(details.into_iter().map(provenance).collect())
+    }
+
     pub(crate) async fn messages_after(
         &self,
         position: u64,

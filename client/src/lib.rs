@@ -19,6 +19,7 @@ pub mod event;
 pub mod fuzzing;
 mod groups;
 mod invitation;
+mod json;
 mod keys;
 mod links;
 pub mod log;
@@ -52,6 +53,8 @@ pub use self::context::{Mode, Setup};
 pub use self::error::{Error, ErrorArgument, ErrorCode};
 pub use self::groups::read_address;
 pub use self::invitation::parse_invitation;
+#[doc(hidden)]
+pub use self::json::export_bindings;
 pub use self::keys::Keychain;
 pub use self::links::read_link_code;
 pub use self::session::Session;

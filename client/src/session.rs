@@ -103,8 +103,12 @@ impl Session {
         Ok(view)
     }
 
+    pub(crate) fn opened_export(&self) -> Result<OpenedExport, Error> {
+        Ok(lock(&self.export).clone().ok_or(ErrorCode::GroupUnknown)?)
+    }
+
     pub(crate) async fn export_page(&self, after: u64) -> Result<Vec<MessageView>, Error> {
-        let opened = lock(&self.export).clone().ok_or(ErrorCode::GroupUnknown)?;
+        let opened = self.opened_export()?;
         opened
             .messages_after(after, self.client.context.now_ms())
             .await

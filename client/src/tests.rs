@@ -18,6 +18,7 @@ mod log;
 mod membership;
 mod network;
 mod pairing;
+mod passed_on;
 mod passphrase;
 mod phone_port;
 mod phones;
@@ -504,6 +505,15 @@ impl Pair {
 
     /// Lets a second app into a group that was started.
     async fn of(laptop: App, laptop_group: String, data: tempfile::TempDir) -> Self {
+        Self::with_history(laptop, laptop_group, data, HistoryChoice::None).await
+    }
+
+    async fn with_history(
+        laptop: App,
+        laptop_group: String,
+        data: tempfile::TempDir,
+        history: HistoryChoice,
+    ) -> Self {
         let phone = App::fresh(data.path(), "phone").await;
         let phone_group = phone.join(&laptop.link(&laptop_group).await).await;
         let asked = laptop
@@ -538,7 +548,7 @@ impl Pair {
             ("Phone", &join.words)
         );
         let accepted = AcceptRequest {
-            history: HistoryChoice::None,
+            history,
             group: laptop_group.clone(),
             request: request.id,
         };

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use crate::view::{
-    DeliveryState, DeliveryView, FailureReason, FilesView, LastMessage, MessageView, Quote,
-    ReactionView, RecipientView, WithdrawnCopy,
+    DeliveryState, DeliveryView, FailureReason, FilesView, LastMessage, MessageView, Provenance,
+    Quote, ReactionView, RecipientView, WithdrawnCopy,
 };
 
 /// More than the list of groups or a quote can show.
@@ -115,6 +115,13 @@ impl MessageView {
         self.reactions = reaction_views(details.reactions, me);
         self.disappears_at_ms = details.expires_at_ms;
         self.passed_on_by = details.passed_on_by;
+    }
+}
+
+pub(crate) fn provenance((position, details): (u64, Details)) -> Provenance {
+    Provenance {
+        position,
+        passed_on_by: details.passed_on_by,
     }
 }
 

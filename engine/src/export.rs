@@ -208,8 +208,12 @@ fn write_group(
             return Ok(true);
         };
         position = last.position;
+        let Ok(mut details) = read.details(page.iter().map(|row| row.position).collect()) else {
+            return Ok(false);
+        };
         for message in &page {
-            writeln!(to, "{}", line(message)).map_err(BackupError::of_writing)?;
+            let details = details.remove(&message.position).unwrap_or_default();
+            writeln!(to, "{}", line(message, &details)).map_err(BackupError::of_writing)?;
         }
         let rows = page.len() as u64;
         done.messages = done.messages.saturating_add(rows);
@@ -217,14 +221,16 @@ fn write_group(
     }
 }
 
-fn line(message: &StoredMessage) -> String {
+fn line(message: &StoredMessage, details: &Details) -> String {
     let text = message.content.text().unwrap_or("…");
     let text: Vec<_> = text.lines().collect();
     let at = utc::to_text(message.sent_at_ms);
     let via = message.via.as_ref();
     let via = via.map_or_else(String::new, |phone| format!(" · from {phone}"));
+    let mark = details.passed_on_by.as_ref();
+    let mark = mark.map_or_else(String::new, |name| format!(" [passed on by {name}]"));
     format!(
-        "{at}  {}{via}: {}",
+        "{at}  {}{via}{mark}: {}",
         message.author_name,
         text.join("\n    ")
     )
@@ -255,6 +261,6 @@ mod tests {
             deliveries: Vec::new(),
         };
         let written = "1970-01-01 00:00:00Z  Bob · from Moto: one\n    1970-01-01 00:00:00Z  Anna: two\n    three";
-        assert_eq!(line(&message), written);
+        assert_eq!(line(&message, &Details::default()), written);
     }
 }

@@ -37,6 +37,7 @@ macro_rules! export {
 /// Writes the definition of each type that crosses the border, its parts included.
 fn export_types(directory: &Path) {
     let config = config(directory);
+    sealpost_client::export_bindings(&config).expect("a type can be written");
     export!(config; view::LookForRelays, view::NetworkView, view::SetAccessToken, view::SetRelayPrivate);
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
     export!(config; view::SetProxy, view::SetRelayInterface, view::SetRelayOutside);

@@ -67,6 +67,21 @@ describe("the arrow keys", () => {
   });
 });
 
+describe("a passed-on message", () => {
+  it("is marked above the composer, in a quote and as a search hit", async () => {
+    const page = await open(CHAT);
+    await choose(page, 1, "menu-reply");
+    expect(await words(at(page, "replying"))).toContain("Passed on by Anna");
+    await page.keyboard.type("Is it booked for two nights?");
+    await page.keyboard.press("Enter");
+    expect(await words(message(page, 6).getByTestId("quote"))).toContain("Passed on by Anna");
+    expect(await words(message(page, 3))).not.toContain("Passed on");
+    await page.keyboard.press("Control+f");
+    await at(page, "search-field").fill("hut is booked");
+    expect(await words(at(page, "search-hit"))).toContain("Passed on by Anna");
+  });
+});
+
 describe("a reply", () => {
   it("leads to its original, however far back that is", async () => {
     const page = await open();

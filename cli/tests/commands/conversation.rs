@@ -280,6 +280,8 @@ fn a_new_device_gets_the_history_once_without_deleted_messages() {
         (&json!("❤️"), &expiry)
     );
     assert_eq!(rows[1]["reply_to"]["position"], rows[0]["position"]);
+    let export = pair.text("third", &["export"]);
+    assert!(export.contains("[passed on by Anna]: first"), "{export}");
 
     // Its author's changes reach a passed-on message, once the author knows the new member.
     pair.succeed("guest", &["group", "timer"]);

@@ -6,6 +6,7 @@ use sealpost_engine::core::conversation::{ConversationError, ConversationEvent, 
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::engine::Engine;
+use sealpost_engine::history::PAGE_ROWS_MAX;
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
@@ -15,9 +16,10 @@ use super::files::transfer_view;
 use super::messages::{message_at, too_large};
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
+use crate::timeline::provenance;
 use crate::view::{
     Accepted, EditMessage, FindMessage, HistoryChoice, HistoryTransfer, MessageIn, MessageView,
-    React, ReceiptChoice, SetTimer,
+    Provenance, React, ReadProvenance, ReceiptChoice, SetTimer,
 };
 
 const MONTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
@@ -32,6 +34,20 @@ impl Groups {
         };
         let view = self.message_views(&args.group, row).await?.pop();
         Ok(view.ok_or(ErrorCode::MessageUnknown)?)
+    }
+
+    pub(crate) async fn provenance(
+        &self,
+        mut args: ReadProvenance,
+    ) -> Result<Vec<Provenance>, Error> {
+        let engine = self.engine(&args.group)?;
+        // Most pages quote nothing, and needn't wait for the group's thread again.
+        if args.positions.is_empty() {
+            return Ok(Vec::new());
+        }
+        args.positions.truncate(PAGE_ROWS_MAX);
+        let details = engine.details(args.positions).await?;
+        Ok(details.into_iter().map(provenance).collect())
     }
 
     pub(crate) async fn react(&self, args: React) -> Result<(), Error> {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use sealpost_engine::core::phone_feed::{self, Current};
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::history::{self, StoredMessage};
 use sealpost_protocol::link::feed::{
     Annotations, Conversation, Details, Line, Quote as FeedQuote, Reaction, Receipts,
 };
@@ -41,7 +41,7 @@ impl Phones {
         let positions = rows.iter().map(|row| row.position).collect();
         annotations.files = self.files_of(group, positions).await?;
         for (row, view) in rows.iter().zip(views) {
-            let mut details = details(view, |at| quoted.get(&at)?.expires_at_ms);
+            let mut details = details(view, &quoted);
             let mut files = annotations.files.iter();
             let files = files.find(|files| files.position == row.position);
             details.tag = phone_feed::tag(&phone_feed::message(row), files, &details);
@@ -106,11 +106,11 @@ pub(super) fn outdated(group: &GroupView) -> Vec<String> {
     members.map(|member| member.name.clone()).collect()
 }
 
-/// Without the tag. `expiry_of` returns when the message at a position disappears.
-fn details(view: MessageView, expiry_of: impl Fn(u64) -> Option<u64>) -> Details {
+/// Without the tag. `originals` has the details of quoted messages, by position.
+fn details(view: MessageView, originals: &BTreeMap<u64, history::Details>) -> Details {
     let mut details = Details::default();
     details.position = view.position;
-    details.quote = view.reply_to.map(|quoted| quote(quoted, expiry_of));
+    details.quote = view.reply_to.map(|quoted| quote(quoted, originals));
     details.edited = view.edited;
     let reactions = view.reactions.into_iter().take(EMOJI_MAX);
     details.reactions = reactions.map(reaction).collect();
@@ -126,7 +126,7 @@ fn details(view: MessageView, expiry_of: impl Fn(u64) -> Option<u64>) -> Details
     details
 }
 
-fn quote(quoted: Quote, expiry_of: impl Fn(u64) -> Option<u64>) -> FeedQuote {
+fn quote(quoted: Quote, originals: &BTreeMap<u64, history::Details>) -> FeedQuote {
     let mut quote = FeedQuote::default();
     if let Quote::Message {
         position,
@@ -138,7 +138,10 @@ fn quote(quoted: Quote, expiry_of: impl Fn(u64) -> Option<u64>) -> FeedQuote {
         quote.position = Some(position);
         quote.author = author_name;
         quote.text = excerpt;
-        quote.expires_at = expiry_of(position);
+        if let Some(original) = originals.get(&position) {
+            quote.expires_at = original.expires_at_ms;
+            quote.passed_on_by.clone_from(&original.passed_on_by);
+        }
     }
     quote
 }
@@ -165,4 +168,24 @@ fn line(entry: HistoryEntry) -> Option<Line> {
     line.other = entry.other_name.unwrap_or(entry.by);
     line.seconds = entry.number;
     Some(line)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quote_names_who_passed_its_message_on() {
+        let mut original = history::Details::default();
+        original.passed_on_by = Some("Anna".to_owned());
+        let quoted = Quote::Message {
+            position: 3,
+            id: String::new(),
+            own: false,
+            author_name: "Ben".to_owned(),
+            excerpt: None,
+        };
+        let sent = serde_json::json!(quote(quoted, &[(3, original)].into()));
+        assert_eq!(sent["passedOnBy"], "Anna");
+    }
 }

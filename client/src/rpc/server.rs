@@ -31,6 +31,7 @@ use crate::client::Client;
 use crate::context::{Mode, Stage, blocking};
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
+use crate::json::Source;
 use crate::keys;
 use crate::session::Session;
 use crate::view::{MessagesAfter, Passphrase};
@@ -334,9 +335,13 @@ impl Peer {
                 after: position.saturating_sub(1),
                 limit: 1,
             };
-            let page = self.session.messages_after(next).await.unwrap_or_default();
-            notification["params"]["message"] =
-                json!(page.iter().find(|message| message.position == *position));
+            let mut page = self.session.messages_after(next).await.unwrap_or_default();
+            page.retain(|message| message.position == *position);
+            let source = Source::new(&self.session, &notification["params"]);
+            let page = crate::json::messages(&source, page)
+                .await
+                .unwrap_or_default();
+            notification["params"]["message"] = json!(page.first());
         }
         notification
     }

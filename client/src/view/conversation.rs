@@ -75,6 +75,34 @@ pub struct FindMessage {
     pub id: String,
 }
 
+/// The arguments of `provenance`.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReadProvenance {
+    /// The group.
+    pub group: String,
+    /// The messages. Only the first 1,000 are read.
+    pub positions: Vec<u64>,
+}
+
+impl ReadProvenance {
+    /// Asks about the messages at `positions`.
+    pub const fn new(group: String, positions: Vec<u64>) -> Self {
+        Self { group, positions }
+    }
+}
+
+/// How a message reached this device.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Provenance {
+    /// The message.
+    pub position: u64,
+    /// The name of the device that passed it on; null if it came from its author.
+    pub passed_on_by: Option<String>,
+}
+
 /// The arguments of `set_timer`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 pub struct SetTimer {

@@ -25,7 +25,7 @@ describe("the page shows", () => {
     await post(
       detailed(1, "old", { passedOnBy: markup }),
       detailed(2, "answer", {
-        quote: { position: 1, author: "Anna", text: markup, expiresAt: null },
+        quote: { position: 1, author: "Anna", text: markup, expiresAt: null, passedOnBy: "Ben" },
         edited: true,
         reactions,
         expiresAt: Date.now() + 3_600_000,
@@ -42,6 +42,7 @@ describe("the page shows", () => {
       "member-line": `Anna added ${markup}`,
     };
     for (const [name, words] of Object.entries(expected)) await scene.sees(name, words);
+    await scene.sees("quote", "Passed on by Ben");
     await scene.sees("quote", "Original message not available");
     expect(
       (await page.locator(".scroller li").allInnerTexts()).map(

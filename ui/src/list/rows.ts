@@ -3,10 +3,10 @@
 // Invariants: the order is the order of arrival on this device; a day is never opened
 // twice, even if this computer's clock went back in between, unless it was days ahead.
 
-import type { MessageView } from "../bindings/MessageView";
+import type { MessageJson } from "../bindings/MessageJson";
 
 export interface Row {
-  message: MessageView;
+  message: MessageJson;
   /** A moment of the day that begins here, or null. */
   dayMs: number | null;
   /** Whether the messages that are new to the person begin here. */
@@ -20,12 +20,12 @@ const RUN_MS = 10 * 60_000;
 const SET_BACK_MS = 2 * 86_400_000;
 
 export function buildRows(
-  messages: readonly MessageView[],
+  messages: readonly MessageJson[],
   firstNew: number | null,
   dayOf: (ms: number) => number,
 ): Row[] {
   let lastDay = Number.NEGATIVE_INFINITY;
-  let before: MessageView | null = null;
+  let before: MessageJson | null = null;
   return messages.map((message) => {
     const day = dayOf(message.storedAtMs);
     const opensDay = day > lastDay || (before !== null && before.storedAtMs - message.storedAtMs > SET_BACK_MS);
@@ -43,10 +43,10 @@ export function buildRows(
 }
 
 /** The first message of somebody else after what was read. */
-export function firstNewAfter(messages: readonly MessageView[], readPosition: number): MessageView | null {
+export function firstNewAfter(messages: readonly MessageJson[], readPosition: number): MessageJson | null {
   return messages.find((message) => !message.own && message.position > readPosition) ?? null;
 }
 
-function continuesRun(before: MessageView, message: MessageView): boolean {
+function continuesRun(before: MessageJson, message: MessageJson): boolean {
   return before.authorId === message.authorId && before.via === message.via && message.storedAtMs - before.storedAtMs < RUN_MS;
 }

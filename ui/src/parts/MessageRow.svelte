@@ -80,7 +80,7 @@
     {:else}
       <header class="visually-hidden">{message.own ? t("message-mine") : name}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
-    {#if message.replyTo !== null}<Quote quote={message.replyTo} onshow={(position) => actions.showMessage(position)} />{/if}
+    {#if message.replyTo !== null}<Quote quote={message.replyTo} passedOnBy={message.quotePassedOnBy ?? null} onshow={(position) => actions.showMessage(position)} />{/if}
     <MessageBody {group} {message} />
     <footer>
       <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>

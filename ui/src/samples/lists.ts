@@ -6,7 +6,7 @@ import type { HistoryKind } from "../bindings/HistoryKind";
 import type { IssueAction } from "../bindings/IssueAction";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
-import type { SearchHit } from "../bindings/SearchHit";
+import type { SearchHitJson } from "../bindings/SearchHitJson";
 import { plainText } from "../content";
 import { isFileMessage } from "../files/offer";
 
@@ -94,14 +94,14 @@ export function sampleIssues(group: GroupView, nowMs: number): IssueView[] {
 }
 
 /** Plain substrings, as the real search finds them too; case doesn't count. */
-export function sampleSearch(text: string, groups: GroupView[], messages: Map<string, MessageView[]>): SearchHit[] {
+export function sampleSearch(text: string, groups: GroupView[], messages: Map<string, MessageView[]>): SearchHitJson[] {
   const wanted = text.normalize("NFC").toLowerCase();
   return groups
     .flatMap((group) => (messages.get(group.id) ?? []).flatMap((row) => hitOf(group, row, wanted)))
     .sort((one, other) => other.atMs - one.atMs);
 }
 
-function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHit[] {
+function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHitJson[] {
   const text = plainText(row) ?? "";
   const at = text.toLowerCase().indexOf(wanted);
   if (at === -1) return [];
@@ -114,6 +114,7 @@ function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHit[] 
     authorName: row.authorName,
     own: row.own,
     snippet,
+    ...(row.passedOnBy !== null && { passedOnBy: row.passedOnBy }),
     matches: [{ start: at - from, end: at - from + wanted.length }],
     atMs: row.storedAtMs,
     files: isFileMessage(row) ? row : null,

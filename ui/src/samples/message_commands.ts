@@ -1,6 +1,7 @@
 // The sample app's commands of messages, delivery issues and the search.
 
 import type { IssuePage } from "../bindings/IssuePage";
+import type { MessageJson } from "../bindings/MessageJson";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SearchPage } from "../bindings/SearchPage";
 import { plainText } from "../content";
@@ -54,10 +55,12 @@ function send(app: SampleState, id: string, text: string, replyTo: unknown): { i
   const rows = app.rows(id);
   const position = (rows.at(-1)?.position ?? 0) + 1;
   const names = app.group(id).members.map(({ name }) => name);
-  const sent = app.newRow(position, "me", app.view.deviceName, text);
+  const sent: MessageJson = app.newRow(position, "me", app.view.deviceName, text);
   const recipients = names.map((name) => ({ name, state: "waiting" as const, ...pending }));
   sent.delivery = names.length === 0 ? keptHere : { ...onRelay(names, 0), state: "waiting", onRelay: 0, keptUntilMs: null, recipients };
-  if (replyTo !== undefined) sent.replyTo = quoteOf(rows.find((row) => row.position === replyTo));
+  const quoted = rows.find((row) => row.position === replyTo);
+  if (replyTo !== undefined) sent.replyTo = quoteOf(quoted);
+  if (typeof quoted?.passedOnBy === "string") sent.quotePassedOnBy = quoted.passedOnBy;
   const { timerSeconds } = app.group(id);
   if (timerSeconds !== null) sent.disappearsAtMs = sent.storedAtMs + timerSeconds * 1000;
   app.setRows(id, [...rows, sent], position);

@@ -85,6 +85,9 @@ pub struct Quote {
     pub text: Option<String>,
     /// When the desktop deletes it, in Unix ms.
     pub expires_at: Option<u64>,
+    /// The device that passed it on when the desktop joined.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub passed_on_by: Option<String>,
 }
 
 /// All who reacted to a message with one emoji.

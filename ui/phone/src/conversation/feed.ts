@@ -40,6 +40,7 @@ export interface Quote {
   author: string;
   text: string | null;
   expiresAt: number | null;
+  passedOnBy?: string;
 }
 
 export interface Reaction {
@@ -167,12 +168,13 @@ function readLine({ at, kind, who, other, seconds }: Record<string, unknown>): M
   };
 }
 
-function readQuote({ position, author, text, expiresAt }: Record<string, unknown>): Quote {
+function readQuote({ position, author, text, expiresAt, passedOnBy }: Record<string, unknown>): Quote {
   return {
     position: numberOrNull(position),
     author: textOr(author, ""),
     text: textOr(text, null),
     expiresAt: moment(expiresAt),
+    ...(isText(passedOnBy) && { passedOnBy }),
   };
 }
 

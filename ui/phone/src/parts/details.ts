@@ -9,7 +9,9 @@ import { sign } from "./signs";
 
 const EXCERPT_CHARS_MAX = 120;
 
-export function quoteBlock({ position, author, text }: Omit<Quote, "expiresAt">): HTMLElement {
+/** Shows a quote from the feed, or a stored message with its details. */
+export function quoteBlock(quoted: Omit<Quote, "expiresAt"> & { details?: Details | null }): HTMLElement {
+  const { position, author, text, passedOnBy = quoted.details?.passedOnBy ?? null } = quoted;
   if (position === null) return h("blockquote", { class: "quote unknown", test: "quote" }, t("quote-missing"));
   const excerpt = (text ?? t("message-unknown")).slice(0, EXCERPT_CHARS_MAX);
   return h(
@@ -17,6 +19,7 @@ export function quoteBlock({ position, author, text }: Omit<Quote, "expiresAt">)
     { class: "quote", test: "quote" },
     bdi(cleanName(author), "who one-line"),
     bdi(excerpt, "excerpt"),
+    passedOnBy !== null && h("small", {}, t("message-passed-on", { name: cleanName(passedOnBy) })),
   );
 }
 

@@ -30,6 +30,7 @@
     <Excerpt
       title={edit === null ? reply : t("composer-edit")}
       text={plainText(message)?.slice(0, EXCERPT_LENGTH) ?? t("message-unknown")}
+      passedOnBy={message.passedOnBy}
     />
   </div>
   <button

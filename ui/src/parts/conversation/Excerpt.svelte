@@ -1,15 +1,21 @@
 <!-- A quoted message: a title, and the beginning of its text on one line. -->
 <script lang="ts">
+  import { cleanName } from "../../names";
+  import { t } from "../../text";
+
   interface Props {
     title: string | null;
     text: string;
+    /** The device that passed the message on, which alone vouches for it. */
+    passedOnBy?: string | null;
   }
-  const { title, text }: Props = $props();
+  const { title, text, passedOnBy = null }: Props = $props();
 </script>
 
 <span class="excerpt">
   {#if title !== null}<bdi class="title">{title}</bdi>{/if}
   <bdi>{text}</bdi>
+  {#if passedOnBy !== null}<bdi class="passed-on">{t("message-passed-on", { name: cleanName(passedOnBy) })}</bdi>{/if}
 </span>
 
 <style>
@@ -29,6 +35,11 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+
+  .passed-on {
+    font-size: 0.75rem;
+    font-style: italic;
   }
 
   .title {

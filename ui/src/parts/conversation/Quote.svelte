@@ -7,9 +7,10 @@
 
   interface Props {
     quote: Quote;
+    passedOnBy: string | null;
     onshow: (position: number) => void;
   }
-  const { quote, onshow }: Props = $props();
+  const { quote, passedOnBy, onshow }: Props = $props();
 </script>
 
 {#if quote.kind === "message"}
@@ -24,6 +25,7 @@
     <Excerpt
       title={quote.own ? t("this-device") : cleanName(quote.authorName)}
       text={quote.excerpt ?? t("message-unknown")}
+      {passedOnBy}
     />
   </button>
 {:else}

@@ -1,0 +1,184 @@
+//! The fields that the JSON of the window and the socket has beyond the released Rust types.
+//!
+//! A released type in [`crate::view`] can't gain a field, because callers may construct or
+//! destructure it. Its JSON can, because readers ignore the fields that they don't know. To add one:
+//!
+//! 1. Put it in a private `…Json` type here, beside the released type under `#[serde(flatten)]`.
+//!    Make it optional and omit it when it is empty, as a daemon of an earlier release does. A
+//!    container of such a type gets a `…Json` twin with the same fields.
+//! 2. Write an `async fn(&Source, RESULT) -> Result<…Json, Error>`, and name it after `=>` in the
+//!    command's row in `api.rs`. It runs whenever the command is called by name, as the window and
+//!    the socket do. The typed methods still return the released type.
+//! 3. For the window, list the type in [`export_bindings`] and run `make bindings`.
+//! 4. Give Rust callers, such as the command line, the same data through a new command whose types
+//!    are `#[non_exhaustive]`. [`Session::provenance`] is the one for the fields below.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use serde_json::Value;
+use ts_rs::{Config, ExportError, TS};
+
+use crate::error::Error;
+use crate::session::Session;
+use crate::view::{
+    MessagePage, MessageView, Provenance, Quote, ReadProvenance, SearchHit, SearchPage,
+};
+
+/// Where the added fields of one call are read from.
+pub(crate) struct Source<'a> {
+    session: &'a Session,
+    /// The group that the call names; empty if it names none.
+    group: String,
+}
+
+impl<'a> Source<'a> {
+    pub(crate) fn new(session: &'a Session, params: &Value) -> Self {
+        let group = params["group"].as_str().unwrap_or_default().to_owned();
+        Self { session, group }
+    }
+}
+
+/// One message.
+#[derive(Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct MessageJson {
+    #[serde(flatten)]
+    message: MessageView,
+    /// The name of the device that passed the quoted message on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    quote_passed_on_by: Option<String>,
+}
+
+/// Some consecutive messages of a group.
+#[derive(Serialize, TS)]
+pub(crate) struct MessagePageJson {
+    /// The messages.
+    messages: Vec<MessageJson>,
+    /// Whether there are older ones.
+    more: bool,
+}
+
+/// A message that a search found.
+#[derive(Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+struct SearchHitJson {
+    #[serde(flatten)]
+    hit: SearchHit,
+    /// The name of the device that passed it on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    passed_on_by: Option<String>,
+}
+
+/// A page of what a search found, newest first.
+#[derive(Serialize, TS)]
+pub(crate) struct SearchPageJson {
+    /// The messages.
+    hits: Vec<SearchHitJson>,
+    /// Where the next page begins; null at the end.
+    next: Option<u64>,
+}
+
+/// Writes the TypeScript definitions of the private JSON types, for `make bindings`.
+///
+/// # Errors
+///
+/// If a file can't be written.
+pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
+    MessagePageJson::export_all(config)?;
+    SearchPageJson::export_all(config)
+}
+
+pub(crate) async fn message(
+    source: &Source<'_>,
+    view: MessageView,
+) -> Result<Option<MessageJson>, Error> {
+    Ok(messages(source, vec![view]).await?.pop())
+}
+
+pub(crate) async fn messages(
+    source: &Source<'_>,
+    views: Vec<MessageView>,
+) -> Result<Vec<MessageJson>, Error> {
+    let args = ReadProvenance::new(
+        source.group.clone(),
+        views.iter().filter_map(quoted).collect(),
+    );
+    Ok(mark_quotes(views, &source.session.provenance(args).await?))
+}
+
+pub(crate) async fn exported_messages(
+    source: &Source<'_>,
+    views: Vec<MessageView>,
+) -> Result<Vec<MessageJson>, Error> {
+    let positions = views.iter().filter_map(quoted).collect();
+    let found = source
+        .session
+        .opened_export()?
+        .provenance(positions)
+        .await?;
+    Ok(mark_quotes(views, &found))
+}
+
+pub(crate) async fn message_page(
+    source: &Source<'_>,
+    page: MessagePage,
+) -> Result<MessagePageJson, Error> {
+    Ok(MessagePageJson {
+        messages: messages(source, page.messages).await?,
+        more: page.more,
+    })
+}
+
+pub(crate) async fn search_page(
+    source: &Source<'_>,
+    page: SearchPage,
+) -> Result<SearchPageJson, Error> {
+    let mut positions = BTreeMap::<_, Vec<_>>::new();
+    for hit in &page.hits {
+        positions
+            .entry(hit.group.clone())
+            .or_default()
+            .push(hit.position);
+    }
+    let mut found = BTreeMap::new();
+    for (group, positions) in positions {
+        let args = ReadProvenance::new(group.clone(), positions);
+        found.insert(group, source.session.provenance(args).await?);
+    }
+    let hits = page.hits.into_iter().map(|hit| SearchHitJson {
+        passed_on_by: found
+            .get(&hit.group)
+            .and_then(|all| passed_on_by(all, hit.position)),
+        hit,
+    });
+    Ok(SearchPageJson {
+        hits: hits.collect(),
+        next: page.next,
+    })
+}
+
+fn quoted(view: &MessageView) -> Option<u64> {
+    match view.reply_to {
+        Some(Quote::Message { position, .. }) => Some(position),
+        Some(Quote::Missing) | None => None,
+    }
+}
+
+fn mark_quotes(views: Vec<MessageView>, found: &[Provenance]) -> Vec<MessageJson> {
+    let marked = views.into_iter().map(|message| MessageJson {
+        quote_passed_on_by: quoted(&message).and_then(|position| passed_on_by(found, position)),
+        message,
+    });
+    marked.collect()
+}
+
+fn passed_on_by(found: &[Provenance], position: u64) -> Option<String> {
+    found
+        .iter()
+        .find(|one| one.position == position)?
+        .passed_on_by
+        .clone()
+}
