@@ -2,7 +2,7 @@
 
 use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::control_message::RefusalReason;
-use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::conversation::{Attributes, with_text};
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -16,6 +16,7 @@ use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
 use crate::core::message::{DeliveryState, NewMessage};
 use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
+use crate::history::Content;
 use crate::keys::IdentityId;
 
 /// The stored numbers of the kinds of outbox messages: those of their tags on the wire.
@@ -304,7 +305,7 @@ fn store_message(
     }
 }
 
-/// An edit that the author has sent meanwhile stays.
+/// Of the passed-on body, only the text of an edit that the author has sent meanwhile stays.
 fn replace_passed_on(
     transaction: &Transaction<'_>,
     message: &NewMessage,
@@ -319,7 +320,11 @@ fn replace_passed_on(
         return Ok(());
     };
     let attributes = Attributes::of_body(&message.body);
-    let is_edited = Attributes::of_body(&body).version > attributes.version.max(1);
+    let version = Attributes::of_body(&body).version;
+    let edited = Content::of(&body)
+        .text()
+        .filter(|_| version > attributes.version.max(1))
+        .and_then(|text| with_text(&message.body, text, version));
     transaction.write(
         "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
              expires_at_ms = iif(?8, expires_at_ms, ?6 + 1000 * ?7), passed_on_by = NULL
@@ -328,7 +333,7 @@ fn replace_passed_on(
             position,
             message.id.as_bytes(),
             message.author_name.as_str(),
-            if is_edited { &body } else { &message.body },
+            edited.as_ref().unwrap_or(&message.body),
             integer(message.sent_at_ms),
             integer(message.stored_at_ms),
             kept_seconds(message, &attributes),

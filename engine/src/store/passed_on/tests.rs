@@ -110,6 +110,25 @@ fn the_authors_own_copy_and_edits_replace_what_the_admitter_wrote() {
 }
 
 #[test]
+fn an_edit_keeps_nothing_forged_once_the_authors_copy_arrives() {
+    let home = Home::new();
+    let mut store = home.open();
+    let offer = offered(&mut store, 1);
+    let mut forged = part(text(2, 1, "forged"));
+    let mut message = AppMessage::decode(&forged.body).unwrap();
+    message.via = DeviceName::of_phone("Forged phone");
+    forged.body = message.encode();
+    import(&store, &offer, &[forged]);
+    let changes = [
+        action(2, 10, &edit(1, "edited")),
+        Change::MessageStored(text(2, 1, "real")),
+    ];
+    store.apply(&changes, None).unwrap();
+    assert_eq!(shown(&store), texts([("edited", false)]));
+    assert_eq!(store.messages_after(0, 1).unwrap()[0].via, None);
+}
+
+#[test]
 fn a_text_that_was_deleted_before_its_history_arrived_is_not_in_the_file() {
     let home = Home::new();
     let mut store = home.open();
