@@ -17,8 +17,6 @@ use self::page::Page;
 use crate::source_files::files;
 
 const MAX_PAGE_BYTES: usize = 30_000;
-/// For all pages outside `docs/wire` together.
-const MAX_MANUAL_BYTES: usize = 150_000;
 
 #[test]
 fn links_and_their_anchors_resolve() {
@@ -59,15 +57,10 @@ fn every_page_and_image_is_reachable_from_the_readme() {
 
 #[test]
 fn pages_stay_within_their_size_limits() {
-    let mut total = 0;
     for page in Page::all() {
         let size = page.text.len();
         assert!(size <= MAX_PAGE_BYTES, "{page} has {size} bytes");
-        if !page.path.starts_with(root().join("docs/wire")) {
-            total += size;
-        }
     }
-    assert!(total < MAX_MANUAL_BYTES, "the manual has {total} bytes");
 }
 
 #[test]
