@@ -11,6 +11,7 @@ const tests: Record<string, string[]> = {
   phone: ["phone/tests/**/*.test.ts"],
   screenshots: ["tests/screenshots.ts"],
   bench: ["phone/tests/bench.ts"],
+  keep: ["phone/tests/keep.ts"],
 };
 
 // `--mode samples` builds the same window on sample data instead of the app, for

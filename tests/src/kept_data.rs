@@ -2,8 +2,11 @@
 //!
 //! Owns the folders of `tests/kept_data`, one for each version: a relay and two devices that have
 //! a group, a link and a wormhole with each other, as the programs of that version left them,
-//! with something under way in each; a backup of the first, and what was in them. A folder that
-//! is there is never written again.
+//! with something under way in each; a backup of the first, and what was in them. From 0.2 on,
+//! there are also edits, reactions, files, an unfinished transfer, and the relay's store as a
+//! PostgreSQL dump. A folder that is there is never written again.
+
+mod writing;
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -13,8 +16,11 @@ use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::device_process::{Device, RunningCommand, pair};
-use crate::relay_process::RelayProcess;
+pub use self::writing::keep;
+use crate::cluster::wait_for_readiness;
+use crate::device_process::{Device, RunningCommand};
+use crate::postgres::Postgres;
+use crate::relay_process::{FILES_ON, RelayProcess};
 
 /// The group that both devices are in.
 pub const GROUP: &str = "Home";
@@ -32,6 +38,36 @@ pub const WEB_URL: &str = "http://127.0.0.1:27703";
 /// The same, as the relay is told.
 const WEB_LISTEN: (&str, &str) = ("TRUESEAL_RELAY_LISTEN_WEB", "127.0.0.1:27703");
 
+const DUMP: &str = "cluster.sql.gz";
+
+/// The file that the second device has downloaded, and that the relay no longer needs to have.
+pub const KEPT_FILE: KeptFile = KeptFile {
+    name: "Grüße.bin",
+    bytes: 1_000,
+};
+
+/// The file of which the relay and the second device have one chunk of two.
+pub const UNFINISHED_FILE: KeptFile = KeptFile {
+    name: "unfinished.bin",
+    bytes: (1 << 20) + 1_000,
+};
+
+/// A file that the first device has sent.
+#[derive(Clone, Copy, Debug)]
+pub struct KeptFile {
+    /// Its name.
+    pub name: &'static str,
+    bytes: usize,
+}
+
+impl KeptFile {
+    /// Its contents.
+    #[must_use]
+    pub fn contents(self) -> Vec<u8> {
+        (0..251).cycle().take(self.bytes).collect()
+    }
+}
+
 /// The kept data of one version.
 #[derive(Debug)]
 pub struct KeptData {
@@ -47,6 +83,9 @@ pub struct Contents {
     pub phone: Vec<String>,
     /// The texts of the group that the first device has alone.
     pub notes: Vec<String>,
+    /// What `messages` printed on the other device. Empty for 0.1.
+    #[serde(default)]
+    pub phone_messages: Vec<Value>,
     /// What the first device had written and the other one had not heard of.
     pub under_way: UnderWay,
     /// When it was kept: seconds since 1970. What is under way is so for some days only.
@@ -105,50 +144,16 @@ impl KeptData {
         Ok(folders.into_iter().map(|folder| Self { folder }).collect())
     }
 
-    /// Makes the data of this version and keeps it.
+    /// The kept data of the versions that have files, changes to messages and a cluster.
     ///
     /// # Errors
     ///
-    /// When there is data of this version already, or anything on the way fails.
-    pub fn keep() -> anyhow::Result<PathBuf> {
-        let folder = folder_of_all().join(env!("CARGO_PKG_VERSION"));
-        ensure!(!folder.exists(), "data of this version is kept already");
-        let mut relay = RelayProcess::start_with(&[WEB_LISTEN])?;
-        let address = relay.address()?;
-        let laptop = Device::new("laptop", "Laptop")?;
-        let phone = Device::new("phone", "Phone")?;
-        pair(&laptop, &phone, GROUP, &address)?;
-        write_texts(&laptop, GROUP, &["Milk, please", "und Brot: äöü 漢字 🥖"])?;
-        // The group's name is among what waits; until then it goes by its number.
-        receive(&phone, "1", 2)?;
-        write_texts(&phone, GROUP, &["Got it"])?;
-        receive(&laptop, GROUP, 3)?;
-        laptop.run_well(&["group", "new", NOTES, "--relay", &address])?;
-        write_texts(&laptop, NOTES, &["Written while nobody else was there"])?;
-        link(&laptop, &phone, WEB_URL)?;
-        keep_wormhole(&laptop, &phone, WEB_URL)?;
-        let phone_texts = texts(&phone, GROUP)?;
-        let under_way = UnderWay::write(&laptop, &mut relay)?;
-        let backup = back_up(&laptop)?;
-        let contents = Contents {
-            laptop: texts(&laptop, GROUP)?,
-            phone: phone_texts,
-            notes: texts(&laptop, NOTES)?,
-            under_way,
-            at_s: now_s()?,
-        };
-        copy(&laptop.data(), &folder.join("laptop"))?;
-        copy(&phone.data(), &folder.join("phone"))?;
-        std::fs::create_dir_all(folder.join("relay"))?;
-        for name in ["keypair.hex", "inbox.db"] {
-            std::fs::copy(relay.folder().join(name), folder.join("relay").join(name))?;
-        }
-        std::fs::copy(&backup, folder.join("backup"))?;
-        std::fs::write(
-            folder.join("contents.json"),
-            serde_json::to_vec_pretty(&contents)?,
-        )?;
-        Ok(folder)
+    /// When the folder can't be read, or there is none.
+    pub fn since_0_2() -> anyhow::Result<Vec<Self>> {
+        let mut all = Self::all()?;
+        all.retain(|kept| !kept.folder.ends_with("0.1.0"));
+        ensure!(!all.is_empty(), "only the data of 0.1 is kept");
+        Ok(all)
     }
 
     /// What was in the data.
@@ -167,17 +172,51 @@ impl KeptData {
     ///
     /// When it doesn't come up.
     pub fn relay(&self) -> anyhow::Result<RelayProcess> {
-        RelayProcess::start_on(&self.folder.join("relay"), &[], self.minutes()?)
+        self.start_relay(&[], None)
     }
 
-    /// The same, with its web door where links and wormholes of that time know it: one at a time.
+    /// The same, with the web port that its links and wormholes know, so only one can run at a
+    /// time. With a `database`, it uses that instead of its SQLite store.
     ///
     /// # Errors
     ///
     /// When it doesn't come up.
-    pub fn relay_with_web_door(&self) -> anyhow::Result<RelayProcess> {
+    pub fn relay_with_web_port(&self, database: Option<&Postgres>) -> anyhow::Result<RelayProcess> {
+        self.start_relay(&[WEB_LISTEN], database)
+    }
+
+    /// A new server that has loaded the dump of that time.
+    ///
+    /// # Errors
+    ///
+    /// When it doesn't come up, or refuses the dump.
+    pub fn database(&self) -> anyhow::Result<Postgres> {
+        let server = Postgres::start()?;
+        server.load_dump(&self.folder.join(DUMP))?;
+        Ok(server)
+    }
+
+    fn start_relay(
+        &self,
+        settings: &[(&str, &str)],
+        database: Option<&Postgres>,
+    ) -> anyhow::Result<RelayProcess> {
+        let mut relay = RelayProcess::stopped(&[settings, &FILES_ON].concat())?;
+        relay.step_clock(self.minutes()?)?;
         let data = self.folder.join("relay");
-        RelayProcess::start_on(&data, &[WEB_LISTEN], self.minutes()?)
+        match database {
+            Some(server) => {
+                use_database(&mut relay, server);
+                copy(
+                    &data.join("keypair.hex"),
+                    &relay.folder().join("keypair.hex"),
+                )?;
+            }
+            None => copy(&data, relay.folder())?,
+        }
+        relay.resume()?;
+        wait_for_readiness(&relay, true)?;
+        Ok(relay)
     }
 
     /// How much later it was when the data was kept: less than none.
@@ -195,6 +234,17 @@ impl KeptData {
     pub fn device(&self, profile: &str) -> anyhow::Result<Device> {
         let mut device = Device::bare(profile)?;
         copy(&self.folder.join(profile), &device.data())?;
+        device.step_clock(self.minutes()?)?;
+        Ok(device)
+    }
+
+    /// A device without groups, whose clock shows that time.
+    ///
+    /// # Errors
+    ///
+    /// When it can't be made.
+    pub fn new_device(&self) -> anyhow::Result<Device> {
+        let mut device = Device::new("new", "Laptop")?;
         device.step_clock(self.minutes()?)?;
         Ok(device)
     }
@@ -309,6 +359,30 @@ pub fn keep_wormhole(laptop: &Device, phone: &Device, web_url: &str) -> anyhow::
     })
 }
 
+/// Whether `new` equals `old`, apart from added fields.
+#[must_use]
+pub fn contains(new: &Value, old: &Value) -> bool {
+    match (new, old) {
+        (Value::Object(new), Value::Object(old)) => old
+            .iter()
+            .all(|(name, old)| new.get(name).is_some_and(|new| contains(new, old))),
+        (Value::Array(new), Value::Array(old)) => {
+            new.len() == old.len() && new.iter().zip(old).all(|(new, old)| contains(new, old))
+        }
+        _ => new == old,
+    }
+}
+
+fn use_database(relay: &mut RelayProcess, server: &Postgres) {
+    relay.configure(&[
+        ("TRUESEAL_RELAY_STORE_TYPE", "postgres"),
+        (
+            "TRUESEAL_RELAY_STORE_POSTGRES_DSN",
+            &Postgres::dsn(&[server]),
+        ),
+    ]);
+}
+
 fn now_s() -> anyhow::Result<u64> {
     Ok(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())
 }
@@ -317,20 +391,19 @@ fn folder_of_all() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("kept_data")
 }
 
-/// Copies a folder of data. Files are the owner's alone, as they were: version control keeps
-/// no such thing, and a key file that others may read is refused.
+/// Copies a file or folder, without logs, locks, sockets and empty folders. Only the owner may
+/// read the copy: Git doesn't keep that mode, and a key file that others may read is refused.
 fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
-    std::fs::create_dir_all(to)?;
-    for entry in std::fs::read_dir(from)? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        if entry.file_type()?.is_dir() {
-            copy(&entry.path(), &target)?;
-        } else {
-            std::fs::copy(entry.path(), &target)?;
-            let owner_only = std::os::unix::fs::PermissionsExt::from_mode(0o600);
-            std::fs::set_permissions(&target, owner_only)?;
+    if from.is_dir() {
+        for entry in std::fs::read_dir(from)? {
+            let name = entry?.file_name();
+            copy(&from.join(&name), &to.join(&name))?;
         }
+    } else if from.is_file() && !from.ends_with("log") && !from.to_string_lossy().ends_with("lock")
+    {
+        std::fs::create_dir_all(to.parent().context("a file without a folder")?)?;
+        std::fs::copy(from, to)?;
+        std::fs::set_permissions(to, std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
     }
     Ok(())
 }

@@ -209,6 +209,34 @@ impl Postgres {
         self.folder.path()
     }
 
+    /// Writes the database `relay` to a file, as compressed SQL.
+    ///
+    /// # Errors
+    ///
+    /// When `pg_dump` fails.
+    pub fn write_dump(&self, file: &Path) -> anyhow::Result<()> {
+        self.with_dump("write-dump", file)
+    }
+
+    /// Loads such a file into the empty database `relay`.
+    ///
+    /// # Errors
+    ///
+    /// When a statement fails.
+    pub fn load_dump(&self, file: &Path) -> anyhow::Result<()> {
+        self.with_dump("load-dump", file)
+    }
+
+    fn with_dump(&self, action: &str, file: &Path) -> anyhow::Result<()> {
+        let mut command = Command::new(script());
+        let output = command
+            .args([action, &Self::dsn(&[self])])
+            .arg(file)
+            .output()?;
+        ensure!(output.status.success(), "{output:?}");
+        Ok(())
+    }
+
     /// The DSN of the database `relay` on the first of `servers` that is the primary.
     #[must_use]
     pub fn dsn(servers: &[&Self]) -> String {

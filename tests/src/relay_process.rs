@@ -61,29 +61,6 @@ impl RelayProcess {
         Ok(relay)
     }
 
-    /// Starts a relay on a copy of another one's key and store, with further variables in its
-    /// environment and a clock that is so many minutes ahead.
-    ///
-    /// # Errors
-    ///
-    /// When they can't be copied, or it doesn't come up.
-    pub fn start_on(
-        data: &Path,
-        settings: &[(&'static str, &'static str)],
-        minutes: i32,
-    ) -> anyhow::Result<Self> {
-        let mut relay = Self::stopped(settings)?;
-        relay.step_clock(minutes)?;
-        for name in ["keypair.hex", "inbox.db"] {
-            let copy = relay.folder.path().join(name);
-            std::fs::copy(data.join(name), &copy)?;
-            let owner_only = std::os::unix::fs::PermissionsExt::from_mode(0o600);
-            std::fs::set_permissions(&copy, owner_only)?;
-        }
-        relay.resume()?;
-        Ok(relay)
-    }
-
     /// A relay with an empty store that [`Self::resume`] has yet to start.
     ///
     /// # Errors

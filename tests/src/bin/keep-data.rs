@@ -1,11 +1,23 @@
 //! `make keep-data`: keeps data of this version, before the next one changes what is stored.
+//!
+//! `SEALPOST_PROGRAMS` names a folder with the programs of another version.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
-use sealpost_tests::kept_data::KeptData;
+use sealpost_tests::kept_data::keep;
+use sealpost_tests::program::{Program, target_folder};
 use sealpost_tests::terminal::conclude;
 
 fn main() -> ExitCode {
-    let kept = KeptData::keep().map(|folder| format!("kept in {}", folder.display()));
+    let kept = programs().and_then(|programs| keep(&programs));
+    let kept = kept.map(|folder| format!("kept in {}", folder.display()));
     conclude("keep-data", kept, |_| true)
+}
+
+fn programs() -> anyhow::Result<PathBuf> {
+    match std::env::var_os("SEALPOST_PROGRAMS") {
+        Some(folder) => Ok(std::path::absolute(folder)?),
+        None => Program::Client.built().and_then(|_| target_folder()),
+    }
 }

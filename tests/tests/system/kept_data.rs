@@ -1,92 +1,182 @@
 //! Data of every version that was kept, opened by the programs of today.
 
-use sealpost_tests::kept_data::{GROUP, KeptData, NOTES, PASSPHRASE, receive, texts};
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use sealpost_protocol::address::RelayAddress;
+use sealpost_tests::counting_proxy::CountingProxy;
+use sealpost_tests::device_process::Device;
+use sealpost_tests::kept_data::{
+    GROUP, KEPT_FILE, KeptData, KeptFile, NOTES, PASSPHRASE, UNFINISHED_FILE, contains, receive,
+    texts,
+};
+use sealpost_tests::relay_process::RelayProcess;
+use serde_json::Value;
 
 #[test]
 fn devices_and_a_relay_of_every_kept_version_go_on_with_what_they_had() {
     for kept in KeptData::all().unwrap() {
-        let contents = kept.contents().unwrap();
         let relay = kept.relay().unwrap();
-        let address = relay.address().unwrap();
-        let under_way = &contents.under_way;
-        let [laptop, phone] = ["laptop", "phone"].map(|profile| kept.device(profile).unwrap());
-        for device in [&laptop, &phone] {
-            device
-                .run_well(&["group", "relay", &address, "--group", GROUP])
-                .unwrap();
-        }
-        assert_eq!(texts(&laptop, GROUP).unwrap(), contents.laptop, "{kept:?}");
-        assert_eq!(texts(&phone, GROUP).unwrap(), contents.phone, "{kept:?}");
-        assert_eq!(texts(&laptop, NOTES).unwrap(), contents.notes, "{kept:?}");
-
-        // What was on the relay and in the outbox then still arrives.
-        let before = contents.phone.len();
-        let mut waiting = laptop.start(&["tail", "--group", GROUP]).unwrap();
-        receive(&phone, GROUP, before + 2).unwrap();
-        waiting.terminate().unwrap();
-        let arrived = texts(&phone, GROUP).unwrap().split_off(before);
-        assert_eq!(
-            arrived,
-            [&under_way.on_relay, &under_way.in_outbox].map(String::clone)
-        );
-
-        // The same keys and the same group: they still write to each other, and show it once.
-        for (from, to, text) in [
-            (&laptop, &phone, "From the laptop"),
-            (&phone, &laptop, "From the phone"),
-        ] {
-            let send = ["send", text, "--group", GROUP, "--wait", "20"];
-            from.run_well(&send).unwrap();
-            let before = texts(to, GROUP).unwrap().len();
-            receive(to, GROUP, before + 1).unwrap();
-            let now = texts(to, GROUP).unwrap();
-            assert_eq!(
-                (now.len(), now.last().unwrap().as_str()),
-                (before + 1, text)
-            );
-        }
+        continue_group(&kept, &relay.address().unwrap());
     }
 }
 
 #[test]
 fn links_and_wormholes_of_every_kept_version_deliver_what_was_under_way() {
     for kept in KeptData::all().unwrap() {
-        let under_way = kept.contents().unwrap().under_way;
-        let _relay = kept.relay_with_web_door().unwrap();
-        let [laptop, phone] = ["laptop", "phone"].map(|profile| kept.device(profile).unwrap());
-        for (tail, kind, text) in [
-            (&["link", "tail"][..], "link_message", &under_way.in_link),
-            (
-                &["wormhole", "keep", "tail"],
-                "kept_message",
-                &under_way.in_wormhole,
-            ),
-        ] {
-            let mut tail = phone.start(tail).unwrap();
-            assert_eq!(
-                tail.wait_for(kind).unwrap()["text"],
-                text.as_str(),
-                "{kept:?}"
-            );
-            tail.terminate().unwrap();
-        }
-        // And both sides go on with them.
-        let sent = laptop.run_well(&["link", "list"]).unwrap();
-        assert_eq!((sent.len(), &sent[0]["state"]), (1, &"active".into()));
-        let mut tail = laptop.start(&["wormhole", "keep", "tail"]).unwrap();
-        phone
-            .run_well(&["wormhole", "keep", "send", "From the phone", "--wait", "20"])
-            .unwrap();
-        let text = &tail.wait_for("kept_message").unwrap()["text"];
-        assert_eq!(text, "From the phone");
+        let _relay = kept.relay_with_web_port(None).unwrap();
+        continue_link_and_wormhole(&kept);
     }
+}
+
+#[test]
+fn kept_edits_reactions_timers_and_files_are_read_without_a_relay() {
+    for kept in KeptData::since_0_2().unwrap() {
+        let phone = kept.device("phone").unwrap();
+        let then = Value::from(kept.contents().unwrap().phone_messages);
+        let now = Value::from(phone.run_well(&["messages"]).unwrap());
+        assert!(contains(&now, &then), "{then:#}\nbecame {now:#}");
+        assert_saves(&phone, KEPT_FILE);
+        let unfinished = transfer(&phone, UNFINISHED_FILE);
+        assert!(
+            unfinished["done_bytes"] != 0 && unfinished["state"] != "done",
+            "{unfinished}"
+        );
+    }
+}
+
+#[test]
+fn kept_unfinished_transfer_continues_after_its_first_chunk() {
+    for kept in KeptData::since_0_2().unwrap() {
+        finish_transfer(&kept, &kept.relay().unwrap());
+    }
+}
+
+#[test]
+fn kept_postgres_dump_stays_private_and_delivers_what_was_under_way() {
+    for kept in KeptData::since_0_2().unwrap() {
+        let database = kept.database().unwrap();
+        let relay = kept.relay_with_web_port(Some(&database)).unwrap();
+        let new_group = ["group", "new", GROUP, "--relay", &relay.address().unwrap()];
+        let stranger = kept.new_device().unwrap().run(&new_group).unwrap();
+        assert_eq!(stranger.error.unwrap()["code"], "access-token-needed");
+        finish_transfer(&kept, &relay);
+        continue_link_and_wormhole(&kept);
+    }
+}
+
+/// Also checks that the first chunk doesn't travel again.
+fn finish_transfer(kept: &KeptData, relay: &RelayProcess) {
+    let [receive, push, _] = relay.ports();
+    let proxy = CountingProxy::start(push).unwrap();
+    let key = *RelayAddress::parse(&relay.address().unwrap())
+        .unwrap()
+        .public_key();
+    let counted = RelayAddress::new(key, "127.0.0.1", receive, proxy.port()).unwrap();
+    let [laptop, phone] = continue_group(kept, &counted.to_text());
+    laptop
+        .run_well(&["files", "resume", "--group", GROUP, "--wait", "50"])
+        .unwrap();
+    assert_saves(&phone, UNFINISHED_FILE);
+    assert!(
+        proxy.bytes().iter().all(|bytes| *bytes < 1 << 20),
+        "{proxy:?}"
+    );
+}
+
+fn transfer(device: &Device, file: KeptFile) -> Value {
+    let mut all = device.run_well(&["files"]).unwrap().into_iter();
+    all.find(|one| one["items"][0]["name"] == file.name)
+        .unwrap()
+}
+
+fn assert_saves(device: &Device, file: KeptFile) {
+    let position = transfer(device, file)["position"].to_string();
+    let folder = device.folder().to_str().unwrap();
+    device
+        .run_well(&["save", &position, "--to", folder, "--wait", "50"])
+        .unwrap();
+    let saved = std::fs::read(device.folder().join(file.name)).unwrap();
+    assert!(saved == file.contents(), "{} differs", file.name);
+}
+
+fn continue_group(kept: &KeptData, address: &str) -> [Device; 2] {
+    let contents = kept.contents().unwrap();
+    let under_way = &contents.under_way;
+    let [laptop, phone] = ["laptop", "phone"].map(|profile| kept.device(profile).unwrap());
+    assert_eq!(texts(&laptop, GROUP).unwrap(), contents.laptop, "{kept:?}");
+    assert_eq!(texts(&phone, GROUP).unwrap(), contents.phone, "{kept:?}");
+    assert_eq!(texts(&laptop, NOTES).unwrap(), contents.notes, "{kept:?}");
+
+    for device in [&laptop, &phone] {
+        device
+            .run_well(&["group", "relay", address, "--group", GROUP])
+            .unwrap();
+    }
+
+    // What was on the relay and in the outbox then still arrives.
+    let before = contents.phone.len();
+    let mut waiting = laptop.start(&["tail", "--group", GROUP]).unwrap();
+    receive(&phone, GROUP, before + 2).unwrap();
+    waiting.terminate().unwrap();
+    let arrived = texts(&phone, GROUP).unwrap().split_off(before);
+    assert_eq!(
+        arrived,
+        [&under_way.on_relay, &under_way.in_outbox].map(String::clone)
+    );
+
+    // The same keys and the same group: they still write to each other, and show it once.
+    for (from, to, text) in [
+        (&laptop, &phone, "From the laptop"),
+        (&phone, &laptop, "From the phone"),
+    ] {
+        let send = ["send", text, "--group", GROUP, "--wait", "20"];
+        from.run_well(&send).unwrap();
+        let before = texts(to, GROUP).unwrap().len();
+        receive(to, GROUP, before + 1).unwrap();
+        let now = texts(to, GROUP).unwrap();
+        assert_eq!(
+            (now.len(), now.last().unwrap().as_str()),
+            (before + 1, text)
+        );
+    }
+    [laptop, phone]
+}
+
+fn continue_link_and_wormhole(kept: &KeptData) {
+    let under_way = kept.contents().unwrap().under_way;
+    let [laptop, phone] = ["laptop", "phone"].map(|profile| kept.device(profile).unwrap());
+    for (tail, kind, text) in [
+        (&["link", "tail"][..], "link_message", &under_way.in_link),
+        (
+            &["wormhole", "keep", "tail"],
+            "kept_message",
+            &under_way.in_wormhole,
+        ),
+    ] {
+        let mut tail = phone.start(tail).unwrap();
+        assert_eq!(
+            tail.wait_for(kind).unwrap()["text"],
+            text.as_str(),
+            "{kept:?}"
+        );
+        tail.terminate().unwrap();
+    }
+    // And both sides go on with them.
+    let sent = laptop.run_well(&["link", "list"]).unwrap();
+    assert_eq!((sent.len(), &sent[0]["state"]), (1, &"active".into()));
+    let mut tail = laptop.start(&["wormhole", "keep", "tail"]).unwrap();
+    phone
+        .run_well(&["wormhole", "keep", "send", "From the phone", "--wait", "20"])
+        .unwrap();
+    let text = &tail.wait_for("kept_message").unwrap()["text"];
+    assert_eq!(text, "From the phone");
 }
 
 #[test]
 fn a_backup_of_every_kept_version_is_restored() {
     for kept in KeptData::all().unwrap() {
         let contents = kept.contents().unwrap();
-        let device = sealpost_tests::device_process::Device::new("new", "Laptop").unwrap();
+        let device = kept.new_device().unwrap();
         let passphrase = device.folder().join("passphrase");
         std::fs::write(&passphrase, PASSPHRASE).unwrap();
         let backup = kept.backup();

@@ -38,6 +38,8 @@ export interface PhoneLook {
   userAgent?: string;
   /** The port of a TLS proxy in front of the relay, whose program must have the current page. */
   tlsPort?: number;
+  /** Whether to use the page in the relay's program even if relay/page differs. */
+  usesBuiltPage?: boolean;
 }
 
 /** Whether the relay's program contains the page as it is now. */
@@ -70,7 +72,7 @@ export class TestPhone {
       userAgent: look.userAgent ?? "Mozilla/5.0 (Linux; Android 16; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/156.0.0.0 Mobile Safari/537.36",
     });
     const phone = new TestPhone(context, look.tlsPort === undefined ? `http://${HOST}:${relay.port}/p` : `https://${HOST}:${look.tlsPort}/p`);
-    const isCurrent = await isServed(relay);
+    const isCurrent = look.usesBuiltPage === true || (await isServed(relay));
     if (!isCurrent && look.tlsPort !== undefined) throw new Error("the relay has an older page: build it again");
     if (!isCurrent) await context.route(/\/p(\/[\w.-]+(\?v=\w+)?)?$/, (route) => {
       const name = new URL(route.request().url()).pathname.replace(/^\/p\/?/, "") || "index.html";
