@@ -81,7 +81,7 @@ bench-flood: setup ## 2,000 texts, and texts and a removal under floods; fails o
 RELAY_BUILD = cargo build --quiet --release --package sealpost-relay --package sealpost-bench --bin sealpost-relay
 
 target/release/sealpost-relay-0.1: | setup
-	@scripts/compat build
+	@scripts/compat source
 	@cd target/compat/0.1.0/source && $(RELAY_BUILD) --locked --target-dir $(CURDIR)/target
 	@cp target/release/sealpost-relay $@
 
@@ -115,15 +115,18 @@ bench-waits: setup ## how long pairing, reconnecting and the doctor keep a perso
 	@SEALPOST_ENFORCE_TIME_GOALS=1 SEALPOST_PROGRAMS_BUILT=1 SEALPOST_DISCOVERY=off PATH="$(CURDIR)/.tools/bin:$$PATH" \
 		cargo nextest run --profile waits --no-capture
 
+# Both versions are built with the same packages, so that they share their dependencies.
+SEND_BUILD = cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools,sealpost-relay/vendored-openssl --bin sealpost
+
 # Built in its own folder, so that its own Cargo configuration applies.
-target/release/sealpost-0.1: | setup
-	@scripts/compat build
-	@cd target/compat/0.1.0/source && cargo build --quiet --release --locked --target-dir $(CURDIR)/target --package sealpost-cli
+target/release/sealpost-0.2: | setup
+	@scripts/compat source
+	@cd target/compat/0.2.0/source && $(SEND_BUILD) --locked --target-dir $(CURDIR)/target
 	@cp target/release/sealpost $@
 
-bench-send: setup target/release/sealpost-0.1 ## time `sealpost send` with and without a holder, beside release 0.1
-	@cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools,sealpost-relay/vendored-openssl --bin sealpost --bin sealpost-relay --bin bench-send
-	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-send target/release/sealpost-0.1
+bench-send: setup target/release/sealpost-0.2 ## time `sealpost send` with and without a holder, beside release 0.2
+	@$(SEND_BUILD) --bin sealpost-relay --bin bench-send
+	@SEALPOST_PROGRAMS_BUILT=1 target/release/bench-send target/release/sealpost-0.2
 
 bench-membership: setup ## count what one admission sends, beside the published rule
 	@$(SIMULATION) bench-membership
@@ -159,6 +162,7 @@ package-test: setup ## install the packages on a clean Debian system made for it
 
 keep-data: setup ## keep data of this version in tests/kept_data; every later one must open it
 	@$(TOOL) keep-data
+	@npm run --silent keep:phone
 
 bindings: ## write the TypeScript types of the app's view anew
 	@SEALPOST_WRITE_BINDINGS=1 cargo test --quiet --lib -- bindings qr_code

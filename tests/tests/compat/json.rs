@@ -9,9 +9,10 @@ use crate::scenario;
 use crate::source::Source;
 use crate::transcript::{Observed, Transcript};
 use crate::version::Version::{self, New, Old};
+use crate::version::old_is_0_1;
 
 /// Types that no scenario produces, so that only their declarations are compared.
-const NOT_PRODUCED: [&str; 7] = [
+const NOT_PRODUCED: [&str; 8] = [
     // Needs concurrent admissions that overfill a group.
     "admission_dropped",
     // Needs a network with multicast.
@@ -24,6 +25,8 @@ const NOT_PRODUCED: [&str; 7] = [
     "progress",
     // Needs a second invitation in one process, but `pair` exits after the first.
     "stale_request",
+    // Its values depend on when the command looks at the transfer.
+    "transfer_progress",
     // Skipped when the transfer finishes before the command looks at its state.
     "wormhole_confirmed",
 ];
@@ -69,7 +72,11 @@ fn json_and_exit_codes_of_the_old_command_line_remain() {
 /// Runs the scenarios one after the other. Pairing derives its words with Argon2 and gives up
 /// after 30 s, which many pairings at once can exceed on a busy machine.
 fn observe(version: Version) -> Observed {
-    Transcript::record(version, &scenario::ALL)
+    let mut scenarios = scenario::SINCE_0_1.to_vec();
+    if !old_is_0_1() {
+        scenarios.extend(scenario::SINCE_0_2);
+    }
+    Transcript::record(version, None, &scenarios)
 }
 
 /// What the old version has but the scenarios miss, and what they find but `Source` misses.

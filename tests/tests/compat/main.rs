@@ -5,12 +5,12 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
-mod conversation;
-mod files;
 mod interface;
 mod json;
 mod mixed;
+mod only_0_1;
 mod scenario;
+mod since_0_2;
 mod source;
 mod stored_data;
 mod transcript;

@@ -36,20 +36,15 @@ fn links_and_wormholes_connect_both_versions_on_new_relay() {
     links_and_wormholes(New);
 }
 
-/// The old devices know nothing of tokens. The new founder registers their keys, the third
+/// The old devices are given no token. The new founder registers their keys, the third
 /// device's when it hears of the admission.
 #[test]
 fn old_devices_join_and_admit_on_a_private_relay() {
     let relay = New.relay();
-    let operate = |arguments: &[&str]| {
-        let output = relay.process.command(arguments).output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8(output.stdout).unwrap()
-    };
-    operate(&["make-private"]);
+    relay.operate(&["make-private"]);
     let (anna, ben, cleo) = (New.device("Anna"), Old.device("Ben"), Old.device("Cleo"));
     let token = anna.folder().join("token");
-    std::fs::write(&token, operate(&["token", "new", "Family"])).unwrap();
+    std::fs::write(&token, relay.operate(&["token", "new", "Family"])).unwrap();
     let new_group = ["group", "new", "Home", "--relay", &relay.address];
     let token_file = ["--token-file", token.to_str().unwrap()];
     anna.run_well(&[&new_group[..], &token_file].concat())
@@ -204,4 +199,25 @@ pub(crate) fn exchange_by_link_and_wormhole(first: &Device, second: &Device) {
             tail.terminate().unwrap();
         }
     }
+}
+
+/// Sends a message, and returns its Message ID.
+pub(crate) fn send(device: &Device, arguments: &[&str]) -> String {
+    let said = device
+        .run_well(&[&["send", "--wait", "30"], arguments].concat())
+        .unwrap();
+    said[0]["message_id"].as_str().unwrap().to_owned()
+}
+
+/// Admits `guest` with the whole history.
+pub(crate) fn admit_with_history(host: &Device, guest: &Device) {
+    let mut inviting = host
+        .start(&["pair", "--accept", "--history", "all"])
+        .unwrap();
+    let invitation = inviting.wait_for("invitation").unwrap();
+    guest
+        .run_well(&["join", invitation["link"].as_str().unwrap(), "--yes"])
+        .unwrap();
+    assert_eq!(inviting.wait_for("history_sent").unwrap()["uploaded"], true);
+    assert!(inviting.wait().unwrap().success());
 }

@@ -1,7 +1,9 @@
 //! Scripts that run every command of the command line. `json` runs each with both versions.
 //!
 //! A scenario asserts nothing: what the old version does is the expected result. It must not
-//! depend on timing, and it can use only what the oldest release has.
+//! depend on timing, and those in this file can use only what release 0.1 has.
+
+mod added_in_0_2;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -13,7 +15,7 @@ use sealpost_tests::device_process::{Device, pair};
 use crate::transcript::Transcript;
 use crate::version::{PROFILE, Relay};
 
-pub(crate) const ALL: [fn(&Transcript); 12] = [
+pub(crate) const SINCE_0_1: [fn(&Transcript); 12] = [
     profiles,
     bad_arguments,
     pairing,
@@ -28,6 +30,26 @@ pub(crate) const ALL: [fn(&Transcript); 12] = [
     kept_wormholes,
 ];
 
+pub(crate) const SINCE_0_2: [fn(&Transcript); 6] = [
+    added_in_0_2::daemon,
+    added_in_0_2::conversation,
+    added_in_0_2::history,
+    added_in_0_2::files,
+    added_in_0_2::access,
+    added_in_0_2::manuals,
+];
+
+/// Those that neither change a profile's files nor need a device to be offline.
+pub(crate) const WITH_DAEMON: [fn(&Transcript); 7] = [
+    bad_arguments,
+    pairing,
+    backups,
+    added_in_0_2::conversation,
+    added_in_0_2::history,
+    added_in_0_2::files,
+    added_in_0_2::access,
+];
+
 fn profile_file(device: &Device, name: &str) -> PathBuf {
     device.data().join(PROFILE).join(name)
 }
@@ -35,7 +57,7 @@ fn profile_file(device: &Device, name: &str) -> PathBuf {
 /// A relay, and Anna and Ben in a group on it.
 fn group_of_two(t: &Transcript) -> (Relay, Device, Device) {
     let relay = t.version.relay();
-    let (anna, ben) = (t.version.device("Anna"), t.version.device("Ben"));
+    let (anna, ben) = (t.device("Anna"), t.device("Ben"));
     pair(&anna, &ben, "Home", &relay.address).unwrap();
     (relay, anna, ben)
 }
@@ -82,7 +104,7 @@ fn profiles(t: &Transcript) {
 }
 
 fn bad_arguments(t: &Transcript) {
-    let anna = t.version.device("Anna");
+    let anna = t.device("Anna");
     for line in [
         "no-such-command",
         "pair --cancel",
@@ -107,7 +129,7 @@ fn bad_arguments(t: &Transcript) {
 
 fn pairing(t: &Transcript) {
     let relay = t.version.relay();
-    let [anna, ben, twin] = ["Anna", "Ben", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben, twin] = ["Anna", "Ben", "Ben"].map(|name| t.device(name));
     t.run(&anna, "group new Home --relay {}", &[&relay.address]);
     let mut host = t.start(&anna, "pair", &[]);
     let link = host.expect_field("invitation", "link");
@@ -145,7 +167,7 @@ fn pairing(t: &Transcript) {
 
 fn failed_pairing(t: &Transcript) {
     let relay = t.version.relay();
-    let [anna, ben] = ["Anna", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben] = ["Anna", "Ben"].map(|name| t.device(name));
     t.run(&anna, "group new Home --relay {}", &[&relay.address]);
     let mut host = t.start(&anna, "pair --good-for 1", &[]);
     let link = host.expect_field("invitation", "link");
@@ -238,7 +260,7 @@ fn relay_outage(t: &Transcript) {
 
 fn backups(t: &Transcript) {
     let relay = t.version.relay();
-    let anna = t.version.device("Anna");
+    let anna = t.device("Anna");
     t.run(&anna, "group new Notes --relay {}", &[&relay.address]);
     t.run(&anna, "send milk", &[]);
     let path = |name| anna.folder().join(name).to_str().unwrap().to_owned();
@@ -265,7 +287,7 @@ fn backups(t: &Transcript) {
 }
 
 fn relays(t: &Transcript) {
-    let [anna, ben] = ["Anna", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben] = ["Anna", "Ben"].map(|name| t.device(name));
     let run = "relay run --host 127.0.0.1 --receive-port 0 --push-port 0 --health-port 0 \
                --web-port 0";
     let mut relay = t.start(&anna, run, &[]);
@@ -282,7 +304,7 @@ fn relays(t: &Transcript) {
 
 fn links(t: &Transcript) {
     let relay = t.version.relay();
-    let [anna, ben] = ["Anna", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben] = ["Anna", "Ben"].map(|name| t.device(name));
     let mut host = t.start(&anna, "link new --relay {}", &[&relay.web_url]);
     let url = host.expect_field("link_code", "url");
     let mut guest = t.start(&ben, "link join {}", &[&url]);
@@ -316,7 +338,7 @@ fn links(t: &Transcript) {
 fn wormholes(t: &Transcript) {
     let relay = t.version.relay();
     let url = relay.web_url.as_str();
-    let [anna, ben] = ["Anna", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben] = ["Anna", "Ben"].map(|name| t.device(name));
     let mut sender = t.start(&anna, "wormhole send hello --relay {}", &[url]);
     let code = sender.expect_field("wormhole_code", "code");
     // One letter too many, chosen so that the correction is unambiguous.
@@ -339,7 +361,7 @@ fn wormholes(t: &Transcript) {
 fn kept_wormholes(t: &Transcript) {
     let relay = t.version.relay();
     let url = relay.web_url.as_str();
-    let [anna, ben] = ["Anna", "Ben"].map(|name| t.version.device(name));
+    let [anna, ben] = ["Anna", "Ben"].map(|name| t.device(name));
     let mut host = t.start(&anna, "wormhole keep new --relay {}", &[url]);
     let code = host.expect_field("kept_code", "code");
     let mut guest = t.start(&ben, "wormhole keep join {} --relay {}", &[&code, url]);

@@ -44,12 +44,12 @@ impl Source {
 
     /// The JSON types and fields that the command line declares, as `type` and `type.field`.
     pub(crate) fn cli_paths(&self) -> BTreeSet<String> {
-        json_paths(&self.cli)
+        json_paths(&self.cli, declarations(&self.all).0)
     }
 
     /// The same for all code in the programs.
     pub(crate) fn all_paths(&self) -> BTreeSet<String> {
-        json_paths(&self.all)
+        &json_paths(&self.all, Structs::new()) | &self.cli_paths()
     }
 
     /// Error, note and question codes, the results of `code` methods, and environment variables.
@@ -175,8 +175,9 @@ fn member(text: &str) -> Option<Member<'_>> {
 /// The bodies of the structs that derive `Serialize`, by name.
 type Structs<'a> = BTreeMap<&'a str, &'a str>;
 
-fn json_paths(code: &str) -> BTreeSet<String> {
-    let (mut structs, mut enums) = (Structs::new(), Vec::new());
+/// The structs in `code`, and the JSON types that it declares, each with its fields or its struct.
+fn declarations(code: &str) -> (Structs<'_>, Vec<(String, &str)>) {
+    let (mut structs, mut types) = (Structs::new(), Vec::new());
     for item in code.split("\n#[derive(").skip(1) {
         let Some((head, rest)) = item.split_once(" {\n") else {
             continue;
@@ -185,24 +186,40 @@ fn json_paths(code: &str) -> BTreeSet<String> {
             continue;
         }
         let body = rest.split("\n}").next().unwrap();
+        let is_tagged = head.contains("tag = \"type\"");
         if let Some(name) = identifiers(head).skip_while(|it| *it != "struct").nth(1) {
             structs.insert(name, body);
-        } else if head.contains("tag = \"type\"") {
-            enums.push(body);
+            if is_tagged {
+                let item = Member {
+                    attributes: head,
+                    name,
+                    rest: body,
+                };
+                types.push((item.json_name(), name));
+            } else if body.contains("r#type:") {
+                // It sets its own `type`: `NoteObject` is `note`.
+                let kind = snake_case(name.trim_end_matches("Object"));
+                types.push((kind.replace("failure", "error"), name));
+            }
+        } else if is_tagged {
+            let variants = members(body).into_iter();
+            let variants = variants.filter(|variant| !variant.attributes.contains("untagged"));
+            types.extend(variants.map(|variant| (variant.json_name(), variant.rest)));
         }
     }
+    (structs, types)
+}
+
+/// The types that `code` declares and their fields, which may use the `structs` of other code.
+fn json_paths<'a>(code: &'a str, mut structs: Structs<'a>) -> BTreeSet<String> {
+    let (own, types) = declarations(code);
+    structs.extend(own);
     let mut paths = BTreeSet::new();
-    for variant in enums.into_iter().flat_map(members) {
-        if !variant.attributes.contains("untagged") {
-            let inline = variant.rest.strip_prefix('{');
-            let inline = inline.and_then(|rest| rest.strip_suffix('}'));
-            let body = inline.unwrap_or_else(|| nested(variant.rest, &structs));
-            add_fields(&variant.json_name(), body, &structs, &mut paths);
-        }
-    }
-    // Structs that set their own `type`: `NoteObject` is `note`.
-    for (name, body) in structs.iter().filter(|(_, body)| body.contains("r#type:")) {
-        let kind = snake_case(name.trim_end_matches("Object")).replace("failure", "error");
+    for (kind, rest) in types {
+        let inline = rest
+            .strip_prefix('{')
+            .and_then(|rest| rest.strip_suffix('}'));
+        let body = inline.unwrap_or_else(|| nested(rest, &structs));
         add_fields(&kind, body, &structs, &mut paths);
     }
     paths

@@ -8,7 +8,7 @@ use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _}
 use sealpost_engine::profile::{Profile, database_path};
 use sealpost_tests::device_process::{Device, pair};
 use sealpost_tests::kept_data::{
-    GROUP, NOTES, PASSPHRASE, UnderWay, back_up, keep_wormhole, link, receive, texts,
+    GROUP, NOTES, PASSPHRASE, UnderWay, back_up, contains, keep_wormhole, link, receive, texts,
 };
 use sealpost_tests::program::Program;
 use serde_json::Value;
@@ -31,7 +31,7 @@ const LISTINGS: [&[&str]; 8] = [
 
 /// The current formats. Before raising one, keep a fixture of the last release that wrote it.
 const VERSIONS: [&str; 4] = [
-    "group 1: version 11",
+    "group 1: version 12",
     "relay store: version 6",
     "links.db: version 2",
     "wormholes.db: version 1",
@@ -200,19 +200,6 @@ fn old_key_file_opens_with_its_passphrase() {
     run(&device, &["send", "A secret note"]);
     device.use_program(&New.program(Program::Client));
     assert!(run(&device, &["messages"]).contains("A secret note"));
-}
-
-/// Whether `new` equals `old`, apart from added fields.
-fn contains(new: &Value, old: &Value) -> bool {
-    match (new, old) {
-        (Value::Object(new), Value::Object(old)) => old
-            .iter()
-            .all(|(name, old)| new.get(name).is_some_and(|new| contains(new, old))),
-        (Value::Array(new), Value::Array(old)) => {
-            new.len() == old.len() && new.iter().zip(old).all(|(new, old)| contains(new, old))
-        }
-        _ => new == old,
-    }
 }
 
 /// The name, path and key of each of a device's databases.

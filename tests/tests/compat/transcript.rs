@@ -31,10 +31,11 @@ const ENUMERATED: [&str; 14] = [
 
 /// Types whose appearance depends on timing. They are recorded only where a scenario waits for
 /// them.
-const TRANSIENT: [&str; 4] = [
+const TRANSIENT: [&str; 5] = [
     "connection",
     "join_progress",
     "progress",
+    "transfer_progress",
     "wormhole_confirmed",
 ];
 
@@ -110,17 +111,40 @@ fn is_transient(object: &Value) -> bool {
 /// A command line is split at spaces, and each `{}` is replaced by the next of the given values.
 pub(crate) struct Transcript {
     pub(crate) version: Version,
+    /// The version of the daemon that holds each profile, if one does.
+    holder: Option<Version>,
+    daemons: RefCell<Vec<RunningCommand>>,
     observed: RefCell<Observed>,
 }
 
 impl Transcript {
-    pub(crate) fn record(version: Version, scenarios: &[fn(&Self)]) -> Observed {
-        let observed = RefCell::default();
-        let transcript = Self { version, observed };
+    pub(crate) fn record(
+        version: Version,
+        holder: Option<Version>,
+        scenarios: &[fn(&Self)],
+    ) -> Observed {
+        let (daemons, observed) = Default::default();
+        let transcript = Self {
+            version,
+            holder,
+            daemons,
+            observed,
+        };
         for scenario in scenarios {
             scenario(&transcript);
+            transcript.daemons.borrow_mut().clear();
         }
         transcript.observed.into_inner()
+    }
+
+    /// A new device. Its daemon, if it has one, runs until the scenario ends.
+    pub(crate) fn device(&self, name: &str) -> Device {
+        let Some(holder) = self.holder else {
+            return self.version.device(name);
+        };
+        let (device, daemon) = self.version.served_device(name, holder);
+        self.daemons.borrow_mut().push(daemon);
+        device
     }
 
     /// Runs a command with empty input and returns its output. The command may fail.

@@ -2,13 +2,26 @@
 
 use std::path::PathBuf;
 
-use sealpost_tests::device_process::Device;
+use sealpost_tests::cluster::wait_for_readiness;
+use sealpost_tests::device_process::{Device, RunningCommand};
 use sealpost_tests::port::free_ports;
 use sealpost_tests::program::Program;
 use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
 
 /// Names the directory in which `scripts/compat` has built the release.
 const RELEASE_VARIABLE: &str = "SEALPOST_COMPAT_RELEASE";
+
+fn release() -> PathBuf {
+    let folder = std::env::var_os(RELEASE_VARIABLE);
+    folder
+        .expect("no release to compare with; run `scripts/compat programs`")
+        .into()
+}
+
+/// Whether the old version is release 0.1, which has no files, edits or local API.
+pub(crate) fn old_is_0_1() -> bool {
+    release().ends_with("0.1.0")
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Version {
@@ -28,12 +41,7 @@ impl Version {
 
     pub(crate) fn program(self, program: Program) -> PathBuf {
         match self {
-            Self::Old => {
-                let release = std::env::var_os(RELEASE_VARIABLE)
-                    .expect("no release to compare with; run `scripts/compat programs`");
-                let programs = PathBuf::from(release).join("target/debug");
-                programs.join(program.file_name())
-            }
+            Self::Old => release().join("target/debug").join(program.file_name()),
             Self::New => program.built().unwrap(),
         }
     }
@@ -53,6 +61,16 @@ impl Version {
         device
     }
 
+    /// A device whose commands call a daemon of the version `holder`, and that daemon.
+    pub(crate) fn served_device(self, name: &str, holder: Self) -> (Device, RunningCommand) {
+        let mut device = self.device(name);
+        device.use_program(&holder.program(Program::Client));
+        let mut daemon = device.start(&["daemon"]).unwrap();
+        daemon.wait_for("daemon_running").unwrap();
+        device.use_program(&self.program(Program::Client));
+        (device, daemon)
+    }
+
     /// Starts a relay with a web port.
     pub(crate) fn relay(self) -> Relay {
         // The web port is released before the other ports are picked, so it could be among them.
@@ -60,7 +78,7 @@ impl Version {
             let [port] = free_ports().unwrap();
             let web = format!("127.0.0.1:{port}");
             let mut settings = vec![("TRUESEAL_RELAY_LISTEN_WEB", web.as_str())];
-            if self == Self::New {
+            if self == Self::New || !old_is_0_1() {
                 settings.extend(FILES_ON);
             }
             let process = RelayProcess::stopped(&settings).unwrap();
@@ -86,4 +104,15 @@ pub(crate) struct Relay {
     pub(crate) process: RelayProcess,
     pub(crate) address: String,
     pub(crate) web_url: String,
+}
+
+impl Relay {
+    /// Runs a command of the relay's program, and returns its output.
+    pub(crate) fn operate(&self, arguments: &[&str]) -> String {
+        // Its ports are bound before its store is ready.
+        wait_for_readiness(&self.process, true).unwrap();
+        let output = self.process.command(arguments).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
 }

@@ -1,30 +1,10 @@
 //! Replies, reactions, edits, deletions, timers, receipts and a history, beside a device without them.
 
-use sealpost_tests::device_process::{Device, pair};
+use sealpost_tests::device_process::pair;
 use serde_json::{Value, json};
 
-use crate::mixed::{assert_only_texts, exchange, wait_for_members};
+use crate::mixed::{admit_with_history, assert_only_texts, exchange, send, wait_for_members};
 use crate::version::Version::{New, Old};
-
-fn send(device: &Device, arguments: &[&str]) -> String {
-    let said = device
-        .run_well(&[&["send", "--wait", "30"], arguments].concat())
-        .unwrap();
-    said[0]["message_id"].as_str().unwrap().to_owned()
-}
-
-/// Admits `guest` with the whole history.
-fn admit_with_history(host: &Device, guest: &Device) {
-    let mut inviting = host
-        .start(&["pair", "--accept", "--history", "all"])
-        .unwrap();
-    let invitation = inviting.wait_for("invitation").unwrap();
-    guest
-        .run_well(&["join", invitation["link"].as_str().unwrap(), "--yes"])
-        .unwrap();
-    assert_eq!(inviting.wait_for("history_sent").unwrap()["uploaded"], true);
-    assert!(inviting.wait().unwrap().success());
-}
 
 #[test]
 fn an_old_device_sees_every_text_and_reply_and_nothing_else() {
