@@ -1,8 +1,9 @@
 //! The one error type of all front ends: a code and arguments, never sentences.
 //!
 //! Each code has three sentences (what happened, why, what to do) in `locales/*.ftl` under
-//! `error-<code>`. An error never carries a key, a name, an address or a text, and a path only in
-//! [`Error::path`], which is never logged.
+//! `error-<code>`, and a reason can have its own under `error-<code>-<reason>`. An error never
+//! carries a key, a name, an address or a text, and a path only in [`Error::path`], which is never
+//! logged.
 
 mod files;
 mod groups;
@@ -32,7 +33,7 @@ pub struct Error {
     pub args: BTreeMap<String, ErrorArgument>,
     /// The exact cause, where a code has several.
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    #[ts(skip)]
+    #[ts(as = "Option<String>", optional)]
     pub reason: String,
     /// The local file that can't be sent, for display.
     #[serde(default, skip_serializing_if = "Option::is_none")]

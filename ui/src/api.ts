@@ -277,7 +277,8 @@ export function asAppError(thrown: unknown): AppError {
   if (typeof thrown === "object" && thrown !== null && "code" in thrown) {
     const { code } = thrown;
     const args = "args" in thrown && typeof thrown.args === "object" ? thrown.args : {};
-    if (typeof code === "string") return { code, args: { ...args } } as AppError;
+    const reason = "reason" in thrown && typeof thrown.reason === "string" ? { reason: thrown.reason } : {};
+    if (typeof code === "string") return { code, args: { ...args }, ...reason } as AppError;
   }
   return { code: "internal", args: {} };
 }

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { asAppError } from "./api";
 import type { AppError } from "./bindings/AppError";
 import { currentLanguage, errorKey, errorText, formatAgo, formatBytes, formatDate, formatDay, formatMoment, formatShort, formatSpan, formatTime, isoTime, setLanguage, startOfDay, t } from "./text";
 
@@ -42,6 +43,12 @@ describe("texts", () => {
     expect(errorKey({ code: "profile-not-writable", args: { kind: "permissionDenied" } })).toBe("error-profile-not-writable-permission-denied");
     expect(errorKey({ code: "invitation-invalid", args: { part: "unheardOf" } })).toBe("error-invitation-invalid");
     expect(errorKey({ code: "unheard-of" as AppError["code"], args: {} })).toBe("error-internal");
+  });
+
+  it("take the words of a reason, and those of the code for an unknown one", () => {
+    const key = (reason: string): string => errorKey(asAppError({ code: "outside-unavailable", args: {}, reason }));
+    expect(key("doubleNat")).toBe("error-outside-unavailable-double-nat");
+    expect(key("ofALaterVersion")).toBe("error-outside-unavailable");
   });
 
   it("isolate what others wrote", () => {

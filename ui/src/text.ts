@@ -69,11 +69,10 @@ export function errorText(error: AppError): ErrorText {
   return { what: t(key, error.args), why: part("why"), action: part("action"), code: key.slice(6) };
 }
 
-/** The most exact key there is: the code with the part or kind it names, or the code alone. */
+/** The most exact key there is: the code with the part, kind or reason it names, or the code alone. */
 export function errorKey(error: AppError): string {
   const base = `error-${error.code}`;
-  for (const name of ["part", "kind"]) {
-    const detail = error.args[name];
+  for (const detail of [error.args["part"], error.args["kind"], error.reason?.replaceAll(".", "-")]) {
     if (typeof detail !== "string") continue;
     const key = `${base}-${kebab(detail)}`;
     if (hasText(key)) return key;

@@ -14,6 +14,10 @@ code: AppErrorCode,
  */
 args: Record<string, string | number>, 
 /**
+ * The exact cause, where a code has several.
+ */
+reason?: string, 
+/**
  * The local file that can't be sent, for display.
  */
 path?: string, };
