@@ -34,6 +34,7 @@ use crate::arguments::{
     Tail, WormholeCommand, is_stream,
 };
 use crate::failure::{Exit, Failure};
+use crate::interrupt::output_closed;
 use crate::invocation::Invocation;
 use crate::output::write_out;
 
@@ -51,6 +52,11 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Delete(delete) => conversation::delete(cli, delete).await,
         Command::Receipts { kind } => profile::receipts(cli, *kind).await,
         Command::Rename { name } => profile::rename(cli, name).await,
+        Command::Save(save) if is_stream(&save.to) => tokio::select! {
+            biased;
+            saved = files::save::run(cli, save) => saved,
+            failure = output_closed() => Err(failure),
+        },
         Command::Save(save) => files::save::run(cli, save).await,
         Command::Files(files) => files::run(cli, files).await,
         Command::Tail(tail) => tail::run(cli, tail).await,

@@ -79,16 +79,24 @@ impl Failure {
         self.with("system", error.kind().to_string())
     }
 
+    /// Adds the error that explains a timeout, if there is one, as the argument `cause`.
+    #[must_use]
+    pub(crate) fn with_cause(self, error: Option<Error>) -> Self {
+        self.with("cause", error.map(|error| Self::from(error).cause()))
+    }
+
     /// What happened, why, and what to do. For a client's error, each is looked up under this code,
-    /// then under the client's code, and then in the window's texts.
+    /// then under the client's code, and then in the window's texts by kind, reason and code.
     pub(crate) fn sentences(&self) -> [String; 3] {
         let word = |name| self.fields.get(name).and_then(Value::as_str);
         let source = word("source").unwrap_or_default();
         let variant = separate_words(word("kind").or(word("part")).unwrap_or_default(), '-');
+        let reason = separate_words(word("reason").unwrap_or_default(), '-').replace('.', "-");
         [None, Some("why"), Some("action")].map(|part| {
             let own = [format!("error-{}", self.code), format!("source-{source}")];
             let shared = [
                 format!("error-{source}-{variant}"),
+                format!("error-{source}-{reason}"),
                 format!("error-{source}"),
             ];
             let own = own

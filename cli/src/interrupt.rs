@@ -1,8 +1,9 @@
-//! Being told to end: by Ctrl-C, or by whoever started this program.
+//! Being told to end: by Ctrl-C, by whoever started this program, or by its reader's exit.
 
 use std::time::Duration;
 
-use crate::failure::Exit;
+use crate::failure::{Exit, Failure};
+use crate::output::OUTPUT_CLOSED;
 
 /// How long a command may take to end after a signal. It may be waiting for a stopped holder.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -18,6 +19,43 @@ pub(crate) fn interrupted() -> impl Future<Output = ()> + Unpin {
         sealpost_relay::process::exit(Exit::Interrupted as u8);
     });
     Box::pin(signal())
+}
+
+/// The end of a command that prints until it is stopped: a signal, or a closed output.
+pub(crate) fn end_of_following() -> impl Future<Output = Result<(), Failure>> + Unpin {
+    let signal = interrupted();
+    Box::pin(async {
+        tokio::select! {
+            biased;
+            () = signal => Ok(()),
+            failure = output_closed() => Err(failure),
+        }
+    })
+}
+
+/// Waits, without writing, until the reader of standard output has closed it.
+pub(crate) async fn output_closed() -> Failure {
+    match tokio::task::spawn_blocking(wait_for_hangup).await {
+        Ok(true) => Failure::new(OUTPUT_CLOSED, Exit::Other),
+        _ => std::future::pending().await,
+    }
+}
+
+/// Blocks until standard output is closed. Returns false if that can't be observed.
+#[cfg(unix)]
+fn wait_for_hangup() -> bool {
+    use rustix::event::{PollFd, PollFlags, poll};
+    let output = std::io::stdout();
+    // A pipe never has this event, but macOS reports nothing unless some event is requested.
+    let mut polled = [PollFd::new(&output, PollFlags::RDBAND)];
+    rustix::io::retry_on_intr(|| poll(&mut polled, None)).is_ok()
+        && (polled[0].revents()).intersects(PollFlags::ERR | PollFlags::HUP)
+}
+
+/// On Windows, the next write finds that the pipe is closed.
+#[cfg(windows)]
+const fn wait_for_hangup() -> bool {
+    false
 }
 
 #[cfg(unix)]

@@ -5,15 +5,19 @@ use std::time::Duration;
 use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{self, GroupView, MessageView, OutboxView};
+use sealpost_client::view::{self, GroupStatus, GroupView, MessageView, OutboxView, StatusReason};
+use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use crate::failure::Failure;
-use crate::invocation::POLL_INTERVAL;
+use crate::failure::{Exit, Failure};
+use crate::invocation::{POLL_INTERVAL, poll_until};
 use crate::output::Output;
 
 /// How long a change may take to reach a relay that answers.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How long the reason for an end may come after the end.
+const REASON_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(crate) struct OpenGroup<'a> {
     pub(crate) api: &'a Connection,
@@ -39,6 +43,14 @@ impl OpenGroup<'_> {
 
     pub(crate) async fn view(&self) -> Result<GroupView, Error> {
         self.api.group(self.args()).await
+    }
+
+    /// The view of a group that is ending. The reason is known once the others have been told.
+    pub(crate) async fn view_after_end(&self) -> Result<GroupView, Error> {
+        self.flush().await;
+        let has_reason = |view: &GroupView| view.status_reason.is_some_and(StatusReason::is_end);
+        let deadline = Instant::now() + REASON_TIMEOUT;
+        poll_until(self.api, deadline, || self.view(), has_reason).await
     }
 
     /// A message by its Message ID or its position.
@@ -84,6 +96,27 @@ impl OpenGroup<'_> {
                 return event;
             }
         }
+    }
+}
+
+/// Why this device is no longer in a group, if it isn't.
+pub(crate) fn end_reason(view: &GroupView) -> Option<StatusReason> {
+    let is_outside = view.status == GroupStatus::NotJoined;
+    view.status_reason.filter(|why| is_outside && why.is_end())
+}
+
+/// Fails for a group in which nothing can arrive any more.
+pub(crate) fn check_not_ended(view: &GroupView) -> Result<(), Failure> {
+    end_reason(view).map_or(Ok(()), |reason| {
+        Err(Failure::new("group-ended", Exit::Group).with("reason", json!(reason)))
+    })
+}
+
+/// Keeps the last connection error until the relay is reached. The view has none during a retry.
+pub(crate) fn track_connection(view: &GroupView, last: &mut Option<Error>) {
+    if view.connection_error.is_some() || view.connection.state == view::ConnectionState::Connected
+    {
+        last.clone_from(&view.connection_error);
     }
 }
 

@@ -69,6 +69,19 @@ impl Output {
         }
     }
 
+    /// Prints a report that isn't the command's result, so that its text goes to stderr.
+    pub(crate) fn print_aside(self, report: Report) -> Result<(), Failure> {
+        if self.json {
+            return self.print(report);
+        }
+        let (result, remark) = report.to_text();
+        result
+            .iter()
+            .chain(&remark)
+            .for_each(|line| print_status(line));
+        Ok(())
+    }
+
     /// Draws a QR code for a person at a terminal.
     pub(crate) fn draw(self, text: &str) -> Result<(), Failure> {
         if self.json || !io::stdout().is_terminal() {

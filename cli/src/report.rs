@@ -53,6 +53,11 @@ pub(crate) enum Report {
         name: String,
         told: bool,
     },
+    /// A new name, whoever chose it.
+    GroupRenamed {
+        group: String,
+        name: String,
+    },
     /// What destroying a group does, and what it can't do.
     DestroyLimits {
         devices: usize,

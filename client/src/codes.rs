@@ -257,6 +257,9 @@ impl Codes {
             // Whoever looked after it has gone: the app is closing.
             Err(_) => return Err(ErrorCode::CodeCancelled.into()),
         };
+        if let Some(failure) = seen.relay_failure() {
+            return Err(failure.into());
+        }
         match (seen.end(), seen.arrived) {
             // It may have been given up in the same moment.
             (None, Some(_)) if self.state().held(which, &waited_for).is_none() => {

@@ -217,6 +217,8 @@ group-standing = { $status ->
         [destroying] being destroyed, { devices }
        *[other] { $status }, { devices }
     }
+report-group-renamed =
+    .status = The group is now called { $name }.
 report-renamed = The group is now called { $name }{ $told ->
         [yes] .
        *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
@@ -1080,7 +1082,10 @@ error-transfer-unknown = There are no files at this position.
     .why = The message holds none, was deleted or hasn't arrived.
     .action = `sealpost files` lists the positions.
 error-transfer-none = No files have arrived.
-    .why = No other device has sent any that reached this one.
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] No other device has sent any that reached this one.
+        }
     .action = `sealpost save --wait SECONDS` and `sealpost tail --save-to DIR` wait for them.
 error-save-failed = The files can't be saved in that folder.
     .why = { $has_system ->
@@ -1100,6 +1105,9 @@ error-save-not-one-file = These files can't be written to the output.
 error-save-to-terminal = The file was not written to the terminal.
     .why = It may contain commands that a terminal would act on.
     .action = Redirect the output, or pipe it into a program such as `less`.
+error-transfer-deleted = Transfer { $position } was not saved.
+    .why = Its message was deleted before the files had arrived.
+    .action = If the files are still needed, they have to be sent again.
 error-not-all-saved = Some files were not saved.
     .why = The errors above give the reasons.
     .action = `sealpost files` shows which. Running this command again retries only those.
@@ -1107,7 +1115,10 @@ error-not-all-saved = Some files were not saved.
 ## Inviting and joining
 
 error-invitation-expired = The invitation has expired.
-    .why = No device was admitted while it was open.
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] No device was admitted while it was open.
+        }
     .action = Run `sealpost pair` for a new one. A device that has asked with this one needs the new one too.
 error-invitation-mark = The profile's folder can't be written.
     .why = { system-says }
@@ -1195,9 +1206,26 @@ error-join-pending = The join stays pending.
 error-no-join-waiting = No join is waiting.
     .why = This profile has no pending request.
     .action = Give an invitation: `sealpost join INVITATION`. To leave a group, run `sealpost leave`.
+error-words-slow = { error-join-pending }
+    .why = Computing the four words took too long. This computer may be busy or short of memory.
+    .action = { error-join-pending.action }
 error-join-needed = It isn't clear which join is meant.
     .why = More than one is waiting.
     .action = Name one with --group; `sealpost group list` shows their numbers.
+error-group-ended = This device is no longer in the group.
+    .why = { $reason ->
+            [left] It has left.
+            [destroyed] The group was destroyed.
+            [admissionVoid] { error-join-void.why }
+            [groupFull] { error-join-group-full.why }
+            [storeReset] The group's data on this device was reset.
+            [restored] The group was restored from a backup, which holds no membership.
+           *[removed] Another device removed it.
+        }
+    .action = { $reason ->
+            [destroyed] Create or join another group.
+           *[other] { -new-invitation }
+        }
 error-join-over = This device is not in the group.
     .why = The join was cancelled, or the group has ended for this device.
     .action = { -new-invitation }
@@ -1235,7 +1263,10 @@ error-code-crowded = More than two devices used this code.
     .why = The code is used up.
     .action = Start again with a new code, and tell it to one person only.
 error-code-expired = The code is no longer valid.
-    .why = It has expired or was already used, or its number is wrong.
+    .why = { $gives ->
+            [yes] Nobody used it in time.
+           *[no] It has expired or was already used, or its number is wrong.
+        }
     .action = Start again with a new code.
 error-wormhole-cancelled =
     .why = This command was interrupted.
@@ -1587,10 +1618,16 @@ error-wormhole-interrupted = The other side hasn't connected yet.
     .why = This command was interrupted. The code stays valid for ten minutes.
     .action = Run `sealpost wormhole keep tail` to keep waiting, or `sealpost wormhole keep end` to give up.
 error-wormhole-unheard = The other side was never heard from.
-    .why = It had the same code, but may not know that the exchange succeeded.
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] It had the same code, but may not know that the exchange succeeded.
+        }
     .action = Check whether the other side lists it. If not, run `sealpost wormhole keep end --forget` and create a new one.
 error-wormhole-not-received = The other side doesn't have it yet.
-    .why = It was not heard from in time.
+    .why = { $has_cause ->
+            [yes] { $cause }
+           *[no] It was not heard from in time.
+        }
     .action = Nothing is lost: it is sent whenever the wormhole is open on this computer.
 error-wormhole-send-interrupted = It isn't known whether the relay has it.
     .why = This command was interrupted.

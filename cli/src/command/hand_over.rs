@@ -29,6 +29,8 @@ pub(super) struct HandOver {
     courier: Courier,
     url: RelayUrl,
     output: Output,
+    /// Whether this side shows the code.
+    gives: bool,
     is_code_printed: bool,
     is_contact_printed: bool,
     trouble: Option<LinkFailure>,
@@ -176,6 +178,7 @@ impl HandOver {
             courier,
             url,
             output,
+            gives: true,
             is_code_printed: false,
             is_contact_printed: false,
             trouble: None,
@@ -187,8 +190,7 @@ impl HandOver {
         mut self,
         used: impl FnOnce(&str) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        // Whoever typed the code knows it.
-        self.is_code_printed = true;
+        self.gives = false;
         let arrived = self.until_interrupted().await;
         let mut outcome = arrived.and_then(|parcel| used(parcel.as_ref().map_or("", Parcel::text)));
         if outcome.is_ok() {
@@ -215,10 +217,15 @@ impl HandOver {
                 .await
                 .ok_or_else(|| Error::from(HandOverEnd::Cancelled))?;
             self.print(&standing)?;
+            if let Some(failure) = standing.relay_failure() {
+                return Err(Error::from(failure).at_web_port(&self.url).into());
+            }
             match (standing.stage, standing.arrived) {
                 (Stage::Arrived, Some(parcel)) => return Ok(Some(parcel)),
                 (Stage::Over(HandOverEnd::Done), _) => return Ok(None),
-                (Stage::Over(end), _) => return Err(Error::from(end).into()),
+                (Stage::Over(end), _) => {
+                    return Err(Failure::from(Error::from(end)).with("gives", self.gives));
+                }
                 _ => {}
             }
         }
@@ -226,6 +233,7 @@ impl HandOver {
 
     fn print(&mut self, standing: &Standing) -> Result<(), Failure> {
         if let Some(code) = &standing.code
+            && self.gives
             && !std::mem::replace(&mut self.is_code_printed, true)
         {
             self.output.print(Report::WormholeCode {
@@ -239,6 +247,7 @@ impl HandOver {
         }
         if std::mem::replace(&mut self.trouble, standing.trouble) != standing.trouble
             && let Some(trouble) = standing.trouble
+            && standing.end().is_none()
         {
             let error = Error::from(trouble).at_web_port(&self.url);
             self.output.warn(&error.into(), "plain");

@@ -4,13 +4,12 @@
 //! read and the user has agreed to that relay. From then on the request is durable: an interrupted
 //! join stays pending, and `sealpost join` goes on with it.
 
-use std::io;
 use std::time::Duration;
 
 use sealpost_client::doctor::probe;
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, GroupStatus, JoinProgress, JoinView, StatusReason};
-use sealpost_client::{Error, ErrorCode, read_address};
+use sealpost_client::read_address;
+use sealpost_client::view::{self, GroupStatus, JoinProgress, JoinRefusal, JoinView, StatusReason};
 use sealpost_protocol::wormhole::code;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
@@ -20,7 +19,7 @@ use crate::arguments::Join;
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, POLL_INTERVAL, poll_until};
+use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::{OpenGroup, check_connection};
 use crate::question::{Prompt, Question};
 use crate::report::Report;
@@ -30,9 +29,6 @@ const FINGERPRINT_BYTES: usize = 8;
 
 /// How long computing the words may take.
 const WORDS_TIMEOUT: Duration = Duration::from_secs(30);
-
-/// How long the reason for an end may come after the end.
-const REASON_TIMEOUT: Duration = Duration::from_secs(2);
 
 const WORDS: Question = Question {
     answers: ["same", "different"],
@@ -227,9 +223,7 @@ async fn print_request(group: &OpenGroup<'_>) -> Result<(), Failure> {
             group.output.print(Report::Words { words })?;
             break;
         } else if Instant::now() >= deadline {
-            return Err(Error::new(ErrorCode::Internal)
-                .with_word("system", io::ErrorKind::TimedOut)
-                .into());
+            return Err(Failure::new("words-slow", Exit::TimedOut));
         }
         sleep(POLL_INTERVAL).await;
     }
@@ -287,19 +281,20 @@ async fn new_progress(
 fn check_refusal(join: &JoinView) -> Result<(), Failure> {
     match (join.progress, join.refusal) {
         (JoinProgress::Refused, Some(reason)) => {
-            Err(Failure::new("join-refused", Exit::TimedOut).with("reason", json!(reason)))
+            let exit = match reason {
+                JoinRefusal::Declined | JoinRefusal::Used => Exit::Refused,
+                JoinRefusal::Closed => Exit::TimedOut,
+            };
+            Err(Failure::new("join-refused", exit).with("reason", json!(reason)))
         }
         (JoinProgress::Refused, None) => Err(Failure::new("join-refused-by-relay", Exit::Relay)),
         _ => Ok(()),
     }
 }
 
-/// Why this device isn't in the group. The reason is known once the others have been told.
+/// Why this device isn't in the group.
 async fn why_over(group: &OpenGroup<'_>) -> Failure {
-    group.flush().await;
-    let deadline = Instant::now() + REASON_TIMEOUT;
-    let read = async || Ok(group.view().await?.status_reason.filter(|why| why.is_end()));
-    let code = match poll_until(group.api, deadline, read, Option::is_some).await {
+    let code = match group.view_after_end().await.map(|view| view.status_reason) {
         Ok(Some(StatusReason::Removed)) => "join-removed",
         Ok(Some(StatusReason::AdmissionVoid)) => "join-void",
         Ok(Some(StatusReason::GroupFull)) => "join-group-full",

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use sealpost_client::event::Event;
 use sealpost_client::rpc::socket_path;
-use sealpost_client::view::{self, GroupView, JoinRequestView, PairingClosed};
+use sealpost_client::view::{self, GroupStatus, GroupView, JoinRequestView, PairingClosed};
 use sealpost_client::{Error, ErrorCode};
 use tokio::time::sleep;
 
@@ -17,7 +17,7 @@ use crate::arguments::{History, Pair};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::{Invocation, POLL_INTERVAL, pause};
-use crate::open_group::{OpenGroup, check_connection};
+use crate::open_group::{OpenGroup, check_connection, check_not_ended, track_connection};
 use crate::open_invitation::{OpenInvitation, withdraw};
 use crate::progress::Progress;
 use crate::question::Question;
@@ -39,6 +39,7 @@ struct Invitation<'a> {
     seen: BTreeSet<String>,
     /// The request that the user is being asked about.
     asked: Option<JoinRequestView>,
+    connection_error: Option<Error>,
 }
 
 pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
@@ -72,6 +73,7 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
         mark: &mark,
         seen: BTreeSet::new(),
         asked: None,
+        connection_error: None,
     };
     let outcome = invitation.show().await;
     if group
@@ -115,7 +117,12 @@ impl Invitation<'_> {
         let (group, output, mut lines) = (self.group, self.group.output, None);
         check_connection(group.view().await?.connection_error, output)?;
         loop {
-            let view = group.view().await?;
+            let mut view = group.view().await?;
+            if view.pairing.is_none()
+                && !matches!(view.status, GroupStatus::Member | GroupStatus::New)
+            {
+                view = group.view_after_end().await?;
+            }
             if view.pairing_closed == Some(PairingClosed::Accepted) {
                 // In the app's window, which shows the same request.
                 let name = self.asked.take().map(|request| request.name);
@@ -150,12 +157,17 @@ impl Invitation<'_> {
     /// Prints and returns a request that is new, unless a question is open. Fails once the
     /// invitation has to close.
     fn next_request(&mut self, view: GroupView) -> Result<Option<JoinRequestView>, Failure> {
+        track_connection(&view, &mut self.connection_error);
         if self.mark.is_withdrawn() {
             return Err(pairing_cancelled("withdrawn"));
         }
         if SystemTime::now() >= self.expires || view.pairing_closed == Some(PairingClosed::Expired)
         {
-            return Err(Failure::new("invitation-expired", Exit::TimedOut));
+            return Err(Failure::new("invitation-expired", Exit::TimedOut)
+                .with_cause(self.connection_error.take()));
+        }
+        if view.pairing.is_none() {
+            check_not_ended(&view)?;
         }
         // The host in the link changes when the relay moves; the token stays.
         let pairing = view

@@ -2,7 +2,11 @@
 //!
 //! Invariant: each message is printed once and in order, because it is read by the position of the
 //! last one printed, whatever the events say. That also holds across a change of the holder.
-//! Changes to messages and a passed-on history are printed as their events arrive.
+//! Changes to messages are printed as their events arrive. After events were lost, the stored
+//! messages are compared with what was printed.
+
+mod group_changes;
+mod printed;
 
 use sealpost_client::event::Event;
 use sealpost_client::profile::APP_PROFILE;
@@ -10,8 +14,10 @@ use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, ConnectionState, ConnectionView, GroupView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::{Value, json};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
 
+use self::group_changes::GroupChanges;
+use self::printed::{Part, Printed};
 use super::files::is_incoming;
 use super::files::save_all::Saver;
 use super::members::membership;
@@ -21,9 +27,9 @@ use super::send::queue;
 use crate::arguments::Tail;
 use crate::failure::Failure;
 use crate::input::{Lines, next_text, skip_too_large};
-use crate::interrupt::interrupted;
+use crate::interrupt::end_of_following;
 use crate::invocation::{Invocation, POLL_INTERVAL};
-use crate::open_group::OpenGroup;
+use crate::open_group::{OpenGroup, check_not_ended, end_reason};
 use crate::report::Report;
 
 pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
@@ -34,7 +40,9 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         group: &group,
         args,
         printed: args.after,
-        passed_on: args.after,
+        messages: Printed::default(),
+        changes: GroupChanges::new(&group).await?,
+        check_at: None,
         marks_read: cli.profile != APP_PROFILE,
         members: None,
         connection: None,
@@ -43,7 +51,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
     };
     let mut lines = args.stdin.then(Lines::of_input);
     let mut is_hold_noted = false;
-    let mut end = interrupted();
+    let mut end = end_of_following();
     follower.handle(Event::Resync).await?;
     while !follower.is_finished() {
         tokio::select! {
@@ -56,9 +64,13 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
             }
             // No event reports that the same members are in another list.
             () = sleep(POLL_INTERVAL), if args.members => follower.print_members().await?,
-            () = &mut end => return Ok(()),
+            () = sleep_until(follower.check_at.unwrap_or_else(Instant::now)), if follower.check_at.is_some() => {
+                follower.check_group().await?;
+            }
+            outcome = &mut end => return outcome,
         }
     }
+    follower.check_group().await?;
     follower.saver.as_ref().map_or(Ok(()), Saver::outcome)
 }
 
@@ -67,8 +79,10 @@ struct Follower<'a> {
     group: &'a OpenGroup<'a>,
     args: &'a Tail,
     printed: u64,
-    /// The last passed-on message. Those are added in order, but below messages that came earlier.
-    passed_on: u64,
+    messages: Printed,
+    changes: GroupChanges<'a>,
+    /// When to look for changes to the group. A burst of events shares one look.
+    check_at: Option<Instant>,
     /// Not in the app's profile, whose unread counts are the window's.
     marks_read: bool,
     members: Option<Report>,
@@ -85,31 +99,27 @@ impl Follower<'_> {
 
     async fn handle(&mut self, event: Event) -> Result<(), Failure> {
         let output = self.group.output;
+        self.check_at
+            .get_or_insert_with(|| Instant::now() + POLL_INTERVAL);
         match event {
             Event::Resync => self.resync().await,
             Event::Changed => self.print_members().await,
             Event::Message { position, .. } if position > self.printed => {
                 self.print_messages().await
             }
-            Event::HistoryAdded { from, .. } => self.print_passed_on(from).await,
+            Event::HistoryAdded { from, .. } => self.print_differences(from).await,
             Event::MessageEdited { position, .. } => {
-                self.print_change(position, |message| Report::MessageEdited(message.into()))
-                    .await
+                self.print_change(position, Part::Content).await
             }
             Event::MessageReacted { position, .. } => {
-                self.print_change(position, |message| Report::MessageReacted(message.into()))
-                    .await
+                self.print_change(position, Part::Reactions).await
             }
             Event::MessageConfirmed { position, .. } if output.json => {
-                self.print_change(position, |message| Report::Delivered(message.into()))
-                    .await
+                self.print_change(position, Part::Receipts).await
             }
             Event::MessageDeleted { position, id, .. } => {
-                let deleted = Report::MessageDeleted {
-                    position,
-                    message_id: id,
-                };
-                output.print_all((position <= self.printed).then_some(deleted))?;
+                let deleted = self.messages.delete(position, id);
+                output.print_all(deleted.filter(|_| position <= self.printed))?;
                 self.update_saver(position).await
             }
             Event::Transfer(view::TransferChanged { position, .. }) => {
@@ -129,7 +139,7 @@ impl Follower<'_> {
                 junk: is_junk,
             }),
             Event::RelayState { .. } => self.print_rejections().await,
-            Event::Status { status, reason, .. } => output.print(Report::Status { status, reason }),
+            Event::Status { status, reason, .. } => self.changes.print_status(status, reason),
             Event::GroupDeleted { .. } => Err(Error::new(ErrorCode::GroupUnknown).into()),
             Event::RelayFound { host, .. } => {
                 output.note("relay-found", "relay-found", &json!({ "host": host }));
@@ -139,10 +149,24 @@ impl Follower<'_> {
         }
     }
 
+    /// Prints changes to the group. Fails if it has ended while `--count` waits for messages.
+    async fn check_group(&mut self) -> Result<(), Failure> {
+        self.check_at = None;
+        let view = self.group.view().await?;
+        if end_reason(&view).is_some() {
+            self.print_messages().await?;
+        }
+        self.changes.print(&view).await?;
+        match self.remaining {
+            Some(1..) if self.saver.as_ref().is_none_or(Saver::is_idle) => check_not_ended(&view),
+            _ => Ok(()),
+        }
+    }
+
     async fn resync(&mut self) -> Result<(), Failure> {
         self.group.receive().await?;
         self.print_members().await?;
-        self.print_messages().await?;
+        self.print_differences(0).await?;
         if let Some(saver) = &mut self.saver {
             saver.update_all().await?;
         }
@@ -166,41 +190,31 @@ impl Follower<'_> {
     }
 
     /// Prints a change to a message, unless that is gone or has yet to be printed.
-    async fn print_change(
-        &self,
-        position: u64,
-        report: fn(view::MessageView) -> Report,
-    ) -> Result<(), Failure> {
+    async fn print_change(&mut self, position: u64, part: Part) -> Result<(), Failure> {
         if position > self.printed {
             return Ok(());
         }
         match self.group.message(&position.to_string()).await {
-            Ok(message) => self.group.output.print(report(message)),
+            Ok(message) => self.group.output.print(self.messages.change(message, part)),
             Err(error) if error.code == ErrorCode::MessageUnknown => Ok(()),
             Err(error) => Err(error.into()),
         }
     }
 
-    async fn print_passed_on(&mut self, from: u64) -> Result<(), Failure> {
-        let mut after = self.passed_on.max(from.saturating_sub(1));
+    /// Prints how the messages from a position on differ from what was printed, then the new ones.
+    async fn print_differences(&mut self, from: u64) -> Result<(), Failure> {
+        let output = self.group.output;
+        let mut after = self.args.after.max(from.saturating_sub(1));
         while after < self.printed {
             let mut page = page_after(self.group, after).await?;
-            after = page.last().map_or(self.printed, |last| last.position);
-            page.retain(|message| {
-                message.passed_on_by.is_some() && message.position <= self.printed
-            });
-            self.print(page)?;
+            page.retain(|message| message.position <= self.printed);
+            let last = page.last().map_or(self.printed, |last| last.position);
+            let mut reports = self.messages.compare(after + 1..=last, page);
+            reports.retain(|report| output.json || !matches!(report, Report::Delivered(_)));
+            output.print_all(reports)?;
+            after = last;
         }
         self.print_messages().await
-    }
-
-    fn print(&mut self, page: Vec<view::MessageView>) -> Result<(), Failure> {
-        if let Some(last) = page.iter().rfind(|message| message.passed_on_by.is_some()) {
-            self.passed_on = last.position;
-        }
-        self.group
-            .output
-            .print_all(page.into_iter().map(Report::from))
     }
 
     async fn print_messages(&mut self) -> Result<(), Failure> {
@@ -242,7 +256,8 @@ impl Follower<'_> {
             .filter(has_files)
             .map(|message| message.position)
             .collect();
-        self.print(page)?;
+        let reports = page.into_iter().map(|message| self.messages.add(message));
+        self.group.output.print_all(reports)?;
         if let Some(saver) = &mut self.saver {
             for position in to_save {
                 saver.add(position).await?;

@@ -290,7 +290,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::WormholeProblem, "untaken", "wormhole-ended-unread", Exit::Refused),
     (E::WormholeProblem, "ended.wrongCode", "code-wrong", Exit::Refused),
     (E::WormholeProblem, "ended.crowded", "code-crowded", Exit::Refused),
-    (E::WormholeProblem, "ended.timedOut", "code-expired", Exit::Refused),
+    (E::WormholeProblem, "ended.timedOut", "code-expired", Exit::TimedOut),
     (E::WormholeProblem, "ended.unwelcome", "wormhole-refused", Exit::Refused),
     (E::WormholeProblem, "ended.refused", "wormhole-refused", Exit::Refused),
     (E::WormholeProblem, "ended.tooLarge", "wormhole-refused", Exit::Refused),

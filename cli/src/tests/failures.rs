@@ -107,6 +107,16 @@ fn every_failure_of_a_command_has_three_sentences() {
 }
 
 #[test]
+fn a_reason_selects_the_shared_sentences_and_an_unknown_one_falls_back() {
+    let error = || Error::new(ErrorCode::OutsideUnavailable);
+    let by_reason = |reason| of(error().with_reason(reason)).sentences();
+    let specific = of(error().with_word("kind", "doubleNat")).sentences();
+    assert_ne!(specific, by_reason(""));
+    assert_eq!(by_reason("doubleNat"), specific);
+    assert_eq!(by_reason("ofALaterVersion"), by_reason(""));
+}
+
+#[test]
 fn a_person_reads_three_parts_and_a_code() {
     assert_eq!(
         Failure::new("nobody-to-compare", Exit::Group).to_string(),

@@ -257,6 +257,21 @@ fn cancelled_transfer_fails_at_the_recipient() {
 }
 
 #[test]
+fn tail_fails_if_a_message_is_deleted_before_its_files_are_saved() {
+    let mut pair = Pair::new();
+    let position = pair.queue_large(b"never uploaded");
+    pair.succeed("host", &["files", "pause", &position]);
+    pair.succeed("host", &["send", "sends the offer too", "--wait", "60"]);
+    let mut tail = pair.start(
+        "guest",
+        &["tail", "--save-to", &pair.text("out"), "--count", "1"],
+    );
+    let position = tail.wait_for_type("message")["position"].to_string();
+    pair.succeed("guest", &["delete", &position, "--local"]);
+    assert_eq!(tail.child.wait().unwrap().code(), Some(9));
+}
+
+#[test]
 fn cancelled_save_does_not_report_the_paths_of_an_earlier_one() {
     let mut pair = Pair::new();
     pair.send(&pair.file("a.txt", "a"));

@@ -8,7 +8,7 @@ use std::process::Stdio;
 use crate::program::{Ended, Running, program, relay};
 
 /// A relay, the host's `pair` and its invitation, with a profile `guest` that has yet to join.
-fn invite(folder: &Path) -> (Running, Running, String) {
+pub(crate) fn invite(folder: &Path) -> (Running, Running, String) {
     let (relay, address) = relay(folder);
     for profile in ["host", "guest"] {
         Ended::run(folder, profile, &["init", "--key-store", "file"]);

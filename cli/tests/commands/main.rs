@@ -3,6 +3,7 @@
 mod backup;
 mod conversation;
 mod files;
+mod following;
 mod full_disk;
 mod giving_up;
 mod holder;
@@ -15,5 +16,6 @@ mod program;
 mod relay_faults;
 mod scripts;
 mod standing;
+mod true_reason;
 mod wormhole;
 mod wormhole_keep;

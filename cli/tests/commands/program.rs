@@ -158,6 +158,14 @@ pub(crate) fn pair_on(folder: &Path, address: &str) {
     assert!(pair.child.wait().unwrap().success());
 }
 
+/// Runs a command that must succeed, and returns its output.
+#[track_caller]
+pub(crate) fn succeed(folder: &Path, profile: &str, arguments: &[&str]) -> Vec<Value> {
+    let ended = Ended::run(folder, profile, arguments);
+    assert_eq!(ended.exit, 0, "{ended:?}");
+    ended.said
+}
+
 /// What the program said and how it ended.
 #[derive(Debug)]
 pub(crate) struct Ended {

@@ -29,7 +29,7 @@ fn relay(folder: &Path, web_port: &str) -> (Running, String) {
 }
 
 /// Two profiles with a wormhole between them.
-fn meet(folder: &Path, url: &str) {
+pub(crate) fn meet(folder: &Path, url: &str) {
     meet_through(folder, url, url);
 }
 

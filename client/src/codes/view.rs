@@ -75,7 +75,7 @@ fn code_view(which: Which, one: &HandedOver) -> CodeView {
     };
     let failure = match standing.stage {
         Stage::Over(HandOverEnd::Done) => None,
-        Stage::Over(end) => Some(Error::from(end)),
+        Stage::Over(end) if standing.relay_failure().is_none() => Some(Error::from(end)),
         _ => (standing.trouble).map(|trouble| Error::from(trouble).at_web_port(&one.told)),
     };
     // A code that is spent is of no use to anybody.

@@ -40,6 +40,16 @@ impl Standing {
             _ => None,
         }
     }
+
+    /// Why the relay was out of reach when the time ran out, if it was. The code and the other
+    /// side are then not at fault.
+    #[must_use]
+    pub const fn relay_failure(&self) -> Option<LinkFailure> {
+        match self.stage {
+            Stage::Over(HandOverEnd::TimedOut | HandOverEnd::Silent) => self.trouble,
+            _ => None,
+        }
+    }
 }
 
 enum Call {
@@ -177,7 +187,15 @@ impl Course {
                 event = meeting.next() => Woken::Happened(event),
                 () = sleep(nap) => Woken::Late,
             };
+            let was_reaching = self.hand_over.stage() == Stage::Reaching;
             let actions = self.wake(woken);
+            // The time can run out before the first attempt to connect has failed.
+            if was_reaching && self.hand_over.stage() == Stage::Over(HandOverEnd::TimedOut) {
+                self.standing_sender.send_if_modified(|standing| {
+                    standing.trouble.get_or_insert(LinkFailure::NoAnswer);
+                    false
+                });
+            }
             self.run_effects(actions).await;
             self.emit();
             if matches!(self.hand_over.stage(), Stage::Over(_))

@@ -214,10 +214,10 @@ fn a_dismissed_device_does_not_ask_again_and_another_is_let_in() {
     inviting.wait_for("question").unwrap();
     inviting.type_line("no").unwrap();
     assert_eq!(inviting.wait_for("dismissed").unwrap()["name"], "First");
-    assert_eq!(ended(&mut joining), (Some(10), "join-refused".into()));
+    assert_eq!(ended(&mut joining), (Some(4), "join-refused".into()));
     // It asks once more with the same invitation, as a new program.
     let mut joining = first.start(&["join", &link, "--yes"]).unwrap();
-    assert_eq!(ended(&mut joining), (Some(10), "join-refused".into()));
+    assert_eq!(ended(&mut joining), (Some(4), "join-refused".into()));
 
     let mut other = second.start(&["join", &link, "--yes"]).unwrap();
     let request = inviting.wait_for("join_request").unwrap();

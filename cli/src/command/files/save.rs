@@ -18,7 +18,7 @@ use crate::arguments::{Save, is_stream};
 use crate::command::backup::cancelled;
 use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
-use crate::open_group::OpenGroup;
+use crate::open_group::{OpenGroup, check_not_ended, track_connection};
 use crate::output::write_bytes;
 use crate::report::Report;
 
@@ -100,18 +100,23 @@ async fn find(
             () = &mut limit.interrupt => return Err(cancelled()),
         }
     }
+    let mut error = None;
     loop {
+        // In this order, so that files that came before the group's end are found.
+        let view = group.view().await?;
+        track_connection(&view, &mut error);
         if let Some(message) = stored().await? {
             return Ok(message);
         } else if limit.deadline.is_none() {
-            return Err(missing(Exit::Group));
+            return Err(missing(Exit::Group).with_cause(error));
         }
+        check_not_ended(&view)?;
         tokio::select! {
             event = group.next_event() => if matches!(event, Event::Resync) {
                 group.receive().await?;
             },
             exit = limit.reached(None) => {
-                return Err(if exit == Exit::Interrupted { cancelled() } else { missing(exit) });
+                return Err(if exit == Exit::Interrupted { cancelled() } else { missing(exit).with_cause(error) });
             }
         }
     }

@@ -11,7 +11,7 @@ use sealpost_client::view::{TransferState, TransferView};
 
 use super::follow::{Display, is_running, stopped};
 use super::save::{Folder, saved};
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::open_group::OpenGroup;
 
 pub(in crate::command) struct Saver<'a> {
@@ -92,10 +92,13 @@ impl<'a> Saver<'a> {
         Ok(())
     }
 
-    /// `None` if the message was deleted.
-    async fn status(&self, position: u64) -> Result<Option<TransferView>, Failure> {
+    /// `None` if the message was deleted, which fails its save.
+    async fn status(&mut self, position: u64) -> Result<Option<TransferView>, Failure> {
         match self.group.api.file_status(self.group.at(position)).await {
-            Err(error) if error.code == ErrorCode::FileUnknown => Ok(None),
+            Err(error) if error.code == ErrorCode::FileUnknown => {
+                self.fail(Failure::new("transfer-deleted", Exit::Group).with("position", position));
+                Ok(None)
+            }
             status => Ok(Some(status?)),
         }
     }

@@ -14,7 +14,7 @@ use crate::arguments::LinkSend;
 use crate::command::send::{deadline, interrupted_send, unfinished};
 use crate::failure::{Exit, Failure};
 use crate::input::{Lines, next_text, skip_too_large};
-use crate::interrupt::interrupted;
+use crate::interrupt::{end_of_following, interrupted};
 use crate::invocation::pause;
 use crate::report::Report;
 
@@ -76,7 +76,7 @@ impl OpenLink<'_> {
     }
 
     pub(super) async fn tail(&self, mut lines: Option<Lines>) -> Result<(), Failure> {
-        let mut end = interrupted();
+        let mut end = end_of_following();
         let (output, mut printed) = (self.output, None);
         loop {
             // In this order, so that a text that came with the end is printed before it.
@@ -102,7 +102,7 @@ impl OpenLink<'_> {
             tokio::select! {
                 _ = self.api.next_event() => {}
                 line = next_text(&mut lines, output) => drop(skip_too_large(self.queue(line, None).await, output)?),
-                () = &mut end => return Ok(()),
+                outcome = &mut end => return outcome,
             }
         }
     }

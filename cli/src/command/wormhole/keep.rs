@@ -15,7 +15,7 @@ use crate::command::hand_over::understood;
 use crate::command::send::deadline;
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines, next_text, skip_too_large};
-use crate::interrupt::interrupted;
+use crate::interrupt::{end_of_following, interrupted};
 use crate::invocation::{Invocation, pause, pick, poll_until};
 use crate::output::Output;
 use crate::report::Report;
@@ -98,12 +98,18 @@ impl Wormhole<'_> {
     /// Waits until both sides have the wormhole.
     async fn meet(mut self) -> Result<(), Failure> {
         let mut end = interrupted();
-        let mut is_code_printed = false;
+        let (mut is_code_printed, mut last_error) = (false, None);
         loop {
             let view = self.view().await?.ok_or_else(unknown)?;
             let (summary, wormhole) = (&view.summary, self.id.clone());
             if summary.state == "ended" {
                 self.request_end(false).await?;
+            }
+            // The code is not at fault if its time ran out while the relay was unusable.
+            if let Some(error) = std::mem::replace(&mut last_error, view.error.clone())
+                && (view.error.as_ref()).is_some_and(|end| end.reason == "ended.timedOut")
+            {
+                return Err(error.into());
             }
             check_running(&view)?;
             self.note(&view);
@@ -123,7 +129,9 @@ impl Wormhole<'_> {
                     });
                 }
                 _ if view.is_overdue => {
-                    return Err(Failure::new("wormhole-unheard", Exit::TimedOut));
+                    return Err(
+                        Failure::new("wormhole-unheard", Exit::TimedOut).with_cause(view.error)
+                    );
                 }
                 _ => {}
             }
@@ -160,7 +168,8 @@ impl Wormhole<'_> {
                 self.note(&view);
                 return match wait_s {
                     Some(_) if !is_there => {
-                        Err(Failure::new("wormhole-not-received", Exit::TimedOut))
+                        Err(Failure::new("wormhole-not-received", Exit::TimedOut)
+                            .with_cause(view.error))
                     }
                     _ => Ok(()),
                 };
@@ -173,7 +182,7 @@ impl Wormhole<'_> {
     }
 
     async fn tail(mut self, mut lines: Option<Lines>) -> Result<(), Failure> {
-        let mut end = interrupted();
+        let mut end = end_of_following();
         loop {
             // In this order, so that a text that came with the end is printed before it.
             let view = self.view().await?.ok_or_else(unknown)?;
@@ -183,7 +192,7 @@ impl Wormhole<'_> {
             tokio::select! {
                 _ = self.api.next_event() => {}
                 line = next_text(&mut lines, self.output) => drop(skip_too_large(self.queue(line).await, self.output)?),
-                () = &mut end => return Ok(()),
+                outcome = &mut end => return outcome,
             }
         }
     }

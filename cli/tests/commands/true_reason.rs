@@ -1,0 +1,109 @@
+//! A command that waits ends with the reason why it stopped waiting.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use std::net::TcpListener;
+use std::path::Path;
+
+use crate::program::{Ended, Running, paired, succeed};
+use crate::{link, wormhole_keep};
+
+const NO_RELAY: &str = "No relay runs at this address";
+
+/// Checks the exit code, the error code, and a part of the explanation.
+#[track_caller]
+fn assert_ends(ended: &Ended, exit: i32, code: &str, why: &str) {
+    let error = ended.errors.last().unwrap();
+    assert_eq!((ended.exit, error["code"].as_str()), (exit, Some(code)));
+    assert!(error["why"].as_str().unwrap().contains(why), "{error}");
+}
+
+/// The guest's next command that receives learns of its removal.
+fn remove_guest(folder: &Path) {
+    let members = succeed(folder, "host", &["members"]);
+    let guest = members.iter().find(|one| one["is_me"] == false).unwrap();
+    let remove = ["remove", "--yes", "--", guest["id"].as_str().unwrap()];
+    succeed(folder, "host", &remove);
+}
+
+#[test]
+fn wormhole_without_a_relay_blames_the_relay_and_not_the_code() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_, stopped) = link::relay(folder.path(), "0");
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let silent = format!("http://{}", listener.local_addr().unwrap());
+    for (url, code) in [(&stopped, "relay-refused"), (&silent, "relay-no-answer")] {
+        for [verb, value] in [["send", "hello"], ["receive", "3-civil-venture-define"]] {
+            let arguments = ["wormhole", verb, value, "--relay", url, "--wait", "2"];
+            assert_ends(&Ended::run(folder.path(), "cli", &arguments), 8, code, "");
+        }
+    }
+}
+
+#[test]
+fn unused_wormhole_code_is_called_unused() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, url) = link::relay(folder.path(), "0");
+    let send = ["wormhole", "send", "hello", "--relay", &url, "--wait", "5"];
+    let ended = Ended::run(folder.path(), "cli", &send);
+    assert_ends(&ended, 10, "code-expired", "Nobody used it");
+}
+
+#[test]
+fn declined_join_exits_as_declined() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, mut pair, link) = crate::join_prompt::invite(folder.path());
+    pair.type_line("no");
+    let ended = Ended::run(folder.path(), "guest", &["join", &link, "--yes"]);
+    assert_ends(&ended, 4, "join-refused", "declined");
+}
+
+#[test]
+fn pair_that_expires_without_a_relay_names_the_relay() {
+    let folder = tempfile::tempdir().unwrap();
+    drop(paired(folder.path()));
+    let ended = Ended::run(folder.path(), "host", &["pair", "--good-for", "3"]);
+    assert_ends(&ended, 10, "invitation-expired", NO_RELAY);
+}
+
+#[test]
+fn save_without_a_relay_does_not_claim_that_nothing_was_sent() {
+    let folder = tempfile::tempdir().unwrap();
+    drop(paired(folder.path()));
+    let ended = Ended::run(folder.path(), "host", &["save", "--wait", "1"]);
+    assert_ends(&ended, 10, "transfer-none", NO_RELAY);
+}
+
+#[test]
+fn lasting_wormhole_without_a_relay_does_not_blame_the_other_side() {
+    let folder = tempfile::tempdir().unwrap();
+    let (relay, url) = link::relay(folder.path(), "0");
+    wormhole_keep::meet(folder.path(), &url);
+    drop(relay);
+    let send = ["wormhole", "keep", "send", "hello", "--wait", "3"];
+    let ended = Ended::run(folder.path(), "anna", &send);
+    assert_ends(&ended, 10, "wormhole-not-received", NO_RELAY);
+}
+
+#[test]
+fn removal_ends_the_commands_that_wait_for_a_message() {
+    let folder = tempfile::tempdir().unwrap();
+    let (folder, _relay) = (folder.path(), paired(folder.path()));
+    remove_guest(folder);
+    for arguments in [["tail", "--count", "1"], ["save", "--wait", "3600"]] {
+        let ended = Ended::run(folder, "guest", &arguments);
+        assert_ends(&ended, 9, "group-ended", "removed");
+    }
+    let mut tail = Running::start(folder, "guest", &["tail"]);
+    assert_eq!(tail.wait_for_type("status")["reason"], "removed");
+}
+
+#[test]
+fn removal_does_not_end_pair_as_an_interruption() {
+    let folder = tempfile::tempdir().unwrap();
+    let (folder, _relay) = (folder.path(), paired(folder.path()));
+    let mut pair = Running::start(folder, "guest", &["pair"]);
+    pair.wait_for_type("invitation");
+    remove_guest(folder);
+    assert_eq!(pair.child.wait().unwrap().code(), Some(9));
+}
