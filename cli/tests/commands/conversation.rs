@@ -202,7 +202,8 @@ fn waiting_for_delivery_ends_with_the_receipt_and_never_blames_a_member_without_
     anna.wait_for_type("connection");
     let ben = pair.start("guest", &["tail"]);
     pair.send("host", &["read this"]);
-    assert_eq!(anna.wait_for(|line| line["read"] == 1)["position"], 3);
+    // A read receipt also covers the earlier messages, which may be reported first.
+    anna.wait_for(|line| line["read"] == 1 && line["position"] == 3);
     drop((anna, ben));
 
     pair.succeed("guest", &["receipts", "off"]);
