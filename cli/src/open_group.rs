@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{self, GroupStatus, GroupView, MessageView, OutboxView, StatusReason};
-use serde_json::json;
+use sealpost_client::view::{
+    self, Freshness, GroupStatus, GroupView, MessageView, OutboxView, StatusReason,
+};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use crate::failure::{Exit, Failure};
@@ -65,6 +67,23 @@ impl OpenGroup<'_> {
                 group: Some(self.id.clone()),
             })
             .await
+    }
+
+    /// Learns of the changes that wait on the relay, and warns if that can't be finished. Returns
+    /// whether the group is up to date.
+    pub(crate) async fn prepare_to_write(&self) -> Result<bool, Error> {
+        let freshness = match self.api.prepare_to_write(self.args()).await {
+            // The app or the daemon of release 0.2 may still be running after an upgrade.
+            Err(error) if error.code == ErrorCode::InvalidRequest && error.reason == "method" => {
+                return self.api.catch_up(self.args()).await;
+            }
+            answer => answer?,
+        };
+        if freshness == Freshness::Overdue {
+            self.output
+                .note("not-caught-up", "not-caught-up", &Value::Null);
+        }
+        Ok(freshness == Freshness::Current)
     }
 
     pub(crate) async fn outbox(&self, message: Option<&String>) -> Result<OutboxView, Error> {

@@ -77,7 +77,34 @@ macro_rules! api {
     };
 }
 
+/// The commands whose recipients or content depend on what waits in the group's inbox. Destroying
+/// isn't among them, because a device must be able to do that after a thief has removed it.
+const WRITING_METHODS: &[&str] = &[
+    "send_message",
+    "send_files",
+    "retry_message",
+    "react",
+    "edit_message",
+    "delete_for_everyone",
+    "set_timer",
+    "rename_group",
+    "accept_request",
+    "remove_member",
+    "leave_group",
+];
+
 impl Session {
+    /// Like [`Self::call`], but a command that writes first waits for the group's inbox. The window
+    /// doesn't wait: it queues at once, and the engine holds the copies.
+    pub(crate) async fn call_caught_up(&self, method: &str, params: Value) -> Result<Value, Error> {
+        if WRITING_METHODS.contains(&method)
+            && let Some(group) = params.get("group").and_then(Value::as_str)
+        {
+            self.client.groups.wait_for_inbox(group).await?;
+        }
+        self.call(method, params).await
+    }
+
     /// Runs a command by its name. Opens the group that `params.group` names first.
     ///
     /// # Errors
@@ -133,6 +160,8 @@ api! {
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
         /// As `receive`, and waits a few seconds at most until the relay has nothing more. Returns whether it hasn't.
         catch_up(args: InGroup) -> bool = this.client.groups.catch_up(&args.group).await;
+        /// Fetches what waits on the relay, for 30 s at most, and starts neither downloads nor timers.
+        prepare_to_write(args: InGroup) -> Freshness = this.client.groups.prepare_to_write(&args.group).await;
         /// Renames a group for every member.
         rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
         /// Takes this device's part of a group to another relay.

@@ -16,6 +16,7 @@ mod messages;
 mod opening;
 mod pairing;
 mod preferences;
+mod receiving;
 mod rejoin;
 mod relay_state;
 mod search;
@@ -135,9 +136,11 @@ struct GroupState {
     published: Option<Published>,
     /// The first message that was stored since the view was last built.
     stored_from: Option<u64>,
-    /// Set while messages are fetched from the relay. Their handler has a weak reference to it,
-    /// because a strong one would keep the engine from being dropped.
+    /// The message handler has a weak reference to this, because a strong one would keep the
+    /// engine from being dropped.
     receiver: Option<Arc<Engine>>,
+    /// Whether messages and files are fetched even if there is nothing to send.
+    is_receiving: bool,
     /// The features that each member has announced.
     features: BTreeMap<MemberId, u64>,
     /// Counts the reports after which the member history may have a new line.

@@ -47,6 +47,7 @@ pub(crate) use self::start::start;
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use crate::clock::Clock;
+use crate::core::catch_up::Receiving;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::Event;
 use crate::core::finding::RelayPlaces;
@@ -231,13 +232,18 @@ impl Actor {
     fn look_at_clock(&mut self, now: Instant) {
         if self.jumps.has_jumped(now, self.clock.now_ms()) {
             tracing::debug!("the clock jumped; starting the sessions afresh");
-            self.sessions.renew();
+            self.renew_sessions();
         }
     }
 
-    fn take_notice(&self, notice: Notice) {
+    fn renew_sessions(&mut self) {
+        self.group.device.handle_session_stale();
+        self.sessions.renew();
+    }
+
+    fn take_notice(&mut self, notice: Notice) {
         match notice.network {
-            Some(NetworkChange::Renew) => self.sessions.renew(),
+            Some(NetworkChange::Renew) => self.renew_sessions(),
             Some(NetworkChange::Hurry) => self.sessions.hurry(),
             None => {}
         }
@@ -293,6 +299,7 @@ impl Actor {
         match input {
             Input::Call(call) => return Some(call(device, now_ms, &mut OsRng)),
             Input::HandlerSet(is_set) => device.handle_handler_set(is_set),
+            Input::KeepReceiving => device.handle_receiving(Receiving::Always),
             Input::HandlerDone {
                 generation,
                 run,
@@ -358,9 +365,14 @@ impl Actor {
             Report::Connection(connection) => device.handle_connection(connection),
             Report::Started(session) => {
                 device.handle_session_started(session);
-                device.handle_look_for_copy();
+                // A program that only sends would exit before its marker comes back.
+                if !device.receives_for_sending() {
+                    device.handle_look_for_copy();
+                }
+                self.sessions.report_drained(&self.runtime, session);
                 self.sessions.register(None);
             }
+            Report::Drained(session) => device.handle_inbox_drained(session),
             Report::Ended(session, connection) => {
                 device.handle_session_ended(session, connection);
             }
@@ -601,6 +613,9 @@ impl Actor {
         }
         let found = relay.found.as_ref();
         self.group.store.set_relay(&relay.given, found)?;
+        if self.relay.as_ref().map(RelayPlaces::current) != Some(relay.current()) {
+            self.group.device.handle_session_stale();
+        }
         self.relay = Some(relay);
         self.show();
         self.aim();

@@ -25,6 +25,7 @@ pub use crate::BoxFuture;
 pub use crate::actor::open::{OpenError, OpenOptions};
 use crate::actor::{self, ActorHandle, with_sending};
 use crate::clock::Clock;
+use crate::core::catch_up::Receiving;
 use crate::core::device::Device;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
@@ -99,14 +100,21 @@ impl Engine {
     /// Opens a group, makes it when the profile has none of that namespace yet, and connects
     /// in the background.
     ///
+    /// Without a message handler, it sends without reading its inbox, and so never learns that a
+    /// member was removed. [`Self::open_on_demand`] always reads first.
+    ///
     /// Must be called inside a tokio runtime: the sessions and handlers run there.
     ///
     /// # Errors
     ///
     /// Any [`OpenError`].
     pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
+        Self::start(options, Receiving::WithHandler).await
+    }
+
+    async fn start(options: OpenOptions, receiving: Receiving) -> Result<Self, OpenError> {
         let clock = Arc::new(AssertUnwindSafe(Arc::clone(&options.clock)));
-        let actor = actor::start(options).await?;
+        let actor = actor::start(options, receiving).await?;
         Ok(Self {
             actor: Arc::new(actor),
             clock,

@@ -164,6 +164,7 @@ note-not-fetched = New messages couldn't be fetched, so there may be newer files
         [yes] { $cause }
        *[no] The relay did not answer in time.
     }
+note-not-caught-up = The waiting messages couldn't all be fetched in 30 seconds. If a member was removed meanwhile, it may still get what you send now. Run `sealpost tail` to fetch the rest.
 note-nothing-to-resume = No transfer is interrupted or paused.
 note-transfer-waiting = Transfer { $position } is waiting. { transfer-wait }.
 note-held = { -held } { -held-action }

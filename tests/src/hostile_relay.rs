@@ -69,12 +69,14 @@ pub enum Disturbance {
 enum Order {
     Deliver(u64, Vec<u8>),
     Disturb(Disturbance),
+    Echo,
 }
 
 #[derive(Default)]
 struct State {
     answer: Answer,
     forwards: bool,
+    floods: bool,
     last_blob: u64,
     /// Everything that was pushed, in that order.
     pushed: Vec<(NoisePublic, Vec<u8>)>,
@@ -143,6 +145,11 @@ impl HostileRelay {
     /// Whether what is pushed from now on reaches its recipient by itself.
     pub fn forward(&self, forwards: bool) {
         lock(&self.state).forwards = forwards;
+    }
+
+    /// Follows every heartbeat with junk from now on, so that no inbox is ever empty.
+    pub fn flood(&self) {
+        lock(&self.state).floods = true;
     }
 
     /// Everything that was pushed so far.
@@ -311,7 +318,7 @@ async fn serve_receive(
         state.devices.insert(device, orders);
     }
     let (reader, mut writer) = stream.into_split();
-    let reading = tokio::spawn(read_acknowledgements(reader, opener, device, state));
+    let reading = tokio::spawn(read_frames(reader, opener, device, state));
     while let Some(order) = ordered.recv().await {
         for record in records(&order, &mut sealer)? {
             writer.write_all(&record).await?;
@@ -331,6 +338,7 @@ fn records(order: &Order, sealer: &mut Sealer) -> anyhow::Result<Vec<Vec<u8>>> {
             let blob_id = *blob_id;
             records.push(sealer.seal(&Frame::Deliver { blob_id, envelope })?);
         }
+        Order::Echo => records.push(sealer.seal(&Frame::Heartbeat)?),
         Order::Disturb(Disturbance::WrongFrames) => {
             records.push(sealer.seal(&Frame::DeliverAck { blob_id: 1 })?);
             records.push(sealer.seal(&Frame::Ack)?);
@@ -360,7 +368,7 @@ const fn stray_delivery(envelope: &[u8]) -> Frame<'_> {
     }
 }
 
-async fn read_acknowledgements(
+async fn read_frames(
     mut reader: OwnedReadHalf,
     mut opener: Opener,
     device: NoisePublic,
@@ -368,8 +376,13 @@ async fn read_acknowledgements(
 ) -> anyhow::Result<()> {
     loop {
         let plain = opener.open(&message(&mut reader).await?)?;
-        if let Frame::DeliverAck { blob_id } = Frame::decode(&plain)? {
-            let mut state = lock(&state);
+        let (frame, mut state) = (Frame::decode(&plain)?, lock(&state));
+        if matches!(frame, Frame::Heartbeat) {
+            state.order(device, Order::Echo);
+            if state.floods {
+                state.deliver(device, vec![0; 100]);
+            }
+        } else if let Frame::DeliverAck { blob_id } = frame {
             state.acknowledged.push(blob_id);
             if !state.forgets_acknowledgements
                 && let Some(waiting) = state.waiting.get_mut(&device)

@@ -74,7 +74,7 @@ pub(super) async fn delete(cli: &Invocation, args: &Delete) -> Result<(), Failur
 pub(super) async fn timer(cli: &Invocation, args: &GroupTimer) -> Result<(), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
     // A member may have changed it, and the later of two changes has to know of the earlier.
-    group.api.catch_up(group.args()).await?;
+    group.prepare_to_write().await?;
     if let Some(Lifetime(seconds)) = args.lifetime {
         let id = group.id.clone();
         group
@@ -113,7 +113,7 @@ async fn open<'a>(
     let group = cli.group(args.group.group.as_ref()).await?;
     if is_shared {
         // The inbox may hold new members, and what the others support.
-        group.api.catch_up(group.args()).await?;
+        group.prepare_to_write().await?;
     }
     let message = group.message(&args.id).await?;
     Ok((group, message))

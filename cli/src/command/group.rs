@@ -40,6 +40,7 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
         }
         Group::Rename(rename) => {
             let group = cli.group(rename.group.group.as_ref()).await?;
+            group.prepare_to_write().await?;
             group
                 .api
                 .rename_group(view::RenameGroup {

@@ -40,6 +40,7 @@ pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Fail
 
 pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failure> {
     let group = cli.group(args.confirmed.group.group.as_ref()).await?;
+    group.prepare_to_write().await?;
     let view = group.view().await?;
     let member = match pick(view.members.clone(), Some(&args.member), |one| {
         (&one.id, &one.name)

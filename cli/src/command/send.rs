@@ -8,7 +8,7 @@ use std::time::Duration;
 use sealpost_client::event::Event;
 use sealpost_client::view::{self, DeliveryState, Obstacle, OutboxView, RelayRejection};
 use serde_json::Value;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::arguments::Send;
 use crate::failure::{Exit, Failure};
@@ -25,13 +25,11 @@ pub(super) const DEFAULT_WAIT: Duration = Duration::from_secs(5);
 pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let text = input::message(send.text.as_deref().unwrap_or_default()).map_err(suggest_file)?;
     let group = cli.group(send.group.group.as_ref()).await?;
+    group.prepare_to_write().await?;
     let reply_to = match &send.reply {
         Some(id) => Some(group.message(id).await?.position),
         None => None,
     };
-    if send.delivered {
-        group.receive().await?;
-    }
     let (message_id, outbox) = queue(&group, text, reply_to).await.map_err(suggest_file)?;
     if outbox.is_kept {
         return Ok(());
@@ -59,7 +57,8 @@ pub(super) async fn wait_for_receipts(
     // Until the members' announcements are read, none of them seems to send receipts.
     let mut is_current = false;
     loop {
-        is_current = is_current || group.api.catch_up(group.args()).await?;
+        let prepared = timeout_at(deadline, group.prepare_to_write());
+        is_current = is_current || prepared.await.unwrap_or(Ok(false))?;
         let report = ReceiptReport::from(group.message(message_id).await?);
         let awaited = report.awaited.clone();
         if is_current && awaited.is_empty() {

@@ -18,7 +18,7 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             .relay_address
             .map(|address| read_address(&address))
             .transpose()?;
-        // A probe, because a status must not take messages out of the inbox.
+        // A probe, because a status fetches messages only if others wait to be sent.
         let (relay, relay_reason) = match &address {
             None => ("none", None),
             Some(address) => match probe(address).await {

@@ -33,49 +33,7 @@ impl Groups {
         if self.context.is_resident() {
             self.start_receiving(group, engine);
         }
-    }
-
-    /// Fetches messages from the relay for one group, or for all.
-    pub(crate) async fn receive(&self, group: Option<&str>) -> Result<(), Error> {
-        match group {
-            Some(group) => self.start_receiving(group, &self.engine(group)?),
-            None => {
-                self.ensure_all_open().await?;
-                for (group, engine) in self.engines() {
-                    self.start_receiving(&group, &engine);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Receives, and returns whether all that the relay held is stored.
-    pub(crate) async fn catch_up(&self, group: &str) -> Result<bool, Error> {
-        self.receive(Some(group)).await?;
-        Ok(self.engine(group)?.catch_up().await)
-    }
-
-    fn start_receiving(&self, group: &str, engine: &Engine) {
-        let start = |group: &mut GroupState| {
-            let is_first = group.receiver.is_none();
-            is_first.then(|| Arc::downgrade(group.receiver.insert(Arc::new(engine.clone()))))
-        };
-        let Some(receiver) = self.with(group, start).flatten() else {
-            return;
-        };
-        self.start_transfers(group);
-        let (this, group) = (self.this.clone(), group.to_owned());
-        // The engine stores the message itself. This fails only if the engine is closed.
-        let _ = engine.on_message(move |message| {
-            let (this, group, receiver) = (this.clone(), group.clone(), receiver.clone());
-            Box::pin(async move {
-                // A group that is closing is no longer listed, but its engine still receives.
-                if let (Some(this), Some(engine)) = (this.upgrade(), receiver.upgrade()) {
-                    this.record_device_info(&group, &engine, message).await;
-                }
-                Ok(())
-            })
-        });
+        self.handle_messages(group, engine);
     }
 
     /// Looks for a group's relay while it is silent: at its other known addresses, and on the local

@@ -71,6 +71,12 @@ impl Groups {
     ) -> Result<Vec<MessageView>, Error> {
         let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
         let mut views = views_with_rejections(&engine, rows);
+        let received = views.iter().filter(|view| !view.own);
+        let received: Vec<u64> = received.map(|view| view.position).collect();
+        if !received.is_empty() {
+            // Messages can be read on a full disk, too. A later listing then starts their timers.
+            let _ = engine.mark_listed(received).await;
+        }
         let positions = views.iter().map(|view| view.position).collect();
         let (mut details, announced) =
             tokio::try_join!(engine.details(positions), engine.capabilities())?;

@@ -52,7 +52,7 @@ impl Groups {
     }
 }
 
-/// Asks a relay for its state, and for what it rejects of a group. Fetches no message.
+/// Asks a relay for its state, and for what it rejects of a group.
 pub(crate) async fn check_relay(relay: &RelayAddress, group: Option<&Engine>) -> RelayCheck {
     let Ok(info) = relay_info(relay, None).await else {
         return RelayCheck::default();

@@ -252,7 +252,7 @@ impl Peer {
             self.is_subscribed.store(true, Ordering::SeqCst);
             return Ok(Value::Null);
         }
-        self.session.call(method, params).await
+        self.session.call_caught_up(method, params).await
     }
 
     fn is_authorized(&self) -> bool {

@@ -212,3 +212,17 @@ pub struct OutboxView {
     /// How far the message is, unless it is gone or all its copies were taken back.
     pub delivery: Option<DeliveryView>,
 }
+
+/// Whether a group has read all that waited on its relay, and so knows its members and timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Freshness {
+    /// It has.
+    Current,
+    /// The inbox wasn't empty after 30 s. Messages go to the members that are known so far.
+    Overdue,
+    /// The relay can't be reached, so messages wait in the outbox; or this device is no member.
+    #[serde(other)]
+    Offline,
+}

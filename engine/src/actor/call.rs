@@ -64,6 +64,8 @@ pub(super) enum Input {
     },
     /// A message handler was set or cancelled.
     HandlerSet(bool),
+    /// Receive from now on, whether or not there is something to send.
+    KeepReceiving,
     /// Somebody listens to delivery issues now.
     IssueListener,
     /// A run of the message handler ended.
@@ -225,9 +227,10 @@ impl ActorHandle {
             .emit(Event::MembersChanged(self.view().members.clone()));
     }
 
-    /// Why the last attempt to push found no relay.
+    /// Why the last attempt to push, or to read the inbox before that, found no relay.
     pub(crate) fn push_failure(&self) -> Option<ConnectFailure> {
-        self.shared.push_failure.last()
+        let catching_up = self.view().catch_up_failure;
+        catching_up.or_else(|| self.shared.push_failure.last())
     }
 
     /// Runs a call and answers once its changes are durable. What couldn't be written is the
@@ -367,6 +370,11 @@ impl ActorHandle {
         let (waiter, drained) = oneshot::channel();
         self.shared.input(Input::Drain(waiter));
         drained.await.is_ok()
+    }
+
+    /// Receives from now on.
+    pub(crate) fn keep_receiving(&self) {
+        self.shared.input(Input::KeepReceiving);
     }
 
     /// Connects now.

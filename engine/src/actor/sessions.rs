@@ -7,7 +7,7 @@ use std::time::Duration;
 use sealpost_protocol::address::RelayAddress;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, oneshot, watch};
 use tokio::task::AbortHandle;
 
 use super::call::{Input, Shared};
@@ -20,7 +20,7 @@ use crate::session::push::Pusher;
 use crate::session::receive::{ReceiveCommand, Receiver};
 use crate::session::registrar::{Job, Registrar, Waiter};
 use crate::session::timing::Timing;
-use crate::session::{QueuePlace, ReceiveGoal, Reporter, Route};
+use crate::session::{QueuePlace, ReceiveGoal, Report, Reporter, Route};
 
 /// How long closing waits for the relay to learn of a changed plan. Otherwise a command that
 /// removes a member would exit before it has revoked that member's tokens.
@@ -45,6 +45,9 @@ pub(super) struct Sessions {
     /// Places of the blobs that the machine hasn't decided, in the order of delivery.
     places: VecDeque<QueuePlace>,
     aim: Option<Aim>,
+    /// Whether copies waited for the inbox at the last [`Self::aim`].
+    had_held_copies: bool,
+    report: Reporter,
 }
 
 /// What the goals were derived from last.
@@ -81,7 +84,7 @@ impl Sessions {
         let pusher = Pusher {
             relays: relays_of,
             pushes: pushes_of,
-            report,
+            report: Arc::clone(&report),
             failure,
             registrar: jobs.clone(),
             dialler: Dialler::Network,
@@ -105,6 +108,8 @@ impl Sessions {
             registering: None,
             places,
             aim: None,
+            had_held_copies: false,
+            report,
         }
     }
 
@@ -112,6 +117,12 @@ impl Sessions {
     pub(super) fn aim(&mut self, relay: Option<&RelayAddress>, device: &Device) {
         if let Some(relay) = relay {
             self.follow_plan(relay, device);
+        }
+        // A new message doesn't wait out the backoff of the Receive Session.
+        let had_held_copies =
+            std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
+        if !had_held_copies && device.catch_up_failure().is_some() {
+            self.hurry();
         }
         let aim = Aim {
             wants_receive: device.wants_receive_session(),
@@ -197,8 +208,19 @@ impl Sessions {
         let _ = self.commands.send(ReceiveCommand::Restart(session));
     }
 
-    pub(super) fn drain(&self, waiter: tokio::sync::oneshot::Sender<()>) {
+    pub(super) fn drain(&self, waiter: oneshot::Sender<()>) {
         let _ = self.commands.send(ReceiveCommand::Drain(waiter));
+    }
+
+    /// Sends [`Report::Drained`] behind the last blob that waits on the relay.
+    pub(super) fn report_drained(&self, runtime: &Handle, session: SessionId) {
+        let ((waiter, drained), report) = (oneshot::channel(), Arc::clone(&self.report));
+        self.drain(waiter);
+        runtime.spawn(async move {
+            if drained.await.is_ok() {
+                report(Report::Drained(session));
+            }
+        });
     }
 
     pub(super) fn push(&self, push: Push) {

@@ -15,6 +15,7 @@ use super::runs::Runs;
 use super::sessions::Sessions;
 use super::view::View;
 use super::{Actor, TIDY_AFTER, words_of};
+use crate::core::catch_up::Receiving;
 use crate::core::error::StorageFault;
 use crate::core::event::Event;
 use crate::core::status::{Status, StatusReason};
@@ -22,11 +23,15 @@ use crate::network_monitor::ClockJumps;
 use crate::notices::Notices;
 
 /// Opens the group on a thread of its own and returns its handle.
-pub(crate) async fn start(options: OpenOptions) -> Result<ActorHandle, OpenError> {
+pub(crate) async fn start(
+    options: OpenOptions,
+    receiving: Receiving,
+) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
-        let actor = Actor::build(options, runtime, inputs, inputs_of)?;
+        let mut actor = Actor::build(options, runtime, inputs, inputs_of)?;
+        actor.group.device.handle_receiving(receiving);
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await

@@ -9,7 +9,7 @@ use crate::core::error::StorageFault;
 use crate::core::event::{Member, PairingState};
 use crate::core::finding::RelayPlaces;
 use crate::core::message::DeliveryState;
-use crate::core::status::{Connection, Status};
+use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::history::{Delivery, StoredMessage};
 use crate::store::Store;
 
@@ -22,6 +22,7 @@ pub(crate) struct View {
     pub(crate) members: Vec<Member>,
     pub(crate) manifest: Option<(u64, ManifestHash)>,
     pub(crate) connection: Connection,
+    pub(crate) catch_up_failure: Option<ConnectFailure>,
     pub(crate) pairing: PairingState,
     pub(crate) join_refusal: Option<RefusalReason>,
     pub(crate) group_name: Option<String>,
@@ -42,6 +43,7 @@ impl View {
             members: device.members(),
             manifest: device.manifest(),
             connection: device.connection(),
+            catch_up_failure: device.catch_up_failure(),
             pairing: device.pairing(),
             join_refusal: device.join_refusal(),
             group_name: device.group_name().map(str::to_owned),

@@ -29,6 +29,7 @@ use sealpost_protocol::name::DeviceName;
 use thiserror::Error;
 
 use super::absence::Absence;
+use super::catch_up::{CatchUp, Receiving};
 use super::error::{EngineError, StorageFault};
 use super::event::{Event, JoinProgress, Member, PairingState};
 use super::group_name::GroupName;
@@ -51,6 +52,7 @@ use super::timing;
 
 mod announcing;
 mod audience;
+mod catching_up;
 mod conversing;
 mod ending;
 mod joining;
@@ -82,6 +84,8 @@ pub struct Device {
     last_sequence: u64,
     connection: Connection,
     has_handler: bool,
+    receiving: Receiving,
+    catch_up: CatchUp,
     outbox: Outbox,
     inbox: Inbox,
     held: HeldBlobs,
@@ -204,6 +208,8 @@ impl Device {
             last_sequence: snapshot.last_sequence,
             connection: Connection::Disconnected(None),
             has_handler: false,
+            receiving: Receiving::default(),
+            catch_up: CatchUp::default(),
             outbox: Outbox::restore(
                 &keys.signing,
                 snapshot.outbox_messages,
@@ -246,6 +252,7 @@ impl Device {
         let fits = |of| has_window && of == keys;
         let wanted = self.pairing.take_over(&mut last.pairing, fits, &members);
         self.runs = std::mem::take(&mut last.runs);
+        self.receiving = last.receiving;
         self.step
             .effects
             .extend(wanted.into_iter().map(Effect::ComputeWords));
@@ -282,18 +289,21 @@ impl Device {
 
     /// The person wants everything to be tried now.
     pub fn handle_reconnect(&mut self) {
+        self.catch_up.handle_reconnect();
         self.outbox.clear_backoff();
     }
 
     /// The shell dials, waits, or gave up; for a session that is up there is
     /// [`Device::handle_session_started`].
     pub fn handle_connection(&mut self, connection: Connection) {
+        self.catch_up.handle_no_session(connection);
         self.set_connection(connection);
     }
 
-    /// A Receive Session is up: every push may be tried at once.
+    /// A Receive Session is up, which ends the backoff of every push.
     pub fn handle_session_started(&mut self, session: SessionId) {
         self.inbox.start_session(session);
+        self.catch_up.handle_session_started(session);
         self.deferred.clear();
         self.held.end_session();
         self.outbox.clear_backoff();
@@ -306,7 +316,7 @@ impl Device {
         self.inbox.end_session(session);
         if !self.inbox.is_up() {
             self.held.end_session();
-            self.set_connection(connection);
+            self.handle_connection(connection);
         }
     }
 
@@ -430,6 +440,7 @@ impl Device {
         self.finish_ending(rng);
         // Only now: an end that is over within the step is told as one change.
         self.emit_status(None);
+        self.advance_catch_up(now_ms);
         self.push_ready(now_ms, rng, lookup);
         self.push_receipts(now_ms, rng);
         self.push_marker(now_ms, rng);
@@ -463,6 +474,7 @@ impl Device {
             self.inbox.next_wakeup().filter(|_| self.has_handler),
             membership,
             self.runs.next_wakeup(),
+            self.catch_up.next_wakeup(),
             self.next_receipt_ms(),
             self.withdraws.then_some(0),
             Some(self.next_sweep_ms),
@@ -565,7 +577,8 @@ impl Device {
     /// Whether a Receive Session should be open: with a handler, or while a group ends.
     #[must_use]
     pub const fn wants_receive_session(&self) -> bool {
-        self.has_handler || matches!(self.phase, Phase::Ending(_))
+        let is_wanted = !matches!(self.receiving, Receiving::OnDemand);
+        (self.has_handler && is_wanted) || matches!(self.phase, Phase::Ending(_))
     }
 
     /// Delivered blobs that aren't decided yet. The shell stops reading at
@@ -598,13 +611,15 @@ impl Device {
         Some(Member::of(self.pinned(listed)))
     }
 
-    /// Whether Sync messages to a recipient wait: for the words, for this device to be listed
-    /// again, or for the recipient to be. Where the group ends they wait to be taken back.
+    /// Whether Sync messages to a recipient wait: for the inbox to be read, for the words, for this
+    /// device to be listed again, or for the recipient to be. Where the group ends they wait to be
+    /// taken back.
     fn holds_sync(&self, to: &DeviceKeys) -> bool {
         let Some(membership) = &self.membership else {
             return true;
         };
         matches!(self.phase, Phase::Ending(_))
+            || self.awaits_inbox()
             || self
                 .pairing
                 .join_record()

@@ -13,6 +13,7 @@
 //! | who is a member | [`membership`] |
 //! | each member's pinned key and name | [`roster`] |
 //! | registration and delivery tokens | [`relay_access`] |
+//! | whether the inbox was read before sending | [`catch_up`] |
 //! | how long there was no relay | `absence` |
 //! | what the group is called | [`group_name`] |
 //! | replies, reactions, edits, deletions and timers | [`conversation`] |
@@ -30,6 +31,7 @@
 //! | what crosses the edge | [`step`], [`event`], [`message`], [`issue`], [`error`], [`status`] |
 
 mod absence;
+pub mod catch_up;
 pub mod conversation;
 pub mod device;
 pub mod diagnosis;

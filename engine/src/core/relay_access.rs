@@ -8,6 +8,8 @@ use sealpost_protocol::key::{MemberId, NoisePublic, NoiseSecret};
 use sealpost_protocol::limit::EXTENSION_KEYS_MAX;
 use sealpost_protocol::name::DeviceName;
 
+use super::catch_up::InboxState;
+
 /// What one relay has to be told about a group. It is sent again whenever it changes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AccessPlan {
@@ -80,6 +82,8 @@ pub struct RelayState {
     pub rejection: Option<Rejection>,
     /// The recipients with a waiting manifest or a rejected copy.
     pub waiting: Vec<WaitingCopies>,
+    /// How far the inbox has been read, which messages wait for.
+    pub inbox: InboxState,
 }
 
 /// Copies for one recipient that the relay hasn't taken.

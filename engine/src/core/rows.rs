@@ -273,6 +273,8 @@ impl Rows {
             Change::HistoryOffered(_)
             | Change::HistoryNoticeStored(..)
             | Change::MissedActionQueued(..) => {}
+            // Nor do they have timers.
+            Change::TimerDeferred(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {
                 let peers = &mut self.roster.conversation.peers;

@@ -54,7 +54,7 @@ impl Step {
         let is_record = |change: &Change| {
             matches!(
                 change,
-                Change::MessageHandled { .. } | Change::MessageStored(_)
+                Change::MessageHandled { .. } | Change::MessageStored(_) | Change::TimerDeferred(_)
             )
         };
         let ends = |effect: &Effect| {
@@ -242,6 +242,8 @@ pub enum Change {
     HistoryNoticeSent(Vec<u8>),
     /// The own action with this counter no longer waits to be queued for the member.
     MissedActionQueued(SigningPublic, u64),
+    /// The timer of a message that was just stored starts when the message is first listed.
+    TimerDeferred(MessageId),
 }
 
 redacted_debug!(
@@ -252,7 +254,7 @@ redacted_debug!(
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
-    MissedActionQueued
+    MissedActionQueued, TimerDeferred
 );
 
 /// What to do once the changes are durable.

@@ -28,6 +28,12 @@ pub const FIRST_COPY_REFUSALS_MAX: u32 = 4;
 /// same key reads it meanwhile, and the relay deletes it at the first acknowledgement.
 pub const MARKER_HOLD_MS: u64 = 5_000;
 
+/// How long messages wait for the inbox to be read, from the start of a Receive Session.
+pub const CATCH_UP_MS_MAX: u64 = 30_000;
+
+/// How long a message's timer waits for its first listing: as long as a relay could have kept it.
+pub(crate) const UNLISTED_MS_MAX: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
+
 /// How often expired entries, dedup rows and held blobs are looked for.
 pub const SWEEP_INTERVAL_MS: u64 = 3_600_000;
 

@@ -48,6 +48,8 @@ pub(crate) enum Report {
     Connection(Connection),
     /// A Receive Session is up.
     Started(SessionId),
+    /// The relay has delivered all that it held when this session started.
+    Drained(SessionId),
     /// It ended; this is what there is instead.
     Ended(SessionId, Connection),
     /// A Deliver frame.

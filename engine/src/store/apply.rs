@@ -157,6 +157,7 @@ fn write(
             )
         }
         Change::MessageStored(message) => store_message(transaction, message, applied),
+        Change::TimerDeferred(id) => super::unlisted::defer_timer(transaction, id),
         Change::MessageDeleted { position } => erasure::delete(transaction, *position, applied),
         Change::MessageResent {
             position,

@@ -80,12 +80,15 @@ impl Store {
         after: u64,
         last: u64,
     ) -> Result<Vec<MessagePart>, StorageFault> {
-        let messages = self.unexpired()?;
+        // A record has no deferred timer, so the timer of an unlisted message starts now in it.
+        let (messages, now_ms) = (self.unexpired()?, integer(self.now_ms));
         let mut statement = self
             .connection
             .prepare_cached(&format!(
                 "SELECT position, id, own, author, author_name, app_id, body, sent_at_ms,
-                     stored_at_ms, expires_at_ms, passed_on_by
+                     stored_at_ms,
+                     coalesce(min(expires_at_ms, {now_ms} + unlisted_lifetime_ms), expires_at_ms),
+                     passed_on_by
                  FROM {messages} WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
             ))
             .map_err(fault)?;

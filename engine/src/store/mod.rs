@@ -42,6 +42,7 @@ mod tests;
 mod transfer_cleanup;
 pub(crate) mod transfer_requests;
 mod unexpired;
+mod unlisted;
 mod wal;
 mod wipe;
 

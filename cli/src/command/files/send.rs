@@ -49,9 +49,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         group.api.check_files(group.args()).await?;
         spool_input(&group, &spool, &mut Limit::new(None)).await?;
     }
-    if args.delivered {
-        group.receive().await?;
-    }
+    group.prepare_to_write().await?;
     let mut limit = Limit::new(args.wait);
     let sent = group.api.send_files(view::SendFiles {
         group: group.id.clone(),

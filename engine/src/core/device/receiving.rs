@@ -106,6 +106,9 @@ impl Device {
                     stored_at_ms: now_ms,
                     recipients: Vec::new(),
                 });
+                if self.receives_for_sending() {
+                    self.step.changes.push(Change::TimerDeferred(message.id));
+                }
             }
         }
         if let Some(at) = at {

@@ -94,6 +94,7 @@ impl Device {
         RelayState {
             rejection: self.registration_rejection,
             waiting: waiting.collect(),
+            inbox: self.inbox_state(),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Two engines and a relay: pairing, messages both ways, crashes, and a relay that is away.
 
 mod audience;
+mod catching_up;
 mod codes;
 mod copies;
 mod devices;

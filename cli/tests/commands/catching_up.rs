@@ -1,0 +1,131 @@
+//! A device that only ever sends, as from a cron job, still follows its group.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::program::{Ended, Running, pair_on, relay_on};
+
+/// The profiles `host`, `guest` and `third` in one group. `guest` is the cron job.
+struct Group {
+    relay: Option<Running>,
+    ports: [String; 2],
+    folder: TempDir,
+}
+
+impl Group {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let (relay, running) = relay_on(folder.path(), &["0", "0"]);
+        pair_on(folder.path(), running["address"].as_str().unwrap());
+        let group = Self {
+            relay: Some(relay),
+            ports: ["receive_port", "push_port"].map(|port| running[port].to_string()),
+            folder,
+        };
+        group.admit("third");
+        group.fetch("guest");
+        group
+    }
+
+    fn admit(&self, profile: &str) {
+        self.succeed(profile, &["init", "--key-store", "file", "--name", profile]);
+        let mut pair = Running::start(self.folder.path(), "host", &["pair", "--accept"]);
+        let link = pair.wait_for_type("invitation")["link"].clone();
+        self.succeed(profile, &["join", link.as_str().unwrap(), "--yes"]);
+        assert!(pair.child.wait().unwrap().success());
+    }
+
+    #[track_caller]
+    fn succeed(&self, profile: &str, arguments: &[&str]) -> Vec<Value> {
+        let ended = Ended::run(self.folder.path(), profile, arguments);
+        assert_eq!(ended.exit, 0, "{ended:?}");
+        ended.said
+    }
+
+    fn fetch(&self, profile: &str) -> Vec<Value> {
+        self.succeed(profile, &["group", "timer"]);
+        self.succeed(profile, &["messages"])
+    }
+
+    /// The state of the copy for `name` of the last message that `guest` has.
+    fn copy_for(&self, name: &str) -> Option<Value> {
+        let message = self.succeed("guest", &["messages"]).pop().unwrap();
+        let mut copies = message["deliveries"].as_array().unwrap().iter();
+        Some(copies.find(|copy| copy["name"] == name)?["state"].clone())
+    }
+
+    fn file(&self) -> String {
+        let path = self.folder.path().join("report.txt");
+        std::fs::write(&path, "the report").unwrap();
+        path.to_str().unwrap().to_owned()
+    }
+}
+
+#[test]
+fn send_learns_of_a_removal_a_newcomer_and_a_timer_before_it_queues() {
+    let group = Group::new();
+    let file = group.file();
+    let rounds = [
+        (
+            "third",
+            "fourth",
+            vec!["send", "--wait", "60", "the report"],
+        ),
+        (
+            "fourth",
+            "fifth",
+            vec!["send", "--wait", "60", "--file", &file],
+        ),
+    ];
+    group.succeed("host", &["group", "timer", "1h"]);
+    for (removed, newcomer, send) in rounds {
+        group.succeed("host", &["remove", removed, "--yes"]);
+        group.admit(newcomer);
+        let id = group.succeed("guest", &send)[0]["message_id"].clone();
+        assert_eq!(group.copy_for(removed), None);
+        let received = group.fetch(newcomer).pop().unwrap();
+        assert_eq!(received["message_id"], id);
+        assert!(received["disappears_at_ms"].is_u64(), "{received}");
+    }
+}
+
+#[test]
+fn text_queued_offline_is_not_sent_to_a_member_removed_meanwhile() {
+    for next in ["status", "daemon"] {
+        let mut group = Group::new();
+        group.succeed("host", &["remove", "third", "--yes"]);
+        group.relay = None;
+        assert_eq!(
+            group.succeed("guest", &["send", "late"])[0]["type"],
+            "queued"
+        );
+        assert_eq!(group.copy_for("third").unwrap(), "waiting");
+        group.relay = Some(relay_on(group.folder.path(), &group.ports).0);
+        let _next = Running::start(group.folder.path(), "guest", &[next]);
+        let mut tail = Running::start(group.folder.path(), "host", &["tail"]);
+        assert_eq!(tail.wait_for_type("message")["text"], "late");
+        assert_eq!(group.copy_for("third").unwrap(), "withdrawn", "{next}");
+    }
+}
+
+#[test]
+fn send_on_a_removed_device_fails() {
+    let group = Group::new();
+    group.succeed("host", &["remove", "third", "--yes"]);
+    let ended = Ended::run(group.folder.path(), "third", &["send", "hello"]);
+    assert!(ended.exit != 0 && ended.said.is_empty(), "{ended:?}");
+    assert_eq!(ended.only_code(), "not-a-member");
+}
+
+#[test]
+fn send_downloads_no_file_and_leaves_what_it_fetched_unread_for_tail() {
+    let group = Group::new();
+    group.succeed("host", &["send", "--file", &group.file()]);
+    group.succeed("guest", &["send", "done"]);
+    assert_eq!(group.succeed("guest", &["status"])[0]["unread"], 1);
+    assert!(!group.folder.path().join("guest/files").exists());
+    let shown = group.succeed("guest", &["tail", "--count", "1"]);
+    assert!(Value::from(shown).to_string().contains("report.txt"));
+}
