@@ -5,7 +5,7 @@
 .DEFAULT_GOAL := help
 SECONDS ?= 60
 HISTORIES ?= 4000
-.PHONY: help setup run check test test-full test-windows journeys compat demo sim sim-link sim-membership soak soak-cluster cluster bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-history bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
+.PHONY: help setup run check test test-full test-windows journeys compat demo model sim sim-link sim-membership soak soak-cluster cluster bench bench-engine bench-files bench-flood bench-relay bench-regression bench-app bench-history bench-home bench-idle bench-link bench-membership bench-send bench-waits bench-wormhole fuzz wormhole screenshots package package-test keep-data bindings clean
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
@@ -54,6 +54,9 @@ soak-cluster: setup ## the same on three relays behind HAProxy, with one failove
 
 cluster: setup ## PostgreSQL, three relays and HAProxy on loopback, until Ctrl+C
 	@$(TOOL) cluster
+
+model: setup ## real clients against the model of who may hold which text, for SECONDS seconds; SEED= the first history
+	@SEALPOST_DISCOVERY=off SEALPOST_MODEL_SECONDS=$(SECONDS) SEALPOST_SEED=$(or $(SEED),1) cargo test --quiet --test model -- --nocapture
 
 sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, transfers or receipts; SEED= one history
 	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))

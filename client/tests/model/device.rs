@@ -1,0 +1,132 @@
+//! A real client's profile, which runs as a daemon, as a single command, or not at all.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use sealpost_client::rpc::Connection;
+use sealpost_client::view::{Freshness, GroupView, InGroup, KeyStoreChoice, MessageIn, ReadOutbox};
+use sealpost_client::{Error, Mode, Setup, profile};
+use sealpost_engine::discovery::Discovery;
+use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
+use sealpost_engine::namespace::Namespace;
+use sealpost_engine::profile::Profile;
+use sealpost_protocol::key::DeviceSecrets;
+use sealpost_testkit::TestClock;
+use sealpost_testkit::wait::until_async;
+use tempfile::TempDir;
+
+pub(crate) struct Device {
+    pub(crate) group: String,
+    /// Its keys in the group. The test keeps them after a removal, as a dishonest member would.
+    secrets: Option<DeviceSecrets>,
+    connection: Option<Connection>,
+    setup: Setup,
+    folder: TempDir,
+}
+
+impl Device {
+    /// A new profile, with a command running on it.
+    pub(crate) async fn new(clock: &Arc<TestClock>) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let setup = Setup {
+            clock: Arc::<TestClock>::clone(clock),
+            discovery: Discovery::off(),
+            announces: false,
+            ..Setup::new(folder.path().to_owned(), "device".to_owned(), Mode::Command)
+        };
+        profile::create::<Error>(&setup, Some(KeyStoreChoice::File), || unreachable!()).unwrap();
+        let mut device = Self {
+            group: String::new(),
+            secrets: None,
+            connection: None,
+            setup,
+            folder,
+        };
+        device.start(Mode::Command).await;
+        device
+    }
+
+    /// Notes the group that was just created or joined. Reading its keys stops the device.
+    pub(crate) async fn enter(&mut self, group: String) {
+        self.stop().await;
+        let profile = Profile::open(&self.setup.data_dir, &self.setup.profile).unwrap();
+        let name = KeyItemName::group(&profile.id(), &Namespace::parse(&group).unwrap());
+        let item = KeyFileStore::open(&profile.key_file_path())
+            .unwrap()
+            .load(&name);
+        let keys = GroupKeys::decode(&item.unwrap().unwrap(), &profile.id()).unwrap();
+        (self.group, self.secrets) = (group, Some(keys.identities()[0].secrets.clone()));
+    }
+
+    /// Opens the profile, unless it is open.
+    pub(crate) async fn start(&mut self, mode: Mode) {
+        if self.connection.is_none() {
+            self.setup.mode = mode;
+            let opened = Connection::open(self.setup.clone(), Box::new(|| None)).await;
+            self.connection = Some(opened.unwrap());
+        }
+    }
+
+    pub(crate) async fn stop(&mut self) {
+        if let Some(connection) = self.connection.take() {
+            connection.close().await;
+        }
+    }
+
+    /// How it runs, if it does.
+    pub(crate) fn mode(&self) -> Option<Mode> {
+        self.connection.as_ref().map(|_| self.setup.mode)
+    }
+
+    pub(crate) const fn api(&self) -> &Connection {
+        self.connection.as_ref().unwrap()
+    }
+
+    pub(crate) const fn secrets(&self) -> &DeviceSecrets {
+        self.secrets.as_ref().unwrap()
+    }
+
+    pub(crate) fn member_id(&self) -> String {
+        self.secrets()
+            .keys()
+            .signing
+            .member_id()
+            .as_str()
+            .to_owned()
+    }
+
+    pub(crate) fn args(&self) -> InGroup {
+        let group = self.group.clone();
+        InGroup { group }
+    }
+
+    pub(crate) fn at(&self, position: u64) -> MessageIn {
+        let group = self.group.clone();
+        MessageIn { group, position }
+    }
+
+    /// A path outside the profile.
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    pub(crate) async fn view(&self) -> GroupView {
+        self.api().group(self.args()).await.unwrap()
+    }
+
+    pub(crate) async fn fetch(&self) {
+        until_async("the inbox is read", async || {
+            self.api().prepare_to_write(self.args()).await.unwrap() == Freshness::Current
+        })
+        .await;
+    }
+
+    pub(crate) async fn flush(&self) {
+        until_async("the outbox is empty", async || {
+            let (group, message) = (self.group.clone(), None);
+            let outbox = self.api().outbox(ReadOutbox { group, message }).await;
+            outbox.unwrap().copies == 0
+        })
+        .await;
+    }
+}

@@ -1,0 +1,56 @@
+//! Random histories of real clients on a real relay, checked against a model of who may hold which
+//! text. `docs/testing.md` says how to run it and how to add a feature.
+//!
+//! A seed determines the steps, but not the timing of the threads within a step.
+
+#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
+#![expect(
+    clippy::print_stderr,
+    reason = "a failure shows the steps that led to it"
+)]
+
+mod device;
+mod model;
+mod reading;
+mod relay;
+mod steps;
+mod world;
+
+use std::time::{Duration, Instant};
+
+use sealpost_testkit::tier::{by_tier, number_from};
+
+use crate::steps::Step;
+use crate::world::World;
+
+const STEPS_PER_HISTORY: usize = 80;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
+    let only = number_from("SEALPOST_SEED");
+    let first = only.unwrap_or(1);
+    if let Some(seconds) = number_from("SEALPOST_MODEL_SECONDS") {
+        let end = Instant::now() + Duration::from_secs(seconds);
+        for seed in (first..).take_while(|_| Instant::now() < end) {
+            run(seed).await;
+        }
+    } else {
+        for seed in first..=only.unwrap_or(by_tier(3, 12)) {
+            run(seed).await;
+        }
+    }
+}
+
+async fn run(seed: u64) {
+    eprintln!("SEALPOST_SEED={seed}");
+    let mut world = World::new(seed).await;
+    for _ in 0..2 {
+        world.take(Step::Admit { has_history: false }).await;
+    }
+    for _ in 0..STEPS_PER_HISTORY {
+        let step = world.random_step();
+        world.take(step).await;
+    }
+    world.take(Step::Converge).await;
+    world.close().await;
+}

@@ -1,0 +1,72 @@
+//! A real relay that keeps a copy of every blob, so that the test can open what was sealed.
+
+use std::sync::Arc;
+
+use rusqlite::Connection;
+use sealpost_protocol::envelope::{Received, SealedEnvelope};
+use sealpost_protocol::transfer::TransferId;
+use sealpost_testkit::{TestClock, TestRelay};
+
+const RECORDER: &str = "CREATE TABLE recorded (id INTEGER PRIMARY KEY, envelope BLOB);
+    CREATE TRIGGER record AFTER INSERT ON blobs
+    BEGIN INSERT INTO recorded (envelope) VALUES (NEW.envelope); END";
+
+pub(crate) struct RecordingRelay {
+    relay: TestRelay,
+    is_up: bool,
+    taken: u32,
+}
+
+impl RecordingRelay {
+    pub(crate) async fn start(clock: &Arc<TestClock>) -> Self {
+        let mut relay = TestRelay::builder().clock(Arc::clone(clock)).start().await;
+        relay.stop().await;
+        let store = Connection::open(relay.store_path()).unwrap();
+        store.execute_batch(RECORDER).unwrap();
+        drop(store);
+        relay.resume().await;
+        Self {
+            relay,
+            is_up: true,
+            taken: 0,
+        }
+    }
+
+    pub(crate) async fn set_up(&mut self, is_up: bool) {
+        match (std::mem::replace(&mut self.is_up, is_up), is_up) {
+            (false, true) => self.relay.resume().await,
+            (true, false) => self.relay.stop().await,
+            _ => {}
+        }
+    }
+
+    /// The envelopes that were pushed since the last call.
+    pub(crate) fn take_envelopes(&mut self) -> Vec<SealedEnvelope> {
+        let store = Connection::open(self.relay.store_path()).unwrap();
+        let sql = "SELECT envelope FROM recorded WHERE id > ?1";
+        let mut query = store.prepare(sql).unwrap();
+        let blobs = query.query_map([self.taken], |row| row.get::<_, Vec<u8>>(0));
+        let mut envelopes = Vec::new();
+        for blob in blobs.unwrap() {
+            let Ok(Received::Current(envelope)) = Received::decode(&blob.unwrap()) else {
+                panic!("a client pushed something that is no envelope");
+            };
+            envelopes.push(envelope);
+            self.taken += 1;
+        }
+        envelopes
+    }
+
+    pub(crate) const fn is_up(&self) -> bool {
+        self.is_up
+    }
+
+    pub(crate) fn address(&self) -> String {
+        self.relay.address().to_text()
+    }
+
+    pub(crate) fn has_chunks_of(&self, id: &TransferId) -> bool {
+        let folder = self.relay.store_path().with_extension("files");
+        folder.join(hex::encode(id.as_bytes()) + ".chunks").exists()
+    }
+}

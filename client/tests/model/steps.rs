@@ -1,0 +1,296 @@
+//! What users do. Each step changes the real devices and the model alike.
+
+use std::iter::repeat_n;
+
+use sealpost_client::Mode;
+use sealpost_client::timeline::Content;
+use sealpost_client::view::{
+    AcceptRequest, EditMessage, FileSource, GroupStatus, HistoryChoice, JoinGroup, MemberIn,
+    MessageView, Receive, SendFiles, SendMessage, SetTimer, TransferState,
+};
+use sealpost_testkit::wait::{until_async, until_some};
+
+use crate::device::Device;
+use crate::model::Marker;
+use crate::reading::marker_of;
+use crate::world::World;
+
+const MEMBERS_MIN: usize = 2;
+const MEMBERS_MAX: usize = 4;
+
+/// No multiple of [`SLEEP_MS`] is near a timer, so the real time that passes decides nothing.
+const TIMERS_S: [Option<u32>; 3] = [None, Some(30 * 60), Some(90 * 60)];
+const SLEEP_MS: u64 = 60 * 60 * 1_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Step {
+    Text,
+    Reply,
+    File,
+    Edit,
+    DeleteText,
+    DeleteFile,
+    DeleteLocally,
+    SetTimer,
+    Admit {
+        has_history: bool,
+    },
+    Remove,
+    Read,
+    Backup,
+    /// Starts or stops the member's daemon. Without one, each of its steps is a single command.
+    SwitchDaemon,
+    SwitchRelay,
+    Sleep,
+    Converge,
+}
+
+/// How often each step is chosen while the relay is up, and while it is down.
+const WEIGHTS: [(Step, usize, usize); 17] = [
+    (Step::Text, 10, 6),
+    (Step::Reply, 2, 1),
+    (Step::File, 6, 1),
+    (Step::Edit, 5, 4),
+    (Step::DeleteText, 2, 2),
+    (Step::DeleteFile, 1, 4),
+    (Step::DeleteLocally, 1, 0),
+    (Step::SetTimer, 3, 0),
+    (Step::Admit { has_history: false }, 3, 0),
+    (Step::Admit { has_history: true }, 4, 0),
+    (Step::Remove, 4, 0),
+    (Step::Read, 7, 2),
+    (Step::Backup, 1, 0),
+    (Step::SwitchDaemon, 3, 1),
+    (Step::SwitchRelay, 6, 6),
+    (Step::Sleep, 4, 1),
+    (Step::Converge, 2, 0),
+];
+
+impl World {
+    pub(crate) fn random_step(&mut self) -> Step {
+        let (is_up, members) = (self.relay.is_up(), self.model.members.len());
+        let weighted = WEIGHTS.into_iter();
+        let steps =
+            weighted.flat_map(|(step, up, down)| repeat_n(step, if is_up { up } else { down }));
+        let possible = steps.filter(|step| match step {
+            Step::Admit { .. } => members < MEMBERS_MAX,
+            Step::Remove => members > MEMBERS_MIN,
+            _ => true,
+        });
+        self.pick(possible).unwrap()
+    }
+
+    /// Has a random member take the step, and checks the outcome.
+    pub(crate) async fn take(&mut self, step: Step) {
+        let actor = self.pick(self.model.members.clone()).unwrap();
+        let (device, is_up) = (&mut self.devices[actor], self.relay.is_up());
+        let has_daemon = device.mode().is_some();
+        eprintln!("device {actor}: {step:?} (daemon: {has_daemon}, relay: {is_up})");
+        match step {
+            Step::SwitchDaemon if has_daemon => device.stop().await,
+            Step::SwitchDaemon => device.start(Mode::Resident).await,
+            Step::SwitchRelay => self.relay.set_up(!is_up).await,
+            Step::Sleep => self.clock.advance(SLEEP_MS),
+            Step::Converge => self.converge().await,
+            command => {
+                device.start(Mode::Command).await;
+                self.run_command(actor, command).await;
+            }
+        }
+        self.finish_step().await;
+    }
+
+    async fn run_command(&mut self, actor: usize, step: Step) {
+        match step {
+            Step::Text => self.send_text(actor, None).await,
+            Step::File => self.send_file(actor).await,
+            Step::SetTimer => self.set_timer(actor).await,
+            Step::Admit { has_history } => self.admit(actor, has_history).await,
+            Step::Remove => self.remove(actor).await,
+            Step::Read => self.read_everything(actor).await,
+            Step::Backup => self.read_backup(actor).await,
+            _ => self.act_on_message(actor, step).await,
+        }
+    }
+
+    /// Online, a message is for the true members under the true timer. Offline, it is for those
+    /// that its author knows.
+    async fn new_marker(&mut self, author: usize) -> Marker {
+        let (mut audience, mut timer_s) = (self.model.members.clone(), self.model.timer_s);
+        if !self.relay.is_up() {
+            let view = self.devices[author].view().await;
+            let knows = |id: String| view.members.iter().any(|member| member.id == id);
+            audience.retain(|&to| to == author || knows(self.devices[to].member_id()));
+            timer_s = view.timer_seconds;
+        }
+        let marker = self
+            .model
+            .write(author, &audience, timer_s, self.clock.now_ms());
+        eprintln!("    {marker} for {audience:?} with the timer {timer_s:?}");
+        marker
+    }
+
+    async fn send_text(&mut self, actor: usize, reply_to: Option<u64>) {
+        let (marker, device) = (self.new_marker(actor).await, &self.devices[actor]);
+        let sent = device.api().send_message(SendMessage {
+            group: device.group.clone(),
+            text: marker.to_string(),
+            id: None,
+            reply_to,
+        });
+        sent.await.unwrap();
+        self.model
+            .require_timer(actor, marker.message, self.clock.now_ms());
+    }
+
+    async fn send_file(&mut self, actor: usize) {
+        let (marker, device) = (self.new_marker(actor).await, &self.devices[actor]);
+        let path = device.path(&format!("{marker}.txt"));
+        std::fs::write(&path, marker.to_string()).unwrap();
+        let sent = device.api().send_files(SendFiles {
+            group: device.group.clone(),
+            items: vec![FileSource::Path { path: path.into() }],
+            caption: String::new(),
+            remove_location: false,
+            id: None,
+        });
+        let position = sent.await.unwrap().position;
+        until_async("the file is uploaded", async || {
+            let status = device.api().file_status(device.at(position)).await.unwrap();
+            !self.relay.is_up() || status.state == TransferState::Done
+        })
+        .await;
+    }
+
+    /// Does nothing if the device has no message that suits the step.
+    async fn act_on_message(&mut self, actor: usize, step: Step) {
+        self.catch_up(actor).await;
+        let suits = |message: &MessageView| match step {
+            Step::Reply => true,
+            Step::DeleteLocally => !message.own,
+            Step::DeleteFile => message.own && matches!(message.content, Content::Files(_)),
+            _ => message.own && matches!(message.content, Content::Text { .. }),
+        };
+        let mut messages = self.list(actor).await;
+        messages.sort_by_key(marker_of);
+        let Some(target) = self.pick(messages.into_iter().filter(suits)) else {
+            return;
+        };
+        let (device, position) = (&self.devices[actor], target.position);
+        let number = marker_of(&target).message;
+        eprintln!("    message {number}");
+        match step {
+            Step::Reply => self.send_text(actor, Some(position)).await,
+            Step::Edit => {
+                let (group, text) = (device.group.clone(), self.model.edit(number).to_string());
+                let edited = device.api().edit_message(EditMessage {
+                    group,
+                    position,
+                    text,
+                });
+                edited.await.unwrap();
+            }
+            _ => {
+                let deleted = match target.own {
+                    true => device.api().delete_for_everyone(device.at(position)).await,
+                    false => device.api().delete_message(device.at(position)).await,
+                };
+                deleted.unwrap();
+                self.model.delete(actor, number);
+            }
+        }
+    }
+
+    async fn set_timer(&mut self, actor: usize) {
+        let (seconds, device) = (self.pick(TIMERS_S).unwrap(), &self.devices[actor]);
+        let group = device.group.clone();
+        device
+            .api()
+            .set_timer(SetTimer { group, seconds })
+            .await
+            .unwrap();
+        self.model.timer_s = seconds;
+    }
+
+    async fn remove(&mut self, actor: usize) {
+        self.catch_up(actor).await;
+        let others = self.model.members.clone().into_iter();
+        let removed = self.pick(others.filter(|&member| member != actor)).unwrap();
+        eprintln!("    device {removed}");
+        let (device, member) = (&self.devices[actor], self.devices[removed].member_id());
+        let group = device.group.clone();
+        device
+            .api()
+            .remove_member(MemberIn { group, member })
+            .await
+            .unwrap();
+        self.model.members.remove(&removed);
+    }
+
+    async fn admit(&mut self, actor: usize, has_history: bool) {
+        let (mut joiner, number) = (Device::new(&self.clock).await, self.devices.len());
+        eprintln!("    device {number}");
+        let request = ask_to_join(&self.devices[actor], &mut joiner, number).await;
+        let mut passed_on: Vec<_> = self.list(actor).await.iter().map(marker_of).collect();
+        passed_on.retain(|_| has_history);
+        let admitter = &self.devices[actor];
+        let accepted = admitter.api().accept_request(AcceptRequest {
+            group: admitter.group.clone(),
+            request,
+            history: if has_history {
+                HistoryChoice::All
+            } else {
+                HistoryChoice::None
+            },
+        });
+        assert_eq!(
+            accepted.await.unwrap().history_messages as usize,
+            passed_on.len()
+        );
+        admitter.flush().await;
+        joiner.fetch().await;
+        joiner.api().words_same(joiner.args()).await.unwrap();
+        until_async("the device has joined with its history", async || {
+            let view = joiner.view().await;
+            view.status == GroupStatus::Member && view.history_transfer.is_none()
+        })
+        .await;
+        self.devices.push(joiner);
+        self.model.members.insert(number);
+        for marker in passed_on {
+            self.model.pass_on(marker.message, actor, number);
+        }
+    }
+
+    /// Exchanges what waits, so that it is judged by the model as it is before the step.
+    async fn catch_up(&mut self, actor: usize) {
+        if self.relay.is_up() {
+            self.devices[actor].fetch().await;
+            self.devices[actor].flush().await;
+            self.check_sealed();
+        }
+    }
+}
+
+/// Returns the id of the request, once the admitter shows it.
+async fn ask_to_join(admitter: &Device, joiner: &mut Device, number: usize) -> String {
+    admitter
+        .api()
+        .receive(Receive { group: None })
+        .await
+        .unwrap();
+    admitter.api().start_pairing(admitter.args()).await.unwrap();
+    let asked = joiner.api().join_group(JoinGroup {
+        device_name: format!("Device {number}"),
+        invitation: admitter.view().await.pairing.unwrap().link,
+        relay_address: None,
+    });
+    let group = asked.await.unwrap().group;
+    joiner.enter(group).await;
+    joiner.start(Mode::Command).await;
+    joiner.api().receive(Receive { group: None }).await.unwrap();
+    until_some("the request arrives", async || {
+        Some(admitter.view().await.pairing?.requests.pop()?.id)
+    })
+    .await
+}

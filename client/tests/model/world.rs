@@ -1,0 +1,165 @@
+//! The devices, the relay and the clock of one history, and the checks that follow every step.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use rand_chacha::ChaCha8Rng;
+use rand_core::{RngCore as _, SeedableRng as _};
+use sealpost_client::Mode;
+use sealpost_client::view::CreateGroup;
+use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::transfer::{FileOffer, TransferId};
+use sealpost_testkit::TestClock;
+use sealpost_testkit::wait::{TIMEOUT, until};
+
+use crate::device::Device;
+use crate::model::{Marker, Model};
+use crate::reading::marker_of;
+use crate::relay::RecordingRelay;
+
+pub(crate) struct World {
+    pub(crate) devices: Vec<Device>,
+    pub(crate) relay: RecordingRelay,
+    pub(crate) clock: Arc<TestClock>,
+    pub(crate) model: Model,
+    /// The transfer of each message whose offer has reached the relay.
+    transfers: BTreeMap<usize, TransferId>,
+    sealed_markers: usize,
+    rng: ChaCha8Rng,
+}
+
+impl World {
+    /// A group with one member.
+    pub(crate) async fn new(seed: u64) -> Self {
+        let clock = TestClock::running();
+        let relay = RecordingRelay::start(&clock).await;
+        let mut founder = Device::new(&clock).await;
+        let created = founder.api().create_group(CreateGroup {
+            name: "Home".to_owned(),
+            address: relay.address(),
+            access_token: None,
+        });
+        let group = created.await.unwrap().group;
+        founder.enter(group).await;
+        let mut model = Model::default();
+        model.members.insert(0);
+        Self {
+            devices: vec![founder],
+            relay,
+            clock,
+            model,
+            transfers: BTreeMap::new(),
+            sealed_markers: 0,
+            rng: ChaCha8Rng::seed_from_u64(seed),
+        }
+    }
+
+    /// Reads every profile once more, also those of the removed devices.
+    pub(crate) async fn close(mut self) {
+        for device in 0..self.devices.len() {
+            self.devices[device].start(Mode::Command).await;
+            self.read_everything(device).await;
+            self.devices[device].stop().await;
+        }
+        self.relay.set_up(false).await;
+        self.check_sealed();
+        assert!(self.sealed_markers > 0, "the relay has recorded no text");
+    }
+
+    pub(crate) fn pick<T>(&mut self, choices: impl IntoIterator<Item = T>) -> Option<T> {
+        let mut choices: Vec<T> = choices.into_iter().collect();
+        let index = (self.rng.next_u32() as usize).checked_rem(choices.len())?;
+        Some(choices.swap_remove(index))
+    }
+
+    /// Lets the running members send and receive, and then ends the commands.
+    pub(crate) async fn finish_step(&mut self) {
+        for member in self.model.members.clone() {
+            if self.devices[member].mode() == Some(Mode::Resident) {
+                self.model.allow_timers(member, self.clock.now_ms());
+            }
+        }
+        if self.relay.is_up() {
+            // What one member sends in the first round, all others have after the second.
+            for &member in self.model.members.iter().chain(&self.model.members) {
+                self.exchange(member).await;
+            }
+        }
+        for device in &mut self.devices {
+            if device.mode() == Some(Mode::Command) {
+                device.stop().await;
+            }
+        }
+        self.check_sealed();
+    }
+
+    /// Runs all members until each lists what the model says, and stops those that were off.
+    pub(crate) async fn converge(&mut self) {
+        self.relay.set_up(true).await;
+        let mut were_off = self.model.members.clone();
+        were_off.retain(|&member| self.devices[member].mode().is_none());
+        for &member in &were_off {
+            self.devices[member].start(Mode::Resident).await;
+        }
+        let deadline = Instant::now() + TIMEOUT;
+        self.finish_step().await;
+        for member in self.model.members.clone() {
+            loop {
+                let listed: Vec<_> = self.list(member).await.iter().map(marker_of).collect();
+                let wrong = self.model.outstanding(member, &listed, self.clock.now_ms());
+                if wrong.is_empty() {
+                    break;
+                }
+                assert!(
+                    Instant::now() < deadline,
+                    "device {member} is behind with the messages {wrong:?}: it lists {listed:?}"
+                );
+                self.finish_step().await;
+            }
+        }
+        self.model.converge();
+        self.finish_step().await;
+        for member in were_off {
+            self.devices[member].stop().await;
+        }
+    }
+
+    /// A command isn't told to fetch, because it has to do that by itself.
+    async fn exchange(&self, member: usize) {
+        let device = &self.devices[member];
+        match device.mode() {
+            None => return,
+            Some(Mode::Resident) => device.fetch().await,
+            Some(_) => {}
+        }
+        device.flush().await;
+        for message in self.model.deleted_by(member) {
+            if let Some(id) = self.transfers.get(&message) {
+                let what = format!("the file of the deleted message {message} leaves the relay");
+                until(&what, || !self.relay.has_chunks_of(id)).await;
+            }
+        }
+    }
+
+    /// Opens every new envelope with its recipient's key.
+    pub(crate) fn check_sealed(&mut self) {
+        for envelope in self.relay.take_envelopes() {
+            let mut devices = self.devices.iter().enumerate();
+            let opened = devices.find_map(|(to, device)| {
+                Some((to, envelope.open(&device.secrets().noise).ok()?.body))
+            });
+            let (to, body) = opened.expect("every envelope is for one of the devices");
+            let lifetime_s = Attributes::of_body(&body).lifetime_s;
+            for marker in Marker::all_in(&String::from_utf8_lossy(&body)) {
+                if let Some(fault) = self.model.fault_in_sealing(marker, to, lifetime_s) {
+                    panic!("{marker} was sealed for device {to}, but {fault}");
+                }
+                if let Some(offer) = FileOffer::of_body(&body) {
+                    self.transfers.insert(marker.message, *offer.access.id());
+                }
+                self.sealed_markers += 1;
+            }
+        }
+    }
+}
