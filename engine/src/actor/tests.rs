@@ -51,16 +51,19 @@ impl Home {
     async fn open(&self) -> Result<ActorHandle, OpenError> {
         let key_store: Arc<dyn KeyStore> = Arc::<MemoryStore>::clone(&self.keys);
         let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(&self.clock);
-        start(OpenOptions {
-            directory: self.directory.path().to_owned(),
-            namespace: Self::namespace(),
-            profile_id: self.profile,
-            relay: None,
-            device_name: "Laptop".to_owned(),
-            key_store,
-            clock,
-            max_payload_bytes: None,
-        })
+        start(
+            OpenOptions {
+                directory: self.directory.path().to_owned(),
+                namespace: Self::namespace(),
+                profile_id: self.profile,
+                relay: None,
+                device_name: "Laptop".to_owned(),
+                key_store,
+                clock,
+                max_payload_bytes: None,
+            },
+            Receiving::WithHandler,
+        )
         .await
     }
 
