@@ -48,7 +48,8 @@ export class Transfers {
   async start(): Promise<void> {
     await this.#removeDownloads(FINISHED_LIFE_MS);
     for (const [key, record] of await this.#context.store.records<DownloadRecord>("download")) {
-      if (!record.isFinished && record.name !== null && !this.#downloads.has(inGroup(key[1], key[2]))) this.download(record);
+      if (!record.isFinished && record.name !== null && !this.#downloads.has(inGroup(key[1], key[2])))
+        this.download(record);
     }
     await this.refresh();
   }
@@ -136,7 +137,8 @@ export class Transfers {
     const finished = [...this.#downloads].filter(([, { state }]) => state === "done");
     if (finished.length === 0) return;
     const records = await this.#context.store.records<DownloadRecord>("download");
-    for (const [name] of finished) if (!records.some(([key]) => inGroup(key[1], key[2]) === name)) this.#downloads.delete(name);
+    for (const [name] of finished)
+      if (!records.some(([key]) => inGroup(key[1], key[2]) === name)) this.#downloads.delete(name);
   }
 
   async #matchUploads(): Promise<void> {
