@@ -249,6 +249,11 @@ impl World {
         );
         admitter.flush().await;
         joiner.fetch().await;
+        until_async("the joiner shows its words", async || {
+            let join = joiner.view().await.join;
+            join.is_some_and(|join| !join.words.is_empty())
+        })
+        .await;
         joiner.api().words_same(joiner.args()).await.unwrap();
         until_async("the device has joined with its history", async || {
             let view = joiner.view().await;
