@@ -66,10 +66,27 @@ fn texts(messages: &[MessageView]) -> Vec<&str> {
 
 #[cfg(target_os = "linux")]
 fn fill(path: &Path) {
-    let mut ballast = fs::File::create(path).unwrap();
+    let ballast = fs::File::options().create(true).append(true).open(path);
+    let mut ballast = ballast.unwrap();
     for size in [1 << 20, 4_096] {
         while ballast.write_all(&vec![0; size]).is_ok() {}
     }
+}
+
+/// Fills the disk and writes, until a write fails. Returns how many succeeded, and the error. One
+/// can succeed because a store that becomes idle gives the space of its WAL back.
+#[cfg(target_os = "linux")]
+async fn write_until_refused<T>(
+    ballast: &Path,
+    write: impl AsyncFn(u64) -> Result<T, Error>,
+) -> (u64, Error) {
+    for accepted in 0..10 {
+        fill(ballast);
+        if let Err(error) = write(accepted).await {
+            return (accepted, error);
+        }
+    }
+    panic!("a full disk takes every write");
 }
 
 #[cfg(target_os = "linux")]
@@ -89,35 +106,44 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart() {
     } = Pair::new().await;
     app.send(&group, "before").await;
     let ballast = disk.join("ballast");
-    fill(&ballast);
-    let args = SendMessage {
-        reply_to: None,
-        id: None,
-        group: group.clone(),
-        text: "x".repeat(60_000),
+    let long = "x".repeat(60_000);
+    let send = async |_| {
+        let args = SendMessage {
+            reply_to: None,
+            id: None,
+            group: group.clone(),
+            text: long.clone(),
+        };
+        app.controller.send_message(args).await
     };
-    let refused = app.controller.send_message(args).await.err();
+    let (accepted, refused) = write_until_refused(&ballast, send).await;
     let full = Error::new(ErrorCode::Storage)
         .with_word("kind", "full")
         .with_reason("full");
-    assert_eq!(refused, Some(full));
-    let mute = Mute {
-        until_ms: Some(app.clock.now_ms() + 60_000),
+    assert_eq!(refused, full);
+    let mut kept = vec!["before"];
+    kept.extend((0..accepted).map(|_| long.as_str()));
+    let first_ms = app.clock.now_ms() + 600_000;
+    let mute = async |attempt| {
+        let until_ms = Some(first_ms + attempt);
+        app.controller.mute(Mute { until_ms }).await
     };
-    assert!(app.controller.mute(mute).await.is_err(), "it was not kept");
+    let (accepted, _) = write_until_refused(&ballast, mute).await;
     let view = app.controller.view().await;
-    assert_eq!(view.settings.muted_until_ms, None, "and is not claimed");
+    let last_accepted = accepted.checked_sub(1).map(|attempt| first_ms + attempt);
+    assert_eq!(view.settings.muted_until_ms, last_accepted);
     assert_eq!(view.screen, Screen::Ready);
-    assert_eq!(texts(&app.messages(&group).await), ["before"]);
+    assert_eq!(texts(&app.messages(&group).await), kept);
 
     // What can be read is there after a start, too.
     phone.controller.quit().await;
     let app = app.restart(data.path(), "laptop").await;
     assert_eq!(app.controller.view().await.screen, Screen::Ready);
-    assert_eq!(texts(&app.messages(&group).await), ["before"]);
+    assert_eq!(texts(&app.messages(&group).await), kept);
     fs::remove_file(&ballast).unwrap();
     app.send(&group, "after").await;
-    assert_eq!(texts(&app.messages(&group).await), ["before", "after"]);
+    kept.push("after");
+    assert_eq!(texts(&app.messages(&group).await), kept);
     app.controller.quit().await;
 }
 

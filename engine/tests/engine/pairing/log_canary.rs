@@ -35,6 +35,8 @@ async fn the_log_tells_no_text_name_key_token_or_address() {
         |device: &super::devices::Device| device.engine.connection().code() != "connected";
     until("both lose the relay", || offline(&a) && offline(&b)).await;
     a.engine.send_text("CanaryText").await.unwrap();
+    // A text waits for the inbox, but a manifest is pushed at once.
+    a.engine.remove(b.engine.me().id).await.unwrap();
     // A session that breaks fails the push too, before any attempt to connect.
     let has_tried = || log.text().contains("no push session");
     until("connecting to push fails", has_tried).await;
