@@ -1,7 +1,6 @@
 # Three relays on PostgreSQL behind HAProxy (docs/relay/cluster.md). In this folder:
 #   printf 'RELAY_KEY=%s\nDATABASE_PASSWORD=%s\n' "$(openssl rand -hex 32)" "$(openssl rand -hex 16)" >.env
 #   docker compose up --detach --build
-#   docker compose exec relay1 sealpost-relay make-private
 #   docker compose exec relay1 sealpost-relay token new NAME
 #   docker compose exec relay1 sealpost-relay address --host HOST
 # Keep .env secret, and back it up: without the key, every device needs a new address.
@@ -13,6 +12,7 @@ x-relay: &relay
     dockerfile: packaging/Containerfile
   environment:
     TRUESEAL_RELAY_KEYPAIR_HEX: ${RELAY_KEY:?see the top of compose.yaml}
+    TRUESEAL_RELAY_ACCESS: private
     TRUESEAL_RELAY_STORE_TYPE: postgres
     TRUESEAL_RELAY_STORE_POSTGRES_DSN: host=database user=sealpost password='${DATABASE_PASSWORD}'
     TRUESEAL_RELAY_LISTEN_WEB: ":7703"

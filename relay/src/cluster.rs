@@ -41,7 +41,7 @@ use crate::files::Files;
 use crate::start_error::StartError;
 
 pub use import::{ImportError, Imported};
-pub use operator::open_operator;
+pub use operator::{is_unused, open_operator};
 pub use transfers::BucketError;
 
 /// A connection to the store of a cluster. It reconnects by itself until it is dropped, and runs on

@@ -127,7 +127,10 @@ impl EmbeddedRelay {
         let profile = self.context.profile().ok_or(ErrorCode::Closed)?;
         let now_ms = self.context.now_ms();
         blocking(move || {
-            let is_private = is_private(&profile);
+            // A lost setting must not open a relay whose store is private.
+            let is_unset = RELAY_PRIVATE.get(&profile).is_none();
+            let is_private = is_private(&profile)
+                || (is_unset && Operator::open(&store_path(&profile))?.is_private()?);
             RELAY_PRIVATE.update(&profile, |stored| *stored = Some(is_private))?;
             let operator = Operator::open(&store_path(&profile))?;
             operator.set_private(is_private)?;

@@ -84,14 +84,32 @@ async fn new_relay_is_private_and_serves_own_and_allowed_groups() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn relay_from_before_stays_open_and_can_keep_its_devices() {
+async fn private_relay_stays_private_without_its_setting() {
     let data = tempfile::tempdir().unwrap();
-    let host = App::fresh(data.path(), "host").await;
+    let host = host_without_setting(data.path(), true).await;
+    assert!(host.controller.view().await.relay.is_private);
+    assert!(host.controller.relay_users().await.unwrap().is_private);
+}
+
+/// An app whose relay has run, and whose profile doesn't say whether it is private.
+async fn host_without_setting(data: &Path, is_private: bool) -> App {
+    let host = App::fresh(data, "host").await;
     host.start_group().await;
+    let mode = SetRelayPrivate {
+        is_private,
+        keep_devices: false,
+    };
+    host.controller.set_relay_private(mode).await.unwrap();
     let profile = host.controller.client.context.profile().unwrap();
     RELAY_PRIVATE.set(&profile, &None).unwrap();
     drop(profile);
-    let host = host.restart(data.path(), "host").await;
+    host.restart(data, "host").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn relay_from_before_stays_open_and_can_keep_its_devices() {
+    let data = tempfile::tempdir().unwrap();
+    let host = host_without_setting(data.path(), false).await;
     let mut relay = host.controller.view().await.relay;
     assert!(!relay.is_private);
 

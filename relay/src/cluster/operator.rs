@@ -33,6 +33,17 @@ pub fn open_operator(config: &ClusterConfig) -> Result<Operator, AccessError> {
     }))
 }
 
+/// Whether a cluster has neither stored a blob nor imported a store. Blocks.
+///
+/// # Errors
+///
+/// Why the database can't be used.
+pub fn is_unused(config: &ClusterConfig) -> Result<bool, AccessError> {
+    let query = "SELECT last_value IS NULL FROM pg_catalog.pg_sequences
+        WHERE schemaname = current_schema() AND sequencename = 'blob_ids'";
+    open_operator(config)?.read(|sql| Ok(sql.value(query, &[])?))
+}
+
 struct Tables {
     database: Arc<Database>,
     _closing: DropGuard,

@@ -68,11 +68,33 @@ impl ClusterRegistrations {
         let generation = rows.first().ok_or(DatabaseError::Damaged)?.try_get(0)?;
         let source = Arc::downgrade(&primary);
         if self.registry().generation != Some(generation) || !lock(&self.source).ptr_eq(&source) {
+            self.keep_private(&primary).await?;
             let is_private = self.is_private;
             let read =
                 (self.database).read(move |sql| access_table::read_registry(sql, None, is_private));
             *lock(&self.registry) = Arc::new(read.await?.ok_or(DatabaseError::Damaged)?);
             *lock(&self.source) = source;
+        }
+        Ok(())
+    }
+
+    /// Closes tables that are open but no newer than the private ones that this relay has read. They
+    /// are an old dump or a new cluster, because `make-open` raises the generation.
+    async fn keep_private(&self, primary: &Primary) -> Result<(), DatabaseError> {
+        let known = self.registry();
+        if self.is_private.is_some() || !known.is_private {
+            return Ok(());
+        }
+        let close = "UPDATE access SET is_private = true, generation = $1::bigint + 1
+            WHERE NOT is_private AND generation <= $1 RETURNING generation";
+        let closed = self
+            .database
+            .query(primary, close, &[&known.generation])
+            .await?;
+        if !closed.is_empty() {
+            tracing::warn!(
+                "the database was replaced; the relay stays private, so check its tokens"
+            );
         }
         Ok(())
     }

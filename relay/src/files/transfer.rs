@@ -345,7 +345,10 @@ impl Upload for LocalUpload {
             // Of several uploads that would fill the disk together, some stop while one still fits.
             if let rest @ 1.. = record.unreserved_bytes() {
                 this.local
-                    .check_disk(rest + this.local.promised_bytes(&this.id))?;
+                    .check_disk(match this.local.promised_bytes(&this.id) {
+                        0 => rest,
+                        promised => record.missing_bytes() + promised,
+                    })?;
             }
             this.local.ledger().grow(&request, &record)?;
             this.save(&locked, record)

@@ -58,18 +58,22 @@ pub(super) fn check_not_moved(setup: &Setup) -> Result<(), Explanation> {
     ))
 }
 
-/// Refuses to leave a private store for a cluster that is open and has no tokens, as when another
-/// relay was started before `migrate`. Call it once the database answers. Blocks.
+/// Refuses to leave a store for a cluster that another relay has created before `migrate`: one that
+/// is unused, or one without access rules if the store is private. Call it once the database
+/// answers. Blocks.
 pub(super) fn check_migrated(setup: &Setup, what: &str) -> Result<(), Explanation> {
     let Some(config) = cluster(setup).filter(|_| may_need_migration(setup)) else {
         return Ok(());
     };
-    let would_open = || -> Result<bool, AccessError> {
+    let lacks_store = || -> Result<bool, AccessError> {
+        if cluster::is_unused(&config)? {
+            return Ok(true);
+        }
         let new = cluster::open_operator(&config)?;
         let is_blank = !new.is_private()? && new.token_names()?.is_empty();
         Ok(is_blank && Operator::open(&setup.config.store_path)?.is_private()?)
     };
-    match would_open() {
+    match lacks_store() {
         Ok(false) => Ok(()),
         Err(AccessError::Database(error)) => {
             Err(Explanation::new(what, format!("{error}."), "try again."))

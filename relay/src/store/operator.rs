@@ -213,7 +213,7 @@ impl Operator {
         Ok(keys.into_iter().collect())
     }
 
-    fn read<T: Default + Send>(
+    pub(crate) fn read<T: Default + Send>(
         &self,
         query: impl FnOnce(&dyn Sql) -> Result<T, AccessError> + Send,
     ) -> Result<T, AccessError> {

@@ -19,6 +19,15 @@ fn stopped_private_relay() -> anyhow::Result<RelayProcess> {
     Ok(relay)
 }
 
+/// Starts another relay with the key of `relay`, and with an empty folder.
+fn start_beside(relay: &RelayProcess, server: &Postgres) -> anyhow::Result<RelayProcess> {
+    let key = sealpost_relay::key_file::load(&relay.folder().join("keypair.hex"))?;
+    let mut second = member(&Postgres::dsn(&[server]), &key, &[])?;
+    second.resume()?;
+    wait_for_readiness(&second, true)?;
+    Ok(second)
+}
+
 /// Waits until the relay has reconnected, and has refused the database for `cause`.
 fn expect_waiting(relay: &RelayProcess, cause: &str) -> anyhow::Result<()> {
     let has_decided = |log: &String| log.contains(cause) || log.contains("is back");
@@ -49,6 +58,35 @@ async fn running_relay_waits_for_the_whole_dump_and_stays_private() -> anyhow::R
         .map(drop)
 }
 
+#[tokio::test]
+async fn running_relay_stays_private_when_a_new_one_fills_the_recreated_database()
+-> anyhow::Result<()> {
+    let server = Postgres::start()?;
+    let first = start(&Postgres::dsn(&[&server]))?;
+    make_private(&first)?;
+    ensure!(push(&first, b"for a stranger").await?.is_err());
+    server.dump_and_recreate()?;
+    expect_waiting(&first, "holds no relay's data")?;
+    let _second = start(&Postgres::dsn(&[&server]))?;
+    wait_for_readiness(&first, true)?;
+    ensure!(push(&first, b"for a stranger").await?.is_err());
+    ensure!(server.relay_sql("SELECT is_private FROM access")? == "t");
+    run(&first, &["make-open"]).unwrap();
+    ensure!(push(&first, b"for a stranger").await? == Ok(()));
+    Ok(())
+}
+
+#[test]
+fn open_store_is_not_left_for_a_cluster_that_another_relay_has_created() -> anyhow::Result<()> {
+    let (server, mut relay) = (Postgres::start()?, RelayProcess::start()?);
+    wait_for_readiness(&relay, true)?;
+    relay.stop()?;
+    configure_for(&mut relay, &server);
+    let _second = start_beside(&relay, &server)?;
+    expect_refusal(&relay, &["token", "list"], "sealpost-relay migrate")?;
+    expect_refusal(&relay, &["run"], "sealpost-relay migrate")
+}
+
 #[test]
 fn neither_a_restart_nor_a_command_fills_a_recreated_database() -> anyhow::Result<()> {
     let server = Postgres::start()?;
@@ -75,10 +113,7 @@ fn start_before_migrate_is_refused_and_migrate_still_works() -> anyhow::Result<(
     };
     expect_refusals()?;
     // Also if a second relay, which has no old store, was started too early.
-    let key = sealpost_relay::key_file::load(&relay.folder().join("keypair.hex"))?;
-    let mut second = member(&Postgres::dsn(&[&server]), &key, &[])?;
-    second.resume()?;
-    wait_for_readiness(&second, true)?;
+    let _second = start_beside(&relay, &server)?;
     expect_refusals()?;
     run(&relay, &["migrate"]).unwrap();
     relay.resume()?;
