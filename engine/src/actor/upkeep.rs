@@ -16,7 +16,9 @@ impl Actor {
         if self.stale.is_some() || self.is_backing_off() {
             return false;
         }
-        let expired = self.group.store.expired(self.clock.now_ms());
+        let now_ms = self.clock.now_ms();
+        self.group.store.set_time(now_ms);
+        let expired = self.group.store.expired(now_ms);
         let positions = expired.unwrap_or_else(|fault| {
             self.rebuild(fault);
             Vec::new()

@@ -159,7 +159,7 @@ fn apply(
         Some(Action::Edit { text, .. }) => {
             edit(connection, target, &text, version)?.then_some(ConversationEvent::Edited(position))
         }
-        Some(Action::Delete { .. }) => return erasure::delete(connection, position, applied),
+        Some(Action::Delete { .. }) => return erasure::delete(connection, position, None, applied),
         _ => None,
     };
     if let Some(event) = event {

@@ -68,7 +68,7 @@ impl Store {
         let written = rows_written(&transaction)?;
         first(&transaction)?;
         for change in changes {
-            write(&transaction, change, identity, &mut applied)?;
+            write(&transaction, change, identity, self.now_ms, &mut applied)?;
         }
         applied.has_written = rows_written(&transaction)? != written;
         transaction.commit().map_err(fault)?;
@@ -97,6 +97,7 @@ fn write(
     transaction: &Transaction<'_>,
     change: &Change,
     identity: Option<&IdentityId>,
+    now_ms: u64,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let run = |sql, values: &[&dyn rusqlite::ToSql]| transaction.write(sql, values);
@@ -158,7 +159,9 @@ fn write(
         }
         Change::MessageStored(message) => store_message(transaction, message, applied),
         Change::TimerDeferred(id) => super::unlisted::defer_timer(transaction, id),
-        Change::MessageDeleted { position } => erasure::delete(transaction, *position, applied),
+        Change::MessageDeleted { position } => {
+            erasure::delete(transaction, *position, Some(now_ms), applied)
+        }
         Change::MessageResent {
             position,
             id,
@@ -328,7 +331,8 @@ fn replace_passed_on(
         .and_then(|text| with_text(&message.body, text, version));
     transaction.write(
         "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
-             expires_at_ms = iif(?8, expires_at_ms, ?6 + 1000 * ?7), passed_on_by = NULL
+             stored_at_ms = ?6, passed_on_by = NULL,
+             expires_at_ms = ?6 + 1000 * coalesce(?7, (SELECT lifetime_s FROM device WHERE ?8))
          WHERE position = ?1",
         params![
             position,

@@ -17,8 +17,15 @@ use super::{Queries as _, Store, integer, number, search};
 use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
 
-/// How many messages are deleted in one transaction.
-const MESSAGES_AT_ONCE: i64 = 200;
+/// How many messages are cleared in one transaction.
+const CLEARED_AT_ONCE: i64 = 200;
+
+/// How many messages expire in one transaction. Their ids are random, so small transactions would
+/// rewrite the same index pages again and again.
+const EXPIRED_AT_ONCE: i64 = 4_000;
+
+/// The size of the bodies that expire in one transaction, all of which is zeroed through the WAL.
+const EXPIRED_BYTES_AT_ONCE: u64 = 8 << 20;
 
 /// The largest file that is vacuumed, not counting free pages. The WAL grows to this size.
 const VACUUM_BYTES_MAX: i64 = 32 << 20;
@@ -27,20 +34,36 @@ const VACUUM_BYTES_MAX: i64 = 32 << 20;
 const VACUUM_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Deletes a message. It leaves a tombstone, so that no copy and no repeated send revives it.
+///
+/// The tombstone of a passed-on message that has expired by `now_ms` names nobody. The admitter
+/// chose that expiry, and must not be able to suppress the author's own copy with it.
 pub(super) fn delete(
     connection: &Connection,
     position: u64,
+    now_ms: Option<u64>,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let key = [integer(position)];
-    let sql = format!("SELECT id, {IS_OFFER} FROM message WHERE position = ?1");
-    let Some((id, had_files)) = connection.first(&sql, key, |row| row.try_into())? else {
+    let sql = format!(
+        "SELECT id, {IS_OFFER}, (passed_on_by IS NOT NULL AND expires_at_ms <= ?2) IS TRUE
+         FROM message WHERE position = ?1"
+    );
+    let values = params![integer(position), now_ms.map(integer)];
+    let Some((id, had_files, is_anonymous)) =
+        connection.first(&sql, values, |row| row.try_into())?
+    else {
         return Ok(());
     };
-    for sql in [
+    let tombstone = if is_anonymous {
+        "INSERT OR IGNORE INTO deleted (author, app_id)
+         SELECT '', substr(id, 1, 16) FROM message WHERE position = ?1"
+    } else {
         "INSERT OR IGNORE INTO deleted (author, app_id, own_id)
          SELECT author, app_id, iif(own, id, NULL) FROM message
-         WHERE position = ?1 AND app_id IS NOT NULL",
+         WHERE position = ?1 AND app_id IS NOT NULL"
+    };
+    for sql in [
+        tombstone,
         "UPDATE counted SET position = NULL, body = NULL WHERE position = ?1",
         "DELETE FROM search WHERE rowid = ?1",
         "DELETE FROM message WHERE position = ?1",
@@ -73,16 +96,27 @@ impl Store {
 
     /// The next positions of messages that have expired.
     pub(crate) fn expired(&self, now_ms: u64) -> Result<Vec<u64>, StorageFault> {
-        self.positions(
-            "SELECT position FROM message WHERE expires_at_ms <= ?1 LIMIT ?2",
-            now_ms,
-        )
+        let sql = "SELECT position, length(body) FROM message WHERE expires_at_ms <= ?1 LIMIT ?2";
+        let values = params![integer(now_ms), EXPIRED_AT_ONCE];
+        let rows = self.connection.all(sql, values, |row| {
+            let (position, bytes) = row.try_into().map_err(fault)?;
+            Ok((number(position)?, number(bytes)?))
+        })?;
+        let mut room = EXPIRED_BYTES_AT_ONCE;
+        let fitting = rows.into_iter().map_while(|(position, bytes)| {
+            let has_room = room > 0;
+            room = room.saturating_sub(bytes);
+            has_room.then_some(position)
+        });
+        Ok(fitting.collect())
     }
 
     /// The next positions of messages up to `last`.
     pub(crate) fn positions_through(&self, last: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position FROM message WHERE position <= ?1 ORDER BY position LIMIT ?2";
-        self.positions(sql, last)
+        let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
+        self.connection
+            .all(sql, params![integer(last), CLEARED_AT_ONCE], read)
     }
 
     /// Begins to clear the history, and returns the last position that is to go.
@@ -117,12 +151,6 @@ impl Store {
         let sql = "VACUUM; UPDATE device SET wants_vacuum = 0";
         self.connection.execute_batch(sql).map_err(fault)?;
         Ok(None)
-    }
-
-    fn positions(&self, sql: &str, bound: u64) -> Result<Vec<u64>, StorageFault> {
-        let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
-        self.connection
-            .all(sql, params![integer(bound), MESSAGES_AT_ONCE], read)
     }
 }
 

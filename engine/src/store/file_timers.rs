@@ -30,14 +30,21 @@ pub(super) fn kept_seconds(message: &NewMessage, attributes: &Attributes) -> Opt
 }
 
 impl Store {
-    /// Starts the timer of a message whose transfer has ended, unless it has none or that runs.
+    /// Starts the timer of a message whose transfer has ended, unless it has none or that runs. The
+    /// timer of an unlisted message keeps waiting for its listing, but no longer for the transfer.
     pub(crate) fn start_timer(&self, position: u64, now_ms: u64) -> Result<Applied, StorageFault> {
         let sql = "SELECT body FROM message WHERE position = ?1";
         let body: Option<Vec<u8>> = self.connection.optional(sql, [integer(position)])?;
         let mut applied = Applied::default();
         if let Some(seconds) = body.and_then(|body| Attributes::of_body(&body).lifetime_s) {
+            self.connection.write(
+                "UPDATE message SET unlisted_lifetime_ms = 1000 * ?2
+                 WHERE position = ?1 AND unlisted_lifetime_ms > 1000 * ?2",
+                params![integer(position), seconds],
+            )?;
             let sql = "UPDATE message SET expires_at_ms = ?2 + 1000 * ?3
-                WHERE position = ?1 AND expires_at_ms > ?2 + 1000 * ?3 RETURNING id";
+                WHERE position = ?1 AND expires_at_ms > ?2 + 1000 * ?3
+                    AND unlisted_lifetime_ms IS NULL RETURNING id";
             let values = params![integer(position), integer(now_ms), seconds];
             let id = self.connection.optional(sql, values)?;
             applied.changed.extend(id.map(MessageId::from_bytes));

@@ -42,7 +42,7 @@ pub(crate) struct OfferRow {
 }
 
 /// Notes that `message` has replaced the passed-on message at `position`, which had `passed_on` as
-/// its body. An offer's lifetime then counts from now, not from a time that the admitter chose.
+/// its body.
 pub(super) fn note_replaced(
     connection: &Connection,
     position: i64,
@@ -57,8 +57,8 @@ pub(super) fn note_replaced(
         return Ok(());
     }
     connection.write(
-        "UPDATE message SET replaces_offer = ?2, stored_at_ms = ?3 WHERE position = ?1",
-        params![position, old != new, integer(message.stored_at_ms)],
+        "UPDATE message SET replaces_offer = ?2 WHERE position = ?1",
+        params![position, old != new],
     )?;
     connection.write("UPDATE device SET cleanups_due = cleanups_due + 1", [])
 }

@@ -40,3 +40,31 @@ impl Store {
         transaction.commit().map_err(fault)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::conversation::{Attributes, Serial};
+
+    use crate::core::step::Change;
+    use crate::store::actions::tests::text;
+    use crate::store::tests::Home;
+
+    #[test]
+    fn neither_the_end_of_a_transfer_nor_a_backup_starts_a_deferred_timer() {
+        let home = Home::new();
+        let (mut store, mut row) = (home.open(), text(2, 1, "unseen"));
+        let mut attributes = Attributes::default();
+        (attributes.serial, attributes.lifetime_s) = (Some(Serial::after((0, 0))), Some(5));
+        row.body = attributes.add_to(&row.body);
+        let deferred = Change::TimerDeferred(row.id);
+        store
+            .apply(&[Change::MessageStored(row), deferred], None)
+            .unwrap();
+        store.start_timer(1, 3_000).unwrap();
+        store.set_time(60_000);
+        let records = store.backup_messages(0, 1).unwrap();
+        assert_eq!(records[0].expires_at_ms, Some(65_000));
+        store.mark_listed(&[1], 90_000).unwrap();
+        assert_eq!(store.next_expiry_ms(), Ok(Some(95_000)));
+    }
+}

@@ -187,3 +187,41 @@ fn clearing_or_the_end_of_the_group_stops_an_import() {
         assert_eq!(shown(&store), []);
     }
 }
+
+#[test]
+fn a_deletion_suppresses_the_authors_copy_but_the_admitters_expiry_does_not() {
+    let home = Home::new();
+    let mut store = home.open();
+    let offer = offered(&mut store, 3);
+    let mut forged = [1, 2, 3].map(|id| part(text(2, id, "forged")));
+    for (part, at_ms) in forged.iter_mut().zip([6_000, 9_000, 6_000]) {
+        part.expires_at_ms = Some(at_ms);
+    }
+    import(&store, &offer, &forged);
+    store.set_time(6_000);
+    let [expired, by_user] = [1, 2].map(|position| Change::MessageDeleted { position });
+    let by_author = action(2, 10, &delete(3));
+    store.apply(&[expired, by_user, by_author], None).unwrap();
+    assert_eq!(store.deletion_count(), Ok(3));
+    let real = [1, 2, 3].map(|id| Change::MessageStored(text(2, id, &format!("real {id}"))));
+    store.apply(&real, None).unwrap();
+    assert_eq!(shown(&store), texts([("real 1", false)]));
+}
+
+#[test]
+fn the_authors_copy_keeps_none_of_the_admitters_times() {
+    let home = Home::new();
+    let mut store = home.open();
+    let offer = offered(&mut store, 1);
+    let mut forged = part(text(2, 1, "forged"));
+    forged.expires_at_ms = Some(6_000);
+    import(&store, &offer, &[forged]);
+    let real = text(2, 1, "real");
+    let stored_at_ms = real.stored_at_ms;
+    store.apply(&[Change::MessageStored(real)], None).unwrap();
+    assert_eq!(store.next_expiry_ms(), Ok(None));
+    assert_eq!(
+        store.messages_after(0, 1).unwrap()[0].stored_at_ms,
+        stored_at_ms
+    );
+}
