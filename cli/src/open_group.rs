@@ -69,21 +69,28 @@ impl OpenGroup<'_> {
             .await
     }
 
-    /// Learns of the changes that wait on the relay, and warns if that can't be finished. Returns
-    /// whether the group is up to date.
-    pub(crate) async fn prepare_to_write(&self) -> Result<bool, Error> {
-        let freshness = match self.api.prepare_to_write(self.args()).await {
+    /// Learns of the changes that wait on the relay, without starting downloads or timers.
+    pub(crate) async fn read_inbox(&self) -> Result<Freshness, Error> {
+        match self.api.prepare_to_write(self.args()).await {
             // The app or the daemon of release 0.2 may still be running after an upgrade.
             Err(error) if error.code == ErrorCode::InvalidRequest && error.reason == "method" => {
-                return self.api.catch_up(self.args()).await;
+                Ok(match self.api.catch_up(self.args()).await? {
+                    true => Freshness::Current,
+                    false => Freshness::Offline,
+                })
             }
-            answer => answer?,
-        };
+            answer => answer,
+        }
+    }
+
+    /// Reads the inbox, and warns if that can't be finished.
+    pub(crate) async fn prepare_to_write(&self) -> Result<(), Error> {
+        let freshness = self.read_inbox().await?;
         if freshness == Freshness::Overdue {
             self.output
                 .note("not-caught-up", "not-caught-up", &Value::Null);
         }
-        Ok(freshness == Freshness::Current)
+        Ok(())
     }
 
     pub(crate) async fn outbox(&self, message: Option<&String>) -> Result<OutboxView, Error> {

@@ -91,6 +91,7 @@ async fn resume(
         let state = files_of(message).map(|files| files.transfer.state);
         state.is_some_and(|state| state == TransferState::Paused || is_running(state))
     };
+    group.prepare_to_write().await?;
     let messages = match position {
         Some(position) => vec![message_at(group, position).await?.ok_or_else(unknown)?],
         None => newest_first(group, usize::MAX, is_unfinished).await?,

@@ -29,10 +29,22 @@ pub(super) async fn page_after(
     group: &OpenGroup<'_>,
     after: u64,
 ) -> Result<Vec<view::MessageView>, Failure> {
+    at_most_after(group, after, u64::MAX).await
+}
+
+/// Like [`page_after`], with `count` messages at most.
+pub(super) async fn at_most_after(
+    group: &OpenGroup<'_>,
+    after: u64,
+    count: u64,
+) -> Result<Vec<view::MessageView>, Failure> {
+    if count == 0 {
+        return Ok(Vec::new());
+    }
     let page = group.api.messages_after(view::MessagesAfter {
         group: group.id.clone(),
         after,
-        limit: PAGE_ROWS,
+        limit: PAGE_ROWS.min(count.try_into().unwrap_or(PAGE_ROWS)),
     });
     Ok(page.await?)
 }

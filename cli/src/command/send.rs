@@ -57,8 +57,9 @@ pub(super) async fn wait_for_receipts(
     // Until the members' announcements are read, none of them seems to send receipts.
     let mut is_current = false;
     loop {
-        let prepared = timeout_at(deadline, group.prepare_to_write());
-        is_current = is_current || prepared.await.unwrap_or(Ok(false))?;
+        if !is_current && let Ok(freshness) = timeout_at(deadline, group.read_inbox()).await {
+            is_current = freshness? != view::Freshness::Offline;
+        }
         let report = ReceiptReport::from(group.message(message_id).await?);
         let awaited = report.awaited.clone();
         if is_current && awaited.is_empty() {

@@ -21,7 +21,7 @@ use self::printed::{Part, Printed};
 use super::files::is_incoming;
 use super::files::save_all::Saver;
 use super::members::membership;
-use super::messages::page_after;
+use super::messages::at_most_after;
 use super::pair::admission_report;
 use super::send::queue;
 use crate::arguments::Tail;
@@ -206,12 +206,16 @@ impl Follower<'_> {
         let output = self.group.output;
         let mut after = self.args.after.max(from.saturating_sub(1));
         while after < self.printed {
-            let mut page = page_after(self.group, after).await?;
+            let mut page = at_most_after(self.group, after, self.printed - after).await?;
             page.retain(|message| message.position <= self.printed);
             let last = page.last().map_or(self.printed, |last| last.position);
+            // An author's copy may have replaced a passed-on offer, which wasn't saved.
+            let mut to_save = incoming_files(&page);
+            to_save.retain(|position| !self.messages.has_authors_copy(*position));
             let mut reports = self.messages.compare(after + 1..=last, page);
             reports.retain(|report| output.json || !matches!(report, Report::Delivered(_)));
             output.print_all(reports)?;
+            self.save(to_save).await?;
             after = last;
         }
         self.print_messages().await
@@ -236,34 +240,30 @@ impl Follower<'_> {
 
     /// Prints the next messages and begins to save their files. Returns whether there were any.
     async fn print_page(&mut self) -> Result<bool, Failure> {
-        let mut page = page_after(self.group, self.printed).await?;
+        // Reading a message can start its timer, so no more are read than will be printed.
+        let page =
+            at_most_after(self.group, self.printed, self.remaining.unwrap_or(u64::MAX)).await?;
         if let Some(remaining) = &mut self.remaining {
-            page.retain(|message| {
-                let is_allowed = *remaining > 0;
-                *remaining -= u64::from(is_allowed && is_incoming(message));
-                is_allowed
-            });
+            *remaining -= page.iter().filter(|message| is_incoming(message)).count() as u64;
         }
         let Some(last) = page.last() else {
             return Ok(false);
         };
         self.printed = last.position;
-        let has_files = |message: &&view::MessageView| {
-            is_incoming(message) && matches!(message.content, Content::Files(_))
-        };
-        let to_save: Vec<_> = page
-            .iter()
-            .filter(has_files)
-            .map(|message| message.position)
-            .collect();
+        let to_save = incoming_files(&page);
         let reports = page.into_iter().map(|message| self.messages.add(message));
         self.group.output.print_all(reports)?;
+        self.save(to_save).await?;
+        Ok(true)
+    }
+
+    async fn save(&mut self, positions: Vec<u64>) -> Result<(), Failure> {
         if let Some(saver) = &mut self.saver {
-            for position in to_save {
+            for position in positions {
                 saver.add(position).await?;
             }
         }
-        Ok(true)
+        Ok(())
     }
 
     async fn print_members(&mut self) -> Result<(), Failure> {
@@ -315,4 +315,12 @@ impl Follower<'_> {
             reason: connection.reason,
         }))
     }
+}
+
+/// The positions of the messages with files from other devices.
+fn incoming_files(page: &[view::MessageView]) -> Vec<u64> {
+    page.iter()
+        .filter(|message| is_incoming(message) && matches!(message.content, Content::Files(_)))
+        .map(|message| message.position)
+        .collect()
 }

@@ -129,3 +129,31 @@ fn send_downloads_no_file_and_leaves_what_it_fetched_unread_for_tail() {
     let shown = group.succeed("guest", &["tail", "--count", "1"]);
     assert!(Value::from(shown).to_string().contains("report.txt"));
 }
+
+#[test]
+fn tail_with_a_count_starts_only_the_timers_of_what_it_prints() {
+    let group = Group::new();
+    group.succeed("host", &["group", "timer", "1h"]);
+    for text in ["one", "two"] {
+        group.succeed("host", &["send", "--wait", "60", text]);
+    }
+    group.succeed("guest", &["send", "done"]);
+    group.succeed("guest", &["tail", "--count", "1"]);
+    let listed = group.succeed("guest", &["messages"]);
+    let [one, two] = [0, 1].map(|at| listed[at]["disappears_at_ms"].as_u64().unwrap());
+    assert!(one < two, "{listed:?}");
+}
+
+#[test]
+fn save_learns_of_a_deletion_before_it_writes_a_kept_file() {
+    let group = Group::new();
+    let sent = group.succeed("host", &["send", "--wait", "60", "--file", &group.file()]);
+    let [first, second] = ["first", "second"].map(|name| group.folder.path().join(name));
+    group.succeed("guest", &["save", "1", "--to", first.to_str().unwrap()]);
+    let id = sent[0]["message_id"].as_str().unwrap();
+    group.succeed("host", &["delete", "--", id]);
+    let again = ["save", "1", "--to", second.to_str().unwrap()];
+    let ended = Ended::run(group.folder.path(), "guest", &again);
+    assert_eq!(ended.only_code(), "transfer-unknown");
+    assert!(!second.exists());
+}

@@ -13,6 +13,7 @@ use sealpost_protocol::message_id::MessageId;
 use tokio::time::{sleep, timeout};
 
 use super::Engine;
+use crate::core::catch_up::InboxState;
 use crate::core::conversation::{ConversationError, ConversationEvent, Options, Receipts};
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
@@ -201,6 +202,11 @@ impl Engine {
     /// second at most for the relay.
     pub async fn flush_receipts(&self) {
         let flush = async {
+            // Receipts wait for the inbox, as messages do. A closed engine fails the next call.
+            let mut states = self.watch_relay_state();
+            let _ = states
+                .wait_for(|state| state.inbox != InboxState::Fetching)
+                .await;
             if self
                 .actor
                 .call(|device, _, _| Ok(device.handle_flush_receipts()))

@@ -64,6 +64,8 @@ pub(super) const fn unexpected(response: Response) -> Fault {
 impl Transfer {
     /// Creates the transfer on the relay unless it is there. Returns how many chunks it has.
     pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
+        // The inbox may hold a recipient's removal.
+        self.group.engine.wait_for_inbox().await;
         let recipients = self.recipients().await?;
         if recipients.is_empty() {
             return Err(Failure::Removed.into());

@@ -94,11 +94,12 @@ async fn find(
         Some(_) if exit == Exit::Group => unknown(),
         _ => Failure::new("transfer-none", exit),
     };
-    if position.is_none() || stored().await?.is_none() {
-        tokio::select! {
-            fetched = fetch_messages(group) => fetched?,
-            () = &mut limit.interrupt => return Err(cancelled()),
-        }
+    let is_known = position.is_some() && stored().await?.is_some();
+    tokio::select! {
+        fetched = fetch_messages(group), if !is_known => fetched?,
+        // The inbox may hold the message's deletion, or its sender's removal.
+        freshness = group.read_inbox(), if is_known => freshness.map(drop)?,
+        () = &mut limit.interrupt => return Err(cancelled()),
     }
     let mut error = None;
     loop {

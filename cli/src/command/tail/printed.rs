@@ -22,6 +22,7 @@ impl Part {
 
 struct Fingerprint {
     id: String,
+    is_passed_on: bool,
     /// A hash of each [`Part`]. No text is kept, because it may be deleted.
     hashes: [u64; 3],
 }
@@ -39,10 +40,18 @@ impl Printed {
     pub(super) fn add(&mut self, message: MessageView) -> Report {
         let fingerprint = Fingerprint {
             id: message.id.clone(),
+            is_passed_on: message.passed_on_by.is_some(),
             hashes: Part::ALL.map(|part| self.hash(&message, part)),
         };
         self.messages.insert(message.position, fingerprint);
         message.into()
+    }
+
+    /// Whether the message at `position` was printed, and not only as a passed-on copy.
+    pub(super) fn has_authors_copy(&self, position: u64) -> bool {
+        self.messages
+            .get(&position)
+            .is_some_and(|known| !known.is_passed_on)
     }
 
     /// Records a change, and returns its report.
@@ -85,10 +94,12 @@ impl Printed {
             });
         }
         for message in stored {
-            let Some(&Fingerprint { hashes, .. }) = self.messages.get(&message.position) else {
+            let Some(known) = self.messages.get_mut(&message.position) else {
                 reports.push(self.add(message));
                 continue;
             };
+            known.is_passed_on = message.passed_on_by.is_some();
+            let hashes = known.hashes;
             for part in Part::ALL {
                 if hashes[part as usize] != self.hash(&message, part) {
                     reports.push(self.change(message.clone(), part));
@@ -100,7 +111,9 @@ impl Printed {
 
     fn hash(&self, message: &MessageView, part: Part) -> u64 {
         match part {
-            Part::Content => self.hasher.hash_one(message.content.plain_text()),
+            Part::Content => self
+                .hasher
+                .hash_one((message.content.plain_text(), &message.passed_on_by)),
             Part::Reactions => {
                 let reactions = message.reactions.iter().map(|one| (&one.emoji, &one.names));
                 self.hasher.hash_one(Vec::from_iter(reactions))
