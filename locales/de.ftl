@@ -849,6 +849,7 @@ relay-line-starting = Relay hier: startet …
 relay-line-on = Relay hier: an
 relay-line-failed = Relay hier: läuft nicht
 relay-off-about = Ein Relay bewahrt Nachrichten auf, bis die anderen Geräte sie holen. Lesen kann es sie nicht. Solange es aus ist, warten die Gruppen, die es benutzen.
+inbox-overdue-banner = Wartende Nachrichten werden noch abgeholt. Ein inzwischen entferntes Mitglied kann noch erhalten, was jetzt gesendet wird.
 relay-off-banner = Das Relay auf diesem Computer ist aus. Nachrichten warten, bis es wieder an ist.
 relay-on-about = Geräte erreichen es, solange dieser Computer an und im selben Netz ist. Eine Firewall muss die Ports { $receive } und { $push } hereinlassen, für kurze Codes meist auch 7703.
 relay-waiting = Darin warten

@@ -845,6 +845,7 @@ relay-line-starting = Relay is starting…
 relay-line-on = Relay is on
 relay-line-failed = Relay couldn’t start
 relay-off-about = A relay holds messages until devices download them, and can’t read them. While it’s off, groups that use it have to wait.
+inbox-overdue-banner = Waiting messages are still being fetched. If a member was removed meanwhile, it may still get what you send now.
 relay-off-banner = The relay on this computer is off. Messages will wait until it’s back on.
 relay-on-about = Devices on the same network can reach it while this computer is on. A firewall must allow ports { $receive } and { $push }, and usually 7703 for short codes.
 relay-waiting = Messages waiting

@@ -78,10 +78,11 @@ macro_rules! api {
 }
 
 /// The commands whose recipients or content depend on what waits in the group's inbox. Destroying
-/// isn't among them, because a device must be able to do that after a thief has removed it.
+/// isn't among them, because the inbox may hold this device's removal by a thief.
 const WRITING_METHODS: &[&str] = &[
     "send_message",
     "send_files",
+    "resume_file",
     "retry_message",
     "react",
     "edit_message",
@@ -139,7 +140,7 @@ api! {
     this;
     true => {
         /// The whole state but for the messages.
-        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) };
+        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) } => crate::json::state;
         /// The device's name and where its keys are.
         profile() -> ProfileView = {
             let profile = this.client.context.opened_data()?.0;
@@ -155,12 +156,12 @@ api! {
         /// The id of a group by its id, number or name, or of the only one.
         find_group(args: FindGroup) -> String = this.client.groups.find(args.name.as_deref()).await;
         /// One group's state.
-        group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await;
+        group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await => crate::json::group;
         /// Fetches messages from the relay. The app and the daemon always do.
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
         /// As `receive`, and waits a few seconds at most until the relay has nothing more. Returns whether it hasn't.
         catch_up(args: InGroup) -> bool = this.client.groups.catch_up(&args.group).await;
-        /// Fetches what waits on the relay, for 30 s at most, and starts neither downloads nor timers.
+        /// Fetches what waits on the relay, and starts neither downloads nor timers. A connection gets 30 s for that.
         prepare_to_write(args: InGroup) -> Freshness = this.client.groups.prepare_to_write(&args.group).await;
         /// Renames a group for every member.
         rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;

@@ -11,18 +11,21 @@
 //!    the socket do. The typed methods still return the released type.
 //! 3. For the window, list the type in [`export_bindings`] and run `make bindings`.
 //! 4. Give Rust callers, such as the command line, the same data through a new command whose types
-//!    are `#[non_exhaustive]`. [`Session::provenance`] is the one for the fields below.
+//!    are `#[non_exhaustive]`. [`Session::provenance`] is an example.
 
 use std::collections::BTreeMap;
+use std::future::{Ready, ready};
 
 use serde::Serialize;
 use serde_json::Value;
 use ts_rs::{Config, ExportError, TS};
 
+use crate::api::encode;
 use crate::error::Error;
 use crate::session::Session;
 use crate::view::{
-    MessagePage, MessageView, Provenance, Quote, ReadProvenance, SearchHit, SearchPage,
+    AppView, GroupView, MessagePage, MessageView, Provenance, Quote, ReadProvenance, SearchHit,
+    SearchPage,
 };
 
 /// Where the added fields of one call are read from.
@@ -36,6 +39,33 @@ impl<'a> Source<'a> {
     pub(crate) fn new(session: &'a Session, params: &Value) -> Self {
         let group = params["group"].as_str().unwrap_or_default().to_owned();
         Self { session, group }
+    }
+}
+
+/// One group's state.
+#[derive(Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct GroupJson {
+    #[serde(flatten)]
+    group: GroupView,
+    /// The name of the device that passed the newest message on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    last_passed_on_by: Option<String>,
+    /// True while messages are sent although the inbox couldn't be read to its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    inbox_overdue: Option<bool>,
+}
+
+impl GroupJson {
+    fn new(session: &Session, group: GroupView) -> Self {
+        let groups = &session.client.groups;
+        Self {
+            last_passed_on_by: groups.last_passed_on_by(&group.id),
+            inbox_overdue: groups.is_inbox_overdue(&group.id).then_some(true),
+            group,
+        }
     }
 }
 
@@ -87,8 +117,26 @@ pub(crate) struct SearchPageJson {
 ///
 /// If a file can't be written.
 pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
+    GroupJson::export_all(config)?;
     MessagePageJson::export_all(config)?;
     SearchPageJson::export_all(config)
+}
+
+/// The JSON of the whole state, in which each group is a [`GroupJson`].
+pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
+    let groups = std::mem::take(&mut view.groups).into_iter();
+    let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
+    let mut json = encode(view)?;
+    json["groups"] = encode(groups)?;
+    Ok(json)
+}
+
+pub(crate) fn state(source: &Source<'_>, view: AppView) -> Ready<Result<Value, Error>> {
+    ready(app_view(source.session, view))
+}
+
+pub(crate) fn group(source: &Source<'_>, view: GroupView) -> Ready<Result<GroupJson, Error>> {
+    ready(Ok(GroupJson::new(source.session, view)))
 }
 
 pub(crate) async fn message(

@@ -295,6 +295,10 @@ impl Window for Desktop {
         self.events.push(VIEW_EVENT, view);
     }
 
+    fn emit_view_json(&self, _view: &AppView, json: &serde_json::Value) {
+        self.events.push(VIEW_EVENT, json);
+    }
+
     fn emit_messages(&self, change: &MessagesChanged) {
         self.events.push(MESSAGES_EVENT, change);
     }

@@ -1,6 +1,7 @@
 // How a group is called and what is said about its connection, in one sentence each.
 
 import type { ConnectReason } from "./bindings/ConnectReason";
+import type { GroupJson } from "./bindings/GroupJson";
 import type { GroupView } from "./bindings/GroupView";
 import type { StatusReason } from "./bindings/StatusReason";
 import { isJoining } from "./joining";
@@ -146,11 +147,14 @@ export function groupLine(group: GroupView): string {
 }
 
 /** The newest message, which the list shows in place of {@link groupLine} while all is well. */
-export function lastMessageLine(group: GroupView): { author: string | null; text: string } | null {
+export function lastMessageLine(group: GroupJson): { author: string | null; text: string } | null {
   const { lastMessage } = group;
   if (lastMessage === null || !canWrite(group) || isJoining(group) || connectionMood(group) !== "good") return null;
   const { author, excerpt } = lastMessage;
-  return { author: author === null ? null : cleanName(author), text: excerpt ?? t("message-unknown") };
+  const text = excerpt ?? t("message-unknown");
+  // Only the admitter vouches for the author of a passed-on message.
+  if (group.lastPassedOnBy !== undefined) return { author: t("message-passed-on", { name: cleanName(group.lastPassedOnBy) }), text };
+  return { author: author === null ? null : cleanName(author), text };
 }
 
 /** How many members there are, this device included. */

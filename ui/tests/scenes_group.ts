@@ -42,6 +42,8 @@ export const groupScenes: Record<string, Scene> = {
   "group-menu-german": { address: "?lang=de", reopen: openMenu('[data-testid="group"][data-group="family"]') },
   "message-menu": { address: "", gate: "light", go: group("devices"), reopen: openMenu('[data-testid="message-text"]') },
   "group-cut-off": { address: "?scene=apart:cutOff", isVariant: true },
+  "group-inbox-overdue": { address: "?scene=overdue", isVariant: true },
+  "group-list-passed-on": { address: "?scene=passed-on", isVariant: true },
   "group-unlisted": { address: "?scene=apart:unlisted", isVariant: true },
   "group-admission-void": { address: "?scene=apart:admissionVoid", isVariant: true },
   "group-admission-dropped": { address: "?scene=dropped:groupFull", isVariant: true },

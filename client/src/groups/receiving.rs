@@ -42,6 +42,12 @@ impl Groups {
         })
     }
 
+    /// Whether a group sends although it hasn't read its whole inbox.
+    pub(crate) fn is_inbox_overdue(&self, group: &str) -> bool {
+        let engine = self.engine(group);
+        engine.is_ok_and(|engine| engine.relay_state().inbox == InboxState::Overdue)
+    }
+
     /// Waits until a group knows its current members and timer, unless it is offline.
     pub(crate) async fn wait_for_inbox(&self, group: &str) -> Result<(), Error> {
         self.ensure_open(group).await?;

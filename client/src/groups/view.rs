@@ -38,6 +38,7 @@ pub(crate) struct Counted {
     last_position: u64,
     last_message: Option<LastMessage>,
     last_has_timer: bool,
+    last_passed_on_by: Option<String>,
     cleared_at_ms: u64,
     pub(crate) cohesion: CohesionView,
 }
@@ -58,6 +59,11 @@ impl Groups {
         let mut state = self.state();
         let group = state.open.get_mut(id).ok_or(ErrorCode::GroupUnknown)?;
         Ok(group_view(id.to_owned(), group, now_ms))
+    }
+
+    /// The device that passed on the newest message of a group's last view.
+    pub(crate) fn last_passed_on_by(&self, id: &str) -> Option<String> {
+        self.with(id, |group| group.counted.last_passed_on_by.clone())?
     }
 
     /// Marks what was counted in a group's store as stale.
@@ -200,9 +206,11 @@ async fn count(engine: &Engine) -> Counted {
         .pop();
     let details = engine.details(newest.iter().map(|row| row.position).collect());
     let details = details.await.unwrap_or_default().into_values().next();
+    let details = details.unwrap_or_default();
     Counted {
         unread,
-        last_has_timer: details.is_some_and(|details| details.expires_at_ms.is_some()),
+        last_has_timer: details.expires_at_ms.is_some(),
+        last_passed_on_by: details.passed_on_by,
         read_position: engine.read_position().await.unwrap_or_default(),
         last_position: newest.as_ref().map_or(0, |message| message.position),
         last_message: newest.map(last_message),

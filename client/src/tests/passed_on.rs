@@ -1,5 +1,6 @@
 //! A passed-on text is marked wherever it is shown with its author's name.
 
+use sealpost_testkit::wait::until_async;
 use serde_json::json;
 
 use super::*;
@@ -14,6 +15,13 @@ async fn search_hits_quotes_and_exports_name_who_passed_a_message_on() {
     let (app, group) = (&pair.phone, &pair.phone_group);
     let rows = app.until_messages(group, "the history", |rows| rows.len() == 1);
     let position = rows.await[0].position;
+    for (method, path) in [("group", ""), ("state", "/groups/0"), ("view", "/groups/0")] {
+        let is_marked = async || {
+            let answer = app.json(method, json!({ "group": group })).await;
+            answer.pointer(path).unwrap()["lastPassedOnBy"] == "Laptop"
+        };
+        until_async("the preview is marked", is_marked).await;
+    }
     let reply = json!({ "group": group, "text": "word of today", "replyTo": position });
     let id = app.json("send_message", reply).await["id"].clone();
     app.json("open_export", json!({ "id": group })).await;

@@ -35,7 +35,7 @@ impl WindowSession {
             self.note_use();
         }
         match method {
-            "view" => crate::api::encode(self.view().await),
+            "view" => crate::json::app_view(self, self.view().await),
             "quit" => {
                 self.quit().await;
                 Ok(Value::Null)

@@ -9,6 +9,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use sealpost_protocol::message_id::MessageId;
+use serde_json::Value;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
@@ -101,7 +102,7 @@ impl WindowSession {
 
     /// Sends the window and the tray all that changed since the last view, and returns how many
     /// messages were new.
-    async fn emit(&self, last: &mut Option<AppView>) -> usize {
+    async fn emit(&self, last: &mut Option<Value>) -> usize {
         let changed_rows = std::mem::take(&mut self.state().changed_rows);
         let stored = changed_rows.values().map(|rows| rows.stored).sum();
         for (group, rows) in &changed_rows {
@@ -114,9 +115,11 @@ impl WindowSession {
         // A group's end is on disk before it is shown.
         self.client.groups.save_ends().await;
         self.window.update_tray(view.tray());
-        if last.as_ref() != Some(&view) {
-            self.window.emit_view(&view);
-            *last = Some(view);
+        if let Ok(json) = crate::json::app_view(self, view.clone())
+            && last.as_ref() != Some(&json)
+        {
+            self.window.emit_view_json(&view, &json);
+            *last = Some(json);
         }
         for (group, rows) in changed_rows {
             if let Some(from) = self.lowest_position(&group, rows).await {

@@ -45,6 +45,7 @@ export type * from "./FileItem";
 export type * from "./FileSpace";
 export type * from "./FilesView";
 export type * from "./FoundRelayView";
+export type * from "./GroupJson";
 export type * from "./GroupStatus";
 export type * from "./GroupView";
 export type * from "./HistoryChoice";

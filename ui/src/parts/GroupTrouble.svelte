@@ -1,7 +1,7 @@
 <!-- Above the composer: what is wrong with this group or this computer right now and needs
      a person, with the way to where it can be mended. -->
 <script lang="ts">
-  import type { GroupView } from "../bindings/GroupView";
+  import type { GroupJson } from "../bindings/GroupJson";
   import { useDesk } from "../desk";
   import { absentRelayOwner, canPair, clockSentence, connectionAction, pathBlocked } from "../groups";
   import { cleanName } from "../names";
@@ -13,7 +13,7 @@
   import StaleRequest from "./add_device/StaleRequest.svelte";
 
   interface Props {
-    group: GroupView;
+    group: GroupJson;
   }
   const { group }: Props = $props();
 
@@ -50,6 +50,9 @@
   <div class="in-column">
     <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />
   </div>
+{/if}
+{#if canPair(group) && group.inboxOverdue}
+  <div class="caution in-column" role="status" data-testid="inbox-overdue"><Icon name="flag" /><p>{t("inbox-overdue-banner")}</p></div>
 {/if}
 {#if clockOff}
   <div class="caution in-column" data-testid="clock-banner">

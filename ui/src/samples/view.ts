@@ -226,6 +226,8 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "passphrase-kept") view.settings = { ...settings, keyStore: "passphrase", autoLock: "afterMinutes", trayPresent: false, mutedUntilMs: Date.now() + 3_600_000 };
   if (name === "fresh-member") view.groups.forEach((one) => one.members.forEach((other) => (other.addedAtMs = Date.now() - 60_000)));
   if (name === "apart") view.groups.forEach((one) => (one.cohesion = (detail ?? "cutOff") as CohesionView));
+  if (name === "overdue") view.groups.forEach((one) => Object.assign(one, { inboxOverdue: true }));
+  if (name === "passed-on") view.groups.forEach((one) => Object.assign(one, { lastPassedOnBy: "Anna" }));
   if (name === "one-closed") view.failure = { code: "storage", args: { kind: "damaged" } };
   if (name === "disk-full") view.failure = { code: "storage", args: { kind: "full" } };
   if (name === "relay-off") setRelay(view, relayOff);
