@@ -35,6 +35,8 @@ pub(crate) enum Step {
     Admit {
         has_history: bool,
     },
+    /// A member edits offline, and another one passes the old text on. Chance seldom gets there.
+    EditBeforeHistory,
     Remove,
     Read,
     Backup,
@@ -46,7 +48,7 @@ pub(crate) enum Step {
 }
 
 /// How often each step is chosen while the relay is up, and while it is down.
-const WEIGHTS: [(Step, usize, usize); 17] = [
+const WEIGHTS: [(Step, usize, usize); 18] = [
     (Step::Text, 10, 6),
     (Step::Reply, 2, 1),
     (Step::File, 6, 1),
@@ -56,7 +58,8 @@ const WEIGHTS: [(Step, usize, usize); 17] = [
     (Step::DeleteLocally, 1, 0),
     (Step::SetTimer, 3, 0),
     (Step::Admit { has_history: false }, 3, 0),
-    (Step::Admit { has_history: true }, 4, 0),
+    (Step::Admit { has_history: true }, 3, 0),
+    (Step::EditBeforeHistory, 2, 0),
     (Step::Remove, 4, 0),
     (Step::Read, 7, 2),
     (Step::Backup, 1, 0),
@@ -73,7 +76,7 @@ impl World {
         let steps =
             weighted.flat_map(|(step, up, down)| repeat_n(step, if is_up { up } else { down }));
         let possible = steps.filter(|step| match step {
-            Step::Admit { .. } => members < MEMBERS_MAX,
+            Step::Admit { .. } | Step::EditBeforeHistory => members < MEMBERS_MAX,
             Step::Remove => members > MEMBERS_MIN,
             _ => true,
         });
@@ -83,6 +86,26 @@ impl World {
     /// Has a random member take the step, and checks the outcome.
     pub(crate) async fn take(&mut self, step: Step) {
         let actor = self.pick(self.model.members.clone()).unwrap();
+        if step != Step::EditBeforeHistory {
+            return self.take_as(actor, step).await;
+        }
+        if self.devices[actor].mode().is_some() {
+            self.take_as(actor, Step::SwitchDaemon).await;
+        }
+        for step in [Step::Text, Step::SwitchRelay, Step::Edit, Step::SwitchRelay] {
+            self.take_as(actor, step).await;
+        }
+        let admitter = self.other_member(actor);
+        self.take_as(admitter, Step::Admit { has_history: true })
+            .await;
+    }
+
+    fn other_member(&mut self, than: usize) -> usize {
+        let members = self.model.members.clone().into_iter();
+        self.pick(members.filter(|&member| member != than)).unwrap()
+    }
+
+    async fn take_as(&mut self, actor: usize, step: Step) {
         let (device, is_up) = (&mut self.devices[actor], self.relay.is_up());
         let has_daemon = device.mode().is_some();
         eprintln!("device {actor}: {step:?} (daemon: {has_daemon}, relay: {is_up})");
@@ -214,8 +237,7 @@ impl World {
 
     async fn remove(&mut self, actor: usize) {
         self.catch_up(actor).await;
-        let others = self.model.members.clone().into_iter();
-        let removed = self.pick(others.filter(|&member| member != actor)).unwrap();
+        let removed = self.other_member(actor);
         eprintln!("    device {removed}");
         let (device, member) = (&self.devices[actor], self.devices[removed].member_id());
         let group = device.group.clone();
