@@ -116,10 +116,11 @@ fn old_data_is_listed_unchanged_and_stays_usable() {
         assert!(contains(new, old), "{old}\nbecame {new}");
     }
 
+    // While the relay is off: a device with an announcement to send fetches during any command.
+    let stored = texts(&data.phone, GROUP).unwrap().len();
     data.relay.process.resume().unwrap();
     assert_eq!(data.relay.process.address().unwrap(), data.relay.address);
     let (laptop, phone, under_way) = (&data.laptop, &data.phone, &data.under_way);
-    let stored = texts(phone, GROUP).unwrap().len();
     let mut sending = laptop.start(&["tail", "--group", GROUP]).unwrap();
     receive(phone, GROUP, stored + 2).unwrap();
     sending.terminate().unwrap();

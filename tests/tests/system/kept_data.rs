@@ -130,8 +130,8 @@ fn continue_group(kept: &KeptData, address: &str) -> [Device; 2] {
         (&phone, &laptop, "From the phone"),
     ] {
         let send = ["send", text, "--group", GROUP, "--wait", "20"];
-        from.run_well(&send).unwrap();
         let before = texts(to, GROUP).unwrap().len();
+        from.run_well(&send).unwrap();
         receive(to, GROUP, before + 1).unwrap();
         let now = texts(to, GROUP).unwrap();
         assert_eq!(
