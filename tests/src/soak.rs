@@ -344,20 +344,28 @@ async fn take(
     session: &mut RelaySession,
 ) -> io::Result<u64> {
     let manner = Manner::any(rng);
-    let mut deliveries = 0;
+    let (mut deliveries, mut follows_echo) = (0, false);
     loop {
         let frame = match timeout(SILENCE, session.hear()).await {
             Ok(frame) => frame?,
+            Err(_) if follows_echo => session.hear().await?,
             Err(_) => {
                 session.say(&Frame::Heartbeat).await?;
                 session.hear().await?
             }
         };
-        let Frame::Deliver { blob_id, envelope } =
-            Frame::decode(&frame).map_err(io::Error::other)?
-        else {
-            return Ok(deliveries);
+        let (blob_id, envelope) = match Frame::decode(&frame).map_err(io::Error::other)? {
+            Frame::Deliver { blob_id, envelope } => (blob_id, envelope),
+            // A slow relay sends an echo before the blobs that wait, so only a second one counts.
+            Frame::Heartbeat if follows_echo => return Ok(deliveries),
+            Frame::Heartbeat => {
+                follows_echo = true;
+                session.say(&Frame::Heartbeat).await?;
+                continue;
+            }
+            _ => return Err(io::ErrorKind::ConnectionRefused.into()),
         };
+        follows_echo = false;
         deliveries += 1;
         note(shared, number, envelope);
         let is_loading = shared.is_before(DRAIN);
