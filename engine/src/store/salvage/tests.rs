@@ -85,6 +85,11 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         store.apply(&changes, None).unwrap();
     }
     store.mark_read(u64::from(MESSAGES)).unwrap();
+    // Only the schema, its version and the row that says who this device is can't be done without.
+    let sql = "SELECT pageno - 1 FROM dbstat
+               WHERE name IN ('sqlite_schema', 'store_version', 'device')";
+    let read = |row: &rusqlite::Row<'_>| Ok(row.get::<_, u32>(0).unwrap() as usize);
+    let essential = store.connection.all(sql, [], read).unwrap();
     drop(store);
     let good = fs::read(&path).unwrap();
     let pages = good.len() / PAGE_BYTES;
@@ -97,6 +102,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         match repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole) {
             Err(fault) => {
                 assert_eq!(fault, OpenFault::Storage(StorageFault::Damaged));
+                assert!(essential.contains(&page), "page {page} of {essential:?}");
                 assert!(bytes_of(directory.path()) == before, "page {page}");
             }
             Ok(()) => {
@@ -122,9 +128,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         }
     }
     assert!(pages > 40, "only {pages} pages");
-    // What can't be repaired: the first page, and the tables of one page that say who this
-    // device is. A damaged root takes its table along.
-    assert!(repaired >= pages - 6, "{repaired} of {pages}");
+    // A damaged root takes its table along.
     assert!(nearly_all >= repaired - 2, "{nearly_all} of {repaired}");
 }
 
