@@ -27,7 +27,9 @@ impl Actor {
             return false;
         }
         self.group.device.handle_expired(positions);
+        self.group.store.set_expiry_cache(true);
         self.commit(Vec::new());
+        self.group.store.set_expiry_cache(false);
         true
     }
 

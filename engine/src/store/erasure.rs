@@ -27,6 +27,10 @@ const EXPIRED_AT_ONCE: i64 = 4_000;
 /// The size of the bodies that expire in one transaction, all of which is zeroed through the WAL.
 const EXPIRED_BYTES_AT_ONCE: u64 = 8 << 20;
 
+/// SQLite's default page cache, and the one that holds all pages that an expiry changes, in KiB.
+const CACHE_KIB: i64 = 2_000;
+const EXPIRY_CACHE_KIB: i64 = 16_000;
+
 /// The largest file that is vacuumed, not counting free pages. The WAL grows to this size.
 const VACUUM_BYTES_MAX: i64 = 32 << 20;
 
@@ -109,6 +113,14 @@ impl Store {
             has_room.then_some(position)
         });
         Ok(fitting.collect())
+    }
+
+    /// Enlarges the page cache for an expiry, or gives that memory back. A page that leaves the
+    /// cache within a transaction has to be encrypted and decrypted again.
+    pub(crate) fn set_expiry_cache(&self, is_on: bool) {
+        let kib = if is_on { EXPIRY_CACHE_KIB } else { CACHE_KIB };
+        // Either size works.
+        let _ = self.connection.pragma_update(None, "cache_size", -kib);
     }
 
     /// The next positions of messages up to `last`.

@@ -74,6 +74,14 @@ fn is_whole(store: &Store) -> bool {
     store.identity() == Ok(FIRST) && store.snapshot(secrets, name).is_ok()
 }
 
+/// Whether the schema of the store with these bytes can be read.
+fn has_schema(bytes: &[u8]) -> bool {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("copy.db");
+    fs::write(&path, bytes).unwrap();
+    connect(&path, &KEY).is_ok_and(|connection| connection.prepare("SELECT * FROM device").is_ok())
+}
+
 #[test]
 fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
     let directory = tempfile::tempdir().unwrap();
@@ -86,8 +94,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
     }
     store.mark_read(u64::from(MESSAGES)).unwrap();
     // Only the schema, its version and the row that says who this device is can't be done without.
-    let sql = "SELECT pageno - 1 FROM dbstat
-               WHERE name IN ('sqlite_schema', 'store_version', 'device')";
+    let sql = "SELECT rootpage - 1 FROM sqlite_schema WHERE name IN ('store_version', 'device')";
     let read = |row: &rusqlite::Row<'_>| Ok(row.get::<_, u32>(0).unwrap() as usize);
     let essential = store.connection.all(sql, [], read).unwrap();
     drop(store);
@@ -102,7 +109,10 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         match repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole) {
             Err(fault) => {
                 assert_eq!(fault, OpenFault::Storage(StorageFault::Damaged));
-                assert!(essential.contains(&page), "page {page} of {essential:?}");
+                assert!(
+                    essential.contains(&page) || !has_schema(&bytes),
+                    "page {page}"
+                );
                 assert!(bytes_of(directory.path()) == before, "page {page}");
             }
             Ok(()) => {
