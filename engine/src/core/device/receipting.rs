@@ -111,10 +111,7 @@ impl Device {
                 receipt.ranges.push(range);
             }
         }
-        // Without an announcement, the receipt itself shows that the member sends them.
-        if self.pin(from).is_some_and(|pin| pin.announcement.is_some()) {
-            self.note_receipts_off(from);
-        }
+        self.note_receipts_off(from);
         let last_counter = self.last_counter();
         let take = |peer: &mut Peer| peer.outgoing.handle_receipt(&receipt, last_counter);
         let (Some(verdict), Some(member)) = (self.change_peer(from, take), self.member(from))
@@ -266,27 +263,27 @@ impl Device {
 
     /// A request must not overtake a copy in the outbox, which would then look lost.
     fn may_request(&self, to: &DeviceKeys) -> bool {
-        self.sends_receipts(&to.signing) && !self.outbox.has_copies_for(&to.noise)
+        // Without an announcement, it runs release 0.1, or the announcement is lost or late.
+        let sends_receipts = self.announces_receipts(&to.signing).unwrap_or_else(|| {
+            let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
+            peer.is_some_and(|peer| !peer.outgoing.is_silent())
+        });
+        sends_receipts && !self.outbox.has_copies_for(&to.noise)
     }
 
-    /// Rules out resending the messages so far, if the member sends no receipts.
+    /// Rules out resending the messages so far, if the member has announced that it sends no
+    /// receipts. Silence doesn't count, because the member may only be offline.
     pub(super) fn note_receipts_off(&mut self, member: &SigningPublic) {
-        if !self.sends_receipts(member) {
+        if self.announces_receipts(member) == Some(false) {
             let counter = self.last_counter();
             self.change_peer(member, |peer| peer.outgoing.handle_receipts_off(counter));
         }
     }
 
-    fn sends_receipts(&self, member: &SigningPublic) -> bool {
-        let announcement = self.pin(member).and_then(|pin| pin.announcement.as_ref());
-        match announcement {
-            Some((_, stated)) => stated.capabilities.features & Capabilities::RECEIPTS != 0,
-            // It runs release 0.1, or the relay has lost its announcement.
-            None => {
-                let peer = self.conversation().and_then(|of| of.peers.get(member));
-                peer.is_some_and(|peer| !peer.outgoing.is_silent())
-            }
-        }
+    /// Whether the member sends receipts, if its announcement has arrived.
+    fn announces_receipts(&self, member: &SigningPublic) -> Option<bool> {
+        let (_, stated) = self.pin(member)?.announcement.as_ref()?;
+        Some(stated.capabilities.features & Capabilities::RECEIPTS != 0)
     }
 
     pub(super) fn change_peer<T>(

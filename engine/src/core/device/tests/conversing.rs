@@ -16,7 +16,7 @@ use crate::core::conversation::{
 use crate::core::message::{DeliveryState, MessageHandle};
 use crate::core::rig::{Post, Rig, SECOND_MS, START_MS, issues};
 use crate::core::step::{Change, Effect};
-use crate::core::timing::RESEND_ATTEMPTS_MAX;
+use crate::core::timing::{RECEIPT_PROBES_MAX, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX};
 
 fn compose(rig: &mut Rig) {
     let body = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut rig.rng).encode();
@@ -259,6 +259,18 @@ fn resending_begins_with_the_first_message_after_receipts_are_switched_on() {
         upgrade(&mut post, 0);
         assert_eq!(resent_to(&mut post, 1).len(), resent);
     }
+}
+
+#[test]
+fn a_member_that_was_offline_until_its_first_announcement_is_resent_what_it_lost() {
+    let mut post = group(2, &[0]);
+    compose(&mut post.rigs[0]);
+    post.settle(0);
+    for _ in 0..=RECEIPT_PROBES_MAX {
+        post.rigs[0].advance(RECEIPT_REQUEST_MAX_MS);
+    }
+    upgrade(&mut post, 1);
+    assert_eq!(resent_to(&mut post, 1).len(), 1);
 }
 
 #[test]
