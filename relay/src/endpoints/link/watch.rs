@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
-use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::endpoints::web::is_too_large;
@@ -80,10 +80,7 @@ pub(super) async fn serve<F: Future<Output = bool>>(
     stopping: CancellationToken,
     is_over: impl Fn() -> F + Send,
 ) {
-    let mut beats = interval_at(Instant::now() + beat, beat);
-    // After a pause of the whole process, beats that were missed must not come all at once:
-    // the other side would have no time to answer between them.
-    beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut next_beat = Instant::now() + beat;
     let mut peer = Peer::default();
     loop {
         let step = tokio::select! {
@@ -96,9 +93,12 @@ pub(super) async fn serve<F: Future<Output = bool>>(
                 None => Err(None),
             },
             message = socket.recv() => peer.hear(message),
-            _ = beats.tick() => if is_over().await {
+            () = sleep_until(next_beat) => if is_over().await {
                 Err(Some(Close::Expired))
             } else {
+                // Counted from this ping, so that the other side has time to answer it even after
+                // a slow query or a pause of the whole process.
+                next_beat = Instant::now() + beat;
                 peer.beat(&mut socket).await
             },
             () = stopping.cancelled() => Err(Some(Close::Stopping)),
