@@ -1,12 +1,14 @@
 //! One run of the program: its profile, its output, and its connection to the profile's holder.
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use sealpost_client::profile::{self, APP_PROFILE};
 use sealpost_client::rpc::Connection;
 use sealpost_client::{Error, Mode, Setup, view};
 use sealpost_protocol::name;
+use serde_json::json;
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
@@ -29,6 +31,8 @@ pub(crate) struct Invocation {
     data_dir: Option<PathBuf>,
     mode: Mode,
     api: OnceCell<Connection>,
+    /// The id of the group that the command works on, once that is known.
+    group: OnceLock<String>,
 }
 
 impl Invocation {
@@ -57,6 +61,7 @@ impl Invocation {
             data_dir,
             mode: command.mode(),
             api: OnceCell::new(),
+            group: OnceLock::new(),
         }
     }
 
@@ -103,6 +108,7 @@ impl Invocation {
     pub(crate) async fn group(&self, name: Option<&String>) -> Result<OpenGroup<'_>, Failure> {
         let (api, output, name) = (self.api().await?, self.output, name.cloned());
         let id = api.find_group(view::FindGroup { name }).await?;
+        self.group.get_or_init(|| id.clone());
         Ok(OpenGroup { api, output, id })
     }
 
@@ -121,6 +127,20 @@ impl Invocation {
             .into_iter()
             .map(|id| OpenGroup { api, output, id })
             .collect())
+    }
+
+    /// Adds how the membership ended, if the command failed because this device is no member. The
+    /// client's error can't say that: the command may have read the removal only a moment ago.
+    pub(crate) async fn add_end_reason(&self, failure: Failure) -> Failure {
+        if failure.code == "not-a-member"
+            && let (Some(api), Some(id)) = (self.api.get(), self.group.get().cloned())
+        {
+            let output = self.output;
+            if let Some(reason) = (OpenGroup { api, output, id }).end_reason().await {
+                return failure.with("reason", json!(reason)).with("ended", true);
+            }
+        }
+        failure
     }
 
     pub(crate) async fn close(&self) {

@@ -64,7 +64,10 @@ fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure>
         runtime.map_err(|error| Failure::new("internal", Exit::Other).with_system(&error))?;
     let outcome = runtime.block_on(async {
         let cli = Invocation::new(global, command, output);
-        let outcome = command::run(&cli, command).await;
+        let outcome = match command::run(&cli, command).await {
+            Ok(()) => Ok(()),
+            Err(failure) => Err(cli.add_end_reason(failure).await),
+        };
         cli.close().await;
         outcome.map_err(|failure| failure.with("profile", cli.profile.as_str()))
     });

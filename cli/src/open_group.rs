@@ -55,6 +55,14 @@ impl OpenGroup<'_> {
         poll_until(self.api, deadline, || self.view(), has_reason).await
     }
 
+    /// Why this device is no longer in the group, if it isn't and that can be read.
+    pub(crate) async fn end_reason(&self) -> Option<StatusReason> {
+        if self.view().await.ok()?.status != GroupStatus::NotJoined {
+            return None;
+        }
+        end_reason(&self.view_after_end().await.ok()?)
+    }
+
     /// A message by its Message ID or its position.
     pub(crate) async fn message(&self, id: &str) -> Result<MessageView, Error> {
         let (group, id) = (self.id.clone(), id.to_owned());

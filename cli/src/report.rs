@@ -44,6 +44,9 @@ pub(crate) enum Report {
         group: String,
         name: String,
         status: GroupStatus,
+        /// Why this device is no longer a member.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        reason: Option<StatusReason>,
         members: usize,
         unread: u64,
     },
@@ -459,6 +462,9 @@ pub(crate) struct StatusReport {
     pub(crate) group: String,
     pub(crate) name: String,
     pub(crate) status: GroupStatus,
+    /// Why this device is no longer a member.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) reason: Option<StatusReason>,
     pub(crate) members: usize,
     pub(crate) unread: u64,
     pub(crate) outbox_copies: u64,

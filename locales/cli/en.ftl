@@ -213,7 +213,10 @@ report-group-status =
     }{ waiting-lines }
 report-group-status-waiting = { waiting-line }
 group-standing = { $status ->
-        [notJoined] this device alone; `sealpost pair` lets others in
+        [notJoined] { $has_reason ->
+                [yes] no longer a member ({ $reason_words })
+               *[no] this device alone; `sealpost pair` lets others in
+            }
         [pendingJoin] waits to be let in
         [destroying] being destroyed, { devices }
        *[other] { $status }, { devices }
@@ -897,13 +900,19 @@ error-not-a-member =
             [pendingJoin] The other device hasn't admitted it yet.
             [leaving] It is leaving the group.
             [destroying] The group is being destroyed.
-           *[other] Nobody else has joined yet, or this device has left or was removed.
+           *[other] { $ended ->
+                [yes] { error-group-ended.why }
+               *[no] Nobody else has joined yet, or this device has left or was removed.
+            }
         }
     .action = { $status ->
             [pendingJoin] Run `sealpost join` to wait for that.
             [leaving] `sealpost leave` finishes that; then join a group again.
             [destroying] `sealpost group destroy` finishes that.
-           *[other] Invite a device with `sealpost pair`, or join with `sealpost join`.
+           *[other] { $ended ->
+                [yes] { error-group-ended.action }
+               *[no] Invite a device with `sealpost pair`, or join with `sealpost join`.
+            }
         }
 error-not-listed =
     .action = Run `sealpost tail` until the others have been online, then try again.

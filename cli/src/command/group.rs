@@ -9,7 +9,7 @@ use crate::access_token::with_token;
 use crate::arguments::{Group, GroupRelay, GroupToken};
 use crate::failure::Failure;
 use crate::invocation::Invocation;
-use crate::open_group::{OpenGroup, check_connection};
+use crate::open_group::{OpenGroup, check_connection, end_reason};
 use crate::report::{Report, script_status};
 
 pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure> {
@@ -113,6 +113,7 @@ async fn print(group: &OpenGroup<'_>) -> Result<(), Failure> {
     let view = group.view().await?;
     group.output.print(Report::Group {
         number: GroupView::number(&view.id).unwrap_or_default(),
+        reason: end_reason(&view),
         group: view.id,
         name: view.name,
         status: script_status(view.status),

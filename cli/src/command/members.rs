@@ -1,6 +1,6 @@
 //! `members`, `compare` and `remove`: the devices of a group.
 
-use sealpost_client::view::{self, CohesionView, GroupView, ManifestView, MemberView};
+use sealpost_client::view::{self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView};
 use sealpost_client::{Error, ErrorCode};
 
 use crate::arguments::{InGroup, Members, Remove};
@@ -27,7 +27,7 @@ pub(super) async fn run(cli: &Invocation, args: &Members) -> Result<(), Failure>
 /// Prints the codes that show whether two members hold each other's real keys.
 pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
     let group = cli.group(args.group.as_ref()).await?;
-    let members = group.view().await?.members;
+    let members = member_view(&group).await?.members;
     if members.is_empty() {
         return Err(Failure::new("nobody-to-compare", Exit::Group));
     }
@@ -41,7 +41,7 @@ pub(super) async fn compare(cli: &Invocation, args: &InGroup) -> Result<(), Fail
 pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failure> {
     let group = cli.group(args.confirmed.group.group.as_ref()).await?;
     group.prepare_to_write().await?;
-    let view = group.view().await?;
+    let view = member_view(&group).await?;
     let member = match pick(view.members.clone(), Some(&args.member), |one| {
         (&one.id, &one.name)
     }) {
@@ -64,6 +64,15 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
         told,
         waiting,
     })
+}
+
+/// Fails for a device that is outside the group, because its empty member list explains nothing.
+async fn member_view(group: &OpenGroup<'_>) -> Result<GroupView, Error> {
+    let view = group.view().await?;
+    match view.status {
+        GroupStatus::NotJoined => Err(ErrorCode::NotMember.into()),
+        _ => Ok(view),
+    }
 }
 
 /// The member list as a whole, to compare with another device's; nothing outside a group.

@@ -8,6 +8,7 @@ use sealpost_client::view::{GroupView, RelayCheck};
 use crate::arguments::InGroup;
 use crate::failure::Failure;
 use crate::invocation::Invocation;
+use crate::open_group::end_reason;
 use crate::report::{Report, StatusReport, script_status};
 
 pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
@@ -39,6 +40,7 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
         let own = check.obstacle.filter(|obstacle| obstacle.name.is_none());
         cli.output.print(Report::GroupStatus(StatusReport {
             number: GroupView::number(&view.id).unwrap_or_default(),
+            reason: end_reason(&view),
             group: view.id,
             name: view.name,
             status: script_status(view.status),

@@ -420,6 +420,7 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
             group: "000001".to_owned(),
             name: "Home".to_owned(),
             status,
+            reason: None,
             members,
             unread: 0,
             outbox_copies: 0,
@@ -445,6 +446,7 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
             group: "000001".to_owned(),
             name: "Home".to_owned(),
             status,
+            reason: None,
             members,
             unread: 0,
         });

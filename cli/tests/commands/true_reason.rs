@@ -1,11 +1,11 @@
-//! A command that waits ends with the reason why it stopped waiting.
+//! A command that fails or stops waiting ends with the true reason.
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 use std::net::TcpListener;
 use std::path::Path;
 
-use crate::program::{Ended, Running, paired, succeed};
+use crate::program::{Ended, Running, paired, program, succeed};
 use crate::{link, wormhole_keep};
 
 const NO_RELAY: &str = "No relay runs at this address";
@@ -96,6 +96,46 @@ fn removal_ends_the_commands_that_wait_for_a_message() {
     }
     let mut tail = Running::start(folder, "guest", &["tail"]);
     assert_eq!(tail.wait_for_type("status")["reason"], "removed");
+}
+
+#[test]
+fn commands_say_how_the_membership_ended() {
+    for (reason, why) in [
+        ("removed", "Another device removed it"),
+        ("destroyed", "The group was destroyed"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let (folder, _relay) = (folder.path(), paired(folder.path()));
+        succeed(folder, "guest", &["send", "--wait", "60", "hello"]);
+        match reason {
+            "removed" => remove_guest(folder),
+            _ => drop(succeed(folder, "host", &["group", "destroy", "--yes"])),
+        }
+        let file = folder.join("report.txt");
+        std::fs::write(&file, "the report").unwrap();
+        // The first one finds the end in its inbox, and the others in the profile.
+        for arguments in [
+            &["send", "hello"][..],
+            &["send", "--file", file.to_str().unwrap()],
+            &["edit", "1", "hello again"],
+            &["delete", "1"],
+            &["react", "1", "👍"],
+            &["group", "timer", "1h"],
+            &["remove", "host", "--yes"],
+            &["compare"],
+        ] {
+            let ended = Ended::run(folder, "guest", arguments);
+            assert_ends(&ended, 9, "not-a-member", why);
+        }
+        for arguments in [&["status"][..], &["group", "list"]] {
+            assert_eq!(succeed(folder, "guest", arguments)[0]["reason"], reason);
+            let mut as_text = program(folder);
+            as_text.args(["--profile", "guest"]).args(arguments);
+            let text = String::from_utf8(as_text.output().unwrap().stdout).unwrap();
+            let expected = format!("1  Home  no longer a member ({reason})");
+            assert!(text.starts_with(&expected), "{text}");
+        }
+    }
 }
 
 #[test]

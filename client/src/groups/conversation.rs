@@ -63,6 +63,7 @@ impl Groups {
             return Err(ErrorCode::MessageEmpty.into());
         }
         let (engine, size) = (self.engine(&args.group)?, args.text.len());
+        check_may_write(&engine)?;
         let message = message_at(&engine, args.position).await?;
         if message.own && message.content.text() == Some(&args.text) {
             return Ok(());
@@ -84,12 +85,9 @@ impl Groups {
     pub(crate) async fn delete_for_everyone(&self, args: MessageIn) -> Result<(), Error> {
         let (engine, transfers) = (self.engine(&args.group)?, self.transfers(&args.group)?);
         // The files go first, so what would make the engine refuse is checked here.
+        check_may_write(&engine)?;
         if message_at(&engine, args.position).await?.author != engine.me().id {
             return Err(ConversationError::NotAuthor.into());
-        }
-        let status = engine.status();
-        if status != Status::Member && !engine.is_group_of_one() {
-            return Err(EngineError::NotMember { status }.into());
         }
         if_any(transfers.withdraw(args.position).await)?;
         engine.delete_for_everyone(args.position).await?;
@@ -224,5 +222,15 @@ fn if_any(done: Result<(), TransferError>) -> Result<(), Error> {
     match done {
         Ok(()) | Err(TransferError::Unknown) => Ok(()),
         Err(error) => Err(error.into()),
+    }
+}
+
+/// Fails for a device that is no member. Such a device has new keys, so a check of the author would
+/// wrongly say that another device wrote its messages.
+fn check_may_write(engine: &Engine) -> Result<(), EngineError> {
+    match engine.status() {
+        Status::Member => Ok(()),
+        _ if engine.is_group_of_one() => Ok(()),
+        status => Err(EngineError::NotMember { status }),
     }
 }
