@@ -50,7 +50,7 @@ pub(crate) const CODE_BEGUN: Key<Option<LostCode>> = Key::new("codeBegun");
 /// What ended each group that this device is in no more.
 pub(crate) const ENDED_GROUPS: Key<BTreeMap<String, StatusReason>> = Key::new("endedGroups");
 
-/// Groups whose join was cancelled. The next new group reuses the namespace of one.
+/// Half-made groups and those whose join was cancelled. The next new group reuses one of them.
 pub(crate) const SPARE_GROUPS: Key<BTreeSet<String>> = Key::new("spareGroups");
 
 /// Damaged groups that were given up. Their keys are kept, like their files.

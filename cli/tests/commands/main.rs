@@ -7,6 +7,7 @@ mod files;
 mod following;
 mod full_disk;
 mod giving_up;
+mod half_made;
 mod holder;
 mod join_prompt;
 mod link;

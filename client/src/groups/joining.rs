@@ -102,22 +102,26 @@ impl Groups {
     /// Opens an engine under a spare or a fresh namespace. With the first group the choice of the
     /// keychain is stored, because there are keys in it from then on.
     async fn open_new(&self, relay: RelayAddress) -> Result<String, Error> {
+        let unlocked = self.context.opened()?;
+        let profile = &unlocked.0;
+        // The groups that are retired next are no candidates: they have been open in this program,
+        // and a caller would mistake their events for those of the new group.
+        let spare = SPARE_GROUPS.get(profile);
         if !self.context.is_resident() {
             self.retire_blank().await?;
         }
-        let unlocked = self.context.opened()?;
-        let profile = &unlocked.0;
-        let spare = SPARE_GROUPS.get(profile);
         let namespace = match spare.iter().find_map(|id| Namespace::parse(id).ok()) {
             Some(namespace) => namespace,
             None => profile.new_namespace(&mut OsRng)?,
         };
         let group = namespace.as_str().to_owned();
-        if spare.contains(&group) {
-            SPARE_GROUPS.update(profile, |all| all.remove(&group))?;
+        // It is spare until its relay is stored, so that a crash lists no group without a relay.
+        if !spare.contains(&group) {
+            SPARE_GROUPS.update(profile, |all| all.insert(group.clone()))?;
         }
-        if let Err(error) = self.open(&unlocked, namespace, Some(relay)).await {
-            let _ = SPARE_GROUPS.update(profile, |all| all.insert(group.clone()));
+        self.open(&unlocked, namespace, Some(relay)).await?;
+        if let Err(error) = SPARE_GROUPS.update(profile, |all| all.remove(&group)) {
+            self.close_group(&group).await;
             return Err(error.into());
         }
         if profile.key_store().is_none() {
@@ -226,12 +230,16 @@ impl Groups {
         let (profile, _) = self.context.opened()?;
         SPARE_GROUPS.update(&profile, |all| all.insert(group.to_owned()))?;
         super::preferences::forget(&profile, group)?;
-        let retired = self.state().open.remove(group);
-        if let Some(retired) = retired {
-            retired.close().await;
+        self.close_group(group).await;
+        Ok(())
+    }
+
+    async fn close_group(&self, group: &str) {
+        let open = self.state().open.remove(group);
+        if let Some(open) = open {
+            open.close().await;
         }
         self.context.changed();
-        Ok(())
     }
 
     /// The default name for a new group, numbered if another group has it.
