@@ -126,8 +126,8 @@ impl Walk {
     /// Takes one step, and returns whether it may have scrolled the messages up.
     async fn step(&mut self) -> anyhow::Result<bool> {
         match self.rng.next_u32() % 20 {
-            0..=6 => self.click(LEFT_BUTTON).await.map(|()| false),
-            7 => self.click(RIGHT_BUTTON).await.map(|()| false),
+            0..=6 => self.click(LEFT_BUTTON).await,
+            7 => self.click(RIGHT_BUTTON).await,
             8..=13 => self.key().await,
             14..=16 => self.wheel().await,
             17 => {
@@ -154,12 +154,14 @@ impl Walk {
         Ok(pick(&mut self.rng, &targets).clone())
     }
 
-    async fn click(&mut self, button: &str) -> anyhow::Result<()> {
+    async fn click(&mut self, button: &str) -> anyhow::Result<bool> {
         let (name, point, is_field) = self.target().await?;
         // A field's menu is the system's, and would take the keys of the following steps.
         let button = if is_field { LEFT_BUTTON } else { button };
         self.steps.push(format!("button {button} on {name}"));
-        self.computer.press_at(point, button).await
+        self.computer.press_at(point, button).await?;
+        // A quote leads to the message that it quotes.
+        Ok(button == LEFT_BUTTON && name == "quote")
     }
 
     async fn wheel(&mut self) -> anyhow::Result<bool> {
