@@ -4,12 +4,16 @@ import type { Random } from "../link/key";
 import { RETRY_MS, RETRY_MS_MAX } from "./limit";
 import type { ChunkRoutes, Obstacle } from "./routes";
 import type { FileStore, RecordKey } from "./store";
+import type { Turns } from "./turns";
 
 export interface JobContext {
   store: FileStore;
   routes: ChunkRoutes;
   random: Random;
   onchange: () => void;
+  uploadTurns: Turns;
+  /** For storing copies, which reads each file into memory. */
+  copyTurns: Turns;
 }
 
 /**

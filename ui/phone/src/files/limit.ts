@@ -15,8 +15,8 @@ export const THUMBNAIL_BYTES_MAX = 16 * 1024;
 
 /** Files of one message from a phone: their listing has to fit a link's envelope. */
 export const FILES_MAX = 100;
-/** Up to this many photos become one message each, so that each has its thumbnail. */
-export const SEPARATE_PHOTOS_MAX = 10;
+/** How many uploads move at once. Each holds two chunks in memory. */
+export const UPLOADS_AT_ONCE = 3;
 
 /** The longest side of a thumbnail that is made here. */
 export const THUMBNAIL_SIDE_PX = 480;

@@ -6,7 +6,7 @@ import type { Random } from "../link/key";
 import type { Attachment } from "./attachment";
 import type { Files, Offer } from "./feed";
 import { accessOf, SEED_BYTES } from "./format";
-import { CAPTION_BYTES_MAX, FILES_MAX, SEPARATE_PHOTOS_MAX, TRANSFER_BYTES_MAX } from "./limit";
+import { CAPTION_BYTES_MAX, FILES_MAX, TRANSFER_BYTES_MAX } from "./limit";
 import { encodeListing } from "./listing";
 import { safeName } from "./name";
 
@@ -47,11 +47,12 @@ export function draftProblem({ attachments, caption }: Draft): DraftProblem | nu
   return utf8(caption).length <= CAPTION_BYTES_MAX && fitsEnvelope ? null : "captionTooLong";
 }
 
-/** A few photos become one message each, and the first has the caption. */
+/** Each photo becomes a message, with its thumbnail, and everything else one. The first has the caption. */
 export function splitDraft(draft: Draft): Draft[] {
-  const { attachments, caption } = draft;
-  if (attachments.length > SEPARATE_PHOTOS_MAX || attachments.some((one) => one.thumbnail === null)) return [draft];
-  return attachments.map((one, index) => ({ ...draft, attachments: [one], caption: index === 0 ? caption : "" }));
+  const photos = draft.attachments.filter(({ thumbnail }) => thumbnail !== null);
+  const others = draft.attachments.filter(({ thumbnail }) => thumbnail === null);
+  const parts = [...photos.map((photo) => [photo]), ...(others.length > 0 ? [others] : [])];
+  return parts.map((attachments, index) => ({ ...draft, attachments, caption: index === 0 ? draft.caption : "" }));
 }
 
 export function contentOf(attachments: readonly Attachment[], keepsLocation: boolean): Blob {

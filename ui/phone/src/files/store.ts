@@ -1,4 +1,5 @@
-// What the phone stores of files: thumbnails, and the records and pieces of unfinished transfers.
+// What the phone stores of files: thumbnails, the records and pieces of unfinished transfers, and
+// each group's choice about the location of photos.
 //
 // All of it is in the object store "single", under keys [kind, group, name, index?]. The database
 // keeps its version that way, so a page without file support still opens it, and erases these
@@ -7,7 +8,7 @@
 import { done, type Stores, type Transact } from "../shell/database";
 import type { OwnText } from "../shell/delivered";
 
-const KINDS = ["thumbnail", "upload", "download", "piece", "digest"] as const;
+const KINDS = ["thumbnail", "upload", "download", "piece", "digest", "location"] as const;
 type Kind = (typeof KINDS)[number];
 
 /** The key of a transfer's record. An upload is named by its message's id. */
@@ -52,6 +53,18 @@ export class FileStore {
   /** The JPEG in base64url, unchecked. */
   thumbnail(group: string, transfer: string): Promise<string | undefined> {
     return this.#single("readonly", (store) => done(store.get(thumbnailKey(group, transfer))));
+  }
+
+  async keepsLocation(group: string): Promise<boolean> {
+    return (await this.#single("readonly", (store) => done(store.count(["location", group, "kept"])))) > 0;
+  }
+
+  setKeepsLocation(group: string, on: boolean): Promise<void> {
+    const key = ["location", group, "kept"];
+    return this.#single("readwrite", async (store) => {
+      await done(store.delete(key));
+      if (on && (await done(store.count("link"))) > 0) await done(store.put(true, key));
+    });
   }
 
   records<Value>(kind: RecordKey[0]): Promise<[RecordKey, Value][]> {

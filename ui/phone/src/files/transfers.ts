@@ -5,11 +5,12 @@ import type { Random } from "../link/key";
 import { Download, downloadName, type DownloadRecord, type Wanted } from "./download";
 import type { FileRequest } from "./feed";
 import type { JobContext } from "./job";
-import { FINISHED_LIFE_MS, UNFINISHED_LIFE_MS } from "./limit";
+import { FINISHED_LIFE_MS, UNFINISHED_LIFE_MS, UPLOADS_AT_ONCE } from "./limit";
 import { type Draft, outgoing, splitDraft, type UploadRecord } from "./outgoing";
 import type { ChunkRoutes } from "./routes";
 import type { FileStore, RecordKey } from "./store";
 import { Thumbnails } from "./thumbnails";
+import { Turns } from "./turns";
 import { Upload } from "./upload";
 
 /** Queues a request for the computer, with the record of its upload; false without a link. */
@@ -40,7 +41,8 @@ export class Transfers {
     private readonly onbroken: (error: unknown) => void,
   ) {
     const onchange = (): void => this.listeners.forEach((listener) => listener());
-    this.#context = { store, routes, random, onchange };
+    const [uploadTurns, copyTurns] = [new Turns(UPLOADS_AT_ONCE), new Turns(UPLOADS_AT_ONCE)];
+    this.#context = { store, routes, random, onchange, uploadTurns, copyTurns };
     this.thumbnails = new Thumbnails(store, onchange);
   }
 
@@ -77,8 +79,16 @@ export class Transfers {
       this.#contents.set(record.files.transfer, content);
       if (!(await this.queue(offer, record))) return false;
     }
+    const hasChosen = draft.attachments.some(({ location }) => location === "removed");
+    // The offers are queued: a failure here must not look like theirs.
+    if (hasChosen) await this.#context.store.setKeepsLocation(group, draft.keepsLocation).catch(() => {});
     await this.refresh();
     return true;
+  }
+
+  /** Whether the last photos for a group went with their location. */
+  keepsLocation(group: string): Promise<boolean> {
+    return this.#context.store.keepsLocation(group).catch(() => false);
   }
 
   upload(transfer: string): Upload | undefined {
@@ -148,7 +158,7 @@ export class Transfers {
       upload.stop();
       this.#uploads.delete(transfer);
     }
-    for (const [key, record] of records) {
+    for (const [key, record] of records.sort(([, one], [, other]) => one.atMs - other.atMs)) {
       const { transfer } = record.files;
       const content = this.#contents.get(transfer) ?? null;
       if (this.#uploads.has(transfer)) this.#uploads.get(transfer)?.wake();

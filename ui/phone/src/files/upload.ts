@@ -34,11 +34,11 @@ export class Upload extends Job {
   /** Runs until the upload ends; without `content`, from the stored copy. Rejects if the store fails. */
   async run(content: Blob | null): Promise<void> {
     this.#content = content ?? (await this.#readCopy());
-    if (content !== null) void this.#storeCopy(content);
+    if (content !== null) void this.context.copyTurns.take(() => this.#storeCopy(content));
     while (!this.isStopped) {
       const offer = await this.context.store.offerState(this.key[2]);
       if (offer === "failed") break;
-      const outcome = await this.#sendRest();
+      const outcome = await this.context.uploadTurns.take(() => this.#sendRest());
       if ("obstacle" in outcome ? isFinal(outcome.obstacle) : outcome.value >= chunkCount(this.record.files)) break;
       if (this.#content === null) this.show(["checking", "wrongFile"].includes(this.state) ? this.state : "needsFile");
       else if ("value" in outcome) continue;

@@ -9,7 +9,7 @@ import type { Answer, LinkRequest, WatchEvent } from "./answer";
 import { Judgement } from "./judgement";
 import { type Direction, type Random, reads, writes } from "./key";
 import * as limit from "./limit";
-import { LinkMemory } from "./memory";
+import { inOrder, LinkMemory } from "./memory";
 import { newPayloadId } from "./payload";
 import { Patience } from "./patience";
 import { Receiving } from "./receiving";
@@ -77,7 +77,8 @@ export class Link {
   /** Takes rows that another tab has stored. */
   adopt(rows: readonly OutboxRow[], nowMs: number): void {
     this.#enter(nowMs);
-    for (const row of rows) {
+    // The store returns them by id, which is random.
+    for (const row of inOrder(rows)) {
       if (!this.#memory.outbox.has(row.id)) this.#memory.replace(row.kind, row.collapse);
       this.#memory.adoptRow(row);
     }

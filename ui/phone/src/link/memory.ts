@@ -33,7 +33,7 @@ export class LinkMemory {
   ) {
     this.row = snapshot.row;
     this.keys = deriveKeys(snapshot.row.linkKey, snapshot.row.linkId);
-    const rows = [...snapshot.outbox].sort((one, other) => one.order - other.order || (one.id < other.id ? -1 : 1));
+    const rows = inOrder(snapshot.outbox);
     this.outbox = new Map(rows.map((row) => [row.id, row]));
     this.#accepted = new Map(snapshot.accepted.map(({ id, order }) => [id, order]));
     this.#acceptedOrder = snapshot.accepted.at(-1)?.order ?? 0;
@@ -145,4 +145,9 @@ export class LinkMemory {
   unit(): number {
     return (this.random(1)[0] ?? 0) / 255;
   }
+}
+
+/** Outbox rows in the order in which they were queued. */
+export function inOrder(rows: readonly OutboxRow[]): OutboxRow[] {
+  return [...rows].sort((one, other) => one.order - other.order || (one.id < other.id ? -1 : 1));
 }

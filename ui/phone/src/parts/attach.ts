@@ -11,8 +11,12 @@ import { toBase64url } from "../link/bytes";
 import { openDialog } from "./dialog";
 import { type Sign, sign } from "./signs";
 
-/** Resolves to whether the draft is stored. */
-type Send = (draft: Draft) => Promise<boolean>;
+/** The group that gets the files. */
+export interface Recipient {
+  keepsLocation(): Promise<boolean>;
+  /** Resolves to whether the draft is stored. */
+  send(draft: Draft): Promise<boolean>;
+}
 
 const problemKeys: Record<DraftProblem, string> = {
   captionTooLong: "page-attach-caption-long",
@@ -37,11 +41,11 @@ export function picker(
 }
 
 /** Offers camera, gallery and files. `caption` is what the user has typed so far. */
-export function openSources(caption: string, onsend: Send): void {
+export function openSources(caption: string, recipient: Recipient): void {
   const source = (name: Sign, label: string, input: Record<string, unknown>): Child =>
     picker([sign(name), label], `attach-${name}`, input, (files) => {
       dialog.close();
-      openPreview(files, caption, onsend);
+      openPreview(files, caption, recipient);
     });
   const dialog = openDialog(
     "sources",
@@ -52,8 +56,8 @@ export function openSources(caption: string, onsend: Send): void {
   );
 }
 
-export function openPreview(files: readonly File[], caption: string, onsend: Send): void {
-  void new Preview(caption, onsend).load(files);
+export function openPreview(files: readonly File[], caption: string, recipient: Recipient): void {
+  void new Preview(caption, recipient).load(files);
 }
 
 class Preview {
@@ -71,7 +75,7 @@ class Preview {
 
   constructor(
     caption: string,
-    private readonly onsend: Send,
+    private readonly recipient: Recipient,
   ) {
     const label = t("page-attach-caption");
     Object.assign(this.#caption, { value: caption, placeholder: label, oninput: () => this.#update() });
@@ -83,6 +87,8 @@ class Preview {
   /** Prepares one file after the other, so that one photo at most is in memory. */
   async load(files: readonly File[]): Promise<void> {
     this.#isTooMany = files.length > FILES_MAX;
+    this.#update();
+    this.#keep.checked = await this.recipient.keepsLocation();
     for (const file of this.#isTooMany ? [] : files) {
       if (!this.#dialog.open) return;
       this.#update();
@@ -139,7 +145,7 @@ class Preview {
   async #submit(): Promise<void> {
     this.#isBusy = true;
     this.#send.disabled = true;
-    if (await this.onsend(this.#draft)) this.#dialog.close();
+    if (await this.recipient.send(this.#draft)) this.#dialog.close();
     this.#isBusy = false;
     this.#update();
   }

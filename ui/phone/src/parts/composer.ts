@@ -26,7 +26,7 @@ export interface Composer {
 }
 
 /** `onsend` resolves to whether the text or the files are stored: the field is emptied then, and not before. */
-export function composer(group: string, onsend: (what: string | Draft) => Promise<boolean>): Composer {
+export function composer(group: string, onsend: (what: string | Draft) => Promise<boolean>, keepsLocation: () => Promise<boolean>): Composer {
   const field = h("textarea", { class: "input", rows: 1, dir: "auto", "aria-label": t("composer-label"), placeholder: t("composer-label"), test: "composer" });
   const go = h("button", { type: "submit", class: "button primary round", "aria-label": t("send"), title: t("send"), test: "send" }, sign("send"));
   const counter = new Part(h("p", { class: "counter", role: "status" }));
@@ -64,10 +64,11 @@ export function composer(group: string, onsend: (what: string | Draft) => Promis
     update();
     return isStored;
   };
-  const attach = iconButton(sign("attach"), t("page-attach"), "attach", () => openSources(field.value, sendFiles));
+  const recipient = { send: sendFiles, keepsLocation };
+  const attach = iconButton(sign("attach"), t("page-attach"), "attach", () => openSources(field.value, recipient));
   field.onpaste = (event) => {
     const files = [...(event.clipboardData?.files ?? [])];
-    if (mode === "new" && files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, sendFiles);
+    if (mode === "new" && files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, recipient);
   };
   field.oninput = update;
   field.onkeydown = (event) => {

@@ -26,7 +26,11 @@ export class Foot {
     private readonly id: string,
     private readonly onsent: () => void,
   ) {
-    this.#composer = composer(id, (what) => this.#send(what));
+    this.#composer = composer(
+      id,
+      (what) => this.#send(what),
+      async () => (await phone.transfers?.keepsLocation(id)) ?? false,
+    );
     this.element = h("div", { class: "write" }, this.#declined.element, this.#banner.element, this.#write.element);
   }
 
