@@ -69,6 +69,9 @@ menu-rename = Umbenennen …
 menu-react = Reagieren …
 menu-edit = Bearbeiten
 menu-delete-here = Für mich löschen …
+menu-copy-caption = Beschriftung kopieren
+menu-forward = Weiterleiten …
+menu-select = Auswählen
 menu-delete-everywhere = Für alle löschen …
 menu-timer = Verschwindende Nachrichten …
 menu-clear = Verlauf leeren …
@@ -423,6 +426,21 @@ message-delete-title = Diese Nachricht hier löschen?
 message-delete-does = Die Nachricht wird auf diesem Gerät gelöscht.
 message-delete-not = Andere Geräte behalten ihre Kopie oder bekommen sie noch.
 message-deleted = Auf diesem Gerät gelöscht.
+selection-count = { $count } ausgewählt
+selection-save = Speichern …
+selection-delete =
+    { $count ->
+        [one] Diese Nachricht hier löschen?
+       *[other] { $count } Nachrichten hier löschen?
+    }
+    .about = Die Auswahl wird auf diesem Gerät gelöscht, samt Sealposts Kopien ihrer Dateien.
+forward-title =
+    { $count ->
+        [one] Diese Nachricht weiterleiten
+       *[other] { $count } Nachrichten weiterleiten
+    }
+    .about = Die Gruppe bekommt eine Kopie von dir, ohne den Namen des Absenders.
+    .timer = Die Kopie verschwindet nicht mit dem Original. Es gilt die Frist der anderen Gruppe.
 
 ## Replies, reactions, edits and timers
 
@@ -555,6 +573,10 @@ notification-files =
         [one] Eine Datei von { $author }
        *[other] { $files } Dateien von { $author }
     }
+notification-copied = Eine neue Nachricht ist in der Zwischenablage
+notification-copied-from = Eine Nachricht von { $author } ist in der Zwischenablage
+notification-clipboard-queued = Die Zwischenablage ist unterwegs
+notification-no-group = Es gibt noch keine Gruppe für diese Dateien. Starte eine oder tritt einer bei, und versuche es dann noch einmal.
 file-name-text = Text.txt
 file-name-image = Eingefügtes Bild.png
 file-dialog-files = Dateien zum Senden auswählen
@@ -623,6 +645,7 @@ transfer-download = Herunterladen
 transfer-save = In Downloads speichern
 transfer-save-as = Speichern unter …
 transfer-show = Im Ordner zeigen
+transfer-open = Öffnen
 transfer-pause = Anhalten
 transfer-resume = Fortsetzen
 transfer-uploading = Wird hochgeladen
@@ -656,6 +679,16 @@ viewer-open = { $name } ansehen
 viewer-previous = Vorheriges Bild
 viewer-next = Nächstes Bild
 viewer-zoom = Volle Größe
+viewer-place = { $place } von { $count }
+album-save = Alle speichern …
+keep-copy = Eine Kopie behalten?
+    .about = Diese Nachricht verschwindet, aber eine Kopie, die du speicherst, öffnest oder einfügst, bleibt, bis du sie löschst.
+    .confirm = Kopie behalten
+auto-save = Automatisch speichern
+    .about = Neue Dateien von anderen Geräten kommen in einen Ordner, außer solchen, die verschwinden.
+auto-save-choose = Ordner auswählen …
+auto-save-offer = Dateien dieser Gruppe automatisch speichern?
+    .decline = Nicht automatisch speichern
 delivery-upload = Hochladen abgebrochen
     .action = In der Nachricht selbst steht, warum und was du tun kannst.
 detail-files-kept = Das Relay bewahrt die Dateien auf, bis jedes Gerät sie heruntergeladen hat, längstens bis { $moment }.
@@ -1414,6 +1447,17 @@ zoom-label = Größe von Text und Bedienelementen
 zoom-percent = { $percent } %
 language-label = Sprache
 settings-proxy = Proxy
+settings-clipboard = Zwischenablage
+clipboard-group = Zwischenablage senden an
+    .about = Für das Tastenkürzel unten und für den Befehl „sealpost-app --send-clipboard“.
+clipboard-group-only = Meine einzige Gruppe
+clipboard-group-ask = Jedes Mal fragen
+clipboard-shortcut = Tastenkürzel in jedem Programm
+    .set = Kürzel festlegen …
+    .press = Drücke etwa Strg+Alt+C
+    .remove = Entfernen
+clipboard-senders = Neue Nachrichten kopieren von
+    .about = Ein neuer Text oder ein neues Bild des Geräts ersetzt diese Zwischenablage, mit einer Benachrichtigung. Wähle nur Geräte, denen du anvertraust, was du einfügst.
 proxy-label = Adresse des Proxys
 proxy-about = SOCKS5, HTTP oder HTTPS. Gib für Tor socks5://127.0.0.1:9050 ein.
 proxy-use = Proxy verwenden
@@ -1646,9 +1690,15 @@ error-backup-too-many-groups = Es gibt mehr Gruppen, als eine Sicherung fasst
 error-backup-would-replace = Eine Datei dieses Namens gibt es schon
     .why = Manche Gruppen lassen sich nicht öffnen und würden in dieser Sicherung fehlen, darum ersetzt sie nichts.
     .action = Wähle einen anderen Namen. Es wurde nichts geschrieben.
-error-clipboard-unavailable = Der Text konnte nicht kopiert werden
-    .why = Die Zwischenablage des Systems hat ihn nicht angenommen.
-    .action = Markiere den Text und kopiere ihn selbst.
+error-clipboard-unavailable = Das konnte nicht kopiert werden
+    .why = Die Zwischenablage des Systems hat es nicht angenommen.
+    .action = Versuche es erneut. Einen Text kannst du auch markieren und selbst kopieren, eine Datei stattdessen speichern.
+error-clipboard-unavailable-shortcut-taken = Das Tastenkürzel für die Zwischenablage ist nicht verwendbar
+    .why = Ein anderes Programm oder das System belegt diese Tasten.
+    .action = Wähle in den Einstellungen andere Tasten.
+error-clipboard-unavailable-shortcut-unsupported = Dieser Desktop verwaltet Tastenkürzel selbst
+    .why = Unter Wayland kann ein Programm keine Tasten empfangen, während ein anderes im Vordergrund ist.
+    .action = Lege in den Tastatureinstellungen des Systems ein Kürzel für den Befehl „sealpost-app --send-clipboard“ an.
 error-clipboard-empty = Es gibt nichts einzufügen
     .why = Die Zwischenablage enthält keinen Text, kein Bild und keine Datei.
     .action = Kopiere es noch einmal.
@@ -1961,6 +2011,21 @@ error-file-not-saved = Die Dateien lassen sich dort nicht speichern
 error-file-not-saved-name-not-unicode = Die Dateien lassen sich dort nicht speichern
     .why = Der Name oder der eines übergeordneten Ordners ist kein gültiges Unicode.
     .action = Wähle einen anderen Ordner oder Namen.
+error-file-not-saved-folder-missing = Der Ordner zum automatischen Speichern ist nicht da
+    .why = Er wurde verschoben oder gelöscht, oder sein Laufwerk ist getrennt.
+    .action = Stelle ihn wieder her oder wähle einen anderen. Neue Dateien warten und werden dann gespeichert.
+error-file-not-saved-folder-full = Der Ordner zum automatischen Speichern ist voll
+    .why = Automatisches Speichern lässt auf seinem Laufwerk 1 GiB frei.
+    .action = Schaffe Platz oder wähle einen anderen Ordner. Neue Dateien warten und werden dann gespeichert.
+error-file-not-saved-folder-unwritable = Der Ordner zum automatischen Speichern nimmt keine Dateien an
+    .why = Er ist vielleicht schreibgeschützt oder gehört jemand anderem.
+    .action = Erlaube das Schreiben oder wähle einen anderen Ordner. Neue Dateien warten und werden dann gespeichert.
+error-file-unavailable-forward-not-here = Die Dateien lassen sich noch nicht weiterleiten
+    .why = Sealpost hat auf diesem Computer keine Kopie davon.
+    .action = Speichere sie und hänge dann die gespeicherten Dateien an.
+error-file-unavailable-forward-folder = Diese Dateien lassen sich nicht weiterleiten
+    .why = Die Nachricht enthält einen Ordner oder mehr als { $max } Dateien.
+    .action = Speichere sie und hänge dann die gespeicherten Dateien an.
 error-file-source-unusable = Die Datei lässt sich nicht lesen
     .why = Vielleicht gehört sie jemand anderem, oder ihr Laufwerk ist ausgefallen.
     .action = Prüfe, ob du sie öffnen kannst, und versuche es erneut.
@@ -2030,9 +2095,12 @@ error-image-not-viewable = Dieses Bild lässt sich nicht anzeigen
 error-saved-file-missing = Die gespeicherte Datei ist nicht mehr da
     .why = Sie wurde verschoben, umbenannt oder gelöscht.
     .action = Speichere sie noch einmal.
-error-file-manager-unavailable = Der Ordner lässt sich nicht anzeigen
-    .why = Auf diesem Computer wurde kein Dateimanager gefunden.
-    .action = Öffne den Ordner selbst.
+error-file-manager-unavailable = Die Datei oder der Ordner lässt sich nicht öffnen
+    .why = Auf diesem Computer wurde kein Programm dafür gefunden.
+    .action = Suche danach in deinem Dateimanager und öffne es von dort.
+error-file-manager-unavailable-not-passive = Die Datei wurde gespeichert, aber nicht geöffnet
+    .why = Ihr Inhalt passt nicht zu ihrem Namen oder könnte als Programm laufen.
+    .action = Sie wird in ihrem Ordner gezeigt. Öffne sie nur, wenn du dem Gerät vertraust, von dem sie kam.
 error-file-unavailable-no-relay = Die Dateien lassen sich noch nicht herunterladen
     .why = Diese Gruppe stammt aus einer Sicherung, die weder den Inhalt von Dateien noch die Adresse des Relays enthält.
     .action = Tritt der Gruppe erneut bei. Dann kannst du herunterladen, was ihr Relay noch hat.

@@ -68,6 +68,9 @@ menu-rename = Rename…
 menu-react = React…
 menu-edit = Edit
 menu-delete-here = Delete for me…
+menu-copy-caption = Copy caption
+menu-forward = Forward…
+menu-select = Select
 menu-delete-everywhere = Delete for everyone…
 menu-timer = Disappearing messages…
 menu-clear = Clear history…
@@ -428,6 +431,21 @@ message-delete-title = Delete this message?
 message-delete-does = The message is deleted from this device.
 message-delete-not = Other devices keep their copies, or may still receive them.
 message-deleted = Deleted on this device.
+selection-count = { $count } selected
+selection-save = Save…
+selection-delete =
+    { $count ->
+        [one] Delete this message?
+       *[other] Delete { $count } messages?
+    }
+    .about = The selection is deleted from this device, with Sealpost’s copies of its files.
+forward-title =
+    { $count ->
+        [one] Forward this message
+       *[other] Forward { $count } messages
+    }
+    .about = The group gets a copy from you, without the author’s name.
+    .timer = The copy doesn’t disappear with the original. That group’s own timer applies.
 
 ## Replies, reactions, edits and timers
 
@@ -551,6 +569,10 @@ notification-files =
         [one] A file from { $author }
        *[other] { $files } files from { $author }
     }
+notification-copied = A new message is on the clipboard
+notification-copied-from = A message from { $author } is on the clipboard
+notification-clipboard-queued = The clipboard is on its way
+notification-no-group = There is no group for these files yet. Start or join one, then try again.
 file-name-text = Text.txt
 file-name-image = Pasted image.png
 file-dialog-files = Choose files to send
@@ -619,6 +641,7 @@ transfer-download = Download
 transfer-save = Save to Downloads
 transfer-save-as = Save as…
 transfer-show = Show in folder
+transfer-open = Open
 transfer-pause = Pause
 transfer-resume = Resume
 transfer-uploading = Uploading
@@ -652,6 +675,16 @@ viewer-open = View { $name }
 viewer-previous = Previous image
 viewer-next = Next image
 viewer-zoom = Full size
+viewer-place = { $place } of { $count }
+album-save = Save all…
+keep-copy = Keep a copy?
+    .about = This message disappears, but a copy that you save, open or paste stays until you delete it.
+    .confirm = Keep a copy
+auto-save = Save automatically
+    .about = New files from other devices go into a folder, except those that disappear.
+auto-save-choose = Choose a folder…
+auto-save-offer = Save this group’s files automatically?
+    .decline = Don’t save automatically
 delivery-upload = upload stopped
     .action = The message itself says why, and what you can do.
 detail-files-kept = The relay keeps the files until every device has downloaded them, or until { $moment } at the latest.
@@ -1406,6 +1439,17 @@ zoom-label = Zoom
 zoom-percent = { $percent }%
 language-label = Language
 settings-proxy = Proxy
+settings-clipboard = Clipboard
+clipboard-group = Send the clipboard to
+    .about = For the shortcut below, and for the command “sealpost-app --send-clipboard”.
+clipboard-group-only = My only group
+clipboard-group-ask = Ask each time
+clipboard-shortcut = Shortcut in any program
+    .set = Set a shortcut…
+    .press = Press keys like Ctrl+Alt+C
+    .remove = Remove
+clipboard-senders = Copy new messages from
+    .about = A device’s new text or image replaces this clipboard, with a notification. Choose only devices that you trust with what you paste.
 proxy-label = Proxy address
 proxy-about = SOCKS5, HTTP or HTTPS. For Tor, enter socks5://127.0.0.1:9050.
 proxy-use = Use proxy
@@ -1638,9 +1682,15 @@ error-backup-too-many-groups = There are more groups than a backup holds
 error-backup-would-replace = A file with this name already exists
     .why = Some groups can’t be opened and would be missing from this backup, so it won’t replace that file.
     .action = Choose another name. Nothing was written.
-error-clipboard-unavailable = The text couldn’t be copied
+error-clipboard-unavailable = That couldn’t be copied
     .why = The system clipboard isn’t available.
-    .action = Select the text and copy it manually.
+    .action = Try again. You can also copy a text by selecting it, and save a file instead.
+error-clipboard-unavailable-shortcut-taken = The shortcut for the clipboard can’t be used
+    .why = Another program or the system has these keys.
+    .action = Choose other keys in Settings.
+error-clipboard-unavailable-shortcut-unsupported = This desktop keeps its shortcuts to itself
+    .why = On Wayland, a program can’t listen for keys while another one is in front.
+    .action = In the system’s keyboard settings, add a shortcut for the command “sealpost-app --send-clipboard”.
 error-clipboard-empty = There’s nothing to paste
     .why = The clipboard holds no text, image or file.
     .action = Copy it again.
@@ -1953,6 +2003,21 @@ error-file-not-saved = The files can’t be saved there
 error-file-not-saved-name-not-unicode = The files can’t be saved there
     .why = The name, or that of a folder above it, isn’t valid Unicode.
     .action = Choose another folder or name.
+error-file-not-saved-folder-missing = The folder for saving automatically isn’t there
+    .why = It was moved or deleted, or its drive is disconnected.
+    .action = Put it back or choose another one. New files wait, and are saved then.
+error-file-not-saved-folder-full = The folder for saving automatically is full
+    .why = Saving automatically leaves 1 GiB free on its drive.
+    .action = Make room or choose another folder. New files wait, and are saved then.
+error-file-not-saved-folder-unwritable = The folder for saving automatically takes no files
+    .why = It may be read-only or someone else’s.
+    .action = Allow writing to it or choose another one. New files wait, and are saved then.
+error-file-unavailable-forward-not-here = The files can’t be forwarded yet
+    .why = Sealpost has no copy of them on this computer.
+    .action = Save them, then attach the saved files.
+error-file-unavailable-forward-folder = These files can’t be forwarded
+    .why = The message has a folder, or more than { $max } files.
+    .action = Save them, then attach the saved files.
 error-file-source-unusable = The file can’t be read
     .why = It may belong to someone else, or its drive has failed.
     .action = Check that you can open it, then try again.
@@ -2022,9 +2087,12 @@ error-image-not-viewable = This image can’t be shown
 error-saved-file-missing = The saved file isn’t there any more
     .why = It was moved, renamed or deleted.
     .action = Save it again.
-error-file-manager-unavailable = The folder can’t be shown
-    .why = No file manager was found on this computer.
-    .action = Open the folder yourself.
+error-file-manager-unavailable = The file or folder can’t be opened
+    .why = No program for it was found on this computer.
+    .action = Look for it in your file manager, and open it from there.
+error-file-manager-unavailable-not-passive = The file was saved, but not opened
+    .why = Its contents aren’t what its name says, or could run as a program.
+    .action = It is shown in its folder. Open it only if you trust the device that it came from.
 error-file-unavailable-no-relay = The files can’t be downloaded yet
     .why = This group came from a backup, which holds neither the contents of files nor the relay’s address.
     .action = Join the group again. You can then download what its relay still has.

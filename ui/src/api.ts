@@ -40,8 +40,9 @@ import type { SupportBundle } from "./bindings/SupportBundle";
 import type { TakeCode } from "./bindings/TakeCode";
 import type { TakenInvitation } from "./bindings/TakenInvitation";
 import type { TestRelay } from "./bindings/TestRelay";
-import type { RelayChoice, RelayCode, RelayTestStarted, RelayTestView, RelayUsers, SetRelayPorts, SetRelayPrivate, StartPhonePairing } from "./bindings";
+import type { PageState, RelayChoice, RelayCode, RelayTestStarted, RelayTestView, RelayUsers, SetRelayPorts, SetRelayPrivate, StartPhonePairing } from "./bindings";
 import { type ReachApi, makeReachApi } from "./reach";
+import { type ClipboardApi, makeClipboardApi } from "./clipboard";
 import { type ConversationApi, makeConversationApi } from "./conversation/api";
 import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
@@ -53,6 +54,7 @@ export interface Channel {
 }
 
 export interface Api {
+  clipboard: ClipboardApi;
   conversation: ConversationApi;
   reach: ReachApi;
   files: FilesApi;
@@ -61,6 +63,9 @@ export interface Api {
   onMessages(handler: (change: MessagesChanged) => void): Promise<void>;
   onRelayTest(handler: (test: RelayTestView) => void): Promise<void>;
   onFileDrag(handler: (drag: FileDrag) => void): Promise<void>;
+  onSuspend(handler: () => void): Promise<void>;
+  suspend(state: PageState): Promise<void>;
+  resume(): Promise<PageState | null>;
   startGroup(args: StartGroup): Promise<OpenedGroup>;
   readInvitation(text: string): Promise<InvitationPreview>;
   readInvitationImage(bytesBase64: string): Promise<InvitationText>;
@@ -168,6 +173,7 @@ export function makeApi(channel: Channel): Api {
   const listen = <Payload>(event: EventName, handler: (payload: Payload) => void): Promise<void> =>
     channel.listen(event, (payload) => handler(payload as Payload));
   return {
+    clipboard: makeClipboardApi(call),
     conversation: makeConversationApi(call),
     reach: makeReachApi(call),
     files: makeFilesApi(call, listen),
@@ -176,6 +182,9 @@ export function makeApi(channel: Channel): Api {
     onMessages: (handler) => listen("messages", handler),
     onRelayTest: (handler) => listen("relay-test", handler),
     onFileDrag: (handler) => listen("file-drag", handler),
+    onSuspend: (handler) => listen("suspend", handler),
+    suspend: (state) => call("suspend", state),
+    resume: () => call("resume"),
     startGroup: (args) => call("start_group", args),
     readInvitation: (text) => call("read_invitation", { text }),
     readInvitationImage: (bytesBase64) => call("read_invitation_image", { bytesBase64 }),

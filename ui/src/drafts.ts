@@ -25,6 +25,11 @@ export class Drafts {
     return this.#texts.get(group) ?? stored;
   }
 
+  /** What was typed since the start, by group. */
+  entries(): [string, string][] {
+    return [...this.#texts];
+  }
+
   keep(group: string, text: string): void {
     if ((this.#texts.get(group) ?? null) === text) return;
     this.#texts.set(group, text);

@@ -184,3 +184,13 @@ export function endedSentence(group: GroupView): string {
   if (group.status === "destroying") return t("ended-about-destroying");
   return t(endedAboutKeys[group.statusReason ?? "joined"]);
 }
+
+/** How many messages weren't read on this computer, with those from its own phones. */
+export function unreadCount({ unread, unreadFromPhones = 0 }: GroupJson): number {
+  return unread + unreadFromPhones;
+}
+
+/** The position before the first of those. */
+export function readUpTo({ readPosition, firstUnreadFromPhones = Infinity }: GroupJson): number {
+  return Math.min(readPosition, firstUnreadFromPhones - 1);
+}

@@ -2,12 +2,12 @@
 
 import type { GroupView } from "./bindings/GroupView";
 import type { MessageView } from "./bindings/MessageView";
-import { plainText } from "./content";
+import { copiedText } from "./content";
 import type { MenuItem } from "./context_menu.svelte";
 import { controls } from "./files/actions";
 import { type FileMessage, isFileMessage } from "./files/offer";
-import { actionsOf } from "./files/status";
-import { canPair, canRejoin, canWrite } from "./groups";
+import { actionsOf, isObtainable } from "./files/status";
+import { canPair, canRejoin, canWrite, unreadCount } from "./groups";
 import { isJoining } from "./joining";
 import { attempt, type Desk } from "./state.svelte";
 import { t } from "./text";
@@ -20,10 +20,17 @@ export function textMenu(desk: Desk, target: EventTarget | null): MenuItem[] {
 
 /** What a message's menu offers for its text, links and files. */
 export function contentMenu(desk: Desk, group: string, message: MessageView, target: EventTarget | null): MenuItem[] {
-  const text = copyableText(target) || plainText(message);
+  const selected = copyableText(target);
+  const text = selected || copiedText(message);
+  const isCaption = selected === "" && isFileMessage(message);
   const link = target instanceof Element ? target.closest("a")?.getAttribute("href") : null;
   return [
-    text ? copyItem(desk, "copy", t("copy"), text) : null,
+    isCaption && isObtainable(desk.files.statuses.of(group, message))
+      ? { id: "copy", label: t("copy"), run: command(desk, () => desk.files.saving.copy(group, message)) }
+      : null,
+    text
+      ? copyItem(desk, isCaption ? "copy-caption" : "copy", t(isCaption ? "menu-copy-caption" : "copy"), text)
+      : null,
     link ? copyItem(desk, "copy-link", t("code-copy"), link) : null,
     ...(isFileMessage(message) ? fileItems(desk, group, message) : []),
   ].filter((item) => item !== null);
@@ -44,7 +51,7 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const markRead = command(desk, () => desk.api.markRead(id, group.lastPosition));
   const isEnding = status === "leaving" || status === "destroying";
   return [
-    group.unread > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
+    unreadCount(group) > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
     canWrite(group) && muteItem(desk, group),
     canPair(group) && {
       id: "add-device",
@@ -83,11 +90,12 @@ export function attachMenu({ api, files }: Desk): MenuItem[] {
 
 /** The actions of the message's card, except Cancel, which may have to ask first. */
 function fileItems(desk: Desk, group: string, message: FileMessage): MenuItem[] {
-  const actions = actionsOf(message, desk.files.statuses.of(group, message)).filter((action) => action !== "cancel");
+  const actions = actionsOf(message, desk.files.statuses.of(group, message), true).filter(
+    (action) => action !== "cancel",
+  );
   return actions.map((action) => {
-    const { testid, label, run } = controls[action];
-    const work = (): Promise<unknown> => run(desk.api.files, { group, position: message.position });
-    return { id: testid, label: t(label), run: command(desk, work) };
+    const { testid, label } = controls[action];
+    return { id: testid, label: t(label), run: command(desk, () => desk.files.saving.run(action, group, message)) };
   });
 }
 

@@ -15,6 +15,12 @@ const PAGE_MAX = 200;
 export const ROWS_MAX = 3000;
 const NEWEST = Number.MAX_SAFE_INTEGER;
 
+/** One message, whether it is loaded or not; undefined if it is gone or can't be read. */
+export async function readMessage(api: Api, group: string, position: number): Promise<MessageView | undefined> {
+  const page = await api.messages({ group, before: position + 1, limit: 1 }).catch(() => null);
+  return page?.messages.find((message) => message.position === position);
+}
+
 export class GroupMessages {
   /** Oldest first. Replaced as a whole, so that a reader may compare by identity. */
   rows = $state.raw<MessageView[]>([]);

@@ -3,8 +3,9 @@
 
 import { asAppError } from "./api";
 import type { Desk } from "./state.svelte";
+import { latinKey } from "./text_input";
 
-const IS_MAC = typeof navigator !== "undefined" && navigator.userAgent.includes("Macintosh");
+export const IS_MAC = typeof navigator !== "undefined" && navigator.userAgent.includes("Macintosh");
 
 export interface Shortcut {
   /** The key as `KeyboardEvent.key` gives it, in lower case. */
@@ -61,14 +62,14 @@ export const placeKeys: readonly { keys: readonly string[]; text: string }[] = [
   { keys: ["Tab"], text: "shortcut-next" },
 ];
 
-type Press = Pick<KeyboardEvent, "key" | "ctrlKey" | "metaKey" | "altKey" | "shiftKey" | "isComposing">;
+type Press = Pick<KeyboardEvent, "key" | "code" | "ctrlKey" | "metaKey" | "altKey" | "shiftKey" | "isComposing">;
 
 /** The shortcut that was pressed, if it is one. */
 export function findShortcut(event: Press, isMac = IS_MAC): Shortcut | null {
   // On a Mac, Control with a letter moves the cursor or edits text.
   if (event.isComposing || (isMac && event.ctrlKey)) return null;
   // Where the plus shares its key with the equals sign, people leave Shift away.
-  const key = event.key === "=" ? "+" : event.key.toLowerCase();
+  const key = event.key === "=" ? "+" : latinKey(event);
   const isCtrl = event.ctrlKey || event.metaKey;
   const found = shortcuts.find((one) => one.key === key && (one.ctrl ?? false) === isCtrl && (one.alt ?? false) === event.altKey);
   if (found === undefined) return null;
@@ -82,14 +83,12 @@ const BROWSER_KEYS = ["F3", "F5", "F7", "BrowserRefresh", "BrowserSearch", "Brow
 const BROWSER_LETTERS = ["f", "g", "j", "p", "r", "s", "u"];
 
 /** Whether WebView2 would act on a key as a browser does, unless the page cancels it. */
-export function isBrowserKey(event: Press & Pick<KeyboardEvent, "code">, isMac = IS_MAC): boolean {
+export function isBrowserKey(event: Press, isMac = IS_MAC): boolean {
   if (isMac) return false;
   if (BROWSER_KEYS.includes(event.key)) return true;
   // Windows reports AltGr as Ctrl+Alt.
   if (!event.ctrlKey || event.altKey) return false;
-  // In layouts without Latin letters, the key's position counts.
-  const letter = /^[ -~]$/.test(event.key) ? event.key : event.code.replace("Key", "");
-  return BROWSER_LETTERS.includes(letter.toLowerCase());
+  return BROWSER_LETTERS.includes(latinKey(event));
 }
 
 /** The keys of a shortcut, before `keyLabel`. */

@@ -1,9 +1,9 @@
 // What of a group's messages is spoken: the new ones of others, and own ones that failed.
 // Each once; a flood in one sentence. Pure.
 
+import { isWrittenHere, senderName, viaText } from "./authors";
 import type { MessageView } from "./bindings/MessageView";
 import { plainText, spokenText } from "./content";
-import { cleanName } from "./names";
 import { t } from "./text";
 
 const SPOKEN_SIGNS = 200;
@@ -30,7 +30,7 @@ export class MessageSpeech {
   /** Whether `spoken` holds the text of a message that has since been edited or deleted. */
   isOutdated(spoken: string, rows: readonly MessageView[]): boolean {
     const isCurrent = (said: MessageView): boolean => rows.some((row) => row.id === said.id && spokenText(row) === spokenText(said));
-    return this.#said.some((said) => spoken.includes(said.own ? failure(said) : sentence(said)) && !isCurrent(said));
+    return this.#said.some((said) => [failure(said), sentence(said)].some((text) => spoken.includes(text)) && !isCurrent(said));
   }
 
   /** What has come since the last look. `newer`: the rows end before the newest message. */
@@ -39,7 +39,7 @@ export class MessageSpeech {
     for (const row of failed) this.#failed.add(row.id);
     // A message that was sent again may fail again.
     for (const row of rows) if (!isFailed(row)) this.#failed.delete(row.id);
-    const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !row.own && row.passedOnBy === null);
+    const fresh = newer ? [] : rows.filter((row) => row.position > this.#newest && !isWrittenHere(row) && row.passedOnBy === null);
     // Back at the end after a jump: what came meanwhile was never seen as new here.
     if (!newer) this.#newest = rows.at(-1)?.position ?? 0;
     const lines = failed.map(failure);
@@ -54,9 +54,8 @@ function isFailed(row: MessageView): boolean {
   return row.delivery?.state === "failed";
 }
 
-function authorOf({ authorName, via }: MessageView): string {
-  const name = cleanName(authorName);
-  return via === null ? name : `${name} · ${t("message-via", { phone: cleanName(via) })}`;
+function authorOf(message: MessageView): string {
+  return [senderName(message), viaText(message)].filter((part) => part !== null).join(" · ");
 }
 
 function failure(message: MessageView): string {

@@ -9,13 +9,16 @@ import type { AppError, AppView, DestinationView, FileDrag, GroupView, MessagesC
 import { Composing } from "./conversation/composing.svelte";
 import { Drafts } from "./drafts";
 import { Files } from "./files/files.svelte";
+import { unreadCount } from "./groups";
 import { Issues } from "./issues.svelte";
 import { hasJustPaired } from "./joining";
 import { GroupMessages } from "./messages.svelte";
+import { OwnPhones } from "./own_phones";
 import { type PairTab, type Panel, type Place, showsCodeOf, TIGHT } from "./place";
 import { Presence } from "./presence";
 import { Reception } from "./reception.svelte";
 import { MessageSearch } from "./search.svelte";
+import { Suspension } from "./suspension";
 
 export class Desk {
   readonly api: Api;
@@ -64,7 +67,9 @@ export class Desk {
   /** By group: a device that was admitted but gets no earlier messages, and why. */
   readonly refusedHistories = new SvelteMap<string, { name: string; error: AppError }>();
   readonly reception: Reception;
+  readonly ownPhones: OwnPhones;
   readonly presence: Presence;
+  readonly suspension: Suspension;
   readonly #isTight: () => boolean;
   readonly #messages = new Map<string, GroupMessages>();
   #lastGroup: string | null = null;
@@ -79,22 +84,30 @@ export class Desk {
     this.drafts = new Drafts(api);
     this.composing = new Composing(api);
     this.reception = new Reception(api);
+    this.ownPhones = new OwnPhones(api);
     this.presence = new Presence(api);
+    this.suspension = new Suspension(this);
   }
 
   async open(): Promise<void> {
-    await this.api.onView((view) => this.handleView(view));
+    // Until the last page's state is back, the newest view waits here.
+    const early: { view?: AppView; isOver: boolean } = { isOver: false };
+    await this.api.onView((view) => (early.isOver ? this.handleView(view) : (early.view = view)));
+    await this.api.onSuspend(() => void this.suspension.suspend().catch(() => undefined));
     await this.api.onMessages((change) => this.#handleMessages(change));
     await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));
     await this.api.onFileDrag((drag) => this.files.handleDrag(drag));
     try {
-      const first = await this.api.view();
+      const [first, left] = await Promise.all([this.api.view(), this.api.resume().catch(() => null)]);
       // What the app has told meanwhile is newer.
-      if (this.view === null) this.handleView(first);
+      const view = (early.view ??= first);
+      if (left !== null) await this.suspension.resume(left, view);
     } catch {
-      this.isBroken = this.view === null;
+      this.isBroken = early.view === undefined;
     }
+    early.isOver = true;
+    if (early.view !== undefined) this.handleView(early.view);
   }
 
   /** The name this device goes by, or will. */
@@ -137,9 +150,8 @@ export class Desk {
   }
 
   /** The phone's tab starts the built-in relay, which a group on a server's relay doesn't need. */
-  addDevice(group: string | null): void {
-    const isOnServer = this.group(group)?.relayIsHere === false && this.view?.relay.state !== "on";
-    this.go({ at: "pair", group, tab: isOnServer ? "computer" : "phone" });
+  addDevice(group: string | null, isOnServer = this.group(group)?.relayIsHere === false): void {
+    this.go({ at: "pair", group, tab: isOnServer && this.view?.relay.state !== "on" ? "computer" : "phone" });
   }
 
   /** Opens the join form, and stays with the group that is being joined again. */
@@ -220,7 +232,9 @@ export class Desk {
     this.view = view;
     this.isLocked = view.screen === "keychain" && view.keychain?.kind === "locked" && (this.isLocked || before?.screen === "ready");
     for (const group of view.groups) {
-      if (hasJustPaired(before?.groups.find(({ id }) => id === group.id), group)) this.#handlePaired(group.id);
+      const earlier = before?.groups.find(({ id }) => id === group.id);
+      if (hasJustPaired(earlier, group)) this.#handlePaired(group.id);
+      else if (earlier !== undefined && unreadCount(group) > unreadCount(earlier)) this.endWelcome(group.id);
     }
     if (this.place.at === "pair" && before?.phones.pairingClosed !== "paired" && view.phones.pairingClosed === "paired") {
       if (this.place.group === null) this.go({ at: "phones" });
@@ -232,6 +246,7 @@ export class Desk {
       this.reception.forget();
       if (before?.screen !== view.screen) this.spoken = "";
     }
+    if (view.screen !== "ready") this.files.sharp.clear();
     if (view.screen !== "ready") this.files.close();
     // No event reports the messages that disappeared while the groups were closed.
     else if (before !== null && before.screen !== "ready") for (const { id } of view.groups) this.#handleMessages({ group: id, from: 0 });
@@ -252,6 +267,7 @@ export class Desk {
     this.files.close();
     if (place === "group" && group !== null) {
       this.landings += 1;
+      this.suspension.forgetReadingPlace();
       this.openGroup(group);
     } else if (place === "issues") this.go({ at: "issues" });
     else if (place === "pair") this.addDevice(group);

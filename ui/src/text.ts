@@ -177,15 +177,14 @@ export function formatRecent(ms: number, nowMs: number): string {
   return dateFormat(sameYear ? { day: "numeric", month: "short" } : { dateStyle: "short" }).format(inCalendar(ms));
 }
 
+/** In binary units, like the limits, the command line and the plain text of a file message. */
 export function formatBytes(bytes: number): string {
-  const units = ["byte", "kilobyte", "megabyte", "gigabyte"] as const;
-  const step = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(bytes, 1)) / 3));
-  return new Intl.NumberFormat(regional, {
-    style: "unit",
-    unit: units[step] ?? "byte",
-    unitDisplay: step === 0 ? "long" : "short",
-    maximumFractionDigits: step === 0 ? 0 : 1,
-  }).format(bytes / 1000 ** step);
+  const units = ["KiB", "MiB", "GiB"];
+  const step = Math.min(units.length, Math.floor(Math.log2(Math.max(bytes, 1)) / 10));
+  const unit = units[step - 1];
+  if (unit === undefined)
+    return new Intl.NumberFormat(regional, { style: "unit", unit: "byte", unitDisplay: "long", maximumFractionDigits: 0 }).format(bytes);
+  return `${new Intl.NumberFormat(regional, { maximumFractionDigits: 1 }).format(bytes / 1024 ** step)}\u00a0${unit}`;
 }
 
 /** A number that tells a calendar day of this computer's time zone from the next. */

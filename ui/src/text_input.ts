@@ -15,12 +15,18 @@ export function isTextField(target: EventTarget | null): target is TextField {
   return target instanceof HTMLInputElement && !["checkbox", "radio", "file"].includes(target.type);
 }
 
+/** A key in lower case. In a layout without Latin letters, its position on the keyboard counts. */
+export function latinKey({ key, code }: Pick<KeyboardEvent, "key" | "code">): string {
+  if (!/^(?!\p{Script=Latin})[\p{L}\p{M}]+$/u.test(key)) return key.toLowerCase();
+  return code === "Comma" ? "," : code.replace(/^Key/, "").toLowerCase();
+}
+
 /** Whether a key that was pressed outside of any field would type or paste in one. */
 export function isStrayTyping(event: KeyboardEvent): boolean {
   const { key, target } = event;
   if (isTextField(target) || target instanceof HTMLSelectElement) return false;
   const isShortcut = (event.ctrlKey || event.metaKey) && !event.getModifierState("AltGraph");
-  if (isShortcut) return key.toLowerCase() === "v";
+  if (isShortcut) return latinKey(event) === "v";
   if (key === " ") return !(target instanceof Element && target.closest("button, summary, input"));
   return /^.$/u.test(key) || ["Backspace", "Dead", "Process"].includes(key);
 }
@@ -32,9 +38,7 @@ export function isSendKey(event: KeyboardEvent): boolean {
 
 /** Whether a key would select the whole window, labels and buttons included. */
 export function isStraySelectAll(event: KeyboardEvent): boolean {
-  return (
-    (event.ctrlKey || event.metaKey) && !event.altKey && event.key.toLowerCase() === "a" && !isTextField(event.target)
-  );
+  return (event.ctrlKey || event.metaKey) && !event.altKey && latinKey(event) === "a" && !isTextField(event.target);
 }
 
 /**

@@ -3,12 +3,15 @@
 import type { GroupView, MessageView } from "../bindings";
 import { copiedText } from "../content";
 import { contextMenu, type MenuItem } from "../context_menu.svelte";
+import { isFileMessage } from "../files/offer";
+import { isObtainable } from "../files/status";
 import { canWrite, memberCount } from "../groups";
 import { contentMenu } from "../menus";
 import { attempt, type Desk } from "../state.svelte";
 import { t } from "../text";
 import { canEdit, isAuthor } from "./changes";
 import { isSameEmoji } from "./reactions";
+import { Selection } from "./selection.svelte";
 
 export type MessageDialog = { id: string } & (
   { kind: "details" | "delete" | "deleteForEveryone" } | { kind: "react"; at: DOMRect }
@@ -17,6 +20,8 @@ export type MessageDialog = { id: string } & (
 /** The conversation that shows the messages. */
 export interface ActionsView {
   group(): GroupView;
+  /** The loaded messages. */
+  messages(): readonly MessageView[];
   focusComposer(): void;
   showMessage(position: number): void;
 }
@@ -24,12 +29,17 @@ export interface ActionsView {
 export class MessageActions {
   dialog = $state.raw<MessageDialog | null>(null);
 
+  /** The messages for which a group to forward them to is being chosen. */
+  forwarding = $state.raw<MessageView[] | null>(null);
+
+  readonly selection: Selection;
   readonly #desk: Desk;
   readonly #view: ActionsView;
 
   constructor(desk: Desk, view: ActionsView) {
     this.#desk = desk;
     this.#view = view;
+    this.selection = new Selection(() => view.messages());
   }
 
   get canWrite(): boolean {
@@ -42,6 +52,19 @@ export class MessageActions {
 
   edit(message: MessageView): void {
     this.#compose(message, copiedText(message));
+  }
+
+  canCopy(message: MessageView): boolean {
+    if (!isFileMessage(message)) return copiedText(message) !== "";
+    return isObtainable(this.#desk.files.statuses.of(this.#view.group().id, message));
+  }
+
+  /** Puts a message's text, image or files on the clipboard, and returns whether it did. */
+  async copy(message: MessageView): Promise<boolean> {
+    if (isFileMessage(message)) return this.#desk.files.saving.copy(this.#view.group().id, message);
+    await this.#desk.api.copyText(copiedText(message));
+    this.#desk.say(t("copied"));
+    return true;
   }
 
   showMessage(position: number): void {
@@ -71,6 +94,13 @@ export class MessageActions {
       this.canWrite && { id: "reply", label: t("message-reply"), run: () => this.reply(message) },
       this.canWrite && { id: "react", label: t("menu-react"), run: show({ kind: "react", id, at }) },
       canEdit(group, message) && { id: "edit", label: t("menu-edit"), run: () => this.edit(message) },
+      this.canCopy(message) &&
+        this.#desk.files.groups.length > 0 && {
+          id: "forward",
+          label: t("menu-forward"),
+          run: () => (this.forwarding = [message]),
+        },
+      { id: "select", label: t("menu-select"), run: () => this.selection.toggle(message) },
       { id: "details", label: t("detail-title"), run: show({ kind: "details", id }) },
       {
         id: "delete",
@@ -88,6 +118,8 @@ export class MessageActions {
   }
 
   #compose(message: MessageView, edit: string | null): void {
+    // The selection's bar stands in for the composer.
+    this.selection.clear();
     this.#desk.composing.set(this.#view.group().id, { message, edit });
     this.#view.focusComposer();
   }

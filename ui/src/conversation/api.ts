@@ -12,6 +12,8 @@ export function makeConversationApi(call: Call) {
     react: (at: MessageIn, emoji: string | null): Promise<void> => call("react", { ...at, emoji }),
     edit: (at: MessageIn, text: string): Promise<void> => call("edit_message", { ...at, text }),
     deleteForEveryone: (at: MessageIn): Promise<void> => call("delete_for_everyone", at),
+    forward: (group: string, positions: number[], to: string): Promise<void> =>
+      call("forward_messages", { group, positions, to }),
     clear: (group: string): Promise<void> => call("clear_history", { group }),
     setTimer: (group: string, seconds: number | null): Promise<void> => call("set_timer", { group, seconds }),
     setReceipts: (receipts: ReceiptChoice): Promise<void> => call("set_receipts", { receipts }),

@@ -24,6 +24,10 @@ export class Composing {
     return this.#targets.get(group) ?? null;
   }
 
+  entries(): [string, Target][] {
+    return [...this.#targets];
+  }
+
   set(group: string, target: Target | null): void {
     if (target === null) this.#targets.delete(group);
     else this.#targets.set(group, target);

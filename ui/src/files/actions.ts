@@ -1,5 +1,6 @@
 // The label, icon and command of each thing that can be done with a transfer.
 
+import type { AppError } from "../bindings/AppError";
 import type { MessageIn } from "../bindings/MessageIn";
 import type { FilesApi } from "./api";
 import type { Action } from "./status";
@@ -7,12 +8,16 @@ import type { Action } from "./status";
 interface Control {
   /** The key of its label. */
   label: string;
-  icon: "download" | "folder" | "pause" | "play" | "retry" | "close" | "saveAs";
+  icon: "open" | "download" | "folder" | "pause" | "play" | "retry" | "close" | "saveAs";
   testid: string;
   run: (api: FilesApi, at: MessageIn) => Promise<unknown>;
 }
 
+/** The actions that leave a copy outside of the app. */
+export const SAVING_ACTIONS: readonly Action[] = ["open", "download", "save", "saveAs"];
+
 export const controls: Record<Action, Control> = {
+  open: { label: "transfer-open", icon: "open", testid: "file-launch", run: open },
   fetch: { label: "transfer-download", icon: "download", testid: "file-download", run: (api, at) => api.fetch(at) },
   download: {
     label: "transfer-download",
@@ -28,3 +33,8 @@ export const controls: Record<Action, Control> = {
   retry: { label: "message-retry", icon: "retry", testid: "file-retry", run: (api, at) => api.resume(at) },
   cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancelDownload(at) },
 };
+
+async function open(api: FilesApi, at: MessageIn): Promise<void> {
+  const refusal: AppError = { code: "file-manager-unavailable", args: {}, reason: "notPassive" };
+  if ((await api.open(at)).isRefused) throw refusal;
+}

@@ -6,8 +6,9 @@ import type { AttachmentPreview } from "../bindings/AttachmentPreview";
 import type { FileSpace } from "../bindings/FileSpace";
 import type { ImageView } from "../bindings/ImageView";
 import type { MessageIn } from "../bindings/MessageIn";
-import type { MessagePage } from "../bindings/MessagePage";
+import type { MessagePageJson } from "../bindings/MessagePageJson";
 import type { CommandName, EventName } from "../bindings/names";
+import type { OpenedFile } from "../bindings/OpenedFile";
 import type { ReadMessages } from "../bindings/ReadMessages";
 import type { SavedFile } from "../bindings/SavedFile";
 import type { SendAttachments } from "../bindings/SendAttachments";
@@ -32,9 +33,20 @@ export function makeFilesApi(call: Call, listen: Listen) {
     detach: (ids: number[]): Promise<void> => call("remove_attachments", { ids }),
     checkRelay: (group: string): Promise<void> => call("check_files", { group }),
     send: (args: SendAttachments): Promise<SentAttachments> => call("send_attachments", args),
-    list: (args: ReadMessages): Promise<MessagePage> => call("files", args),
+    reply: (args: SendAttachments, replyTo: number): Promise<SentAttachments> =>
+      call("reply_with_attachments", { ...args, replyTo }),
+    setKeepsLocation: (group: string, on: boolean): Promise<void> => call("set_keeps_location", { group, on }),
+    list: (args: ReadMessages): Promise<MessagePageJson> => call("files", args),
     status: (at: MessageIn): Promise<TransferView> => call("file_status", at),
     image: (at: MessageIn): Promise<ImageView> => call("view_image", at),
+    inlineImage: (at: MessageIn, side: number): Promise<ImageView> => call("inline_image", { ...at, side }),
+    imagesFrom: (at: MessageIn): Promise<number[]> => call("image_positions", at),
+    albumOf: (at: MessageIn): Promise<number[]> => call("album_positions", at),
+    open: (at: MessageIn): Promise<OpenedFile> => call("open_file", at),
+    copy: (at: MessageIn): Promise<boolean> => call("copy_file", at),
+    saveMany: (group: string, positions: number[]): Promise<SavedFile> => call("save_many", { group, positions }),
+    chooseAutoSave: (group: string, from: number | null): Promise<void> => call("choose_auto_save", { group, from }),
+    stopAutoSave: (group: string): Promise<void> => call("stop_auto_save", { group }),
     fetch: (at: MessageIn): Promise<void> => call("fetch_file", at),
     saveToDownloads: (at: MessageIn): Promise<void> => call("save_to_downloads", at),
     saveAs: (at: MessageIn): Promise<SavedFile> => call("save_as", at),

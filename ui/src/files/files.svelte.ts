@@ -5,6 +5,7 @@ import { asAppError } from "../api";
 import type { AppError } from "../bindings/AppError";
 import type { Attached } from "../bindings/Attached";
 import type { FileDrag } from "../bindings/FileDrag";
+import type { GroupJson } from "../bindings/GroupJson";
 import type { GroupView } from "../bindings/GroupView";
 import type { MessageView } from "../bindings/MessageView";
 import type { MessagesChanged } from "../bindings/MessagesChanged";
@@ -13,28 +14,18 @@ import type { Desk } from "../state.svelte";
 import { charactersOver } from "../text_input";
 import type { FilesApi } from "./api";
 import type { FileList } from "./list.svelte";
-import { type FileMessage, isFileMessage } from "./offer";
+import type { FileMessage } from "./offer";
 import { Outgoing } from "./outgoing.svelte";
+import { Saving } from "./saving.svelte";
+import { SharpImages } from "./sharp_images";
 import { Statuses } from "./statuses";
+import { Viewing } from "./viewing.svelte";
 
 /** Where attachments are to go. With `hasChoice`, the group is only a suggestion. */
 export interface Target {
   group: string;
   hasChoice: boolean;
 }
-
-const PAGE_MAX = 500;
-
-export interface Viewing {
-  group: string;
-  /** The images that the arrows go through, oldest first. */
-  images: FileMessage[];
-  /** The position of the one that is shown. */
-  position: number;
-}
-
-/** Up to this size, opening an image also downloads it. The size is the sender's choice. */
-const OPEN_FETCH_BYTES_MAX = 100 * 1024 * 1024;
 
 export class Files {
   outgoing = $state.raw<Outgoing | null>(null);
@@ -47,6 +38,8 @@ export class Files {
   list: FileList | null = null;
 
   readonly statuses: Statuses;
+  readonly saving: Saving;
+  readonly sharp: SharpImages;
   readonly #desk: Desk;
   readonly #api: FilesApi;
   /** Grows with every `close`; attachments that were asked for before one are dropped. */
@@ -56,6 +49,8 @@ export class Files {
     this.#desk = desk;
     this.#api = desk.api.files;
     this.statuses = new Statuses(this.#api);
+    this.saving = new Saving(desk);
+    this.sharp = new SharpImages(this.#api);
   }
 
   /** The groups that take messages. */
@@ -75,21 +70,7 @@ export class Files {
   handleMessages(change: MessagesChanged): void {
     void this.statuses.handleMessages(change);
     if (this.list?.group === change.group) void this.list.handleChanged(change.from);
-    void this.#dropDeletedImages(change);
-  }
-
-  /** Takes deleted images out of the viewer, which closes if it shows one of them. */
-  async #dropDeletedImages({ group, from }: MessagesChanged): Promise<void> {
-    const { viewing } = this;
-    const last = viewing?.images.at(-1)?.position ?? -1;
-    if (viewing?.group !== group || last < from) return;
-    const page = await this.#api.list({ group, before: last + 1, limit: PAGE_MAX }).catch(() => null);
-    if (page === null || this.viewing !== viewing) return;
-    const positions = page.messages.map(({ position }) => position);
-    const checkedFrom = page.more ? (positions[0] ?? 0) : 0;
-    const images = viewing.images.filter(({ position }) => position < checkedFrom || positions.includes(position));
-    if (images.length === viewing.images.length) return;
-    this.viewing = images.some(({ position }) => position === viewing.position) ? { ...viewing, images } : null;
+    if (this.viewing?.group === change.group) void this.viewing.handleChanged(change.from);
   }
 
   /** On the start and join pages a dropped file is an invitation's image; elsewhere it is attached. */
@@ -101,8 +82,19 @@ export class Files {
     desk.fileDrag = isInvitation ? drag : "left";
     this.isDraggedOver = drag === "entered" && !isInvitation && this.target !== null;
     if (drag !== "dropped") return;
-    if (!isInvitation) void this.attach(this.#api.attachDropped);
+    if (!isInvitation) void this.#takeDropped();
     else if (at === "start") desk.go({ at: "join", group: null, invitation: "" });
+  }
+
+  /** A dropped link goes behind what is being written. */
+  async #takeDropped(): Promise<void> {
+    const { target } = this;
+    const link = await this.attach(this.#api.attachDropped, target);
+    if (link === null || target === null) return;
+    const after = (text: string): string => (text === "" || /\s$/.test(text) ? text + link : `${text} ${link}`);
+    if (this.outgoing !== null || target.hasChoice) return this.setCaption(after(this.#open(target).caption));
+    this.#desk.drafts.keep(target.group, after(this.#draft(target.group)));
+    document.getElementById("composer")?.focus();
   }
 
   /** Opens the preview for the tray, with a choice of group. A copied text becomes its message. */
@@ -166,6 +158,13 @@ export class Files {
     });
   }
 
+  /** Each group has its own choice about the location of photos. */
+  chooseGroup(outgoing: Outgoing, group: string): void {
+    const chosen: GroupJson | null = this.#desk.group(group);
+    outgoing.group = group;
+    outgoing.keepLocation = chosen?.keepsLocation ?? false;
+  }
+
   setCaption(caption: string): void {
     const { outgoing } = this;
     if (outgoing === null) return;
@@ -194,14 +193,15 @@ export class Files {
     }
   }
 
-  /** Opens the viewer at `message`, with the other images among `rows` as its neighbours. */
-  view(group: string, message: FileMessage, rows: MessageView[]): void {
-    const { position, bytes } = message;
-    const images = rows.filter(isFileMessage).filter(({ thumbnail }) => thumbnail !== null);
-    this.viewing = { group, position, images: images.sort((one, other) => one.position - other.position) };
-    if (this.statuses.of(group, message).state !== "offered" || bytes > OPEN_FETCH_BYTES_MAX) return;
-    // If this fails, the viewer still has its Download button, which reports why.
-    void this.#api.fetch({ group, position }).catch(() => undefined);
+  /** Opens the viewer at `message`. */
+  view(group: string, message: FileMessage): void {
+    this.viewing = new Viewing(this.#api, group, message);
+  }
+
+  /** The message that a preview answers: the one that its group's composer was answering. */
+  replyOf({ group, hasChoice }: Outgoing): MessageView | null {
+    const target = hasChoice ? null : this.#desk.composing.target(group);
+    return target?.edit === null ? target.message : null;
   }
 
   /** Closes the viewer and the preview. A send that has begun goes on. */
@@ -211,6 +211,7 @@ export class Files {
     this.outgoing = null;
     this.viewing = null;
     this.isDraggedOver = false;
+    this.saving.answer?.(false);
     if (outgoing?.isSending === false) outgoing.remove(outgoing.rows.map(({ id }) => id));
   }
 
@@ -222,7 +223,9 @@ export class Files {
     const { drafts } = this.#desk;
     const { group, isCaptionDraft, draftAttachment } = outgoing;
     const draft = this.#draft(group);
-    const sent = await outgoing.send();
+    const [{ composing }, replyTo] = [this.#desk, this.replyOf(outgoing)?.position ?? null];
+    const sent = await outgoing.send(replyTo);
+    if (replyTo !== null && sent.length > 0) composing.set(group, null);
     const hasDraftLeft = isCaptionDraft ? sent.length > 0 : sent.some((id) => id === draftAttachment);
     // The preview may have been closed meanwhile, and something else typed.
     if (hasDraftLeft && this.#draft(group) === draft) drafts.keep(group, "");
@@ -231,6 +234,7 @@ export class Files {
   #open({ group, hasChoice }: Target): Outgoing {
     if (this.outgoing !== null) return this.outgoing;
     const outgoing = new Outgoing(this.#api, group, hasChoice);
+    this.chooseGroup(outgoing, group);
     outgoing.isCaptionDraft = !hasChoice;
     if (!hasChoice) outgoing.caption = this.#draft(group);
     this.viewing = null;

@@ -60,15 +60,18 @@ export class Outgoing {
    * Sends the attachments and returns the ids of those that went out. The rest stay, with `failure` set.
    * Nothing goes out if a location that can't be removed turns up only now: the user has to see that first.
    */
-  async send(): Promise<number[]> {
+  async send(replyTo: number | null): Promise<number[]> {
     const ids = this.rows.map(({ id }) => id);
     const unmeasured = this.rows.filter(({ preview }) => preview === null);
     await Promise.all(unmeasured.map((row) => this.#measuring.get(row)));
     if (unmeasured.some(({ preview }) => preview === null || preview.mayKeepLocation)) return [];
     const { group, caption, keepLocation } = this;
-    const { sent, error } = await this.#api
-      .send({ group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation })
-      .catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
+    const args = { group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation };
+    const hasChosen = this.rows.some(({ preview }) => preview !== null && preview.locatedPhotos > 0);
+    const sending = replyTo === null ? this.#api.send(args) : this.#api.reply(args, replyTo);
+    const { sent, error } = await sending.catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
+    // A choice that can't be stored is only asked for again.
+    if (hasChosen && sent.length > 0) await this.#api.setKeepsLocation(group, keepLocation).catch(() => undefined);
     this.#forget(sent);
     this.failure = error;
     if (sent.length > 0) this.caption = "";

@@ -1,11 +1,13 @@
 // What a transfer's status means to the user: one sentence, and what can be done now. Pure.
 
+import { isWrittenHere } from "../authors";
 import type { TransferView } from "../bindings/TransferView";
 import type { TransferWait } from "../bindings/TransferWait";
 import { errorText, formatBytes, formatShort, formatSpan, t } from "../text";
 import { type FileMessage, joinFacts } from "./offer";
 
-export type Action = "fetch" | "download" | "save" | "saveAs" | "show" | "pause" | "resume" | "retry" | "cancel";
+export type Action =
+  "open" | "fetch" | "download" | "save" | "saveAs" | "show" | "pause" | "resume" | "retry" | "cancel";
 
 export interface Sentence {
   text: string;
@@ -42,7 +44,24 @@ export function withExpiry(transfer: TransferView, isExpired: boolean): Transfer
   return { ...transfer, state: "failed", failure: { code: "file-unavailable", args: { kind: "expired" } } };
 }
 
-export function actionsOf(message: FileMessage, transfer: TransferView): Action[] {
+/** Whether the files are on this computer, or can still get here. */
+export function isObtainable({ state, isReadable, saved, failure }: TransferView): boolean {
+  if (isReadable || saved.length > 0) return true;
+  return state !== "done" && (state !== "failed" || !FINAL.includes(String(failure?.args["kind"])));
+}
+
+/** What can be done now. `isViewed`: whether its image is in the viewer, which a click opens first. */
+export function actionsOf(message: FileMessage, transfer: TransferView, isViewed = false): Action[] {
+  const { state, wait } = transfer;
+  const isReady = state === "offered" || state === "done" || wait === "phone";
+  const opens = message.isOpenable === true && (message.thumbnail === null || isViewed);
+  return [
+    ...(opens && isReady && isObtainable(transfer) ? (["open"] as const) : []),
+    ...transferActions(message, transfer),
+  ];
+}
+
+function transferActions(message: FileMessage, transfer: TransferView): Action[] {
   const { state, isReadable, saved, failure } = transfer;
   const shown: Action[] = saved.length > 0 ? ["show"] : [];
   // Only the phone decides when its part arrives.
@@ -53,7 +72,7 @@ export function actionsOf(message: FileMessage, transfer: TransferView): Action[
   if (failure?.code === "file-not-saved") return ["retry", "saveAs", "cancel"];
   if (state === "failed" && !FINAL.includes(String(failure?.args["kind"]))) return ["retry", "cancel"];
   if (!isReadable) return shown;
-  return saved.length > 0 || message.own ? [...shown, "saveAs"] : ["save", "saveAs"];
+  return saved.length > 0 || isWrittenHere(message) ? [...shown, "saveAs"] : ["save", "saveAs"];
 }
 
 export function sentenceOf(message: FileMessage, transfer: TransferView): Sentence | null {
@@ -107,6 +126,6 @@ function failedSentence(message: FileMessage, { failure }: TransferView): Senten
 }
 
 /** The name of the folder that holds `path`, on any system. */
-function folderName(path: string): string {
+export function folderName(path: string): string {
   return path.split(/[\\/]/).at(-2) || "/";
 }

@@ -3,6 +3,7 @@
 import type { HistoryEntry, HistoryKind, MessageView } from "../bindings";
 import { plainText } from "../content";
 import { isFileMessage, thumbnailSize } from "../files/offer";
+import { ALBUM_PX, type AlbumLine } from "./albums";
 import type { Row } from "./rows";
 
 export interface EventRow {
@@ -11,7 +12,7 @@ export interface EventRow {
   dayMs: number | null;
 }
 
-export type Item = { id: string } & (Row | EventRow);
+export type Item = { id: string } & (Row | AlbumLine | EventRow);
 
 /** The other kinds are in the membership history only. */
 const SHOWN_KINDS: readonly HistoryKind[] = [
@@ -73,6 +74,7 @@ export function interleave(
 /** The height in pixels to assume for an item until it is drawn. */
 export function guessHeight(item: Item): number {
   const day = item.dayMs === null ? 0 : 56;
+  if ("photos" in item) return day + ALBUM_PX / item.columns + (item.isFirstOfRun ? 44 : 0);
   return day + ("entry" in item ? 36 : messageHeight(item.message) + (item.isFirstOfRun ? 24 : 0));
 }
 
@@ -84,7 +86,7 @@ function messageHeight(message: MessageView): number {
       ? 96
       : 56 + thumbnailSize(message.thumbnail).height;
   const lines = Math.min(24, Math.ceil(text.length / 60) + text.split("\n", 24).length - 1);
-  return 46 + files + lines * 24 + (message.replyTo === null ? 0 : 56) + (message.reactions.length > 0 ? 24 : 0);
+  return 22 + files + lines * 24 + (message.replyTo === null ? 0 : 56) + (message.reactions.length > 0 ? 24 : 0);
 }
 
 /** The row of `rows` that is nearest to one that has gone from `before`, the next if there is one. */

@@ -3,6 +3,7 @@
 // Invariants: the order is the order of arrival on this device; a day is never opened
 // twice, even if this computer's clock went back in between, unless it was days ahead.
 
+import { isWrittenHere } from "../authors";
 import type { MessageJson } from "../bindings/MessageJson";
 
 export interface Row {
@@ -42,9 +43,9 @@ export function buildRows(
   });
 }
 
-/** The first message of somebody else after what was read. */
+/** The first message from another device after what was read. */
 export function firstNewAfter(messages: readonly MessageJson[], readPosition: number): MessageJson | null {
-  return messages.find((message) => !message.own && message.position > readPosition) ?? null;
+  return messages.find((message) => !isWrittenHere(message) && message.position > readPosition) ?? null;
 }
 
 function continuesRun(before: MessageJson, message: MessageJson): boolean {

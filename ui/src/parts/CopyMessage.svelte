@@ -6,19 +6,17 @@
   import Icon from "./Icon.svelte";
 
   interface Props {
-    text: string;
+    /** Resolves to whether it was copied. */
+    run: () => Promise<boolean>;
   }
-  const { text }: Props = $props();
+  const { run }: Props = $props();
 
   const CONFIRMED_MS = 1500;
   const desk = useDesk();
   let copied = $state(false);
 
   async function copy(): Promise<void> {
-    desk.trouble = await attempt(() => desk.api.copyText(text));
-    copied = desk.trouble === null;
-    if (!copied) return;
-    desk.say(t("copied"));
+    desk.trouble = await attempt(async () => (copied = await run()));
     setTimeout(() => (copied = false), CONFIRMED_MS);
   }
 </script>

@@ -4,7 +4,7 @@
   import { clock } from "../clock.svelte";
   import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
-  import { connectionMood, groupLine, groupName, lastMessageLine } from "../groups";
+  import { connectionMood, groupLine, groupName, lastMessageLine, unreadCount } from "../groups";
   import { groupMenu } from "../menus";
   import { formatRecent, isoTime, t } from "../text";
   import Avatar from "./Avatar.svelte";
@@ -24,6 +24,7 @@
     const ms = group.lastMessage?.storedAtMs;
     return ms === undefined ? null : { iso: isoTime(ms), shown: formatRecent(ms, clock.todayMs) };
   });
+  const unread = $derived(unreadCount(group));
 </script>
 
 <button
@@ -61,10 +62,10 @@
           </span>
         </span>
       {/if}
-      {#if group.unread > 0}
+      {#if unread > 0}
         <span class="badge unread" class:quiet={group.muted}>
-          <span aria-hidden="true">{group.unread > 999 ? "999+" : group.unread}</span><span class="visually-hidden">
-            {t("unread", { count: group.unread })}
+          <span aria-hidden="true">{unread > 999 ? "999+" : unread}</span><span class="visually-hidden">
+            {t("unread", { count: unread })}
           </span>
         </span>
       {/if}

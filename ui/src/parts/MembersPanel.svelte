@@ -100,6 +100,7 @@
           </li>
         {/each}
       </ul>
+      {#if group.status === "new" && group.lastMessage !== null}<p class="hint" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
       {#if canPair(group)}
         {#if memberCount(group) < MEMBERS_MAX}
           <button type="button" class="button wide" onclick={() => desk.addDevice(group.id)} data-testid="pair-from-members">

@@ -4,6 +4,7 @@
 <script lang="ts">
   import { tick, untrack } from "svelte";
   import type { MessageActions } from "../conversation/actions.svelte";
+  import { holds } from "../list/albums";
   import { focusLowest } from "../list/focus";
   import { guessHeight, type Item, survivor } from "../list/items";
   import { indexAt, offsetsOf, spanBetween } from "../list/offsets";
@@ -22,6 +23,8 @@
     unread: number;
     /** The message to begin at; the newest where it is null. */
     start: string | null;
+    /** How far below the top edge that message begins, in pixels. */
+    startDistance?: number | undefined;
     /** The message that was jumped to. */
     found: string | null;
     onolder: () => void;
@@ -34,7 +37,7 @@
     onseen: (position: number) => void;
     actions: MessageActions;
   }
-  const { rows, group, more, newer, unread, start, found, onolder, onnewer, onend, onatend, onseen, actions }: Props = $props();
+  const { rows, group, more, newer, unread, start, startDistance, found, onolder, onnewer, onend, onatend, onseen, actions }: Props = $props();
 
   const SPARE_PX = 700;
   const NEAR_END_PX = 40;
@@ -51,7 +54,7 @@
   let measured = $state(0);
   const heights = new Map<string, number>();
   /** What stays where it is: the end, or a row with its distance from the top edge. */
-  let anchor: { id: string; distance: number } | null = untrack(() => (start === null ? null : { id: start, distance: FIRST_DISTANCE_PX }));
+  let anchor: { id: string; distance: number } | null = untrack(() => (start === null ? null : { id: start, distance: startDistance ?? FIRST_DISTANCE_PX }));
   /** The size of the list when the anchor was last held. */
   let heldSize = "";
   let heldRows: Item[] = [];
@@ -81,7 +84,8 @@
 
   /** Lets reading go on at a row that is drawn. */
   export function focusRow(id: string): void {
-    void tick().then(() => scroller?.querySelector<HTMLElement>(`[data-message-id="${CSS.escape(id)}"]`)?.focus({ preventScroll: true }));
+    const holder = rows.find((row) => holds(row, id))?.id ?? id;
+    void tick().then(() => scroller?.querySelector<HTMLElement>(`[data-message-id="${CSS.escape(holder)}"]`)?.focus({ preventScroll: true }));
   }
 
   /** Scrolls to a loaded message and focuses it. */
@@ -89,10 +93,18 @@
     anchor = { id, distance: FIRST_DISTANCE_PX };
     isAtEnd = false;
     onatend(false);
-    scrollTop = (offsets[rows.findIndex((row) => row.id === id)] ?? 0) - FIRST_DISTANCE_PX;
+    scrollTop = (offsets[rows.findIndex((row) => holds(row, id))] ?? 0) - FIRST_DISTANCE_PX;
     await tick();
     settle();
     focusRow(id);
+  }
+
+  /** The message that is being read and its distance from the top edge; null at the end. */
+  export function readingPlace(): { position: number; distance: number } | null {
+    const index = rows.findIndex((row, at) => at >= indexAt(offsets, scrollTop) && "message" in row);
+    const row = rows[index];
+    if (anchor === null || row === undefined || !("message" in row)) return null;
+    return { position: row.message.position, distance: (offsets[index] ?? 0) - scrollTop };
   }
 
   /** Moves the keyboard focus into the messages. */
@@ -143,11 +155,11 @@
     if (!scroller || isCovered()) return;
     const end = scroller.scrollHeight - scroller.clientHeight;
     let wanted = end;
-    if (anchor !== null && !rows.some(({ id }) => id === anchor?.id)) anchor.id = survivor(heldRows, anchor.id, rows) ?? anchor.id;
+    if (anchor !== null && !rows.some((row) => holds(row, anchor?.id ?? ""))) anchor.id = survivor(heldRows, anchor.id, rows) ?? anchor.id;
     heldRows = rows;
     if (anchor !== null) {
       const { id, distance } = anchor;
-      const index = rows.findLastIndex((row) => row.id === id);
+      const index = rows.findLastIndex((row) => holds(row, id));
       if (index >= 0) wanted = Math.min(end, Math.max(0, (offsets[index] ?? 0) - distance));
     }
     if (Math.abs(scroller.scrollTop - wanted) > 1) scroller.scrollTop = wanted;
@@ -177,7 +189,7 @@
   }
 
   function anchorAt(id: string): { id: string; distance: number } {
-    const index = rows.findLastIndex((row) => row.id === id);
+    const index = rows.findLastIndex((row) => holds(row, id));
     return { id, distance: (offsets[index] ?? 0) - scrollTop };
   }
 
@@ -193,7 +205,10 @@
   /** By where the rows really stand: a guessed height or a row's upper edge has shown nothing. */
   function tellSeen(list: HTMLElement): void {
     const edge = list.getBoundingClientRect().bottom - SEEN_FROM_PX;
-    const last = [...list.querySelectorAll("article")].findLast((message) => message.getBoundingClientRect().top <= edge);
+    const end = list.getBoundingClientRect().bottom;
+    // A message of one line is lower than the margin.
+    const isSeen = ({ top, bottom }: DOMRect): boolean => top <= edge || bottom <= end;
+    const last = [...list.querySelectorAll("article")].findLast((message) => isSeen(message.getBoundingClientRect()));
     if (last !== undefined) onseen(Number(last.parentElement?.dataset.position));
   }
 
@@ -220,7 +235,7 @@
   <div class="scroller" bind:this={scroller} onscroll={handleScroll} tabindex="0" role="region" aria-label={t("messages-label")} data-testid="messages">
     <ol style:padding-top="{spaceAbove}px" style:padding-bottom="{spaceBelow}px">
       {#each drawn as row, index (row.id)}
-        <ListItem item={row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} isFound={row.id === found} {actions} />
+        <ListItem item={row} {group} place={span.from + index + 1} count={more || newer ? -1 : rows.length} {found} {actions} />
       {/each}
     </ol>
   </div>

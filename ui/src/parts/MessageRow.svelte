@@ -1,23 +1,23 @@
-<!-- One message, with the day or the "new messages" line that begins above it. -->
+<!-- One message or one line of an album, with the day or the "new messages" line that begins above it. -->
 <script lang="ts">
-  import { clock } from "../clock.svelte";
+  import { isWrittenHere, originOf, viaText } from "../authors";
   import type { MessageActions } from "../conversation/actions.svelte";
+  import type { AlbumLine } from "../list/albums";
   import { focusNeighbour } from "../list/focus";
   import type { Row } from "../list/rows";
-  import { cleanName } from "../names";
-  import { formatMoment, formatTime, isoTime, t } from "../text";
+  import { t } from "../text";
   import DayLine from "./conversation/DayLine.svelte";
   import MessageBar from "./conversation/MessageBar.svelte";
+  import MessageFacts from "./conversation/MessageFacts.svelte";
   import Quote from "./conversation/Quote.svelte";
   import Reactions from "./conversation/Reactions.svelte";
-  import Tip from "./conversation/Tip.svelte";
-  import DeliveryState from "./DeliveryState.svelte";
+  import SelectBox from "./conversation/SelectBox.svelte";
   import FailedActions from "./FailedActions.svelte";
-  import Icon from "./Icon.svelte";
+  import AlbumPhotos from "./files/AlbumPhotos.svelte";
   import MessageBody from "./MessageBody.svelte";
 
   interface Props {
-    row: Row;
+    row: Row | AlbumLine;
     group: string;
     /** Which of the loaded messages it is, from 1. */
     place: number;
@@ -29,20 +29,15 @@
   }
   const { row, group, place, count, isFound, actions }: Props = $props();
 
-  const LATE_MS = 10 * 60_000;
-
   let isHovered = $state(false);
   let hasKeyboardFocus = $state(false);
 
   const message = $derived(row.message);
-  const name = $derived(cleanName(message.authorName));
-  const via = $derived(message.via === null ? null : t("message-via", { phone: cleanName(message.via) }));
-  const isLate = $derived(!message.own && Math.abs(message.storedAtMs - message.sentAtMs) > LATE_MS);
-  // Written anew when the computer comes into another time zone.
-  const times = $derived.by(() => {
-    void clock.zone;
-    return { stored: formatTime(message.storedAtMs), full: formatMoment(message.storedAtMs), written: formatMoment(message.sentAtMs) };
-  });
+  const line = $derived("photos" in row ? row : null);
+  const isOwn = $derived(isWrittenHere(message));
+  const via = $derived(viaText(message));
+  const isContinued = $derived(line !== null && line.album.at(-1) !== line.photos.at(-1));
+  const continues = $derived(line !== null && line.album[0] !== message);
 
   function handleFocus({ target }: FocusEvent): void {
     hasKeyboardFocus = target instanceof Element && target.matches(".keyboard *");
@@ -55,7 +50,7 @@
 
   function handleKey(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const { key, target, currentTarget: item } = event;
-    if (event.altKey || event.ctrlKey || event.metaKey || (event.shiftKey && key !== "F10")) return;
+    if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || (event.shiftKey && key !== "F10")) return;
     const asksMenu = key === "ContextMenu" || (key === "F10" && event.shiftKey) || (key === "Enter" && target === item);
     if (asksMenu) actions.openMenu(message, item.querySelector("footer") ?? item);
     else if (key === "ArrowUp" || key === "ArrowDown") focusNeighbour(item, key === "ArrowUp" ? -1 : 1);
@@ -65,42 +60,34 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
-<li data-item={message.id} data-message-id={message.id} data-position={message.position} data-own={message.own} aria-posinset={place} aria-setsize={count}
-  class:own={message.own} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => actions.openMenu(message, event)} onkeydown={handleKey}
+<li data-item={message.id} data-message-id={message.id} data-position={(line?.photos.at(-1) ?? message).position} data-own={isOwn} aria-posinset={place} aria-setsize={count}
+  class:own={isOwn} class:continues class:continued={isContinued} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => event.defaultPrevented || actions.openMenu(message, event)} onkeydown={handleKey}
   onpointerenter={() => (isHovered = true)} onpointerleave={() => (isHovered = false)} onfocusin={handleFocus} onfocusout={handleBlur} data-testid="message">
   {#if row.dayMs !== null}<DayLine dayMs={row.dayMs} />{/if}
   {#if row.isFirstNew}
     <p class="new" data-testid="new-messages"><span>{t("new-messages")}</span></p>
   {/if}
   <article class="slip">
-    {#if row.isFirstOfRun && !message.own}
-      <header data-testid="author"><bdi>{name}</bdi>{#if via}<span class="via">&nbsp;· {via}</span>{/if}</header>
-    {:else if row.isFirstOfRun && via}
-      <header data-testid="author"><span class="visually-hidden">{t("message-mine")} · </span><span class="via">{via}</span></header>
-    {:else}
-      <header class="visually-hidden">{message.own ? t("message-mine") : name}{#if via}&nbsp;· {via}{/if}</header>
+    {#if row.isFirstOfRun && !isOwn}
+      <header data-testid="author"><bdi>{originOf(message)}</bdi>{#if via}<span class="via">&nbsp;· {via}</span>{/if}</header>
+    {:else if !continues}
+      <header class="visually-hidden">{originOf(message)}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
-    {#if message.replyTo !== null}<Quote quote={message.replyTo} passedOnBy={message.quotePassedOnBy ?? null} onshow={(position) => actions.showMessage(position)} />{/if}
-    <MessageBody {group} {message} />
-    <footer>
-      <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
-      {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
-      {#if message.edited}<span data-testid="edited">{t("message-edited")}</span>{/if}
-      {#if message.passedOnBy !== null}
-        <span class="sign" data-testid="passed-on"><Icon name="history" size="small" /><Tip text={t("message-passed-on", { name: cleanName(message.passedOnBy) })} /></span>
-      {/if}
-      {#if message.disappearsAtMs !== null}
-        <span class="sign" data-testid="disappears"><Icon name="timer" size="small" /><Tip text={t("message-disappears", { moment: formatMoment(message.disappearsAtMs) })} /></span>
-      {/if}
-      {#if message.delivery}
-        <DeliveryState delivery={message.delivery} onclick={() => (actions.dialog = { kind: "details", id: message.id })} />
-      {/if}
-    </footer>
-    <!-- A failed upload has its actions on the file's card. -->
-    {#if message.own && message.delivery?.state === "failed" && message.delivery.reason !== "upload"}<FailedActions {group} {message} />{/if}
-    {#if isHovered || hasKeyboardFocus}<MessageBar {message} {actions} />{/if}
+    {#if message.replyTo !== null}<Quote {group} quote={message.replyTo} passedOnBy={message.quotePassedOnBy ?? null} onshow={(position) => actions.showMessage(position)} />{/if}
+    {#if line !== null}
+      <AlbumPhotos {group} {line} {actions} />
+    {:else}
+      <div class="body" class:text={message.kind === "text"}>
+        <div><MessageBody {group} {message} /></div>
+        <MessageFacts {message} {actions} />
+      </div>
+      <!-- A failed upload has its actions on the file's card. -->
+      {#if message.own && message.delivery?.state === "failed" && message.delivery.reason !== "upload"}<FailedActions {group} {message} />{/if}
+      {#if (isHovered || hasKeyboardFocus) && !actions.selection.isActive}<MessageBar {message} {actions} />{/if}
+      <SelectBox {message} selection={actions.selection} />
+    {/if}
   </article>
-  {#if message.reactions.length > 0}<Reactions {message} {actions} />{/if}
+  {#if line === null && message.reactions.length > 0}<Reactions {message} {actions} />{/if}
 </li>
 
 <style>
@@ -112,14 +99,14 @@
   }
 
   li.first {
-    padding-top: 0.875rem;
+    padding-top: 0.625rem;
   }
 
   .slip {
     position: relative;
     width: fit-content;
     max-width: min(100%, 36rem);
-    padding: 0.5rem 0.875rem 0.25rem;
+    padding: 0.375rem 0.875rem 0.25rem;
     border: 1px solid var(--line);
     border-radius: var(--radius);
     border-start-start-radius: 0.25rem;
@@ -165,24 +152,40 @@
     font-weight: 500;
   }
 
-  footer {
-    position: relative;
-    min-height: 1.5rem;
+  /* The time stands behind a short text, and below one that leaves no room. */
+  .text {
     display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    gap: 0 0.5rem;
-    color: var(--ink-soft);
-    font-size: 0.8125rem;
-    font-variant-numeric: tabular-nums;
+    align-items: end;
+    column-gap: 0.75rem;
   }
 
-  .own footer {
-    justify-content: end;
+  .text > div {
+    min-width: 0;
+    padding-bottom: 0.125rem;
   }
 
-  .sign {
-    display: flex;
+  .text > :global(footer) {
+    margin-inline-start: auto;
+  }
+
+  /* The lines of an album form one bubble. */
+  li.continues {
+    padding-top: 0;
+  }
+
+  li.continues .slip {
+    padding-top: 0;
+    border-top: 0;
+    border-start-start-radius: 0;
+    border-start-end-radius: 0;
+  }
+
+  li.continued .slip {
+    padding-bottom: 0;
+    border-bottom: 0;
+    border-end-start-radius: 0;
+    border-end-end-radius: 0;
   }
 
   .new {

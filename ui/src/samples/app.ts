@@ -4,6 +4,7 @@
 import type { AppError } from "../bindings/AppError";
 import type { AppErrorCode } from "../bindings/AppErrorCode";
 import type { AppView } from "../bindings/AppView";
+import type { GroupJson } from "../bindings/GroupJson";
 import type { GroupView } from "../bindings/GroupView";
 import type { HistoryEntry } from "../bindings/HistoryEntry";
 import type { IssueView } from "../bindings/IssueView";
@@ -14,7 +15,7 @@ import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
 import { plainText } from "../content";
 import { chatMessages, quoteOf } from "./conversation";
-import { everydayFiles, filesInEveryState } from "./files";
+import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
 import { sampleIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
@@ -58,6 +59,8 @@ export class SampleState {
   readonly #hasKept: boolean;
   /** Whether two of the groups hold files in place of texts. */
   readonly #hasFiles: boolean;
+  /** Whether a phone has sent an album to the first group. */
+  readonly #hasAlbum: boolean;
   readonly #handlers = new Map<string, (payload: unknown) => void>();
 
   /** `size`: how many messages the largest group has. */
@@ -66,6 +69,7 @@ export class SampleState {
     this.#size = size;
     this.#hasKept = scene === "notes";
     this.#hasFiles = scene === "files";
+    this.#hasAlbum = scene === "album";
     this.#fillMessages();
   }
 
@@ -89,7 +93,7 @@ export class SampleState {
   }
 
   /** Changes one group and tells the window. */
-  change(id: string, change: Partial<GroupView>): void {
+  change(id: string, change: Partial<GroupJson>): void {
     this.set({ groups: this.view.groups.map((one) => (one.id === id ? { ...one, ...change } : one)) });
   }
 
@@ -185,6 +189,7 @@ export class SampleState {
   #sampleRows(one: GroupView, count: number, nowMs: number): MessageView[] {
     const me = { id: "me", name: "Laptop" };
     if (one.id === "chat") return chatMessages(nowMs);
+    if (one.id === "devices" && this.#hasAlbum) return albumFromPhone(one, nowMs, Math.min(this.#size, 1000));
     if (one.id === "devices" && this.#hasFiles) return everydayFiles(one, nowMs);
     if (one.id === "states" && this.#hasFiles) return filesInEveryState(one, nowMs);
     if (one.id === "states") return messagesInEveryState(me, one.members, nowMs);

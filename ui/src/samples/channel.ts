@@ -10,6 +10,7 @@ import { type Args, SampleState } from "./app";
 import { appCommands } from "./app_commands";
 import { codeCommands } from "./code_commands";
 import { conversationCommands } from "./conversation_commands";
+import { desktopCommands } from "./desktop_commands";
 import { SampleFiles } from "./file_commands";
 import { groupCommands } from "./group_commands";
 import { messageCommands } from "./message_commands";
@@ -38,7 +39,7 @@ export class SampleApp extends SampleState implements Channel {
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...appCommands(this), ...this.files.commands() };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...appCommands(this), ...desktopCommands(this), ...this.files.commands() };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

@@ -2,6 +2,7 @@
 
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { GroupJson } from "../bindings/GroupJson";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SentAttachments } from "../bindings/SentAttachments";
 import type { TransferView } from "../bindings/TransferView";
@@ -27,6 +28,8 @@ export class SampleFiles {
   readonly sends: Args[] = [];
   /** The positions that were shown in their folder. */
   readonly shown: unknown[] = [];
+  /** The commands that reach outside of the app, with their arguments. */
+  readonly calls: [string, Args][] = [];
 
   readonly #app: SampleState;
   #lastId = 0;
@@ -58,6 +61,18 @@ export class SampleFiles {
         const { width = 1, height = 1 } = this.#message(args).thumbnail ?? {};
         return { src: drawImage(width, height, 4096), width, height };
       },
+      ...this.#outsideCommands(),
+      reply_with_attachments: (args: Args) => this.#send(args),
+      set_keeps_location: ({ group, on }: Args) => app.change(String(group), { keepsLocation: on === true }),
+      inline_image: (args: Args) => {
+        const { width = 1, height = 1 } = this.#message(args).thumbnail ?? {};
+        return { src: drawImage(width, height, Number(args["side"])), width, height };
+      },
+      image_positions: ({ group, position }: Args) =>
+        this.#rows(group).flatMap((row) =>
+          row.thumbnail !== null && row.position >= Number(position) ? [row.position] : [],
+        ),
+      album_positions: (args: Args) => this.#album(args),
       fetch_file: change({ state: "downloading", doneBytes: 0 }),
       save_to_downloads: (args: Args) => this.#save(args, DOWNLOADS),
       save_as: (args: Args) => this.#save(args, "/home/anna/Documents"),
@@ -82,6 +97,40 @@ export class SampleFiles {
         app.set({ settings: { ...app.view.settings, autoFetchBytes: Number(bytes) } }),
       set_fetch_all: ({ group, on }: Args) => app.change(String(group), { fetchesAllFiles: on === true }),
     };
+  }
+
+  #outsideCommands() {
+    const app = this.#app;
+    const recorded =
+      <Answer>(name: string, run: (args: Args) => Answer) =>
+      (args: Args) => {
+        this.calls.push([name, args]);
+        return run(args);
+      };
+    return {
+      open_file: recorded("open", (args) => ({ isRefused: this.#message(args).text.startsWith("Script") })),
+      copy_file: recorded("copy", () => true),
+      forward_messages: recorded("forward", () => undefined),
+      save_many: recorded("save", ({ group, positions }) => {
+        for (const position of positions as number[]) this.#save({ group, position }, "/home/anna/Pictures");
+        return { saved: true };
+      }),
+      choose_auto_save: recorded("autoSave", ({ group }) =>
+        app.change(String(group), { autoSave: { folder: "/home/anna/Pictures", waiting: 0, trouble: null } }),
+      ),
+      stop_auto_save: ({ group }: Args) => {
+        const changed: GroupJson = app.group(group);
+        delete changed.autoSave;
+        app.change(String(group), { autoSaveDeclined: true });
+      },
+    };
+  }
+
+  #album({ group, position }: Args): number[] {
+    const rows = this.#rows(group);
+    const first = rows.findLastIndex((row) => row.position <= Number(position) && row.continuesAlbum !== true);
+    const end = rows.findIndex((row, index) => index > first && row.continuesAlbum !== true);
+    return rows.slice(first, end < 0 ? undefined : end).map((row) => row.position);
   }
 
   /** Changes a transfer's status and reports it. */

@@ -82,12 +82,13 @@ export function fileMessage(group: GroupView, position: number, atMs: number, of
     storedAtMs: atMs,
     delivery: own ? deliveryOf(group, transfer, atMs) : null,
     kind: "files",
+    ...(itemCount === 1 && /\.(pdf|jpg|png|mkv)$/.test(items[0]?.name ?? "") ? { isOpenable: true } : {}),
     items,
     itemCount,
     fileCount: itemCount + items.filter(({ isFolder }) => isFolder).length * (FILES_PER_FOLDER - 1),
     bytes,
     caption,
-    text: [...items.map((one) => `${one.name} (${(one.bytes / MB).toFixed(1)} MB)`), caption].join("\n").trim(),
+    text: [...items.map((one) => `${one.name} (${(one.bytes / 2 ** 20).toFixed(1)} MiB)`), caption].join("\n").trim(),
     thumbnail: image === undefined ? null : thumbnailOf(...image),
     expiresAtMs: atMs + WEEK_MS,
     transfer,
@@ -102,6 +103,20 @@ export function everydayFiles(group: GroupView, nowMs: number): FileMessage[] {
     { items: [item("IMG_2041.jpg", 3.4 * MB)], image: [4032, 3024], caption: "The view from the hut", transfer: kept },
     { items: [item("Holiday 2026/", 4200 * MB)] },
   ]);
+}
+
+/** A ticket and `count` photos that this computer's phone has sent. */
+export function albumFromPhone(group: GroupView, nowMs: number, count: number): FileMessage[] {
+  const photos = Array.from({ length: count }, (_, index): SampleOffer => ({
+    items: [item(`IMG_${index + 1}.jpg`, 3 * MB)],
+    image: [4000 + 47 * (index % 12), 3000],
+    caption: index === 0 ? "From the hike" : "",
+  }));
+  return [{ items: [item("Ticket.pdf", 0.2 * MB)] }, ...photos].map((offer, index) => ({
+    ...fileMessage(group, index + 1, nowMs - 60_000, { ...offer, own: true, transfer: kept }),
+    via: "Fairphone",
+    continuesAlbum: index > 1,
+  }));
 }
 
 export function filesInEveryState(group: GroupView, nowMs: number): FileMessage[] {

@@ -7,7 +7,9 @@
   import { MessageActions } from "../conversation/actions.svelte";
   import { canEdit } from "../conversation/changes";
   import { useDesk } from "../desk";
-  import { canWrite, groupName } from "../groups";
+  import { isFileMessage } from "../files/offer";
+  import { canWrite, groupName, readUpTo, unreadCount } from "../groups";
+  import { layOutAlbums } from "../list/albums";
   import { chatEvents, interleave } from "../list/items";
   import { buildRows, firstNewAfter } from "../list/rows";
   import { startOfDay, t } from "../text";
@@ -17,8 +19,10 @@
   import GroupDialogs from "../parts/conversation/GroupDialogs.svelte";
   import HistoryProgress from "../parts/conversation/HistoryProgress.svelte";
   import MessageDialogs from "../parts/conversation/MessageDialogs.svelte";
+  import SelectionBar from "../parts/conversation/SelectionBar.svelte";
   import EmptyGroup from "../parts/EmptyGroup.svelte";
   import EndedGroup from "../parts/EndedGroup.svelte";
+  import AutoSaveNotice from "../parts/files/AutoSaveNotice.svelte";
   import GroupTrouble from "../parts/GroupTrouble.svelte";
   import MessageList from "../parts/MessageList.svelte";
   import Notice from "../parts/Notice.svelte";
@@ -44,13 +48,16 @@
   const speech = new MessageSpeech();
   let list: MessageList | undefined = $state();
   let composer: Composer | undefined = $state();
-  const actions = new MessageActions(desk, { group: () => group, focusComposer: () => composer?.focus(), showMessage: (position) => void showMessage(position) });
+  const actions = new MessageActions(desk, { group: () => group, messages: () => store.rows, focusComposer: () => composer?.focus(), showMessage: (position) => void showMessage(position) });
   let history = $state.raw<HistoryEntry[]>([]);
+  /** The positions of the album in the middle of which the loaded messages begin. */
+  let cutAlbum = $state.raw<number[]>([]);
   let historyLoad = Promise.resolve();
   let highlight: ReturnType<typeof setTimeout> | undefined;
   /** The newest position that this window has shown; a phone may have read further. */
   let shownUpTo = $state(untrack(() => group.lastPosition));
   let start = $state<string | null>(null);
+  let startDistance = $state<number>();
   let found = $state<string | null>(null);
   let isOpened = $state(false);
   let isAtEnd = $state(true);
@@ -63,9 +70,11 @@
   const events = $derived(chatEvents(history, clearedAtMs));
   const rows = $derived.by(() => {
     void clock.zone;
-    return interleave(buildRows(store.rows, store.firstNew, startOfDay), events, store, startOfDay);
+    return layOutAlbums(interleave(buildRows(store.rows, store.firstNew, startOfDay), events, store, startOfDay), cutAlbum);
   });
-  const unseen = $derived(Math.max(group.unread, store.rows.length - 1 - store.rows.findLastIndex((message) => message.position <= shownUpTo || message.passedOnBy !== null)));
+  const cutAt = $derived(store.more ? store.rows.slice(0, 1).filter(isFileMessage).find((oldest) => oldest.continuesAlbum)?.position : undefined);
+  const unread = $derived(unreadCount(group));
+  const unseen = $derived(Math.max(unread, store.rows.length - 1 - store.rows.findLastIndex((message) => message.position <= shownUpTo || message.passedOnBy !== null)));
   const isWelcome = $derived(desk.welcome.has(group.id));
 
   // Loads run one after the other, so that the newest stays. Without them the messages still show.
@@ -75,10 +84,18 @@
     historyLoad = historyLoad.then(async () => void (await attempt(async () => (history = (await desk.api.membershipHistory(args)).entries))));
   });
 
+  $effect(() => {
+    if (cutAt === undefined || untrack(() => cutAlbum.includes(cutAt))) return;
+    const at = { group: groupId, position: cutAt };
+    void attempt(async () => (cutAlbum = await desk.api.files.albumOf(at)));
+  });
+
   onMount(() => {
     void begin();
     if (jumpTo === undefined) composer?.focus();
+    const stopFollowing = desk.suspension.followReading(() => list?.readingPlace() ?? null);
     return () => {
+      stopFollowing();
       desk.presence.show(null);
       // From now on, nothing notices that a spoken message is deleted.
       if (speech.isOutdated(desk.spoken, [])) desk.spoken = "";
@@ -87,20 +104,19 @@
 
   /** Begins at the message that was asked for, or at the first that is new to the person. */
   async function open(): Promise<void> {
-    const { unread, readPosition } = group;
     // Read before the first await: the component may be destroyed while the messages load.
-    const target = jumpTo;
-    if (target !== undefined) await store.jumpTo(target);
-    else if (unread > 0) await store.open().then(() => store.jumpTo(readPosition));
+    const [hasUnread, readPosition, target] = [unread > 0, readUpTo(group), jumpTo];
+    const resumed = desk.suspension.takeReadingPlace(group.id);
+    const wanted = target ?? resumed?.position;
+    if (wanted !== undefined) await store.jumpTo(wanted);
+    else if (hasUnread) await store.open().then(() => store.jumpTo(readPosition));
     else await store.jumpToEnd().then(() => store.open());
     speech.begin(store.rows, store.newer);
-    if (target === undefined) {
-      const first = unread > 0 ? firstNewAfter(store.rows, readPosition) : null;
-      if (first !== null) store.firstNew = first.position;
-      start = first?.id ?? null;
-      return;
-    }
-    found = start = store.rows.findLast((message) => message.position <= target)?.id ?? null;
+    const first = hasUnread && target === undefined ? firstNewAfter(store.rows, readPosition) : null;
+    if (first !== null) store.firstNew = first.position;
+    start = (wanted === undefined ? first : store.rows.findLast((message) => message.position <= wanted))?.id ?? null;
+    if (target === undefined) startDistance = resumed?.distance;
+    else found = start;
   }
 
   /** What is drawn before the place to begin at is known would count as seen. */
@@ -116,6 +132,14 @@
 
   $effect(() => {
     if (isWelcome) composer?.focus();
+  });
+
+  // The focus was on a selected message's box or in the selection's bar, and has gone with them.
+  let wasSelecting = false;
+  $effect(() => {
+    const { isActive } = actions.selection;
+    if (wasSelecting && !isActive) void tick().then(() => composer?.focus());
+    wasSelecting = isActive;
   });
 
   // What has come in, or has failed, since the last look is marked and spoken.
@@ -143,14 +167,14 @@
 
   /** What stands on the screen of a window that has the focus counts as read. */
   function markSeen(): void {
-    if (isCovered || !document.hasFocus() || lastSeen <= marked || group.unread === 0) return;
+    if (isCovered || !document.hasFocus() || lastSeen <= marked || unread === 0) return;
     marked = lastSeen;
     void desk.api.markRead(group.id, marked).catch(() => undefined);
   }
 
   // The count may come after the messages that it counts.
   $effect(() => {
-    if (group.unread > 0) untrack(markSeen);
+    if (unread > 0) untrack(markSeen);
   });
 
   async function showEnd(): Promise<void> {
@@ -196,6 +220,7 @@
   /** Wherever the focus is, typing goes to the composer and the page keys to the messages. */
   function handleKey(event: KeyboardEvent): void {
     if (isCovered || event.defaultPrevented || document.querySelector("dialog[open], [role=menu]")) return;
+    if (event.key === "Escape" && actions.selection.isActive) actions.selection.clear();
     if (isStrayTyping(event)) return composer?.focus();
     if (event.key === "ArrowUp" && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
@@ -217,7 +242,7 @@
   {:else if store.rows.length === 0}
     <EmptyGroup {group} {events} />
   {:else}
-    <MessageList bind:this={list} {rows} group={group.id} more={store.more} newer={store.newer} unread={unseen} {start} {found} onolder={() => void store.loadOlder()}
+    <MessageList bind:this={list} {rows} group={group.id} more={store.more} newer={store.newer} unread={unseen} {start} {startDistance} {found} onolder={() => void store.loadOlder()}
       onnewer={() => void store.loadNewer()} onend={() => void showEnd()} onatend={handleAtEnd} onseen={handleSeen} {actions} />
   {/if}
   <div class="notices">
@@ -226,12 +251,14 @@
       {#if desk.notice !== null}<Notice text={desk.notice} onclose={() => (desk.notice = null)} testid="notice" />{/if}
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
       <HistoryProgress {group} />
+      <AutoSaveNotice {group} messages={store.rows} />
     </div>
     <GroupTrouble {group} />
-    {#if isOpened && store.rows.length > 0 && group.status === "new"}<p class="hint in-column kept" data-testid="kept-hint">{t("kept-hint")}</p>{/if}
   </div>
   <div class="write">
-    {#if canWrite(group)}
+    {#if actions.selection.isActive}
+      <SelectionBar group={group.id} {actions} />
+    {:else if canWrite(group)}
       <Composer bind:this={composer} {group} onsent={handleSent} oneditlast={editLast} />
     {:else}
       <EndedGroup {group} />
@@ -254,10 +281,6 @@
     position: relative;
     max-height: 40vh;
     overflow: auto;
-  }
-
-  .kept {
-    padding-top: 0.5rem;
   }
 
   .middle {

@@ -15,6 +15,7 @@
   import DropOverlay from "../parts/files/DropOverlay.svelte";
   import FilesPanel from "../parts/files/FilesPanel.svelte";
   import ImageViewer from "../parts/files/ImageViewer.svelte";
+  import KeepCopy from "../parts/files/KeepCopy.svelte";
   import SendPreview from "../parts/files/SendPreview.svelte";
   import About from "./About.svelte";
   import AddDevice from "./AddDevice.svelte";
@@ -114,6 +115,7 @@
   {/if}
 </div>
 {#if desk.files.viewing !== null}{#key desk.files.viewing}<ImageViewer viewing={desk.files.viewing} />{/key}{/if}
+{#if desk.files.saving.answer !== null}<KeepCopy answer={(isWanted) => desk.files.saving.answer?.(isWanted)} />{/if}
 {#if desk.files.outgoing !== null}
   {#key desk.files.outgoing}<SendPreview outgoing={desk.files.outgoing} />{/key}
 {:else if desk.files.isDraggedOver}

@@ -88,7 +88,7 @@
           {#each search.hits as hit (`${hit.group} ${hit.position}`)}
             <li>
               <button type="button" class="bare hit" data-hit onclick={() => desk.openGroup(hit.group, hit.position)} data-testid="search-hit">
-                <span class="hint"><bdi>{cleanName(hit.groupName) || t("group-unnamed")}</bdi> · <bdi>{hit.own ? t("message-mine") : cleanName(hit.authorName)}</bdi> · {formatShort(hit.atMs)}{hit.passedOnBy === undefined ? "" : ` · ${t("message-passed-on", { name: cleanName(hit.passedOnBy) })}`}</span>
+                <span class="hint"><bdi>{cleanName(hit.groupName) || t("group-unnamed")}</bdi> · <bdi>{hit.own ? (desk.ownPhones.nameAt(hit.group, hit.position) ?? t("message-mine")) : cleanName(hit.authorName)}</bdi> · {formatShort(hit.atMs)}{hit.passedOnBy === undefined ? "" : ` · ${t("message-passed-on", { name: cleanName(hit.passedOnBy) })}`}</span>
                 <span class="found">
                   {#if hit.files}<FileIcon icon={hit.files.items[0]?.isFolder ? "folder" : "file"} src={hit.files.thumbnail && thumbnailUrl(hit.files.thumbnail)} />{/if}
                   <span class="snippet" dir="auto">{#each excerptPieces(hit.snippet, hit.matches) as piece, index (index)}{#if piece.isMatch}<mark>{piece.text}</mark>{:else}{piece.text}{/if}{/each}</span>

@@ -3,6 +3,7 @@
   import { useDesk } from "../desk";
   import { t } from "../text";
   import PageHead from "../parts/PageHead.svelte";
+  import Clipboard from "../parts/settings/Clipboard.svelte";
   import Data from "../parts/settings/Data.svelte";
   import Files from "../parts/settings/Files.svelte";
   import Keys from "../parts/settings/Keys.svelte";
@@ -22,6 +23,7 @@
     <Notifications {settings} />
     <Startup {settings} />
     <Files {settings} />
+    <Clipboard />
     <ProxySettings proxy={settings.proxy} />
     <Keys {settings} />
     <Data {settings} />

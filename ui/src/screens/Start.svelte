@@ -42,7 +42,8 @@
     const [wanted, from] = [groupName, desk.place];
     failure = await form.submit(async (relay) => {
       const { group } = await desk.api.startGroup({ deviceName: name.trim(), relay });
-      if (desk.place === from) desk.addDevice(group);
+      // The view may not have the group yet.
+      if (desk.place === from) desk.addDevice(group, relay.kind !== "thisComputer");
       if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
     });
     busy = false;
@@ -142,6 +143,17 @@
 
   .ways .button {
     scroll-margin-bottom: 1.5rem;
+  }
+
+  /* A server's address, a token and a list of relays would push it below the fold. */
+  .uneven .primary {
+    position: sticky;
+    bottom: 0.5rem;
+    box-shadow: 0 0 0 0.5rem var(--sheet);
+  }
+
+  .uneven :global(:is(input, button)) {
+    scroll-margin-bottom: 4.5rem;
   }
 
   .ways {

@@ -4,7 +4,7 @@
   import { plainText } from "../../content";
   import { keepersWarning } from "../../conversation/changes";
   import type { Target } from "../../conversation/composing.svelte";
-  import { cleanName } from "../../names";
+  import { isWrittenHere, senderName } from "../../authors";
   import { t } from "../../text";
   import Icon from "../Icon.svelte";
   import Excerpt from "./Excerpt.svelte";
@@ -19,7 +19,7 @@
   const EXCERPT_LENGTH = 300;
   const { message, edit } = $derived(target);
   const reply = $derived(
-    message.own ? t("composer-reply-own") : t("composer-reply", { name: cleanName(message.authorName) }),
+    isWrittenHere(message) ? t("composer-reply-own") : t("composer-reply", { name: senderName(message) }),
   );
   const warning = $derived(edit === null ? null : keepersWarning(group, "edit"));
 </script>

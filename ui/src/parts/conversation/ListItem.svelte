@@ -1,6 +1,7 @@
 <!-- One item of the list: a message, or a line about the group. -->
 <script lang="ts">
   import type { MessageActions } from "../../conversation/actions.svelte";
+  import { holds } from "../../list/albums";
   import type { Item } from "../../list/items";
   import MessageRow from "../MessageRow.svelte";
   import DayLine from "./DayLine.svelte";
@@ -11,10 +12,11 @@
     group: string;
     place: number;
     count: number;
-    isFound: boolean;
+    /** The id of the message that was jumped to. */
+    found: string | null;
     actions: MessageActions;
   }
-  const { item, group, place, count, isFound, actions }: Props = $props();
+  const { item, group, place, count, found, actions }: Props = $props();
 </script>
 
 {#if "entry" in item}
@@ -23,7 +25,7 @@
     <EventLine entry={item.entry} />
   </li>
 {:else}
-  <MessageRow row={item} {group} {place} {count} {isFound} {actions} />
+  <MessageRow row={item} {group} {place} {count} isFound={found !== null && holds(item, found)} {actions} />
 {/if}
 
 <style>

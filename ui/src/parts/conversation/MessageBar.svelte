@@ -1,8 +1,8 @@
 <!-- The buttons of the message that is hovered or has the keyboard focus: beside it if there is
      room, and otherwise on its upper edge. -->
 <script lang="ts">
+  import { isWrittenHere } from "../../authors";
   import type { MessageView } from "../../bindings";
-  import { copiedText } from "../../content";
   import type { MessageActions } from "../../conversation/actions.svelte";
   import { t } from "../../text";
   import CopyMessage from "../CopyMessage.svelte";
@@ -15,7 +15,6 @@
   const { message, actions }: Props = $props();
 
   const GAP_PX = 8;
-  const text = $derived(copiedText(message));
   let isBeside = $state(true);
 
   function place(bar: HTMLElement): void {
@@ -40,7 +39,13 @@
   }
 </script>
 
-<div class="bar" class:beside={isBeside} class:before={message.own} {@attach place} data-testid="message-bar">
+<div
+  class="bar"
+  class:beside={isBeside}
+  class:before={isWrittenHere(message)}
+  {@attach place}
+  data-testid="message-bar"
+>
   {#if actions.canWrite}
     <button
       type="button"
@@ -64,7 +69,7 @@
       <Icon name="reply" />
     </button>
   {/if}
-  {#if text !== ""}<CopyMessage {text} />{/if}
+  {#if actions.canCopy(message)}<CopyMessage run={() => actions.copy(message)} />{/if}
   <button
     type="button"
     class="icon-button"

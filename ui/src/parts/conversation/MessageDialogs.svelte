@@ -9,6 +9,7 @@
   import ConfirmDialog from "../ConfirmDialog.svelte";
   import DeleteMessage from "../DeleteMessage.svelte";
   import DeliveryDetail from "../DeliveryDetail.svelte";
+  import ForwardDialog from "./ForwardDialog.svelte";
   import ReactionPicker from "./ReactionPicker.svelte";
 
   interface Props {
@@ -34,8 +35,18 @@
     await desk.api.conversation.deleteForEveryone({ group: group.id, position });
     desk.say(t("delete-everywhere-done"));
   }
+
+  function endForwarding(isForwarded: boolean): void {
+    actions.forwarding = null;
+    if (isForwarded) actions.selection.clear();
+  }
 </script>
 
+{#if actions.forwarding !== null}<ForwardDialog
+    group={group.id}
+    messages={actions.forwarding}
+    onclose={endForwarding}
+  />{/if}
 {#if dialog !== null && message !== undefined}
   {#if dialog.kind === "react"}
     <ReactionPicker {message} at={dialog.at} onpick={(emoji) => actions.toggleReaction(message, emoji)} {onclose} />

@@ -1,16 +1,20 @@
 <!-- The message that a reply answers. A click shows it. -->
 <script lang="ts">
   import type { Quote } from "../../bindings";
+  import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
   import { t } from "../../text";
   import Excerpt from "./Excerpt.svelte";
 
   interface Props {
+    group: string;
     quote: Quote;
     passedOnBy: string | null;
     onshow: (position: number) => void;
   }
-  const { quote, passedOnBy, onshow }: Props = $props();
+  const { group, quote, passedOnBy, onshow }: Props = $props();
+
+  const { ownPhones } = useDesk();
 </script>
 
 {#if quote.kind === "message"}
@@ -23,7 +27,7 @@
   >
     <span class="visually-hidden">{t("quote-label")}</span>
     <Excerpt
-      title={quote.own ? t("this-device") : cleanName(quote.authorName)}
+      title={quote.own ? (ownPhones.nameAt(group, quote.position) ?? t("this-device")) : cleanName(quote.authorName)}
       text={quote.excerpt ?? t("message-unknown")}
       {passedOnBy}
     />

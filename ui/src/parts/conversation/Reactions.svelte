@@ -1,5 +1,6 @@
 <!-- The reactions to a message. A click sets this device's reaction, or takes it back. -->
 <script lang="ts">
+  import { isWrittenHere } from "../../authors";
   import type { MessageView } from "../../bindings";
   import type { MessageActions } from "../../conversation/actions.svelte";
   import { cleanName } from "../../names";
@@ -13,7 +14,7 @@
   const { message, actions }: Props = $props();
 </script>
 
-<div class="reactions" class:end={message.own}>
+<div class="reactions" class:end={isWrittenHere(message)}>
   {#each message.reactions as { emoji, names, own } (emoji)}
     <button
       type="button"

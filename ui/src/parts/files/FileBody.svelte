@@ -2,11 +2,12 @@
 <script lang="ts">
   import { untrack } from "svelte";
   import { useDesk } from "../../desk";
-  import { type FileMessage, offerTitle, thumbnailSize, thumbnailUrl } from "../../files/offer";
+  import { type FileMessage, offerTitle, thumbnailSize } from "../../files/offer";
   import { sentenceOf } from "../../files/status";
   import { t } from "../../text";
   import MessageText from "../MessageText.svelte";
   import FileCard from "./FileCard.svelte";
+  import Photo from "./Photo.svelte";
 
   interface Props {
     group: string;
@@ -38,17 +39,10 @@
     <button
       type="button"
       aria-label={t("viewer-open", { name: offerTitle(message) })}
-      onclick={() => desk.files.view(group, message, desk.messages(group).rows)}
+      onclick={() => desk.files.view(group, message)}
       data-testid="file-open"
     >
-      <img
-        src={thumbnailUrl(thumbnail)}
-        alt=""
-        draggable="false"
-        style:width="{size.width}px"
-        style:aspect-ratio="{size.width} / {size.height}"
-        data-testid="thumbnail"
-      />
+      <Photo {group} {message} {thumbnail} {...size} />
     </button>
   {/if}
   <FileCard {group} {message} isCompact={thumbnail !== null} />
@@ -74,13 +68,5 @@
     border-radius: var(--radius-small);
     background: var(--shade);
     cursor: zoom-in;
-  }
-
-  /* The ratio is the offer's, not the thumbnail's own, so decoding moves nothing. */
-  img {
-    min-width: 0;
-    min-height: 0;
-    max-width: 100%;
-    object-fit: contain;
   }
 </style>

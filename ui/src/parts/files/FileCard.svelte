@@ -30,10 +30,12 @@
     message: FileMessage;
     /** Under an image or in a list: icons instead of labels, and the same height while all goes well. */
     isCompact?: boolean;
+    /** Whether it is the card in the image viewer. */
+    isViewed?: boolean;
     /** Replaces the icon before the name. */
     lead?: Snippet;
   }
-  const { group, message, isCompact = false, lead }: Props = $props();
+  const { group, message, isCompact = false, isViewed = false, lead }: Props = $props();
 
   /** Up to this size, an image arrives before anybody has read its speed. */
   const QUICK_BYTES = 25 * 1024 * 1024;
@@ -49,7 +51,7 @@
   const phase = $derived(transfer.state);
   const item = $derived(onlyItem(message));
   const name = $derived(offerTitle(message));
-  const actions = $derived(actionsOf(message, transfer));
+  const actions = $derived(actionsOf(message, transfer, isViewed));
   const hasIcons = $derived(isUnfinished(transfer) || (isCompact && phase !== "failed"));
   const isQuiet = $derived(isCompact && isRunning(transfer) && message.bytes <= QUICK_BYTES);
   const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer));
@@ -68,7 +70,7 @@
 
   async function run(action: Action): Promise<void> {
     if (action === "cancel" && message.own && transfer.savingTo === null) isCancelling = true;
-    else failure = await attempt(() => controls[action].run(desk.api.files, at));
+    else failure = await attempt(() => desk.files.saving.run(action, group, message));
   }
 </script>
 

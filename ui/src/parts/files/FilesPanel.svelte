@@ -1,13 +1,13 @@
-<!-- A group's files, newest first, and whether all of them are downloaded without asking. -->
+<!-- A group's files, newest first, and whether they are downloaded and saved without asking. -->
 <script lang="ts">
   import { onMount, untrack } from "svelte";
+  import { originOf } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
   import type { GroupView } from "../../bindings/GroupView";
   import { useDesk } from "../../desk";
   import { FileList } from "../../files/list.svelte";
   import { type FileMessage, joinFacts, offerTitle, thumbnailUrl } from "../../files/offer";
   import { canWrite } from "../../groups";
-  import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { formatShort, t } from "../../text";
   import ConfirmDialog from "../ConfirmDialog.svelte";
@@ -17,6 +17,7 @@
   import Panel from "../Panel.svelte";
   import Switch from "../Switch.svelte";
   import Waiting from "../Waiting.svelte";
+  import AutoSaveSwitch from "./AutoSaveSwitch.svelte";
   import FileCard from "./FileCard.svelte";
   import FileIcon from "./FileIcon.svelte";
 
@@ -65,13 +66,14 @@
         onchange={setFetchAll}
         testid="fetch-all"
       />
+      <AutoSaveSwitch {group} />
     {/if}
     {#if failure}<ErrorText error={failure} />{/if}
     {#if list.rows.length > 0}
       <ul>
         {#each list.rows as message (message.id)}
           {@const name = offerTitle(message)}
-          {@const author = message.own ? t("message-mine") : cleanName(message.authorName)}
+          {@const author = originOf(message)}
           <li data-testid="files-row">
             {#if message.thumbnail === null}
               <FileCard group={id} {message} isCompact />
@@ -83,7 +85,7 @@
                     type="button"
                     class="bare image"
                     aria-label={t("viewer-open", { name })}
-                    onclick={() => desk.files.view(id, message, list.rows)}
+                    onclick={() => desk.files.view(id, message)}
                     data-testid="file-open"
                   >
                     <FileIcon icon="file" {src} />

@@ -3,14 +3,15 @@
 <script lang="ts">
   import { untrack } from "svelte";
   import { asAppError } from "../../api";
+  import { originOf } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
   import type { ImageView } from "../../bindings/ImageView";
   import { useDesk } from "../../desk";
-  import type { Viewing } from "../../files/files.svelte";
+  import type { Viewing } from "../../files/viewing.svelte";
   import { joinFacts, offerTitle, thumbnailUrl } from "../../files/offer";
-  import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { formatShort, t, textDirection } from "../../text";
+  import { latinKey } from "../../text_input";
   import Dialog from "../Dialog.svelte";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
@@ -19,11 +20,15 @@
   interface Props {
     viewing: Viewing;
   }
-  const { viewing }: Props = $props();
+  const props: Props = $props();
 
   const desk = useDesk();
-  const { group, images, position } = untrack(() => viewing);
-  let index = $state(images.findIndex((image) => image.position === position));
+  /** Up to this size, viewing an image also downloads it. The size is the sender's choice. */
+  const FETCH_BYTES_MAX = 100 * 1024 * 1024;
+  /** An image that the arrows pass within this time isn't downloaded. */
+  const PASSING_MS = 700;
+  const viewing = untrack(() => props.viewing);
+  const { group, message: opened } = viewing;
   let image = $state.raw<ImageView | null>(null);
   let failure = $state.raw<AppError | null>(null);
   let isZoomed = $state(false);
@@ -31,14 +36,30 @@
   /** One image is decoded at a time, so that those that a held arrow key passes are skipped. */
   let decoding = Promise.resolve();
 
-  const message = $derived(images[index]);
-  const isReadable = $derived(message !== undefined && desk.files.statuses.of(group, message).isReadable);
+  const { message, positions } = $derived(viewing);
+  const isReadable = $derived(desk.files.statuses.of(group, message).isReadable);
+
+  $effect(() => {
+    if (viewing.isGone) desk.files.viewing = null;
+  });
+
+  $effect(() => {
+    const { position, bytes } = message;
+    const download = (): void => {
+      if (desk.files.statuses.of(group, message).state !== "offered" || bytes > FETCH_BYTES_MAX) return;
+      // If this fails, the card still has its Download button, which reports why.
+      void desk.api.files.fetch({ group, position }).catch(() => undefined);
+    };
+    if (message === opened) return untrack(download);
+    const timer = setTimeout(download, PASSING_MS);
+    return () => clearTimeout(timer);
+  });
 
   $effect(() => {
     image = null;
     failure = null;
     isZoomed = false;
-    if (message === undefined || !isReadable) return;
+    if (!isReadable) return;
     let isShown = true;
     const at = { group, position: message.position };
     decoding = decoding
@@ -52,12 +73,10 @@
     return () => (isShown = false);
   });
 
-  function step(by: number): void {
-    const next = images[index + by];
-    if (next === undefined) return;
-    index += by;
-    if (desk.files.viewing !== null) desk.files.viewing.position = next.position;
-    desk.say(offerTitle(next));
+  async function step(by: number): Promise<void> {
+    const before = message;
+    await viewing.step(by);
+    if (message !== before) desk.say(offerTitle(message));
   }
 
   function toggleZoom(): void {
@@ -66,16 +85,21 @@
   }
 
   async function saveAs(): Promise<void> {
-    if (message !== undefined)
-      failure = await attempt(() => desk.api.files.saveAs({ group, position: message.position }));
+    failure = await attempt(() => desk.files.saving.run("saveAs", group, message));
+  }
+
+  async function copy(): Promise<void> {
+    failure = await attempt(() => desk.files.saving.copy(group, message));
   }
 
   function handleKey(event: KeyboardEvent): void {
     const forward = textDirection() === "rtl" ? -1 : 1;
+    const letter = event.ctrlKey || event.metaKey ? latinKey(event) : null;
     if (document.querySelectorAll("dialog[open]").length > 1) return;
-    if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "s") void saveAs();
-    else if (event.key === "ArrowRight" && !isZoomed) step(forward);
-    else if (event.key === "ArrowLeft" && !isZoomed) step(-forward);
+    if (letter === "s") void saveAs();
+    else if (letter === "c" && getSelection()?.toString() === "") void copy();
+    else if (event.key === "ArrowRight" && !isZoomed) void step(forward);
+    else if (event.key === "ArrowLeft" && !isZoomed) void step(-forward);
     else return;
     event.preventDefault();
   }
@@ -90,7 +114,7 @@
     class="icon-button"
     aria-label={label}
     title={label}
-    aria-disabled={images[index + by] === undefined}
+    aria-disabled={viewing.neighbour(by) === undefined}
     onclick={() => step(by)}
     data-testid={testid}
   >
@@ -98,10 +122,10 @@
   </button>
 {/snippet}
 
-{#if message?.thumbnail}
-  {@const author = message.own ? t("message-mine") : cleanName(message.authorName)}
+{#if message.thumbnail}
+  {@const place = t("viewer-place", { place: positions.indexOf(message.position) + 1, count: positions.length })}
   <Dialog
-    title={joinFacts([author, formatShort(message.storedAtMs)])}
+    title={joinFacts([originOf(message), formatShort(message.storedAtMs), positions.length > 1 ? place : null])}
     onclose={() => (desk.files.viewing = null)}
     testid="viewer"
     isFull
@@ -127,9 +151,19 @@
     {#if failure}<ErrorText error={failure} />{/if}
     <div class="bar">
       <div class="about">
-        {#key message.position}<FileCard {group} {message} isCompact />{/key}
+        {#key message.position}<FileCard {group} {message} isCompact isViewed />{/key}
       </div>
       <div class="tools">
+        <button
+          type="button"
+          class="icon-button"
+          aria-label={t("copy")}
+          title={t("copy")}
+          onclick={copy}
+          data-testid="viewer-copy"
+        >
+          <Icon name="copy" />
+        </button>
         {@render arrow(-1, t("viewer-previous"), "viewer-previous")}
         {@render arrow(1, t("viewer-next"), "viewer-next")}
         <button

@@ -1,7 +1,9 @@
 <!-- What is about to be sent, and to whom. Nothing leaves before Send, or Enter in the caption. -->
 <script lang="ts">
   import { tick, untrack } from "svelte";
+  import { isWrittenHere, senderName } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
+  import { plainText } from "../../content";
   import { useDesk } from "../../desk";
   import { DRAFT_BYTES_MAX } from "../../drafts";
   import { sizeLine } from "../../files/offer";
@@ -14,6 +16,7 @@
   import Dialog from "../Dialog.svelte";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
+  import Excerpt from "../conversation/Excerpt.svelte";
   import Choice from "../settings/Choice.svelte";
   import AttachmentRow from "./AttachmentRow.svelte";
 
@@ -30,6 +33,7 @@
   let refusal = $state.raw<AppError | null>(null);
 
   const { rows, isSending } = $derived(outgoing);
+  const reply = $derived(files.replyOf(outgoing));
   const hasRows = $derived(rows.length > 0);
   const group = $derived(files.groups.find(({ id }) => id === outgoing.group));
   const outdated = $derived(group?.members.filter((member) => !member.receivesFiles) ?? []);
@@ -93,10 +97,19 @@
         label={t("attach-group")}
         value={outgoing.group}
         options={files.groups.map((one) => ({ value: one.id, label: groupName(one) }))}
-        onchange={(id) => (outgoing.group = id)}
+        onchange={(id) => files.chooseGroup(outgoing, id)}
         testid="attach-group"
       />
     </fieldset>
+  {/if}
+  {#if reply !== null}
+    <div class="reply" data-testid="attach-reply">
+      <Excerpt
+        title={isWrittenHere(reply) ? t("composer-reply-own") : t("composer-reply", { name: senderName(reply) })}
+        text={plainText(reply) ?? t("message-unknown")}
+        passedOnBy={reply.passedOnBy}
+      />
+    </div>
   {/if}
   {#if hasRows}
     <ul>
@@ -179,6 +192,10 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 0.625rem;
+  }
+
+  .reply {
+    display: flex;
   }
 
   .more {

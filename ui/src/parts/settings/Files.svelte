@@ -32,10 +32,7 @@
   });
 
   function limitLabel(bytes: number): string {
-    if (bytes === 0) return t("auto-fetch-never");
-    const count = bytes / MIB;
-    if (!Number.isInteger(count)) return t("auto-fetch-up-to", { size: formatBytes(bytes) });
-    return t("auto-fetch-up-to", { size: count % 1024 === 0 ? `${count / 1024}\u00a0GiB` : `${count}\u00a0MiB` });
+    return bytes === 0 ? t("auto-fetch-never") : t("auto-fetch-up-to", { size: formatBytes(bytes) });
   }
 
   async function setLimit(bytes: string): Promise<void> {

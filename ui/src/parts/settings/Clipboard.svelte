@@ -1,0 +1,139 @@
+<!-- Sending the clipboard without the window, and whose messages land on it. -->
+<script lang="ts">
+  import { onMount } from "svelte";
+  import type { AppError, ClipboardSender, ClipboardSettings, GroupJson } from "../../bindings";
+  import { shortcutLabel, shortcutOf } from "../../clipboard";
+  import { useDesk } from "../../desk";
+  import { groupName } from "../../groups";
+  import { cleanName } from "../../names";
+  import { attempt } from "../../state.svelte";
+  import { t } from "../../text";
+  import Switch from "../Switch.svelte";
+  import Choice from "./Choice.svelte";
+  import Section from "./Section.svelte";
+
+  const desk = useDesk();
+  const { clipboard } = desk.api;
+  let settings = $state.raw<ClipboardSettings>({ group: null, shortcut: null });
+  let isRecording = $state(false);
+  let failure = $state.raw<AppError | null>(null);
+
+  const groups: GroupJson[] = $derived(desk.files.groups);
+  const options = $derived([
+    { value: "", label: groups.length === 1 ? t("clipboard-group-only") : t("clipboard-group-ask") },
+    ...groups.map((group) => ({ value: group.id, label: groupName(group) })),
+  ]);
+
+  onMount(async () => {
+    failure = await attempt(async () => (settings = await clipboard.settings()));
+  });
+
+  async function change(part: Partial<ClipboardSettings>): Promise<void> {
+    const wanted = { ...settings, ...part };
+    failure = await attempt(() => clipboard.setSettings(wanted));
+    if (failure === null) settings = wanted;
+  }
+
+  function record(event: KeyboardEvent): void {
+    if (!isRecording || event.key === "Tab") return;
+    event.preventDefault();
+    const shortcut = shortcutOf(event);
+    isRecording = shortcut === null && event.key !== "Escape";
+    if (shortcut !== null) void change({ shortcut });
+  }
+
+  /** The other computers, and the phones of all. */
+  function devicesOf({
+    me,
+    members,
+    clipboardSenders = [],
+  }: GroupJson): { sender: ClipboardSender; label: string; on: boolean }[] {
+    return [me, ...members].flatMap(({ id, name, phones }) =>
+      [...(id === me.id ? [] : [null]), ...phones].map((phone) => ({
+        sender: { member: id, phone },
+        label:
+          phone === null
+            ? cleanName(name)
+            : `${cleanName(phone)} · ${t("member-phone", { computer: cleanName(name) })}`,
+        on: clipboardSenders.some((one) => one.member === id && one.phone === phone),
+      })),
+    );
+  }
+
+  async function setSender(group: string, sender: ClipboardSender, on: boolean): Promise<void> {
+    failure = await attempt(() => clipboard.setSender(group, sender, on));
+  }
+</script>
+
+<Section title={t("settings-clipboard")} {failure} testid="settings-clipboard">
+  <Choice
+    label={t("clipboard-group")}
+    hint={t("clipboard-group.about")}
+    value={groups.find(({ id }) => id === settings.group)?.id ?? ""}
+    {options}
+    onchange={(group) => change({ group: group || null })}
+    testid="clipboard-group"
+  />
+  <div class="row">
+    <p>{t("clipboard-shortcut")}</p>
+    {#if settings.shortcut !== null}
+      <button
+        type="button"
+        class="button quiet"
+        onclick={() => change({ shortcut: null })}
+        data-testid="clipboard-shortcut-remove"
+      >
+        {t("clipboard-shortcut.remove")}
+      </button>
+    {/if}
+    <!-- Safari doesn't focus a button that is clicked. -->
+    <button
+      type="button"
+      class="button"
+      onclick={({ currentTarget }) => {
+        currentTarget.focus();
+        isRecording = true;
+      }}
+      onkeydown={record}
+      onblur={() => (isRecording = false)}
+      aria-live="polite"
+      data-testid="clipboard-shortcut"
+    >
+      {#if isRecording}{t("clipboard-shortcut.press")}{:else if settings.shortcut === null}{t(
+          "clipboard-shortcut.set",
+        )}{:else}{shortcutLabel(settings.shortcut)}{/if}
+    </button>
+  </div>
+  <div>
+    <h3>{t("clipboard-senders")}</h3>
+    <p class="hint">{t("clipboard-senders.about")}</p>
+  </div>
+  {#each groups as group (group.id)}
+    {@const devices = devicesOf(group)}
+    {#if devices.length > 0}
+      <details open={groups.length === 1 || devices.some(({ on }) => on)}>
+        <summary><bdi>{groupName(group)}</bdi></summary>
+        {#each devices as { sender, label, on }, index (index)}
+          <Switch {on} {label} onchange={(wanted) => setSender(group.id, sender, wanted)} testid="clipboard-sender" />
+        {/each}
+      </details>
+    {/if}
+  {/each}
+</Section>
+
+<style>
+  .row p {
+    flex: 1 1 auto;
+  }
+
+  h3 {
+    font-size: 1rem;
+    font-weight: 550;
+  }
+
+  summary {
+    padding-block: 0.25rem;
+    overflow-wrap: anywhere;
+    cursor: pointer;
+  }
+</style>

@@ -1,0 +1,26 @@
+// The sample app's commands about the clipboard and the life of the page.
+
+import type { ClipboardSender, ClipboardSettings, GroupJson } from "../bindings";
+import type { Args, SampleState } from "./app";
+
+/** Stands in for the app's memory, which outlives the page. */
+const PAGE_STATE = "sample-page-state";
+
+export function desktopCommands(app: SampleState) {
+  let settings: ClipboardSettings = { group: null, shortcut: null };
+  return {
+    clipboard_settings: () => settings,
+    set_clipboard_settings: (args: Args) => void (settings = args as ClipboardSettings),
+    set_clipboard_sender: ({ group, sender, on }: Args) => {
+      const { clipboardSenders = [] }: GroupJson = app.group(group);
+      const others = clipboardSenders.filter((one) => JSON.stringify(one) !== JSON.stringify(sender));
+      app.change(String(group), { clipboardSenders: on === true ? [...others, sender as ClipboardSender] : others });
+    },
+    suspend: ({ json }: Args) => sessionStorage.setItem(PAGE_STATE, String(json)),
+    resume: () => {
+      const json = sessionStorage.getItem(PAGE_STATE);
+      sessionStorage.removeItem(PAGE_STATE);
+      return json === null ? null : { json };
+    },
+  };
+}
