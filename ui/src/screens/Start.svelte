@@ -1,6 +1,6 @@
 <!-- The first screen, and later the page that adds a group: one name, two ways on. -->
 <script lang="ts">
-  import { onMount, tick } from "svelte";
+  import { onMount } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import { useDesk } from "../desk";
   import { nameProblem } from "../name_problem";
@@ -26,7 +26,6 @@
   let busy = $state(false);
   let isRestoring = $state(false);
   let nameField: HTMLInputElement | undefined = $state();
-  let starter: HTMLButtonElement | undefined = $state();
 
   const isNamed = $derived(nameProblem(name) === null);
   const canStart = $derived(isNamed && !busy && form.isComplete && (groupName === "" || nameProblem(groupName) === null));
@@ -47,7 +46,6 @@
       if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
     });
     busy = false;
-    if (failure !== null) await tick().then(() => starter?.scrollIntoView({ block: "nearest" }));
   }
 
   // The first screen is gone by then; its place is left for the first group that came back.
@@ -89,19 +87,20 @@
       <section class="card stack" aria-labelledby="way-start">
         <div class="title"><h2 id="way-start">{t("way-start")}</h2><Picture name="start" /></div>
         <p class="hint">{t("way-start-about")}</p>
-        <div class="stack">
+        <div class="choices stack">
           {#if !isFirst}<NameField bind:value={groupName} bind:field={nameField} label={t("group-name")} hint={t("group-name-new-hint")} isOptional onkeydown={startOnEnter} testid="new-group-name" />{/if}
           <RelayChoice bind:form onkeydown={startOnEnter} />
           {#if failure}<ErrorText error={failure} />{/if}
         </div>
-        <button type="button" class="button primary" bind:this={starter} onclick={start} data-testid="start-group" disabled={!canStart}>
-          {busy ? t("start-group-busy") : t("start-group")}
-        </button>
+        <div class="go">
+          <button type="button" class="button primary" onclick={start} data-testid="start-group" disabled={!canStart}>
+            {busy ? t("start-group-busy") : t("start-group")}
+          </button>
+        </div>
       </section>
       <section class="card stack" aria-labelledby="way-join">
         <div class="title"><h2 id="way-join">{t("way-join")}</h2><Picture name="join" /></div>
         <p class="hint">{t("way-join-about")}</p>
-        <div></div>
         <button type="button" class="button" onclick={join} disabled={!isNamed} data-testid="join-with-code">{t("join-with-code")}</button>
       </section>
     </div>
@@ -120,6 +119,11 @@
 {#if isRestoring}<RestoreBackup onclose={() => (isRestoring = false)} onrestored={showRestored} />{/if}
 
 <style>
+  /* What holds the page scrolls it, and the button below sticks to that. */
+  main {
+    overflow: visible;
+  }
+
   .inner {
     width: min(100%, var(--page));
     gap: 1rem;
@@ -145,14 +149,21 @@
     scroll-margin-bottom: 1.5rem;
   }
 
-  /* A server's address, a token and a list of relays would push it below the fold. */
-  .uneven .primary {
+  /* A low window, or a server's address with a token and a list of relays, would put it below the fold. */
+  .go {
     position: sticky;
-    bottom: 0.5rem;
-    box-shadow: 0 0 0 0.5rem var(--sheet);
+    bottom: 0;
+    display: grid;
+    margin: -0.5rem;
+    padding: 0.5rem;
+    background: var(--sheet);
   }
 
-  .uneven :global(:is(input, button)) {
+  .choices {
+    flex: 1;
+  }
+
+  .choices :global(:is(input, button, .error)) {
     scroll-margin-bottom: 4.5rem;
   }
 
@@ -170,8 +181,14 @@
     margin-top: -0.75rem;
   }
 
+  /* Not a grid, where a button could stick only within its own row. */
   .ways > .stack {
-    grid-template-rows: auto auto 1fr auto;
+    display: flex;
+    flex-direction: column;
+  }
+
+  .ways > .stack > .button {
+    margin-top: auto;
   }
 
   .title {
