@@ -41,8 +41,8 @@
 
   span {
     position: absolute;
-    top: -0.25rem;
-    inset-inline-end: -0.25rem;
+    top: var(--check-inset, -0.25rem);
+    inset-inline-end: var(--check-inset, -0.25rem);
     display: flex;
     padding: 0.0625rem;
     border: 1px solid var(--edge);

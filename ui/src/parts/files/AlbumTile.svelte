@@ -77,6 +77,7 @@
   .tile {
     position: relative;
     border-radius: 0.375rem;
+    --check-inset: 0.375rem;
   }
 
   button {

@@ -54,7 +54,7 @@
 {#if group.autoSave?.trouble}
   <div class="trouble" data-testid="auto-save-trouble">
     <ErrorText error={group.autoSave.trouble} />
-    <div>{@render chooser()}</div>
+    <div class="end">{@render chooser()}</div>
   </div>
 {:else if newest !== undefined}
   <div class="notice" data-testid="auto-save-offer">
@@ -78,6 +78,10 @@
     display: grid;
     gap: 0.5rem;
     margin-top: 0.5rem;
+  }
+
+  .end {
+    justify-self: end;
   }
 
   .notice {

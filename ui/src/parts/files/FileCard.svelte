@@ -77,16 +77,18 @@
 {#snippet buttons()}
   {#each actions as action (action)}
     {@const { label, icon, testid } = controls[action]}
+    <!-- Beside Open and a save, a third label would begin a second line. -->
+    {@const isIcon = hasIcons || (action === "saveAs" && actions[0] === "open" && actions.length > 2)}
     <button
       type="button"
-      class={hasIcons ? "icon-button" : "button small"}
-      title={hasIcons ? t(label) : undefined}
+      class={isIcon ? "icon-button" : "button small"}
+      title={isIcon ? t(label) : undefined}
       aria-label={t("transfer-action-of", { action: t(label), name })}
       onclick={() => run(action)}
       data-action
       data-testid={testid}
     >
-      <Icon name={icon} size={hasIcons ? "normal" : "small"} />{#if !hasIcons}{t(label)}{/if}
+      <Icon name={icon} size={isIcon ? "normal" : "small"} />{#if !isIcon}{t(label)}{/if}
     </button>
   {/each}
 {/snippet}

@@ -1,6 +1,6 @@
 <!-- Sending the clipboard without the window, and whose messages land on it. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { onMount, untrack } from "svelte";
   import type { AppError, ClipboardSender, ClipboardSettings, GroupJson } from "../../bindings";
   import { shortcutLabel, shortcutOf } from "../../clipboard";
   import { useDesk } from "../../desk";
@@ -23,6 +23,11 @@
     { value: "", label: groups.length === 1 ? t("clipboard-group-only") : t("clipboard-group-ask") },
     ...groups.map((group) => ({ value: group.id, label: groupName(group) })),
   ]);
+
+  /** Fixed at the start, so that turning a group's last device off doesn't fold it away. */
+  const unfolded = new Set(
+    untrack(() => groups.filter((one) => groups.length === 1 || one.clipboardSenders?.length).map(({ id }) => id)),
+  );
 
   onMount(async () => {
     failure = await attempt(async () => (settings = await clipboard.settings()));
@@ -104,21 +109,21 @@
         )}{:else}{shortcutLabel(settings.shortcut)}{/if}
     </button>
   </div>
-  <div>
+  <div class="senders">
     <h3>{t("clipboard-senders")}</h3>
     <p class="hint">{t("clipboard-senders.about")}</p>
+    {#each groups as group (group.id)}
+      {@const devices = devicesOf(group)}
+      {#if devices.length > 0}
+        <details open={unfolded.has(group.id)}>
+          <summary><bdi>{groupName(group)}</bdi></summary>
+          {#each devices as { sender, label, on }, index (index)}
+            <Switch {on} {label} onchange={(wanted) => setSender(group.id, sender, wanted)} testid="clipboard-sender" />
+          {/each}
+        </details>
+      {/if}
+    {/each}
   </div>
-  {#each groups as group (group.id)}
-    {@const devices = devicesOf(group)}
-    {#if devices.length > 0}
-      <details open={groups.length === 1 || devices.some(({ on }) => on)}>
-        <summary><bdi>{groupName(group)}</bdi></summary>
-        {#each devices as { sender, label, on }, index (index)}
-          <Switch {on} {label} onchange={(wanted) => setSender(group.id, sender, wanted)} testid="clipboard-sender" />
-        {/each}
-      </details>
-    {/if}
-  {/each}
 </Section>
 
 <style>
@@ -131,9 +136,21 @@
     font-weight: 550;
   }
 
-  summary {
-    padding-block: 0.25rem;
+  .senders {
+    margin-top: 0.5rem;
     overflow-wrap: anywhere;
-    cursor: pointer;
+  }
+
+  .hint {
+    margin-bottom: 0.375rem;
+  }
+
+  details > :global(button) {
+    min-height: 2.25rem;
+    padding-inline-start: 1.125rem;
+  }
+
+  details :global(.label) {
+    font-weight: 400;
   }
 </style>
