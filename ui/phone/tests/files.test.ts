@@ -60,7 +60,41 @@ describe("sending", () => {
     await page.getByTestId("keep-location").check();
     await page.getByTestId("preview-send").click();
     expect((await scene.uploaded((await scene.accept(photo.length)).files)).equals(photo)).toBe(true);
+    await expect.poll(() => scene.stored()).toEqual(["location", "thumbnail"]);
+
+    await scene.reload();
+    await scene.pick(["garden.jpg", photo]);
+    await page.getByTestId("keep-location").waitFor();
+    expect(await page.getByTestId("keep-location").isChecked()).toBe(true);
+    await page.getByTestId("keep-location").uncheck();
+    await page.getByTestId("preview-send").click();
+    expect((await scene.uploaded((await scene.accept(photo.length)).files)).includes(PLACE)).toBe(false);
     await expect.poll(() => scene.stored()).toEqual(["thumbnail"]);
+  });
+
+  it("offers photos one by one in their order, and uploads three at once", async () => {
+    const scene = await open();
+    const { page, phone } = scene;
+    const photo = await scene.jpeg(64, 48);
+    const names = Array.from({ length: 12 }, (_, index) => `IMG_${index + 1}.jpg`);
+    const puts = { open: 0, most: 0, isHeld: true };
+    await phone.context.route(/\/v1\/transfers\//, async (route) => {
+      if (route.request().method() === "PUT") {
+        puts.most = Math.max(puts.most, (puts.open += 1));
+        await expect.poll(() => puts.isHeld).toBe(false);
+        puts.open -= 1;
+      }
+      await route.fallback();
+    });
+    await scene.pick(...names.map((name): [string, Buffer] => [name, photo]));
+    await page.getByTestId("preview-send").click();
+    const accepted = [];
+    while (accepted.length < names.length) accepted.push((await scene.accept(photo.length)).files);
+    expect(accepted.map(({ items }) => items.map(({ name }) => name).join())).toEqual(names);
+    await expect.poll(() => puts.open).toBe(3);
+    puts.isHeld = false;
+    for (const files of accepted) expect((await scene.uploaded(files)).equals(photo)).toBe(true);
+    expect(puts.most).toBe(3);
   });
 
   itFull("puts several files into one message, and says that a video may have a location", async () => {
@@ -216,7 +250,7 @@ describe("receiving", () => {
         { name: "notes.html", content: notes, parent: 2 },
       ]),
     );
-    await scene.sees("file-size", "2 files, 3.3 MB");
+    await scene.sees("file-size", "2 files, 3.1\u00a0MiB");
     await page.getByTestId("file-browse").click();
     await page.getByTestId("listing-folder").click();
     expect(await scene.saved(() => page.getByTestId("listing-file").click())).toEqual(["notes.html", notes]);

@@ -112,10 +112,13 @@ describe("the feed's bodies", () => {
     expect(draftProblem({ ...largest, attachments: [...attachments, ...draft.attachments] })).toBe("tooMany");
   });
 
-  it("are one for each of a few photos, and one for anything else", () => {
+  it("are one for each photo, whatever their number, and one for anything else", () => {
     const photos = [...draft.attachments, ...draft.attachments];
     expect(splitDraft({ ...draft, attachments: photos }).map(({ caption }) => caption)).toEqual(["Look", ""]);
-    expect(splitDraft({ ...draft, attachments: [...photos, attachment("a", "")] })).toHaveLength(1);
+    const names = Array.from({ length: 30 }, (_, index) => `${index}.jpg`);
+    const attachments = [attachment("a", ""), ...names.map((name) => attachment(name, "", true)), attachment("b", "")];
+    const parts = splitDraft({ ...draft, attachments }).map((part) => part.attachments.map((one) => one.original.name));
+    expect(parts).toEqual([...names.map((name) => [name]), ["a", "b"]]);
   });
 
   it("give a thumbnail only if it is a small JPEG", () => {

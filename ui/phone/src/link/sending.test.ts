@@ -16,6 +16,18 @@ describe("sending (6.3)", () => {
     expect(b.slots()).toEqual([1, 2, 3]);
   });
 
+  it("sends adopted rows in the order of their queueing, not of their ids", () => {
+    const { a, b } = pair();
+    const row = (letter: string, order: number) => {
+      const body = new TextEncoder().encode(String(order));
+      return { id: `${letter.repeat(21)}A`, order, kind: "state", collapse: null, body, queuedMs: b.nowMs, seq: null, createdMs: null } as const;
+    };
+    b.link.adopt([row("a", 3), row("b", 1), row("c", 2)], b.nowMs);
+    b.run();
+    settle(a, b);
+    expect(a.delivered).toEqual(["1", "2", "3"]);
+  });
+
   it("writes the floor before the envelope leaves", () => {
     const { b } = pair();
     b.network = (request, perform) => {
