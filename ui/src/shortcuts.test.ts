@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findShortcut, isBrowserKey, keyLabel, shortcutKeys, shortcuts } from "./shortcuts";
 
-const plain = { ctrlKey: false, metaKey: false, altKey: false, shiftKey: false, isComposing: false };
+const plain = { code: "", ctrlKey: false, metaKey: false, altKey: false, shiftKey: false, isComposing: false };
 
 describe("shortcuts", () => {
   it("are found by their keys, also with the command key and a shifted slash", () => {
@@ -9,6 +9,22 @@ describe("shortcuts", () => {
     expect(findShortcut({ ...plain, key: "f", metaKey: true })?.text).toBe("shortcut-search");
     expect(findShortcut({ ...plain, key: "/", ctrlKey: true, shiftKey: true })?.text).toBe("shortcut-sheet");
     expect(findShortcut({ ...plain, key: "ArrowDown", altKey: true })?.text).toBe("shortcut-group-after");
+  });
+
+  it("go by the key's position in a layout without Latin letters", () => {
+    const found = (key: string, code: string): string | undefined => findShortcut({ ...plain, key, code, ctrlKey: true }, false)?.text;
+    const russian = { f: "а", i: "ш", j: "о", l: "д", m: "ь", n: "т", o: "щ", p: "з", r: "к", t: "е" };
+    const letters = shortcuts.filter(({ key }) => /^[a-z]$/.test(key));
+    expect(letters.map(({ key }) => key).sort()).toEqual(Object.keys(russian));
+    for (const [key, letter] of Object.entries(russian)) {
+      expect(found(letter, `Key${key.toUpperCase()}`)).toBe(letters.find((one) => one.key === key)?.text);
+    }
+    expect([found("Д", "KeyL"), found("λ", "KeyL"), found("ك", "KeyL"), found("б", "Comma")]).toEqual(["shortcut-lock", "shortcut-lock", "shortcut-lock", "shortcut-settings"]);
+  });
+
+  it("go by the letter in a Latin layout", () => {
+    expect(findShortcut({ ...plain, key: "l", code: "KeyP", ctrlKey: true }, false)?.text).toBe("shortcut-lock");
+    expect(findShortcut({ ...plain, key: "ç", code: "KeyL", ctrlKey: true }, false)).toBeNull();
   });
 
   it("zoom in by the plus of any keyboard", () => {

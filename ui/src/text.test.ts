@@ -65,6 +65,6 @@ describe("texts", () => {
   });
 
   it("write sizes for people", () => {
-    expect([0, 999, 148_220, 3_200_000].map((bytes) => plain(formatBytes(bytes)))).toEqual(["0 bytes", "999 bytes", "148.2 kB", "3.2 MB"]);
+    expect([0, 1023, 1024, 148_220, 40 * 2 ** 20, 5.5 * 2 ** 30].map((bytes) => plain(formatBytes(bytes)))).toEqual(["0 bytes", "1,023 bytes", "1 KiB", "144.7 KiB", "40 MiB", "5.5 GiB"]);
   });
 });

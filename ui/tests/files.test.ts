@@ -54,7 +54,7 @@ describe("a file's card", () => {
       return found;
     });
     expect(others).toEqual([]);
-    expect(await row(page, 5).innerText()).toMatch(/2 GB.* of .*4.2 GB[^]*10 MB.*4 minutes/);
+    expect(await row(page, 5).innerText()).toMatch(/1\.9\sGiB.* of .*3\.9\sGiB[^]*9\.5\sMiB.*4 minutes/);
   });
 
   it.each(["en", "pseudo-rtl"])("shows a name as text, with its real extension at the right (%s)", async (language) => {
@@ -125,10 +125,10 @@ describe("an image", () => {
       ["ArrowLeft", "Panorama.jpg"],
     ] as const) {
       await page.keyboard.press(key);
-      expect(await viewed(page)).toBe(name);
+      await expect.poll(() => viewed(page), { interval: 10 }).toBe(name);
     }
-    // Passing by downloads nothing.
-    await at(page, "viewer").getByTestId("file-download").waitFor();
+    // An image is downloaded once the arrows rest on it.
+    await at(page, "viewer").getByTestId("file-pause").waitFor();
     expect(await at(page, "viewer-image").count()).toBe(0);
     await page.keyboard.press("Escape");
     await at(page, "viewer").waitFor({ state: "detached" });
@@ -175,7 +175,7 @@ describe("the settings", () => {
     await at(page, "free-space").click();
     expect(await at(page, "confirm").innerText()).toContain("can’t download files a second time");
     await at(page, "confirm-go").click();
-    expect(await at(page, "space-freed").innerText()).toContain("8 MB");
+    expect(await at(page, "space-freed").innerText()).toContain("7.6\u00a0MiB");
     expect(await at(page, "free-space").isDisabled()).toBe(true);
   });
 });

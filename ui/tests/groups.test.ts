@@ -58,12 +58,15 @@ describe("a group that has no other device yet", () => {
     const page = await open();
     await openGroup(page, "alone");
     await at(page, "empty-group").getByText("start with a note to yourself").waitFor();
+    await at(page, "show-members").click();
+    await at(page, "member").first().waitFor();
     await expect.poll(() => at(page, "kept-hint").count()).toBe(0);
     await at(page, "composer").fill("The blue folder, second shelf");
     await page.keyboard.press("Enter");
     const state = at(page, "delivery-state").and(page.locator('[data-state="kept"]'));
     await state.getByText("Saved here").waitFor();
     await at(page, "kept-hint").getByText("gets them only if you share them").waitFor();
+    expect(await page.locator("main").getByTestId("kept-hint").count()).toBe(0);
     // It stays so: there is nobody to take it to.
     await settled(page);
     await expect.poll(() => state.count()).toBe(1);

@@ -17,6 +17,20 @@ export const tray = (place: "sendClipboard" | "sendFile") => (page: Page) =>
     sampleApp.set({ destination: { id: Date.now(), place: wanted, group: "family", invitation: null } });
   }, place);
 
+export const ALBUM = "?scene=album&size=";
+
+/** Chooses an item in the context menu of a photo in an album. */
+export const photoMenu = (name: string, item: string) => async (page: Page) => {
+  await page.locator(`[data-name="${name}"]`).click({ button: "right" });
+  await at(page, `menu-${item}`).click();
+};
+const sharp = (page: Page) => page.locator('[data-sharp="true"]').first().waitFor();
+const selecting = after(photoMenu("IMG_5.jpg", "select"), (page) => at(page, "select-message").last().click());
+const savedTo = (reason: string | null) => (page: Page) => {
+  const trouble = reason === null ? null : ({ code: "file-not-saved", args: {}, reason } as const);
+  return play(page, "change", "devices", { autoSave: { folder: "/home/anna/Pictures/Phone", waiting: 0, trouble } });
+};
+
 const everyHint = after(group("family"), attach, press("attach-more-folder"), shown("attachment-skipped"));
 
 export const fileScenes: Record<string, Scene> = {
@@ -66,6 +80,30 @@ export const fileScenes: Record<string, Scene> = {
     go: after(group("states"), press("show-files"), shown("files-row")),
   },
   "files-panel-empty": { address: "", go: after(press("show-files"), shown("files-empty")) },
+  "files-album": { address: `${ALBUM}7`, gate: "all", go: sharp },
+  "files-album-right-to-left": { address: `${ALBUM}4&lang=pseudo-rtl`, go: sharp },
+  "files-selection": { address: `${ALBUM}7`, gate: "light", go: selecting },
+  "files-selection-german": { address: `${ALBUM}7&lang=de`, go: selecting },
+  "files-forward": { address: `${ALBUM}7`, go: after(selecting, dialog(null, "selection-forward")) },
+  "files-keep-copy": {
+    address: `${ALBUM}2`,
+    go: after(
+      (page) => play(page, "update", "devices", 1, { disappearsAtMs: Date.now() + 3_600_000 }),
+      shown("disappears"),
+      dialog(null, "file-launch"),
+    ),
+  },
+  "files-auto-save": { address: `${ALBUM}2`, go: after(savedTo(null), press("show-files"), shown("auto-save-folder")) },
+  "files-auto-save-trouble": { address: `${ALBUM}2`, go: after(savedTo("folderMissing"), shown("auto-save-trouble")) },
+  "files-reply": { address: `${ALBUM}2`, go: after(photoMenu("IMG_2.jpg", "reply"), attach) },
+  "files-clipboard": {
+    address: FILES,
+    go: after(
+      press("settings"),
+      (page) => at(page, "settings-clipboard").locator("summary").nth(1).click(),
+      press("clipboard-shortcut"),
+    ),
+  },
   "files-search": { address: FILES, go: search("img_") },
   "files-settings": { address: FILES, tall: 2_000, isVariant: true, go: press("settings") },
   "files-free-space": { address: FILES, go: dialog(null, "settings", "free-space") },

@@ -24,16 +24,32 @@ async function openDesk() {
 
 describe("a message's menu", () => {
   it.each<[string, Partial<MessageView>, Partial<GroupView>, string]>([
-    ["an own text", {}, {}, "copy reply react edit details delete delete-everywhere"],
-    ["one from this device's phone", { via: "Moto" }, {}, "copy reply react edit details delete delete-everywhere"],
-    ["another's text", { own: false, authorId: "anna" }, {}, "copy reply react details delete"],
-    ["an own text from an earlier membership", { authorId: "earlier" }, {}, "copy reply react details delete"],
-    ["a note in a group of one", {}, { status: "new", members: [] }, "copy reply react edit details delete"],
-    ["a group that has ended", {}, { status: "notJoined" }, "copy details delete"],
+    ["an own text", {}, {}, "copy reply react edit forward select details delete delete-everywhere"],
+    [
+      "one from this device's phone",
+      { via: "Moto" },
+      {},
+      "copy reply react edit forward select details delete delete-everywhere",
+    ],
+    ["another's text", { own: false, authorId: "anna" }, {}, "copy reply react forward select details delete"],
+    [
+      "an own text from an earlier membership",
+      { authorId: "earlier" },
+      {},
+      "copy reply react forward select details delete",
+    ],
+    [
+      "a note in a group of one",
+      {},
+      { status: "new", members: [] },
+      "copy reply react edit forward select details delete",
+    ],
+    ["a group that has ended", {}, { status: "notJoined" }, "copy forward select details delete"],
   ])("fits %s", async (_, change, groupChange, ids) => {
     const { app, desk } = await openDesk();
     const actions = new MessageActions(desk, {
       group: () => ({ ...app.group("chat"), ...groupChange }),
+      messages: () => app.rows("chat"),
       focusComposer: () => undefined,
       showMessage: () => undefined,
     });
@@ -62,11 +78,12 @@ describe("what shows a message elsewhere", () => {
       .rows("chat")
       .slice(0, 3)
       .map((row) => Object.assign(row, images) as FileMessage);
-    desk.files.view("chat", rows[2] as FileMessage, rows);
+    desk.files.view("chat", rows[2] as FileMessage);
     app.erase("chat", 1);
-    await expect.poll(() => desk.files.viewing?.images.map(({ position }) => position)).toEqual([2, 3]);
+    await expect.poll(() => desk.files.viewing?.positions).toEqual([2, 3]);
+    expect(desk.files.viewing?.isGone).toBe(false);
     app.erase("chat", 3);
-    await expect.poll(() => desk.files.viewing).toBeNull();
+    await expect.poll(() => desk.files.viewing?.isGone).toBe(true);
   });
 });
 

@@ -43,10 +43,41 @@ describe("the actions of a transfer", () => {
   });
 });
 
+describe("Open", () => {
+  const ticket = (transfer: Partial<TransferView>) =>
+    fileMessage(group("a", "A", []), 1, 0, { items: [item("Ticket.pdf", 1000)], transfer });
+
+  it.each<[Partial<TransferView>, boolean]>([
+    [{ state: "offered" }, true],
+    [kept, true],
+    [{ state: "waiting", wait: "phone" }, true],
+    [{ state: "done", saved: ["/a/b"] }, true],
+    [{ state: "done" }, false],
+    [{ state: "downloading" }, false],
+    [failed("expired"), false],
+  ])("comes first in %j: %j", (transfer, isOffered) => {
+    const made = ticket(transfer);
+    expect(actionsOf(made, made.transfer).indexOf("open")).toBe(isOffered ? 0 : -1);
+  });
+
+  it("is offered for an image only in the viewer", () => {
+    const photo = { ...ticket(kept), thumbnail: { jpegBase64: "", width: 1, height: 1 } };
+    expect([false, true].map((isViewed) => actionsOf(photo, photo.transfer, isViewed)[0])).toEqual(["save", "open"]);
+  });
+});
+
+describe("a file from this computer's phone", () => {
+  it("is saved like a received one", () => {
+    const own = message(kept, true);
+    expect(actionsOf(own, own.transfer)).toEqual(["saveAs"]);
+    expect(actionsOf({ ...own, via: "Moto" }, own.transfer)).toEqual(["save", "saveAs"]);
+  });
+});
+
 describe("the sentence of a transfer", () => {
   it("gives the speed and the time left once there is a speed", () => {
     const running = { state: "downloading", doneBytes: 400_000_000 } as const;
-    expect(sentence({ ...running, bytesPerSecond: 5_000_000 })).toBe("Downloading · 5 MB/s · 2 minutes left");
+    expect(sentence({ ...running, bytesPerSecond: 5_000_000 })).toBe("Downloading · 4.8\u00a0MiB/s · 2 minutes left");
     expect(sentence({ ...running, bytesPerSecond: 0 })).toBe("Downloading");
   });
 

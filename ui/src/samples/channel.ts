@@ -1,6 +1,7 @@
 // A stand-in for the app, for a browser and for tests: it answers every command from
 // sample data and plays the other devices. The scene stands in the page's address:
 // ?scene=first, ?scene=keychain:locked, ?scene=join … and ?lang=de, ?size=50000.
+// ?scene=album&size=30 shows that many photos from a phone.
 
 import type { Channel } from "../api";
 import type { CommandName } from "../bindings/names";
@@ -39,7 +40,7 @@ export class SampleApp extends SampleState implements Channel {
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...appCommands(this), ...desktopCommands(this), ...this.files.commands() };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...appCommands(this), ...desktopCommands(this, this.files.attached), ...this.files.commands() };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

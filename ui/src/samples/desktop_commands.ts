@@ -6,7 +6,7 @@ import type { Args, SampleState } from "./app";
 /** Stands in for the app's memory, which outlives the page. */
 const PAGE_STATE = "sample-page-state";
 
-export function desktopCommands(app: SampleState) {
+export function desktopCommands(app: SampleState, attached: Map<number, string>) {
   let settings: ClipboardSettings = { group: null, shortcut: null };
   return {
     clipboard_settings: () => settings,
@@ -16,11 +16,14 @@ export function desktopCommands(app: SampleState) {
       const others = clipboardSenders.filter((one) => JSON.stringify(one) !== JSON.stringify(sender));
       app.change(String(group), { clipboardSenders: on === true ? [...others, sender as ClipboardSender] : others });
     },
-    suspend: ({ json }: Args) => sessionStorage.setItem(PAGE_STATE, String(json)),
+    suspend: ({ json }: Args) => sessionStorage.setItem(PAGE_STATE, JSON.stringify([json, [...attached]])),
     resume: () => {
-      const json = sessionStorage.getItem(PAGE_STATE);
+      const left = sessionStorage.getItem(PAGE_STATE);
       sessionStorage.removeItem(PAGE_STATE);
-      return json === null ? null : { json };
+      if (left === null) return null;
+      const [json, attachments] = JSON.parse(left) as [string, [number, string][]];
+      for (const [id, name] of attachments) attached.set(id, name);
+      return { json };
     },
   };
 }

@@ -18,6 +18,8 @@ const FILE_BYTES = 2_400_000;
 export class SampleFiles {
   /** What the file dialog or a drop gives. "Missing" can't be read, and a JPEG has a location. */
   chosen = ["IMG_2050.jpg", "Tickets.pdf"];
+  /** A link that a drop gives instead. */
+  droppedLink: string | null = null;
   /** A text, the names of copied files, or nothing. */
   clipboard: string | string[] | null = ["Screenshot.png"];
   /** How many attachments go out before sending fails. */
@@ -44,7 +46,8 @@ export class SampleFiles {
       this.move(String(args["group"]), Number(args["position"]), to);
     return {
       attach_files: () => this.#attach(this.chosen),
-      attach_dropped: () => this.#attach(this.chosen),
+      attach_dropped: (): Attached =>
+        this.droppedLink === null ? this.#attach(this.chosen) : { attachments: [], text: this.droppedLink },
       attach_folder: () => this.#attach(["Holiday photos/"]),
       attach_clipboard: () => this.#attachClipboard(),
       attach_text: ({ text }: Args) => {

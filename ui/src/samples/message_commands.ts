@@ -1,5 +1,6 @@
 // The sample app's commands of messages, delivery issues and the search.
 
+import type { GroupJson } from "../bindings/GroupJson";
 import type { IssuePage } from "../bindings/IssuePage";
 import type { MessageJson } from "../bindings/MessageJson";
 import type { MessagePage } from "../bindings/MessagePage";
@@ -17,6 +18,8 @@ export function messageCommands(app: SampleState) {
     send_message: ({ group: id, text, replyTo }: Args) => send(app, String(id), String(text), replyTo),
     messages: (args: Args) => page(app, args),
     mark_read: ({ group: id, position }: Args) => {
+      const { unreadFromPhones = 0 }: GroupJson = app.group(id);
+      if (unreadFromPhones > 0 && position === app.rows(id).at(-1)?.position) app.change(String(id), { unreadFromPhones: 0 });
       const left = app.rows(id).filter((row) => row.position > Number(position) && !row.own).length;
       const unread = Math.min(app.group(id).unread, left);
       if (unread !== app.group(id).unread) app.change(String(id), { unread, readPosition: Number(position) });

@@ -2,6 +2,7 @@
 
 import type { Accepted } from "../bindings/Accepted";
 import type { InvitationPreview } from "../bindings/InvitationPreview";
+import type { RelayChoice } from "../bindings/RelayChoice";
 import { checkAccess } from "./access_commands";
 import { type Args, refusal, type SampleState } from "./app";
 import codeSvg from "./code.svg?raw";
@@ -15,7 +16,8 @@ export function pairingCommands(app: SampleState) {
     start_group: ({ deviceName, relay: choice }: Args) => {
       checkAccess(choice);
       const made = group(`group-${app.view.groups.length + 1}`, "", []);
-      const relay = { ...relayOn, waitingBlobs: 0, waitingInboxes: 0, storedBytes: 0, devices: 1 };
+      made.relayIsHere = (choice as RelayChoice).kind === "thisComputer";
+      const relay = made.relayIsHere ? { ...relayOn, waitingBlobs: 0, waitingInboxes: 0, storedBytes: 0, devices: 1 } : app.view.relay;
       app.set({ deviceName: String(deviceName), screen: "ready", groups: [...app.view.groups, made], relay });
       return { group: made.id };
     },
