@@ -49,6 +49,7 @@ mod relay_places;
 mod roster;
 mod search;
 mod text;
+mod unread_from_phones;
 
 /// Which versions this program speaks. A package version never implies the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

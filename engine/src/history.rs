@@ -86,6 +86,16 @@ pub struct Details {
 
 redacted_debug!(Details(..));
 
+/// The messages that this device's phones wrote, as far as they weren't read on this device.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct UnreadFromPhones {
+    /// How many there are.
+    pub count: u64,
+    /// The position of the oldest.
+    pub first: Option<u64>,
+}
+
 /// A member's reaction to a message.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]

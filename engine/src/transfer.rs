@@ -36,7 +36,7 @@ use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::watch;
 use tokio::task::JoinError;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -116,6 +116,9 @@ struct Group {
     /// The positions of the histories that a task sees through.
     followed: Mutex<BTreeSet<u64>>,
     auto_fetch_bytes: AtomicU64,
+    /// Until when a relay that didn't answer isn't asked for its limits again. Otherwise each photo
+    /// of an album would wait for it in turn.
+    silent_until: Mutex<Option<Instant>>,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -147,6 +150,7 @@ impl Transfers {
             changes: watch::Sender::default(),
             followed: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
+            silent_until: Mutex::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),

@@ -18,7 +18,7 @@ use crate::core::conversation::{ConversationError, ConversationEvent, Options, R
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::JoinRequestId;
-use crate::core::message::MessageHandle;
+use crate::core::message::{AppMessageId, MessageHandle};
 use crate::history::Details;
 use crate::store::Store;
 use crate::subscription::Subscription;
@@ -61,7 +61,19 @@ impl Engine {
         position: u64,
         message: AppMessage,
     ) -> Result<MessageId, ConversationError> {
-        let (me, id) = (self.me().id, message.id);
+        let written = self.reply_with_body(position, message.id, message.encode());
+        written.await?.ok_or(ConversationError::MessageUnknown)
+    }
+
+    /// Like [`Self::reply`], for an encoded message with the id `id`. `None` if there is no message
+    /// at `position`.
+    pub(crate) async fn reply_with_body(
+        &self,
+        position: u64,
+        id: AppMessageId,
+        body: Vec<u8>,
+    ) -> Result<Option<MessageId>, EngineError> {
+        let me = self.me().id;
         let written = self.actor.call_with(
             move |store| {
                 Ok((
@@ -72,12 +84,10 @@ impl Engine {
             move |device, found, now_ms| match found {
                 (Some(written), _) => Ok(Some(written)),
                 (None, None) => Ok(None),
-                (None, target) => device
-                    .handle_compose(message.encode(), target, now_ms)
-                    .map(Some),
+                (None, target) => device.handle_compose(body, target, now_ms).map(Some),
             },
         );
-        written.await?.ok_or(ConversationError::MessageUnknown)
+        written.await
     }
 
     /// Sets this device's one reaction to a message, or with `None` takes it back.

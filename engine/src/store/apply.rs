@@ -302,6 +302,7 @@ fn store_message(
     applied.stored.push((message.id, number(position)?));
     match &message.app_id {
         Some(_) if message.own => {
+            super::unread_from_phone::note(transaction, position, &message.body)?;
             receipts::count_message(transaction, &message.body, number(position)?)
         }
         Some(app_id) => actions::apply_early(transaction, &message.author, app_id, applied),

@@ -43,6 +43,7 @@ mod transfer_cleanup;
 pub(crate) mod transfer_requests;
 mod unexpired;
 mod unlisted;
+mod unread_from_phone;
 mod wal;
 mod wipe;
 

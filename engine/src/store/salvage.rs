@@ -160,6 +160,7 @@ fn take_over(
             "DELETE FROM resend WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM reaction WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM passed_to WHERE position NOT IN (SELECT position FROM message);
+             DELETE FROM unread_from_phone WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM delivery WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM outbox_entry WHERE sequence NOT IN (SELECT sequence FROM outbox_message);
              DELETE FROM outbox_message WHERE sequence NOT IN (SELECT sequence FROM outbox_entry);

@@ -38,6 +38,9 @@ pub enum TransferError {
     /// The group refuses the offer, or is closed.
     #[error(transparent)]
     Engine(#[from] EngineError),
+    /// The message that the files answer is gone.
+    #[error("no such message")]
+    RepliedMessageUnknown,
 }
 
 impl TransferError {
@@ -84,9 +87,10 @@ impl From<TransferError> for Fault {
             TransferError::DiskFull => Self::DiskFull,
             // The group closes, or its store is briefly unavailable.
             TransferError::Engine(_) => Self::Connection,
-            TransferError::Unknown | TransferError::CaptionTooLong | TransferError::NotHere => {
-                Failure::Storage.into()
-            }
+            TransferError::Unknown
+            | TransferError::CaptionTooLong
+            | TransferError::NotHere
+            | TransferError::RepliedMessageUnknown => Failure::Storage.into(),
         }
     }
 }

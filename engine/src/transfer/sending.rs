@@ -10,7 +10,7 @@ use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{FileOffer, Thumbnail, TransferAccess, TransferSeed};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::reading::Sealing;
 use super::source::Source;
@@ -20,6 +20,7 @@ use crate::core::error::EngineError;
 use crate::core::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
+use crate::mutex::lock;
 use crate::session::timing::probe_timeout;
 
 /// Files to send.
@@ -78,6 +79,23 @@ impl Transfers {
     /// As [`Self::check_relay`], before any file is read. An item can't be sent, a limit is
     /// exceeded, the disk is full, or the group refuses the message.
     pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
+        self.send_with(outgoing, None).await
+    }
+
+    /// Like [`Self::send`], for an answer to the message at `position`.
+    ///
+    /// # Errors
+    ///
+    /// [`TransferError::RepliedMessageUnknown`], or as [`Self::send`].
+    pub async fn reply(&self, position: u64, outgoing: Outgoing) -> Result<Sent, TransferError> {
+        self.send_with(outgoing, Some(position)).await
+    }
+
+    async fn send_with(
+        &self,
+        outgoing: Outgoing,
+        reply_to: Option<u64>,
+    ) -> Result<Sent, TransferError> {
         let Outgoing {
             id,
             items,
@@ -90,7 +108,7 @@ impl Transfers {
             }
             let limits = group.relay_limits().await?;
             let mut prepared = blocking(move || group.prepare(label, items, limits)).await?;
-            prepared.offer.caption = caption;
+            (prepared.offer.caption, prepared.reply_to) = (caption, reply_to);
             prepared.offer.thumbnail =
                 thumbnail.filter(|one| one.jpeg.len() <= THUMBNAIL_BYTES_MAX);
             Ok(prepared)
@@ -134,6 +152,7 @@ impl Transfers {
                 storage,
                 record,
                 skipped: 0,
+                reply_to: None,
             })
         })
         .await
@@ -222,12 +241,15 @@ pub(super) struct Prepared {
     pub(super) storage: Storage,
     pub(super) record: Record,
     skipped: u64,
+    /// The position of the message that it answers.
+    reply_to: Option<u64>,
 }
 
 impl Group {
     /// `None` if the relay isn't needed or can't be reached.
     pub(super) async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
-        if self.engine.members().is_empty() {
+        let is_silent = lock(&self.silent_until).is_some_and(|until| Instant::now() < until);
+        if self.engine.members().is_empty() || is_silent {
             return Ok(None);
         }
         self.ask_relay().await
@@ -240,7 +262,11 @@ impl Group {
             // Only a relay that knows files states their lifetime.
             Ok(Ok(info)) if info.transfer_lifetime_s > 0 => Err(Failure::FilesDisabled.into()),
             Ok(Ok(_) | Err(Fault::Failed(_))) => Err(Failure::RelayTooOld.into()),
-            Ok(Err(_)) | Err(_) => Ok(None),
+            Ok(Err(_)) => Ok(None),
+            Err(_) => {
+                *lock(&self.silent_until) = Some(Instant::now() + probe_timeout());
+                Ok(None)
+            }
         }
     }
 
@@ -302,6 +328,7 @@ impl Group {
             storage,
             record,
             skipped: source.skipped(),
+            reply_to: None,
         })
     }
 
@@ -328,6 +355,7 @@ impl Group {
             offer,
             storage,
             record,
+            reply_to,
             ..
         } = prepared;
         let files = storage.clone();
@@ -335,10 +363,14 @@ impl Group {
             blocking(move || files.set_record(&record))
                 .await
                 .map_err(TransferError::storage)?;
-            Ok(self
-                .engine
-                .write_body_once(id, offer.to_body(id, via))
-                .await?)
+            let body = offer.to_body(id, via);
+            match reply_to {
+                None => Ok(self.engine.write_body_once(id, body).await?),
+                Some(position) => {
+                    let written = self.engine.reply_with_body(position, id, body).await?;
+                    written.ok_or(TransferError::RepliedMessageUnknown)
+                }
+            }
         };
         let written = written.await;
         // After an error of the store, the message may be there all the same.
