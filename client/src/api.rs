@@ -82,6 +82,7 @@ macro_rules! api {
 const WRITING_METHODS: &[&str] = &[
     "send_message",
     "send_files",
+    "reply_with_files",
     "resume_file",
     "retry_message",
     "react",
@@ -177,7 +178,7 @@ api! {
         /// Queues a text for the other members. It is on disk on return. Repeatable with an `id`.
         send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
         /// The messages before a position, oldest first.
-        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => crate::json::message_page;
+        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => crate::json::conversation_page;
         /// The messages after a position, oldest first.
         messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => crate::json::messages;
         /// The whole text of a message.
@@ -216,7 +217,9 @@ api! {
         /// Appends bytes to a spool of this session, for `send_files`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders for the other members. Repeatable with an `id`.
-        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, this.spools.clone()).await;
+        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, None, this.spools.clone()).await;
+        /// Like `send_files`, for an answer to a message.
+        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, Some(args.reply_to), this.spools.clone()).await;
         /// The file messages before a position, newest first.
         files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
         /// How far a message's transfer is.
@@ -247,6 +250,10 @@ api! {
         set_auto_fetch(args: SetAutoFetch) -> () = this.client.groups.set_auto_fetch(args.bytes).await;
         /// Sets whether a group's files are fetched whatever their size.
         set_fetch_all(args: SetFetchAll) -> () = this.client.groups.set_fetch_all(args).await;
+        /// Where a group's files are saved automatically, if they are.
+        auto_save(args: InGroup) -> Option<AutoSaveView> = this.client.groups.engine(&args.group).map(|_| this.client.groups.auto_save(&args.group));
+        /// Sets the folder in which the app and the daemon save a group's new files.
+        set_auto_save(args: SetAutoSave) -> () = this.client.groups.set_auto_save(&args.group, args.folder.map(Into::into), None).await;
 
         /// Who came and went, newest first.
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;

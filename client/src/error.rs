@@ -19,7 +19,9 @@ use sealpost_protocol::address::RelayAddress;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-pub(crate) use self::files::{destination_not_unicode, no_relay, spool_lost, write_error};
+pub(crate) use self::files::{
+    destination_not_unicode, folder_unusable, no_relay, not_forwarded, spool_lost, write_error,
+};
 pub(crate) use self::path::session_fault;
 
 /// Why a command failed, or what keeps something from working.

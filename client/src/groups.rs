@@ -4,11 +4,15 @@
 //! between them and the API, one topic each.
 
 mod access;
+mod albums;
+mod auto_save;
 mod conversation;
 mod deletion;
 mod device_info;
 mod events;
 mod files;
+mod forwarding;
+mod from_phones;
 mod issues;
 mod joining;
 mod membership;
@@ -24,10 +28,11 @@ mod search;
 pub(crate) mod tests;
 mod view;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use sealpost_engine::core::diagnosis::ClockWitnesses;
+use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::discovery::Finder;
 use sealpost_engine::engine::{Engine, OpenError};
 use sealpost_engine::namespace::Namespace;
@@ -64,6 +69,8 @@ pub(crate) struct Groups {
     saving_ends: tokio::sync::Mutex<()>,
     /// Held while counts are read, so that nobody shows those from before.
     counting: tokio::sync::Mutex<()>,
+    /// Held while the record of automatic saving is read, acted on and written back.
+    auto_saving: tokio::sync::Mutex<()>,
 }
 
 #[derive(Default)]
@@ -78,6 +85,8 @@ struct State {
     newly_joined: Vec<String>,
     /// The embedded relay's key and its owner's token, once they were read.
     owner: Option<Grant>,
+    /// When the latest messages from this device's phones were written, by the phones' clocks.
+    written_on_phones: VecDeque<(AppMessageId, u64)>,
 }
 
 struct Group {
@@ -155,6 +164,9 @@ struct GroupState {
     is_muted: bool,
     /// Makes the transfers look for new offers. Set while the group is receiving.
     transfer_refresh: Option<tokio::sync::watch::Sender<()>>,
+    auto_save: auto_save::Progress,
+    /// Since when nothing has been waiting on the relay; `None` while offline or catching up.
+    caught_up_at_ms: Option<u64>,
 }
 
 impl GroupState {
@@ -181,6 +193,7 @@ impl Groups {
             state: Mutex::default(),
             saving_ends: tokio::sync::Mutex::default(),
             counting: tokio::sync::Mutex::default(),
+            auto_saving: tokio::sync::Mutex::default(),
         })
     }
 

@@ -13,7 +13,7 @@
 //! 4. Give Rust callers, such as the command line, the same data through a new command whose types
 //!    are `#[non_exhaustive]`. [`Session::provenance`] is an example.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::{Ready, ready};
 
 use serde::Serialize;
@@ -22,10 +22,13 @@ use ts_rs::{Config, ExportError, TS};
 
 use crate::api::encode;
 use crate::error::Error;
+use crate::passive_file;
 use crate::session::Session;
+use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
+use crate::timeline::Content;
 use crate::view::{
-    AppView, GroupView, MessagePage, MessageView, Provenance, Quote, ReadProvenance, SearchHit,
-    SearchPage,
+    AppView, AutoSaveView, ClipboardSender, GroupView, MessagePage, MessageView, Provenance, Quote,
+    ReadProvenance, SearchHit, SearchPage,
 };
 
 /// Where the added fields of one call are read from.
@@ -56,12 +59,47 @@ pub(crate) struct GroupJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     inbox_overdue: Option<bool>,
+    /// How many messages from this device's phones weren't read here. `unread` doesn't count them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    unread_from_phones: Option<u64>,
+    /// The position of the oldest of them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    first_unread_from_phones: Option<u64>,
+    /// Where its files are saved automatically.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    auto_save: Option<AutoSaveView>,
+    /// True if the user doesn't want that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    auto_save_declined: Option<bool>,
+    /// True if the window sends photos with their location.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    keeps_location: Option<bool>,
+    /// The devices whose new messages land on the clipboard.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    clipboard_senders: Option<Vec<ClipboardSender>>,
 }
 
 impl GroupJson {
     fn new(session: &Session, group: GroupView) -> Self {
         let groups = &session.client.groups;
+        let from_phones = groups.unread_from_phones(&group.id);
         Self {
+            unread_from_phones: Some(from_phones.count).filter(|count| *count > 0),
+            first_unread_from_phones: from_phones.first,
+            auto_save: groups.auto_save(&group.id),
+            auto_save_declined: groups
+                .is_on(AUTO_SAVE_DECLINED_GROUPS, &group.id)
+                .then_some(true),
+            keeps_location: groups
+                .is_on(KEEP_LOCATION_GROUPS, &group.id)
+                .then_some(true),
+            clipboard_senders: Some(groups.clipboard_senders(&group)).filter(|all| !all.is_empty()),
             last_passed_on_by: groups.last_passed_on_by(&group.id),
             inbox_overdue: groups.is_inbox_overdue(&group.id).then_some(true),
             group,
@@ -79,6 +117,14 @@ pub(crate) struct MessageJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     quote_passed_on_by: Option<String>,
+    /// True for one file whose name is that of a type that the window opens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    is_openable: Option<bool>,
+    /// True for a photo that was sent together with the message before it. Only `messages` sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    continues_album: Option<bool>,
 }
 
 /// Some consecutive messages of a group.
@@ -180,6 +226,26 @@ pub(crate) async fn message_page(
     })
 }
 
+/// A page of consecutive messages.
+pub(crate) async fn conversation_page(
+    source: &Source<'_>,
+    page: MessagePage,
+) -> Result<MessagePageJson, Error> {
+    let is_photo = |view: &MessageView| matches!(&view.content, Content::Files(files) if files.thumbnail.is_some());
+    let mut continuing = BTreeSet::new();
+    if let Some(last) = page.messages.iter().rposition(is_photo) {
+        let (groups, position) = (&source.session.client.groups, page.messages[last].position);
+        continuing = groups
+            .album_continuations(&source.group, position, last + 1)
+            .await?;
+    }
+    let mut page = message_page(source, page).await?;
+    for one in &mut page.messages {
+        one.continues_album = continuing.contains(&one.message.position).then_some(true);
+    }
+    Ok(page)
+}
+
 pub(crate) async fn search_page(
     source: &Source<'_>,
     page: SearchPage,
@@ -208,6 +274,14 @@ pub(crate) async fn search_page(
     })
 }
 
+fn is_openable(view: &MessageView) -> bool {
+    let Content::Files(files) = &view.content else {
+        return false;
+    };
+    let only = files.items.first().filter(|_| files.item_count == 1);
+    only.is_some_and(|item| !item.is_folder && passive_file::has_passive_name(&item.name))
+}
+
 fn quoted(view: &MessageView) -> Option<u64> {
     match view.reply_to {
         Some(Quote::Message { position, .. }) => Some(position),
@@ -218,6 +292,8 @@ fn quoted(view: &MessageView) -> Option<u64> {
 fn mark_quotes(views: Vec<MessageView>, found: &[Provenance]) -> Vec<MessageJson> {
     let marked = views.into_iter().map(|message| MessageJson {
         quote_passed_on_by: quoted(&message).and_then(|position| passed_on_by(found, position)),
+        is_openable: is_openable(&message).then_some(true),
+        continues_album: None,
         message,
     });
     marked.collect()

@@ -25,6 +25,7 @@ mod links;
 pub mod log;
 mod network;
 pub mod notification;
+mod passive_file;
 pub mod passphrase;
 mod phones;
 mod photo;

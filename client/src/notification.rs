@@ -93,6 +93,8 @@ struct Entry {
     position: u64,
     /// When it was last shown; not yet if nothing.
     shown_at_ms: Option<u64>,
+    /// How many files its messages offer, as long as each of them offers some.
+    files_in_all: Option<u64>,
     /// Whether it says less than there is.
     is_old: bool,
 }
@@ -144,6 +146,13 @@ impl Notifications {
         }
         entry.first.get_or_insert(message.position);
         entry.position = message.position;
+        let earlier_files = entry
+            .files_in_all
+            .or((entry.summary.count == 0).then_some(0));
+        let files = message.files.filter(|files| *files > 0);
+        entry.files_in_all = earlier_files
+            .zip(files)
+            .map(|(earlier, new)| earlier.saturating_add(new));
         entry.summary.count += 1;
         entry.summary.is_unknown = message.text.is_none();
         entry.summary.text = text;
@@ -198,6 +207,7 @@ impl Notifications {
             entry.is_old |= entry.summary.text.take().is_some();
         }
         entry.summary.count -= u64::from(is_deleted);
+        entry.files_in_all.take_if(|_| is_deleted);
         if entry.summary.count == 0 {
             self.withdraw(&subject);
         }
@@ -251,6 +261,24 @@ impl Notifications {
     /// Whether nothing is shown now.
     pub fn is_muted(&self, now_ms: u64) -> bool {
         now_ms < self.muted_until_ms
+    }
+
+    /// The summary of several messages that are all files from one device, as if they were one.
+    pub(crate) fn as_one_offer(&self, subject: &Subject) -> Option<Summary> {
+        let entry = self.entries.get(subject)?;
+        let is_series = entry.summary.count > 1 && entry.summary.authors.len() == 1;
+        Some(Summary {
+            count: 1,
+            authors: entry.summary.authors.clone(),
+            files: Some(entry.files_in_all.filter(|_| is_series)?),
+            ..Summary::default()
+        })
+    }
+
+    /// The position of the only message that a notification is about.
+    pub(crate) fn only_position(&self, subject: &Subject) -> Option<u64> {
+        let entry = self.entries.get(subject)?;
+        entry.first.filter(|first| *first == entry.position)
     }
 
     /// Withdraws the notification about `subject`, shown or still due.

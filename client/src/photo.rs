@@ -17,7 +17,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use image::codecs::jpeg::JpegEncoder;
 use image::{
-    DynamicImage, ImageDecoder as _, ImageFormat, ImageReader, Limits, Rgb, RgbImage, metadata,
+    DynamicImage, ImageDecoder as _, ImageFormat, ImageReader, Limits, Rgb, RgbImage, RgbaImage,
+    metadata,
 };
 use sealpost_protocol::limit;
 use sealpost_protocol::transfer::Thumbnail;
@@ -48,6 +49,10 @@ const VIEW_JPEG_QUALITY: u8 = 90;
 
 /// A larger PNG for the viewer is a photo, which JPEG shows as well in far fewer bytes.
 const VIEW_PNG_BYTES_MAX: usize = 8 * 1024 * 1024;
+
+/// The same two limits for an image in the list of messages.
+const INLINE_SIDE_MAX: u32 = 1280;
+const INLINE_PNG_BYTES_MAX: usize = 256 * 1024;
 
 /// Enough of a file's start to recognise its format.
 const SIGNATURE_BYTES: u64 = 32;
@@ -103,11 +108,26 @@ pub(crate) fn is_valid_thumbnail(jpeg: &[u8]) -> bool {
 /// Decodes an image and encodes it again, so that the web view never parses a peer's file. Of an
 /// animation, only the first frame is kept.
 pub(crate) fn render(bytes: &[u8]) -> Option<Rendered> {
+    render_within(bytes, VIEW_SIDE_MAX, VIEW_PNG_BYTES_MAX)
+}
+
+/// Like [`render`], for a small copy of at most `side` pixels in the list of messages.
+pub(crate) fn render_inline(bytes: &[u8], side: u32) -> Option<Rendered> {
+    render_within(bytes, side.clamp(1, INLINE_SIDE_MAX), INLINE_PNG_BYTES_MAX)
+}
+
+/// The upright pixels of an image, for the clipboard.
+pub(crate) fn pixels(bytes: &[u8]) -> Option<RgbaImage> {
     let _decoding = lock(&DECODING);
-    let (image, _) = decode(bytes, SIDE_MAX)?.upright(VIEW_SIDE_MAX);
+    Some(decode(bytes, SIDE_MAX)?.upright(SIDE_MAX).0.into_rgba8())
+}
+
+fn render_within(bytes: &[u8], side: u32, png_bytes_max: usize) -> Option<Rendered> {
+    let _decoding = lock(&DECODING);
+    let (image, _) = decode(bytes, SIDE_MAX)?.upright(side);
     let lossless = match format_of(bytes)? {
         ImageFormat::Jpeg => None,
-        _ => encode_png(&image).filter(|png| png.len() <= VIEW_PNG_BYTES_MAX),
+        _ => encode_png(&image).filter(|png| png.len() <= png_bytes_max),
     };
     Some(Rendered {
         bytes: lossless.or_else(|| encode_jpeg(&image, VIEW_JPEG_QUALITY))?,

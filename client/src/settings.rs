@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 use sealpost_engine::core::phone_feed::Sharing;
 use sealpost_engine::namespace::Namespace;
@@ -16,6 +17,7 @@ use sealpost_protocol::key::NoisePublic;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::context::lock;
 use crate::view::{
     AutoLock, LanguageChoice, LostCode, NotificationPrivacy, ReceiptChoice, StatusReason, Theme,
 };
@@ -64,6 +66,43 @@ pub(crate) const FETCH_ALL_GROUPS: Key<BTreeSet<String>> = Key::new("fetchAllGro
 
 /// Groups whose messages raise no notification.
 pub(crate) const MUTED_GROUPS: Key<BTreeSet<String>> = Key::new("mutedGroups");
+
+/// Groups in which photos are sent with their location.
+pub(crate) const KEEP_LOCATION_GROUPS: Key<BTreeSet<String>> = Key::new("keepLocationGroups");
+
+/// Groups for which the user has turned automatic saving off, or declined the offer of it.
+pub(crate) const AUTO_SAVE_DECLINED_GROUPS: Key<BTreeSet<String>> = Key::new("autoSaveDeclined");
+
+/// The groups whose files are saved automatically.
+pub(crate) const AUTO_SAVE: Key<BTreeMap<String, AutoSave>> = Key::new("autoSave");
+
+/// By group, the devices whose messages land on the clipboard. Digests, because this file isn't
+/// encrypted.
+pub(crate) const CLIPBOARD_SENDERS: Key<BTreeMap<String, BTreeSet<String>>> =
+    Key::new("clipboardSenders");
+
+/// The group to which the clipboard is sent, if the user chose one.
+pub(crate) const CLIPBOARD_GROUP: Key<Option<String>> = Key::new("clipboardGroup");
+
+/// The global shortcut that sends the clipboard.
+pub(crate) const CLIPBOARD_SHORTCUT: Key<Option<String>> = Key::new("clipboardShortcut");
+
+/// Held during [`Key::update`], so that two groups that share a key lose no change.
+static UPDATING: Mutex<()> = Mutex::new(());
+
+/// Where a group's files are saved, and how far that has come.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct AutoSave {
+    /// Absolute, and valid Unicode.
+    pub(crate) folder: PathBuf,
+    /// The position up to which messages were looked at.
+    pub(crate) seen_to: u64,
+    /// The positions of the messages whose save is still to be requested.
+    pub(crate) waiting: BTreeSet<u64>,
+    /// Those whose save was requested and hasn't ended.
+    pub(crate) running: BTreeSet<u64>,
+}
 
 /// How the relay on this computer is set up. There once it has run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -223,6 +262,7 @@ impl<T: Default + PartialEq + Serialize + DeserializeOwned> Key<T> {
         profile: &Profile,
         change: impl FnOnce(&mut T) -> R,
     ) -> Result<R, ProfileError> {
+        let _updating = lock(&UPDATING);
         let mut value = self.get(profile);
         let result = change(&mut value);
         if value != self.get(profile) {

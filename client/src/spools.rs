@@ -18,7 +18,7 @@ use crate::groups::Groups;
 use crate::view::{PIECE_BYTES_MAX, SpoolPiece, read_client_id};
 
 /// How many spools a session may have. Each holds a file descriptor.
-const SPOOLS_MAX: usize = 64;
+pub(crate) const SPOOLS_MAX: usize = 64;
 
 /// The spools of one session, by the ids that it chose. Every method blocks.
 #[derive(Clone, Default)]

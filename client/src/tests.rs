@@ -25,6 +25,7 @@ mod phones;
 mod relay;
 mod rpc;
 mod settings;
+mod suspension;
 mod trouble;
 
 use std::net::TcpListener;
@@ -36,7 +37,7 @@ use std::time::Duration;
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::{KeyItemName, KeyStore, KeyStoreError, MemoryStore};
 use sealpost_testkit::TestClock;
-use sealpost_testkit::wait::{TIMEOUT, within};
+use sealpost_testkit::wait::{TIMEOUT, until, within};
 use tokio::sync::watch;
 
 use std::path::PathBuf;
@@ -54,6 +55,15 @@ use crate::view::*;
 use crate::window::{Closing, Window, WindowSession};
 use crate::window::{FileProposal, LoginStart, Pick, TrayView};
 use crate::{Error, ErrorCode, Mode, Setup};
+
+/// What the app has put on the clipboard.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Copied {
+    Text(String),
+    /// Its width and height.
+    Image(u32, u32),
+    Files(Vec<PathBuf>),
+}
 
 /// A window that records what it was told.
 struct RecordedWindow {
@@ -75,6 +85,10 @@ struct RecordedWindow {
     /// What was shown about a subject, or that it was withdrawn.
     notices: Mutex<Vec<(Subject, Option<Words>)>>,
     noticed: watch::Sender<usize>,
+    /// The button of the latest notification.
+    button: Mutex<Option<String>>,
+    /// The notifications that lead nowhere.
+    announced: Mutex<Vec<Words>>,
     theme: Mutex<Option<Theme>>,
     zoom_percent: Mutex<Option<u16>>,
     login: Mutex<Vec<LoginStart>>,
@@ -88,6 +102,13 @@ struct RecordedWindow {
     copied_files: Mutex<Vec<PathBuf>>,
     copied_text: Mutex<Option<String>>,
     copied_image: Mutex<Option<image::RgbaImage>>,
+    /// Everything that was put on the clipboard, in order.
+    copies: Mutex<Vec<Copied>>,
+    clipboard_fails: AtomicBool,
+    shortcut: Mutex<Option<String>>,
+    opened_files: Mutex<Vec<PathBuf>>,
+    suspend_requests: AtomicUsize,
+    dropped_pages: AtomicUsize,
     shown_in_folder: Mutex<Vec<PathBuf>>,
     proposed_name: Mutex<String>,
     transfer: watch::Sender<Option<TransferChanged>>,
@@ -111,6 +132,8 @@ impl RecordedWindow {
             relay_test: watch::Sender::new(None),
             notices: Mutex::default(),
             noticed: watch::Sender::new(0),
+            button: Mutex::default(),
+            announced: Mutex::default(),
             theme: Mutex::default(),
             zoom_percent: Mutex::default(),
             login: Mutex::default(),
@@ -121,6 +144,12 @@ impl RecordedWindow {
             copied_files: Mutex::default(),
             copied_text: Mutex::default(),
             copied_image: Mutex::default(),
+            copies: Mutex::default(),
+            clipboard_fails: AtomicBool::new(false),
+            shortcut: Mutex::default(),
+            opened_files: Mutex::default(),
+            suspend_requests: AtomicUsize::new(0),
+            dropped_pages: AtomicUsize::new(0),
             shown_in_folder: Mutex::default(),
             proposed_name: Mutex::default(),
             transfer: watch::Sender::new(None),
@@ -134,6 +163,44 @@ impl RecordedWindow {
         let seen = views.wait_for(|view| view.as_ref().is_some_and(&is_so));
         let view = within(what, seen).await.expect("the app runs");
         view.clone().expect("it was looked at")
+    }
+
+    /// Waits until the latest notification says `body`, and returns its button.
+    async fn until_notified(&self, body: &str) -> Option<String> {
+        let is_shown = || {
+            let notices = self.notices.lock().unwrap();
+            let latest = notices.last().and_then(|(_, words)| words.as_ref());
+            latest.is_some_and(|words| words.body == body)
+        };
+        until(body, is_shown).await;
+        self.button.lock().unwrap().clone()
+    }
+
+    /// Waits for at least `count` notifications that lead nowhere, and returns the bodies of all.
+    async fn until_announced(&self, count: usize) -> Vec<String> {
+        let announced = || self.announced.lock().unwrap().clone();
+        until("an announcement", || announced().len() >= count).await;
+        announced().into_iter().map(|words| words.body).collect()
+    }
+
+    fn record_notice(&self, subject: &Subject, words: &Words, button: Option<&str>) {
+        let mut notices = self.notices.lock().unwrap();
+        *self.button.lock().unwrap() = button.map(str::to_owned);
+        notices.push((subject.clone(), Some(words.clone())));
+        drop(notices);
+        self.noticed.send_modify(|count| *count += 1);
+    }
+
+    fn record_copy(&self, copied: Copied) -> Result<(), Error> {
+        if self.clipboard_fails.load(Ordering::SeqCst) {
+            return Err(ErrorCode::ClipboardUnavailable.into());
+        }
+        self.copies.lock().unwrap().push(copied);
+        Ok(())
+    }
+
+    fn take_copies(&self) -> Vec<Copied> {
+        std::mem::take(&mut self.copies.lock().unwrap())
     }
 }
 
@@ -185,10 +252,15 @@ impl Window for RecordedWindow {
     }
 
     fn notify(&self, subject: &Subject, words: &Words) {
-        let mut notices = self.notices.lock().unwrap();
-        notices.push((subject.clone(), Some(words.clone())));
-        drop(notices);
-        self.noticed.send_modify(|count| *count += 1);
+        self.record_notice(subject, words, None);
+    }
+
+    fn notify_with_action(&self, subject: &Subject, words: &Words, action: &str) {
+        self.record_notice(subject, words, Some(action));
+    }
+
+    fn announce(&self, words: &Words) {
+        self.announced.lock().unwrap().push(words.clone());
     }
 
     fn withdraw(&self, subject: &Subject) {
@@ -252,8 +324,37 @@ impl Window for RecordedWindow {
         Ok(())
     }
 
-    fn copy_text(&self, _text: &str) -> Result<(), Error> {
-        Err(ErrorCode::ClipboardUnavailable.into())
+    fn copy_text(&self, text: &str) -> Result<(), Error> {
+        self.record_copy(Copied::Text(text.to_owned()))
+    }
+
+    fn copy_image(&self, image: image::RgbaImage) -> Result<(), Error> {
+        self.record_copy(Copied::Image(image.width(), image.height()))
+    }
+
+    fn copy_files(&self, paths: &[PathBuf]) -> Result<(), Error> {
+        self.record_copy(Copied::Files(paths.to_vec()))
+    }
+
+    fn open_file(&self, path: &Path) -> Result<(), Error> {
+        self.opened_files.lock().unwrap().push(path.to_owned());
+        Ok(())
+    }
+
+    fn set_clipboard_shortcut(&self, shortcut: Option<&str>) -> Result<(), Error> {
+        if self.clipboard_fails.load(Ordering::SeqCst) {
+            return Err(Error::new(ErrorCode::ClipboardUnavailable).with_reason("shortcutTaken"));
+        }
+        *self.shortcut.lock().unwrap() = shortcut.map(str::to_owned);
+        Ok(())
+    }
+
+    fn emit_suspend(&self) {
+        self.suspend_requests.fetch_add(1, Ordering::SeqCst);
+    }
+
+    fn drop_page(&self) {
+        self.dropped_pages.fetch_add(1, Ordering::SeqCst);
     }
 
     fn clipboard_image(&self) -> Option<image::RgbaImage> {
@@ -397,6 +498,19 @@ impl App {
             .into_iter()
             .find(|one| one.id == group)
             .expect("the group is there")
+    }
+
+    /// A group as the window gets it, with the fields that [`GroupView`] lacks.
+    async fn group_json(&self, group: &str) -> serde_json::Value {
+        self.json("group", serde_json::json!({ "group": group }))
+            .await
+    }
+
+    /// Protects the keys with a passphrase, and returns the arguments of `unlock`.
+    async fn set_passphrase(&self) -> serde_json::Value {
+        let args = serde_json::json!({ "current": "", "passphrase": "a long enough passphrase" });
+        self.json("change_passphrase", args.clone()).await;
+        args
     }
 
     async fn link(&self, group: &str) -> String {

@@ -9,6 +9,7 @@ use fluent_bundle::{FluentArgs, FluentResource};
 use unic_langid::LanguageIdentifier;
 
 use crate::context::lock;
+use crate::error::{Error, ErrorArgument};
 
 const ENGLISH: &str = include_str!("../../locales/en.ftl");
 const GERMAN: &str = include_str!("../../locales/de.ftl");
@@ -95,6 +96,31 @@ impl Catalogue {
     pub fn text_with(&self, key: &'static str, arguments: &FluentArgs<'_>) -> String {
         self.find(key, None, arguments)
             .unwrap_or_else(|| key.to_owned())
+    }
+
+    /// What happened and what to do about it, for a notification.
+    pub(crate) fn error_line(&self, error: &Error) -> String {
+        let mut arguments = FluentArgs::new();
+        for (name, value) in &error.args {
+            match value {
+                ErrorArgument::Number(number) => arguments.set(name, *number),
+                ErrorArgument::Word(word) => arguments.set(name, word),
+            }
+        }
+        let code = serde_json::to_value(error.code).unwrap_or_default();
+        let general = format!("error-{}", code.as_str().unwrap_or("internal"));
+        let reason = error.reason.chars().flat_map(|letter| {
+            let dash = letter.is_ascii_uppercase().then_some('-');
+            dash.into_iter().chain([letter.to_ascii_lowercase()])
+        });
+        let specific = format!("{general}-{}", String::from_iter(reason));
+        let line = |key: &str| {
+            let part = |attribute| self.find(key, attribute, &arguments);
+            Some(format!("{}. {}", part(None)?, part(Some("action"))?))
+        };
+        line(&specific)
+            .or_else(|| line(&general))
+            .unwrap_or(general)
     }
 
     /// A text or one of its attributes, if there is one.

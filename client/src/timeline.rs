@@ -84,6 +84,12 @@ pub(crate) fn message_view(row: StoredMessage) -> MessageView {
 }
 
 impl MessageView {
+    /// Whether it came from another device, which may be a phone of this one, and not as part of an
+    /// earlier history.
+    pub const fn is_incoming(&self) -> bool {
+        self.passed_on_by.is_none() && (!self.own || self.via.is_some())
+    }
+
     /// Adds what the engine knows beside the row. `me` is this device, if it is in the group.
     pub(crate) fn add_details(
         &mut self,
@@ -116,6 +122,17 @@ impl MessageView {
         self.disappears_at_ms = details.expires_at_ms;
         self.passed_on_by = details.passed_on_by;
     }
+}
+
+/// Whether a message was written on another device, which may be a phone of this one.
+pub(crate) const fn is_from_elsewhere(row: &StoredMessage) -> bool {
+    !row.own || row.via.is_some()
+}
+
+/// The name under which a message from elsewhere is announced: its computer's, or an own phone's.
+pub(crate) fn sender_name(row: &StoredMessage) -> &str {
+    let own_phone = row.via.as_deref().filter(|_| row.own);
+    own_phone.unwrap_or(&row.author_name)
 }
 
 pub(crate) fn provenance((position, details): (u64, Details)) -> Provenance {

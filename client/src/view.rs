@@ -55,6 +55,9 @@ pub const MESSAGES_EVENT: &str = "messages";
 /// The name of the event that carries a [`RelayTestView`].
 pub const RELAY_TEST_EVENT: &str = "relay-test";
 
+/// The name of the event that asks the page of a hidden window for its state.
+pub const SUSPEND_EVENT: &str = "suspend";
+
 /// The name of the event that carries a [`FileDrag`].
 pub const FILE_DRAG_EVENT: &str = "file-drag";
 

@@ -7,21 +7,24 @@
 mod attachments;
 mod attention;
 mod auto_lock;
+mod clipboard;
 mod commands;
 mod emission;
 mod files;
 mod images;
 mod links;
+mod notifying;
 mod preferences;
 mod received;
 mod session;
+mod suspension;
 pub mod view;
 
 use std::path::{Path, PathBuf};
 
 use image::RgbaImage;
 
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::texts::Language;
@@ -67,6 +70,15 @@ pub trait Window: Send + Sync + 'static {
 
     /// Shows a notification, in place of the one about the same subject.
     fn notify(&self, subject: &Subject, words: &Words);
+
+    /// Like [`Self::notify`], with a button called `action` where the system has buttons. A press
+    /// of it goes to [`WindowSession::act_on_notification`].
+    fn notify_with_action(&self, subject: &Subject, words: &Words, _action: &str) {
+        self.notify(subject, words);
+    }
+
+    /// Shows a notification that leads nowhere. May take a while.
+    fn announce(&self, _words: &Words) {}
 
     /// Takes the notification about a subject away.
     fn withdraw(&self, subject: &Subject);
@@ -132,6 +144,49 @@ pub trait Window: Send + Sync + 'static {
     ///
     /// `clipboard-unavailable` when the system has none or refuses.
     fn copy_text(&self, text: &str) -> Result<(), Error>;
+
+    /// Puts an image on the clipboard. May take a while.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::copy_text`].
+    fn copy_image(&self, _image: RgbaImage) -> Result<(), Error> {
+        Err(ErrorCode::ClipboardUnavailable.into())
+    }
+
+    /// Puts files on the clipboard, as a file manager does. May take a while.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::copy_text`].
+    fn copy_files(&self, _paths: &[PathBuf]) -> Result<(), Error> {
+        Err(ErrorCode::ClipboardUnavailable.into())
+    }
+
+    /// Opens a file in the system's program for it. Its type was checked. May take a while.
+    ///
+    /// # Errors
+    ///
+    /// `file-manager-unavailable` when the system can't be asked.
+    fn open_file(&self, _path: &Path) -> Result<(), Error> {
+        Err(ErrorCode::FileManagerUnavailable.into())
+    }
+
+    /// Sets or removes the global shortcut for [`WindowSession::send_clipboard`], written as in
+    /// `Control+Alt+KeyC`. If it fails, the one before stays. May take a while.
+    ///
+    /// # Errors
+    ///
+    /// `clipboard-unavailable`, with the reason `shortcutTaken` or `shortcutUnsupported`.
+    fn set_clipboard_shortcut(&self, _shortcut: Option<&str>) -> Result<(), Error> {
+        Err(Error::new(ErrorCode::ClipboardUnavailable).with_reason("shortcutUnsupported"))
+    }
+
+    /// Asks the page of a hidden window to hand its state to the command `suspend`.
+    fn emit_suspend(&self) {}
+
+    /// Frees the web view, unless the window is shown. [`Self::show`] makes a new one.
+    fn drop_page(&self) {}
 
     /// The image on the clipboard, if there is one. May take a while.
     fn clipboard_image(&self) -> Option<RgbaImage>;

@@ -40,6 +40,16 @@ pub(crate) fn destination_not_unicode() -> Error {
     of_kind(ErrorCode::FileNotSaved, "nameNotUnicode")
 }
 
+/// The folder for automatic saving can't be used; `kind` says why.
+pub(crate) fn folder_unusable(kind: &str) -> Error {
+    of_kind(ErrorCode::FileNotSaved, kind)
+}
+
+/// A message's files can't be forwarded; `kind` says why.
+pub(crate) fn not_forwarded(kind: &str) -> Error {
+    unavailable(kind)
+}
+
 /// A file in the profile can't be written.
 pub(crate) fn write_error(error: io::Error) -> Error {
     match error.kind() {
@@ -109,6 +119,7 @@ impl From<TransferError> for Error {
             }
             TransferError::NotHere => unavailable("notHere"),
             TransferError::Engine(error) => error.into(),
+            TransferError::RepliedMessageUnknown => ErrorCode::MessageUnknown.into(),
             _ => Self::new(ErrorCode::Internal).caused_by(error),
         }
     }

@@ -32,6 +32,7 @@ impl Groups {
         self.follow_deletions(group);
         if self.context.is_resident() {
             self.start_receiving(group, engine);
+            self.start_auto_save(group);
         }
         self.handle_messages(group, engine);
     }

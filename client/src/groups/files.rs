@@ -22,9 +22,10 @@ use super::Groups;
 use super::messages::message_at;
 use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
 use crate::event::Event;
-use crate::view::{FilePath, FileSpace, MessageIn, SaveFile, TransferChanged, TransferView};
+use crate::view::{FileSpace, MessageIn, SaveFile, TransferChanged, TransferView};
 
 pub(crate) use self::reading::count_file_messages;
+pub(super) use self::reading::file_rows_after;
 pub(super) use self::view::{add_files, files_at, transfer_view, upload_state};
 
 /// The folder in the profile that holds one folder of transfers for each group.
@@ -96,6 +97,7 @@ impl Groups {
             if let Some(requests) = &group.transfer_refresh {
                 requests.send_replace(());
             }
+            group.auto_save.wake();
         });
     }
 
@@ -133,7 +135,7 @@ impl Groups {
     }
 
     /// A group's transfers, with the present limit for automatic fetching applied.
-    fn limited(&self, group: &str) -> Option<Transfers> {
+    pub(super) fn limited(&self, group: &str) -> Option<Transfers> {
         let (transfers, engine) = (self.transfers(group).ok()?, self.engine(group).ok()?);
         transfers.set_auto_fetch(match self.with(group, |group| group.fetches_all_files)? {
             _ if engine.relay().is_none() => 0,
@@ -226,8 +228,8 @@ pub(super) async fn discard_saves(engine: &Engine, transfers: &Transfers) {
 }
 
 /// The holder's working directory isn't the caller's, so a relative path would name another file.
-fn absolute(path: FilePath) -> Result<PathBuf, Error> {
-    Some(PathBuf::from(path))
+pub(super) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
+    Some(path.into())
         .filter(|path| path.is_absolute())
         .ok_or_else(|| Error::new(ErrorCode::InvalidRequest).with_reason("path"))
 }
@@ -255,6 +257,7 @@ async fn publish_changes(
             let Ok(status) = transfers.status(position).await else {
                 continue;
             };
+            this.note_transfer_for_auto_save(&group, &status);
             let upload = upload_state(&status);
             let is_delivery_changed =
                 status.is_own && uploads.insert(position, upload) != Some(upload);

@@ -14,7 +14,6 @@ use super::files::{add_files, upload_state};
 use super::membership::page_rows;
 use super::relay_state::views_with_rejections;
 use crate::error::{Error, ErrorCode};
-use crate::event::Event;
 use crate::timeline::Content;
 use crate::view::{
     DeliveryState, MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter,
@@ -60,6 +59,18 @@ pub(crate) async fn message_at(engine: &Engine, position: u64) -> Result<StoredM
     let found = engine.messages_before(before, 1).await?;
     let found = found.into_iter().find(|row| row.position == position);
     Ok(found.ok_or(ErrorCode::MessageUnknown)?)
+}
+
+impl SendMessage {
+    /// A new text that answers nothing.
+    pub(crate) fn plain(group: &str, text: String) -> Self {
+        Self {
+            group: group.to_owned(),
+            text,
+            id: None,
+            reply_to: None,
+        }
+    }
 }
 
 impl Groups {
@@ -237,10 +248,8 @@ impl Groups {
     ///
     /// `group-unknown`, `storage`.
     pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
-        self.engine(&args.group)?.mark_read(args.position).await?;
-        self.recount(&args.group);
-        let MarkRead { group, position } = args;
-        self.context.publish(&Event::Read { group, position });
-        Ok(())
+        let engine = self.engine(&args.group)?;
+        engine.mark_read_from_phones(args.position).await?;
+        self.mark_read_on_phone(args).await
     }
 }

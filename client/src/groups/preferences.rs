@@ -3,12 +3,16 @@
 use std::collections::BTreeSet;
 
 use sealpost_engine::profile::{Profile, ProfileError};
+use sha2::{Digest as _, Sha256};
 
 use super::Groups;
 use crate::context::blocking;
 use crate::error::Error;
-use crate::settings::{FETCH_ALL_GROUPS, Key, MUTED_GROUPS};
-use crate::view::{MuteGroup, SetFetchAll};
+use crate::settings::{
+    AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
+    KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS,
+};
+use crate::view::{ClipboardSender, GroupView, MuteGroup, SetFetchAll};
 
 impl Groups {
     pub(crate) async fn set_fetch_all(&self, args: SetFetchAll) -> Result<(), Error> {
@@ -33,8 +37,63 @@ impl Groups {
         self.with(group, |group| group.is_muted) == Some(true)
     }
 
+    /// Whether `key` lists the group.
+    pub(crate) fn is_on(&self, key: Key<BTreeSet<String>>, group: &str) -> bool {
+        let profile = self.context.profile();
+        profile.is_some_and(|profile| key.get(&profile).contains(group))
+    }
+
+    pub(crate) async fn set_keeps_location(&self, group: &str, on: bool) -> Result<(), Error> {
+        self.save_switch(KEEP_LOCATION_GROUPS, group, on).await?;
+        self.context.changed();
+        Ok(())
+    }
+
+    /// Sets whether a device's new messages land on the clipboard.
+    pub(crate) async fn set_clipboard_sender(
+        &self,
+        group: String,
+        sender: &ClipboardSender,
+        on: bool,
+    ) -> Result<(), Error> {
+        self.engine(&group)?;
+        let (profile, digest) = (self.context.opened()?.0, digest(sender));
+        blocking(move || {
+            CLIPBOARD_SENDERS.update(&profile, |all| match on {
+                true => all.entry(group).or_default().insert(digest),
+                false => all.entry(group).or_default().remove(&digest),
+            })
+        })
+        .await??;
+        self.context.changed();
+        Ok(())
+    }
+
+    pub(crate) fn is_clipboard_sender(&self, group: &str, sender: &ClipboardSender) -> bool {
+        let all = self
+            .context
+            .profile()
+            .map(|profile| CLIPBOARD_SENDERS.get(&profile));
+        let chosen = all.as_ref().and_then(|all| all.get(group));
+        chosen.is_some_and(|chosen| chosen.contains(&digest(sender)))
+    }
+
+    /// The group's present computers and phones whose new messages land on the clipboard.
+    pub(crate) fn clipboard_senders(&self, group: &GroupView) -> Vec<ClipboardSender> {
+        let devices = group.members.iter().chain([&group.me]).flat_map(|member| {
+            let phones = member.phones.iter().cloned().map(Some);
+            phones.chain([None]).map(|phone| ClipboardSender {
+                member: member.id.clone(),
+                phone,
+            })
+        });
+        devices
+            .filter(|one| self.is_clipboard_sender(&group.id, one))
+            .collect()
+    }
+
     /// `key` lists the groups for which the switch is on.
-    async fn save_switch(
+    pub(super) async fn save_switch(
         &self,
         key: Key<BTreeSet<String>>,
         group: &str,
@@ -53,10 +112,23 @@ impl Groups {
     }
 }
 
+fn digest(sender: &ClipboardSender) -> String {
+    let phone = sender.phone.as_deref().unwrap_or_default();
+    hex::encode(Sha256::digest(format!("{}\n{phone}", sender.member)))
+}
+
 /// Resets the preferences of a group that is deleted, or whose id the next group will reuse.
 pub(super) fn forget(profile: &Profile, group: &str) -> Result<(), ProfileError> {
-    for key in [FETCH_ALL_GROUPS, MUTED_GROUPS] {
+    for key in [
+        AUTO_SAVE_DECLINED_GROUPS,
+        FETCH_ALL_GROUPS,
+        KEEP_LOCATION_GROUPS,
+        MUTED_GROUPS,
+    ] {
         key.update(profile, |all| all.remove(group))?;
     }
+    AUTO_SAVE.update(profile, |all| all.remove(group))?;
+    CLIPBOARD_SENDERS.update(profile, |all| all.remove(group))?;
+    CLIPBOARD_GROUP.update(profile, |chosen| chosen.take_if(|chosen| chosen == group))?;
     Ok(())
 }

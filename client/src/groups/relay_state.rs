@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use sealpost_engine::core::catch_up::InboxState;
 use sealpost_engine::core::relay_access::RelayState;
 use sealpost_engine::engine::Engine;
 use sealpost_engine::history::StoredMessage;
@@ -31,6 +32,7 @@ impl Groups {
             while states.changed().await.is_ok() {
                 let Some(this) = this.upgrade() else { return };
                 let state = states.borrow_and_update().clone();
+                this.note_inbox(&group, state.inbox);
                 let rejected = state.waiting.into_iter();
                 let rejected = rejected.filter_map(|to| Some((to.member, to.rejection?)));
                 let rejections = (state.rejection, rejected.collect());
@@ -43,6 +45,20 @@ impl Groups {
                 }
             }
         });
+    }
+
+    fn note_inbox(&self, group: &str, inbox: InboxState) {
+        let now_ms = self.context.now_ms();
+        self.with(group, |group| {
+            let since_ms = group.caught_up_at_ms.unwrap_or(now_ms);
+            group.caught_up_at_ms = (inbox == InboxState::Current).then_some(since_ms);
+        });
+    }
+
+    /// Whether a message that was stored at this time may have been waiting on the relay.
+    pub(crate) fn is_backlog(&self, group: &str, stored_at_ms: u64) -> bool {
+        let since_ms = self.with(group, |group| group.caught_up_at_ms).flatten();
+        since_ms.is_none_or(|since_ms| stored_at_ms <= since_ms)
     }
 
     pub(crate) async fn check_relay(&self, group: &str) -> Result<RelayCheck, Error> {

@@ -9,7 +9,7 @@ use sealpost_engine::core::event::{
 use sealpost_engine::core::membership::Cohesion;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
 use sealpost_engine::engine::Engine;
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::history::{StoredMessage, UnreadFromPhones};
 use sealpost_engine::namespace::Namespace;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{Capabilities, RefusalReason};
@@ -34,6 +34,7 @@ const NEW_MESSAGES_MAX: usize = 500;
 #[derive(Clone, Default)]
 pub(crate) struct Counted {
     unread: u64,
+    pub(super) from_phones: UnreadFromPhones,
     read_position: u64,
     last_position: u64,
     last_message: Option<LastMessage>,
@@ -199,6 +200,7 @@ fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
 async fn count(engine: &Engine) -> Counted {
     // In this order, so that reading up to `last_position` clears every message that was counted.
     let unread = engine.unread().await.unwrap_or_default();
+    let from_phones = engine.unread_from_phones().await.unwrap_or_default();
     let newest = engine
         .messages_before(None, 1)
         .await
@@ -209,6 +211,7 @@ async fn count(engine: &Engine) -> Counted {
     let details = details.unwrap_or_default();
     Counted {
         unread,
+        from_phones,
         last_has_timer: details.expires_at_ms.is_some(),
         last_passed_on_by: details.passed_on_by,
         read_position: engine.read_position().await.unwrap_or_default(),

@@ -97,6 +97,6 @@ fn clean_text(text: &str) -> String {
 
 /// Whether a character changes the direction of the text behind it, which could make the
 /// words around it say something else.
-fn turns_direction(c: char) -> bool {
+pub(crate) fn turns_direction(c: char) -> bool {
     matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }

@@ -314,6 +314,8 @@ impl Phones {
         message: &Arrived,
         waiting: &mut BTreeSet<String>,
     ) -> Option<()> {
+        self.groups
+            .note_written_on_phone(*message.id.as_bytes(), message.sealed_at_ms);
         let sharing = self.state().sharing(&asked.phone.name);
         let standing = |group: &str| match waiting.contains(group) {
             true => Standing::Closed,
@@ -358,7 +360,7 @@ impl Phones {
             }
             Action::Read { group, position } => {
                 let read = MarkRead { group, position };
-                self.groups.mark_read(read).await.ok()
+                self.groups.mark_read_on_phone(read).await.ok()
             }
             Action::Page { group, before } => {
                 let engine = self.groups.engine(&group).ok()?;

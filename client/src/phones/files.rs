@@ -107,8 +107,13 @@ impl Phones {
         let engine = self.groups.engine(group).ok()?;
         for position in self.search(group, id).await? {
             let rows = engine.messages_before(Some(position + 1), 1).await.ok()?;
+            // While a save waits for the files, cancelling would only end that.
+            let cancelling = async {
+                transfers.cancel_download(position).await?;
+                transfers.cancel(position).await
+            };
             if rows.iter().any(|row| row.own && row.via.is_some())
-                && let Err(TransferError::Engine(_)) = transfers.cancel(position).await
+                && let Err(TransferError::Engine(_)) = cancelling.await
             {
                 return None;
             }

@@ -142,18 +142,158 @@ async fn image_goes_alone_with_the_caption_and_the_rest_as_one_transfer() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn many_images_go_as_one_transfer_and_keep_their_location_on_request() {
+async fn many_images_form_one_album_in_order_and_keep_their_location_on_request() {
     let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
-    let photo = |number| file_in(folder.path(), &format!("{number}.jpg"), LOCATED_JPEG);
-    let photos: Vec<PathBuf> = (0..11).map(photo).collect();
+    let names = Vec::from_iter((0..16).rev().map(|number| format!("{number}.jpg")));
+    let photo = |name: &String| file_in(folder.path(), name, LOCATED_JPEG);
+    let photos: Vec<PathBuf> = names.iter().map(photo).collect();
     let paths: Vec<&Path> = photos.iter().map(PathBuf::as_path).collect();
     let ids = pair.laptop.drop_files(&paths).await;
     assert_eq!(pair.send_attached(&ids, true).await.sent, ids);
-    let (message, files) = pair.fetched(1).await.remove(0);
-    assert_eq!(files.file_count, 11);
+    let fetched = pair.fetched(16).await;
+    for (index, ((_, files), name)) in fetched.iter().zip(&names).enumerate() {
+        assert!(files.items[0].name == *name && files.thumbnail.is_some());
+        assert_eq!(files.caption, if index == 0 { "Holiday" } else { "" });
+    }
+
+    let (app, group) = (&pair.phone, &pair.phone_group);
+    let positions = Vec::from_iter(fetched.iter().map(|(message, _)| message.position));
+    for index in [0, 7, 15] {
+        let album = app.controller.album_positions(fetched[index].0.clone());
+        assert_eq!(album.await.unwrap(), positions);
+    }
     let saved = tempfile::tempdir().unwrap();
-    pair.phone.save_as(&message, saved.path()).await;
-    assert_eq!(fs::read(saved.path().join("10.jpg")).unwrap(), LOCATED_JPEG);
+    *app.window.file.lock().unwrap() = Some(saved.path().to_owned());
+    app.json(
+        "save_many",
+        json!({ "group": group, "positions": positions }),
+    )
+    .await;
+    for ((message, _), name) in fetched.iter().zip(&names) {
+        app.until_transfer(message, |it| !it.saved.is_empty()).await;
+        assert_eq!(fs::read(saved.path().join(name)).unwrap(), LOCATED_JPEG);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn album_ends_at_a_caption_a_text_or_a_pause_and_spans_pages() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let photo = file_in(data.path(), "photo.jpg", LOCATED_JPEG);
+    let send = async |count: usize, caption: &str| {
+        let ids = app.drop_files(&vec![photo.as_path(); count]).await;
+        let args = json!({ "group": group, "ids": ids, "caption": caption, "keepLocation": true });
+        assert_eq!(
+            app.json("send_attachments", args).await["error"],
+            json!(null)
+        );
+    };
+    send(2, "").await;
+    send(2, "Another day").await;
+    app.send(&group, "between").await;
+    send(1, "").await;
+    app.clock.advance(6_000);
+    send(105, "").await;
+
+    let at = |position: u64| json!({ "group": group, "position": position });
+    for (position, album) in [
+        (1, 1..=2),
+        (4, 3..=4),
+        (6, 6..=6),
+        (7, 7..=111),
+        (111, 7..=111),
+    ] {
+        let found = app.json("album_positions", at(position)).await;
+        assert_eq!(found, json!(Vec::from_iter(album)), "{position}");
+    }
+    let unknown = app.controller.call("album_positions", at(112)).await;
+    assert_eq!(unknown, Err(ErrorCode::MessageUnknown.into()));
+    let images = Vec::from_iter((3..=111).filter(|position| *position != 5));
+    assert_eq!(app.json("image_positions", at(3)).await, json!(images));
+
+    let page = json!({ "group": group, "before": 9, "limit": 7 });
+    let page = app.json("messages", page).await;
+    let rows = page["messages"].as_array().unwrap().iter();
+    let continuing = rows.filter(|row| row["continuesAlbum"] == true);
+    assert_eq!(
+        Vec::from_iter(continuing.map(|row| &row["position"])),
+        [2, 4, 8]
+    );
+    let small = json!({ "group": group, "position": 1, "side": 24 });
+    let small = app.json("inline_image", small).await;
+    assert_eq!([&small["width"], &small["height"]], [16, 24]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_first_attachment_answers_a_message() {
+    let (pair, folder) = (Pair::new().await, tempfile::tempdir().unwrap());
+    let (app, group) = (&pair.laptop, &pair.laptop_group);
+    app.send(group, "Which one?").await;
+    let photo = file_in(folder.path(), "photo.jpg", LOCATED_JPEG);
+    let ids = app.drop_files(&[&photo, &photo]).await;
+    let reply = async |position: u64| {
+        let args = json!({
+            "group": group, "ids": ids, "caption": "", "keepLocation": false, "replyTo": position,
+        });
+        app.json("reply_with_attachments", args).await
+    };
+    assert_eq!(reply(99).await["error"]["code"], "message-unknown");
+    assert_eq!(app.controller.file_space().await.unwrap().used_bytes, 0);
+    assert_eq!(reply(1).await["sent"], json!(ids));
+    let rows = pair
+        .phone
+        .until_messages(&pair.phone_group, "the answer", |rows| rows.len() == 3);
+    let rows = rows.await;
+    assert!(matches!(
+        rows[1].reply_to,
+        Some(Quote::Message { position: 1, .. })
+    ));
+    assert!(rows[2].reply_to.is_none());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn files_from_another_program_reach_the_preview_once_the_app_is_unlocked() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let paths = ["a.pdf", "b.pdf"].map(|name| file_in(data.path(), name, b"a"));
+    app.controller.send_paths(paths.to_vec());
+    assert!(app.window.until_announced(1).await[0].contains("no group"));
+
+    let group = app.start_group().await;
+    let passphrase = app.set_passphrase().await;
+    app.controller.lock().await.unwrap();
+    app.controller.send_paths(paths.to_vec());
+    app.json("unlock", passphrase).await;
+    let view = app
+        .window
+        .until("the preview", |view| view.destination.is_some());
+    let destination = view.await.destination.unwrap();
+    assert_eq!(
+        (destination.place, destination.group),
+        (Place::SendFile, Some(group))
+    );
+    for expected in [&["a.pdf", "b.pdf"][..], &[]] {
+        let attached = app.controller.attach_files().await.unwrap().attachments;
+        assert_eq!(
+            Vec::from_iter(attached.iter().map(|one| &one.name)),
+            expected
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn dropped_link_is_a_text_and_not_a_file() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.controller
+        .handle_dropped_text("https://example.org/".to_owned());
+    let dropped = app.json("attach_dropped", json!(null)).await;
+    assert_eq!(
+        dropped,
+        json!({ "attachments": [], "text": "https://example.org/" })
+    );
+    assert_eq!(app.drop_files(&[data.path()]).await.len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -22,8 +22,14 @@ const DISK: &str = "SEALPOST_TEST_DISK";
 /// Runs a test of this file anew with a small disk; nothing when it does run there.
 #[cfg(target_os = "linux")]
 fn small_disk(test: &str) -> Option<PathBuf> {
+    own_disk(&format!("tests::disk::{test}"), "400m", &["TMPDIR"])
+}
+
+/// Runs a test anew with a disk of `size`, as `mount` reads it, whose path is in `variables`.
+#[cfg(target_os = "linux")]
+pub(super) fn own_disk(test: &str, size: &str, variables: &[&str]) -> Option<PathBuf> {
     const NO_DISK: i32 = 99;
-    const SCRIPT: &str = r#"mount -t tmpfs -o size=400m,mode=700 tmpfs "$SEALPOST_TEST_DISK" || exit 99
+    const SCRIPT: &str = r#"mount -t tmpfs -o size="$2",mode=700 tmpfs "$SEALPOST_TEST_DISK" || exit 99
         exec "$0" --exact "$1""#;
     if let Some(disk) = std::env::var_os(DISK) {
         return Some(disk.into());
@@ -32,9 +38,9 @@ fn small_disk(test: &str) -> Option<PathBuf> {
     let ran = Command::new("unshare")
         .args(["--user", "--map-root-user", "--mount", "sh", "-c", SCRIPT])
         .arg(std::env::current_exe().unwrap())
-        .arg(format!("tests::disk::{test}"))
+        .args([test, size])
         .env(DISK, folder.path())
-        .env("TMPDIR", folder.path())
+        .envs(variables.iter().map(|name| (name, folder.path())))
         .output();
     match ran {
         Ok(ran) if ran.status.success() => {

@@ -1,9 +1,13 @@
 //! Files through the API, between two apps on a real relay.
 
+mod auto_save;
+mod clipboard;
 mod deletion;
+mod forwarding;
 mod gate;
 mod interruptions;
 mod keeping;
+mod opening;
 mod receiving;
 mod removal;
 mod sending;
@@ -15,10 +19,12 @@ use base64::engine::general_purpose::STANDARD;
 use rand_core::{OsRng, RngCore as _};
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::{until, until_async, until_some};
+use serde_json::{Value, json};
 
 use self::gate::Gate;
 use super::*;
 use crate::event::Event;
+use crate::photo::tests::LOCATED_JPEG;
 use crate::rpc::Connection;
 use crate::timeline::Content;
 
@@ -87,6 +93,28 @@ impl Scene {
         (sent.position, self.recipient.arrival(&sent.id).await)
     }
 
+    /// Sends a file with these contents, and returns its message's position at the recipient.
+    async fn offer_bytes(&self, name: &str, bytes: &[u8]) -> u64 {
+        let path = self.file(name, 0).0;
+        fs::write(&path, bytes).unwrap();
+        self.offer(&path).await.1
+    }
+
+    /// Sends a text, and returns its message's position at the recipient.
+    async fn say(&self, text: &str) -> u64 {
+        let sent = self
+            .sender
+            .json("send_message", json!({ "text": text }))
+            .await;
+        self.recipient.arrival(sent["id"].as_str().unwrap()).await
+    }
+
+    async fn set_timer(&self, seconds: Option<u64>) {
+        self.sender
+            .json("set_timer", json!({ "seconds": seconds }))
+            .await;
+    }
+
     fn downloads(&self) -> PathBuf {
         let folder = self.data.path().join("downloads");
         fs::create_dir_all(&folder).unwrap();
@@ -111,6 +139,21 @@ impl Device {
 
     fn api(&self) -> &WindowSession {
         &self.app.controller
+    }
+
+    /// Runs a command of the window for this device's group.
+    async fn call(&self, method: &str, mut args: Value) -> Result<Value, Error> {
+        args["group"] = json!(self.group);
+        self.api().call(method, args).await
+    }
+
+    async fn json(&self, method: &str, args: Value) -> Value {
+        self.call(method, args).await.unwrap()
+    }
+
+    /// Answers the file dialogs with `path`, which is also the downloads folder.
+    fn choose(&self, path: &Path) {
+        *self.app.window.file.lock().unwrap() = Some(path.to_owned());
     }
 
     fn at(&self, position: u64) -> MessageIn {
@@ -269,5 +312,7 @@ fn names_in(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).unwrap();
     let name =
         |entry: std::io::Result<fs::DirEntry>| entry.unwrap().file_name().into_string().unwrap();
-    entries.map(name).collect()
+    let mut names = Vec::from_iter(entries.map(name));
+    names.sort();
+    names
 }

@@ -96,6 +96,7 @@ async fn a_profile_that_is_open_elsewhere_is_left_alone() {
         view.failure.map(|failure| failure.code),
         Some(ErrorCode::ProfileInUse)
     );
+    second.window.clipboard_fails.store(true, Ordering::SeqCst);
     let refused = second
         .controller
         .copy_text(CopyText {

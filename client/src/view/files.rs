@@ -300,3 +300,61 @@ pub struct SetFetchAll {
     /// Whether its files are fetched whatever their size.
     pub on: bool,
 }
+
+/// The arguments of `reply_with_files`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReplyWithFiles {
+    /// What to send.
+    #[serde(flatten)]
+    pub files: SendFiles,
+    /// The position of the message that it answers.
+    pub reply_to: u64,
+}
+
+impl ReplyWithFiles {
+    /// Answers the message at `reply_to` with `files`.
+    pub const fn new(files: SendFiles, reply_to: u64) -> Self {
+        Self { files, reply_to }
+    }
+}
+
+/// The arguments of `set_auto_save`.
+#[derive(Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SetAutoSave {
+    /// The group.
+    pub group: String,
+    /// The absolute path of a folder that exists; null turns automatic saving off.
+    pub folder: Option<FilePath>,
+}
+
+impl SetAutoSave {
+    /// Saves the files that arrive in `group` from now on in `folder`, or none.
+    pub const fn new(group: String, folder: Option<FilePath>) -> Self {
+        Self { group, folder }
+    }
+}
+
+/// Where a group's files are saved automatically.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct AutoSaveView {
+    /// The folder's path, for display.
+    pub folder: String,
+    /// How many messages wait for the folder to be usable.
+    pub waiting: u64,
+    /// Why they wait.
+    pub trouble: Option<Error>,
+}
+
+/// A computer or a phone in a group, as the source of what lands on the clipboard.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct ClipboardSender {
+    /// The id of the computer, or of the phone's computer.
+    pub member: String,
+    /// The phone's name; null for the computer itself.
+    pub phone: Option<String>,
+}

@@ -19,7 +19,7 @@ use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::photo;
 use crate::texts::Catalogue;
-use crate::view::Place;
+use crate::view::{AppView, Place, Screen};
 
 pub(super) use self::preview::PreviewQueue;
 
@@ -94,6 +94,15 @@ impl Attachments {
     }
 }
 
+impl Attached {
+    const fn of_text(text: String) -> Self {
+        Self {
+            attachments: Vec::new(),
+            text: Some(text),
+        }
+    }
+}
+
 enum Clipboard {
     Attachable(Vec<Source>),
     Text(String),
@@ -103,24 +112,67 @@ impl WindowSession {
     /// Shows the window at [`Place::SendClipboard`] or [`Place::SendFile`], with the group that was
     /// open last. While locked or without a group to write to, it only shows the window.
     pub async fn lead_to_sending(&self, place: Place) {
-        let view = self.view().await;
-        let last = self.state().last_group.clone();
-        let groups = view.groups.into_iter().filter(|group| group.admits());
-        match groups.min_by_key(|group| Some(&group.id) != last.as_ref()) {
-            Some(group) => self.lead_to(place, Some(group.id)),
+        match self.suggested_group(&self.view().await) {
+            Some(group) => self.lead_to(place, Some(group)),
             None => self.show(),
         }
     }
 
+    /// Shows the preview of files that another program handed over, once the app is unlocked.
+    pub fn send_paths(&self, paths: Vec<PathBuf>) {
+        let mut state = self.state();
+        state.handed.extend(paths);
+        state.has_new_handed = true;
+        drop(state);
+        self.context.changed();
+        self.show();
+    }
+
+    pub(super) fn lead_to_handed(&self, view: &AppView) {
+        let is_open = matches!(view.screen, Screen::Ready | Screen::FirstStart);
+        if !is_open || !std::mem::take(&mut self.state().has_new_handed) {
+            return;
+        }
+        match self.suggested_group(view) {
+            Some(group) => self.lead_to(Place::SendFile, Some(group)),
+            None => {
+                self.state().handed.clear();
+                self.announce(
+                    None,
+                    self.context
+                        .setup
+                        .catalogue
+                        .get()
+                        .text("notification-no-group"),
+                );
+            }
+        }
+    }
+
+    /// The group that was open last, or else the first that can be written to.
+    fn suggested_group(&self, view: &AppView) -> Option<String> {
+        let last = self.state().last_group.clone();
+        let groups = view.groups.iter().filter(|group| group.admits());
+        let found = groups.min_by_key(|group| Some(&group.id) != last.as_ref());
+        found.map(|group| group.id.clone())
+    }
+
     pub(super) async fn take_dropped(&self) -> Result<Attached, Error> {
+        if let Some(text) = self.state().dropped_text.take() {
+            return Ok(Attached::of_text(text));
+        }
         let paths = std::mem::take(&mut self.state().dropped);
         self.attach(paths.into_iter().map(Source::Path).collect())
             .await
     }
 
+    /// Files that another program handed over count as picked.
     pub(super) async fn take_picked(&self, pick: Pick) -> Result<Attached, Error> {
         self.context.opened()?;
-        let paths = self.on_desktop(move |window| window.pick(pick)).await?;
+        let mut paths = std::mem::take(&mut self.state().handed);
+        if paths.is_empty() {
+            paths = self.on_desktop(move |window| window.pick(pick)).await?;
+        }
         self.attach(paths.into_iter().map(Source::Path).collect())
             .await
     }
@@ -134,10 +186,7 @@ impl WindowSession {
         let content = self.on_desktop(|window| read_clipboard(window, catalogue));
         match content.await?.ok_or(ErrorCode::ClipboardEmpty)? {
             Clipboard::Attachable(sources) => self.attach(sources).await,
-            Clipboard::Text(text) => Ok(Attached {
-                attachments: Vec::new(),
-                text: Some(text),
-            }),
+            Clipboard::Text(text) => Ok(Attached::of_text(text)),
         }
     }
 

@@ -12,11 +12,12 @@ use super::session::WindowSession;
 use crate::settings::Preferences;
 use crate::view::AutoLock;
 
-/// Locks the app and ends a mute when their time has come, until the app is gone.
+/// Locks the app, ends a mute and frees a hidden page when their time has come, until the app is gone.
 pub(super) async fn run(this: Weak<WindowSession>) {
     while let Some(this) = this.upgrade() {
         this.lock_if_unused().await;
         this.end_mute_if_over();
+        this.ask_page_if_due();
         drop(this);
         sleep(Duration::from_secs(1)).await;
     }

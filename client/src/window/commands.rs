@@ -13,9 +13,12 @@ use crate::view::*;
 
 /// The commands that count as using the app, for the automatic lock. What the window
 /// does by itself when a message arrives doesn't count.
-const USES: [&str; 8] = [
+const USES: [&str; 11] = [
     "attach_dropped",
     "delete_message",
+    "forward_messages",
+    "open_file",
+    "reply_with_attachments",
     "retry_message",
     "save_draft",
     "search",
@@ -58,6 +61,10 @@ methods! {
     showing(args: Showing) -> () = Ok(this.note_shown(args));
     /// The window has gone to a destination.
     arrived(args: Arrived) -> () = Ok(this.note_arrival(args.id));
+    /// Frees the page of a hidden window, and keeps its state for the next one.
+    suspend(args: PageState) -> () = Ok(this.suspend_page(args));
+    /// The state that the last page left, once.
+    resume() -> Option<PageState> = Ok(this.take_page_state());
     /// Changes some settings; the others stay.
     set_settings(args: SetSettings) -> () = this.change_settings(args).await;
     /// Shows no notifications until a time, or shows them again.
@@ -80,6 +87,14 @@ methods! {
 
     /// Puts a text on the clipboard.
     copy_text(args: CopyText) -> () = this.on_desktop(move |window| window.copy_text(&args.text)).await?;
+    /// Puts a message's image or files on the clipboard, and returns whether it did.
+    copy_file(args: MessageIn) -> bool = this.copy_files_of(&args).await;
+    /// How the clipboard is sent without the window.
+    clipboard_settings() -> ClipboardSettings = Ok(this.clipboard_settings_now());
+    /// Changes that.
+    set_clipboard_settings(args: ClipboardSettings) -> () = this.change_clipboard_settings(args).await;
+    /// Sets whether a device's new texts and images land on the clipboard.
+    set_clipboard_sender(args: SetClipboardSender) -> () = this.client.groups.set_clipboard_sender(args.group, &args.sender, args.on).await;
     /// Opens an http or https URL in the browser.
     open_link(args: OpenLink) -> () = this.open_in_browser(args).await;
     /// Reads the QR code in an image that the user opened.
@@ -105,9 +120,29 @@ methods! {
     /// Forgets attachments.
     remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
     /// Sends attachments to a group.
-    send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args).await;
+    send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args, None).await;
+    /// Sends attachments as the answer to a message.
+    reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to)).await;
+    /// Sets whether the preview proposes to send a group's photos with their location.
+    set_keeps_location(args: SetKeepsLocation) -> () = this.client.groups.set_keeps_location(&args.group, args.on).await;
+    /// Sends messages again, to any group.
+    forward_messages(args: ForwardMessages) -> () = this.client.groups.forward(&args.messages.group, args.messages.positions, &args.to).await;
     /// A message's image, for the viewer.
-    view_image(args: MessageIn) -> ImageView = this.render_image(&args).await;
+    view_image(args: MessageIn) -> ImageView = this.render_image(&args, None).await;
+    /// A message's image, for the list of messages.
+    inline_image(args: InlineImage) -> ImageView = this.render_image(&args.message, Some(args.side)).await;
+    /// The positions of a group's images, from a position on.
+    image_positions(args: MessageIn) -> Vec<u64> = this.client.groups.image_positions(&args.group, args.position).await;
+    /// The positions of the photos that were sent together with one.
+    album_positions(args: MessageIn) -> Vec<u64> = this.client.groups.album(&args.group, args.position).await;
+    /// Saves a message's file, and opens it if it is of a passive type.
+    open_file(args: MessageIn) -> OpenedFile = this.open_saved(&args).await;
+    /// Starts to save the files of several messages in a folder that the user chooses.
+    save_many(args: MessagesIn) -> SavedFile = this.save_all(args).await;
+    /// Saves a group's files automatically, in a folder that the user chooses.
+    choose_auto_save(args: ChooseAutoSave) -> () = this.choose_auto_save_folder(args).await;
+    /// Turns that off, or declines the offer of it.
+    stop_auto_save(args: InGroup) -> () = this.client.groups.set_auto_save(&args.group, None, None).await;
     /// Starts to save a message's files where the user chooses.
     save_as(args: MessageIn) -> SavedFile = this.save_where_chosen(&args).await;
     /// Starts to save a message's files in the downloads folder, under free names.

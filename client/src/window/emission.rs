@@ -114,7 +114,14 @@ impl WindowSession {
         let view = self.view().await;
         // A group's end is on disk before it is shown.
         self.client.groups.save_ends().await;
-        self.window.update_tray(view.tray());
+        let mut tray = view.tray();
+        let unmuted = view.groups.iter().filter(|group| !group.muted);
+        tray.unread += unmuted
+            .map(|group| self.client.groups.unread_from_phones(&group.id).count)
+            .sum::<u64>();
+        self.window.update_tray(tray);
+        self.announce_folder_trouble(&view);
+        self.lead_to_handed(&view);
         if let Ok(json) = crate::json::app_view(self, view.clone())
             && last.as_ref() != Some(&json)
         {

@@ -27,17 +27,28 @@ impl WindowSession {
 
     /// Keeps dropped files for the window to ask for.
     pub fn handle_drop(&self, paths: Vec<PathBuf>) {
-        self.state().dropped = paths;
+        let mut state = self.state();
+        (state.dropped, state.dropped_text) = (paths, None);
+        drop(state);
         self.window.emit_file_drag(FileDrag::Dropped);
     }
 
-    /// Reads the first QR code in the files that were dropped last.
+    /// Keeps dropped links for the window to ask for.
+    pub fn handle_dropped_text(&self, text: String) {
+        self.state().dropped_text = Some(text);
+        self.window.emit_file_drag(FileDrag::Dropped);
+    }
+
+    /// Reads the first QR code in the files that were dropped last, or returns a dropped link.
     ///
     /// # Errors
     ///
     /// For the last file that was tried: `file-unreadable`, `image-unreadable`,
     /// `image-holds-no-code`.
     pub(super) async fn read_dropped(&self) -> Result<InvitationText, Error> {
+        if let Some(text) = self.state().dropped_text.take() {
+            return Ok(InvitationText { text });
+        }
         let paths = std::mem::take(&mut self.state().dropped);
         let read = blocking(move || {
             let mut found = Err(ErrorCode::FileUnreadable.into());

@@ -1,33 +1,44 @@
-//! What the window does with the files of a message: view, save, and show in the file manager.
+//! What the window does with the files of a message: view, save, open, copy, and show in the file
+//! manager.
 //!
-//! Nothing here opens a received file with another program.
+//! Invariant: another program gets a received file only from [`WindowSession::open_saved`], and only
+//! if [`passive_file`] accepts what is on the disk at that moment.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use sealpost_engine::transfer::Destination;
+use sealpost_engine::transfer::{Destination, State, Status};
 use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
+use tokio::time::sleep;
 
 use super::session::WindowSession;
-use super::view::ImageView;
+use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode};
-use crate::photo;
 use crate::view::{MessageIn, SavedFile};
+use crate::{passive_file, photo};
+
+/// How often a transfer that something waits for is looked at.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 impl WindowSession {
+    /// An image for the viewer or, at most `side` pixels long, for the list of messages.
+    ///
     /// # Errors
     ///
     /// `image-not-viewable`, `file-unknown`, `file-unavailable`.
-    pub(super) async fn render_image(&self, args: &MessageIn) -> Result<ImageView, Error> {
-        let offer = self.offer(args).await?;
-        let bytes = offer.access.content_bytes();
-        if single_file(&offer).is_none() || bytes > photo::IMAGE_BYTES_MAX {
-            return Err(ErrorCode::ImageNotViewable.into());
-        }
-        let transfers = self.client.groups.transfers(&args.group)?;
-        let file = transfers.read(args.position, 0..bytes).await?;
+    pub(super) async fn render_image(
+        &self,
+        args: &MessageIn,
+        side: Option<u32>,
+    ) -> Result<ImageView, Error> {
+        let file = self.read_image(args).await?;
         let view = blocking(move || {
-            photo::render(&file).map(|image| ImageView {
+            let image = match side {
+                Some(side) => photo::render_inline(&file, side),
+                None => photo::render(&file),
+            };
+            image.map(|image| ImageView {
                 src: photo::data_url(&image.bytes),
                 width: image.width,
                 height: image.height,
@@ -35,6 +46,137 @@ impl WindowSession {
         });
         view.await?
             .ok_or_else(|| ErrorCode::ImageNotViewable.into())
+    }
+
+    /// The bytes of a message's only file, unless it is too large for an image.
+    pub(super) async fn read_image(&self, args: &MessageIn) -> Result<Vec<u8>, Error> {
+        let offer = self.offer(args).await?;
+        let bytes = offer.access.content_bytes();
+        if single_file(&offer).is_none() || bytes > photo::IMAGE_BYTES_MAX {
+            return Err(ErrorCode::ImageNotViewable.into());
+        }
+        let transfers = self.client.groups.transfers(&args.group)?;
+        Ok(transfers.read(args.position, 0..bytes).await?)
+    }
+
+    /// Saves a message's file and opens it. Anything but one passive file is shown in its folder.
+    ///
+    /// # Errors
+    ///
+    /// Those of saving, and `file-manager-unavailable`.
+    pub(super) async fn open_saved(&self, args: &MessageIn) -> Result<OpenedFile, Error> {
+        let key = (args.group.clone(), args.position);
+        // The second click of a double click opens nothing more.
+        if !self.state().opening.insert(key.clone()) {
+            return Ok(OpenedFile::default());
+        }
+        let saved = self.ensure_saved(args).await;
+        self.state().opening.remove(&key);
+        let saved = saved?;
+        self.on_desktop(move |window| match saved.as_slice() {
+            [] => Ok(OpenedFile::default()),
+            [only] if passive_file::is_passive(only) => {
+                window.open_file(only).map(|()| OpenedFile::default())
+            }
+            [first, ..] => window
+                .show_in_folder(first)
+                .map(|()| OpenedFile { is_refused: true }),
+        })
+        .await?
+    }
+
+    /// The paths of a message's saved items. If they aren't there, they are saved in the downloads
+    /// folder first, however long that takes. Empty if the user pauses or cancels that.
+    pub(super) async fn ensure_saved(&self, args: &MessageIn) -> Result<Vec<PathBuf>, Error> {
+        let transfers = self.client.groups.transfers(&args.group)?;
+        let status = transfers.status(args.position).await?;
+        let are_there = async |saved: Vec<PathBuf>| {
+            blocking(move || saved.iter().all(|path| path.exists()).then_some(saved)).await
+        };
+        if let Some(saved) = are_there(status.saved)
+            .await?
+            .filter(|saved| !saved.is_empty())
+        {
+            return Ok(saved);
+        }
+        if status.saving_to.is_none() || matches!(status.state, State::Failed(_) | State::Paused) {
+            self.save_in_downloads(args).await?;
+        }
+        let ended = self
+            .until_transfer(args, |status| status.saving_to.is_none())
+            .await?;
+        let saved = ended.map(|status| status.saved).unwrap_or_default();
+        Ok(are_there(saved).await?.unwrap_or_default())
+    }
+
+    /// Waits until a transfer's status is as wanted. `None` if the user pauses or cancels it.
+    ///
+    /// # Errors
+    ///
+    /// Why the transfer failed, or that its message or group is gone.
+    pub(super) async fn until_transfer(
+        &self,
+        args: &MessageIn,
+        is_wanted: impl Fn(&Status) -> bool,
+    ) -> Result<Option<Status>, Error> {
+        loop {
+            let status = self
+                .client
+                .groups
+                .transfers(&args.group)?
+                .status(args.position)
+                .await?;
+            match status.state {
+                // A failed upload doesn't keep this computer from saving what it has.
+                State::Failed(failure) if !status.is_readable || !is_wanted(&status) => {
+                    return Err(failure.into());
+                }
+                _ if is_wanted(&status) => return Ok(Some(status)),
+                State::Paused | State::Offered | State::Done => return Ok(None),
+                _ => sleep(POLL_INTERVAL).await,
+            }
+        }
+    }
+
+    /// Asks for a folder, and saves the files of several messages in it.
+    ///
+    /// # Errors
+    ///
+    /// That of the first message that can't be saved. The others are saved all the same.
+    pub(super) async fn save_all(&self, args: MessagesIn) -> Result<SavedFile, Error> {
+        let Some(folder) = self
+            .on_desktop(|window| window.choose_save_folder())
+            .await?
+        else {
+            return Ok(SavedFile { saved: false });
+        };
+        let mut outcome = Ok(());
+        for position in args.positions {
+            let destination = into_folder(folder.clone());
+            let saved = self
+                .client
+                .groups
+                .save_to(&args.group, position, destination)
+                .await;
+            outcome = outcome.and(saved);
+        }
+        outcome.map(|()| SavedFile { saved: true })
+    }
+
+    /// Asks for the folder in which a group's files are saved automatically.
+    pub(super) async fn choose_auto_save_folder(&self, args: ChooseAutoSave) -> Result<(), Error> {
+        match self
+            .on_desktop(|window| window.choose_save_folder())
+            .await?
+        {
+            Some(folder) => {
+                self.client
+                    .groups
+                    .set_auto_save(&args.group, Some(folder), args.from)
+                    .await
+            }
+            None => Ok(()),
+        }
     }
 
     /// Asks for a file name if the message has one file, and for a folder otherwise.
@@ -88,7 +230,7 @@ impl WindowSession {
             .await
     }
 
-    async fn offer(&self, args: &MessageIn) -> Result<FileOffer, Error> {
+    pub(super) async fn offer(&self, args: &MessageIn) -> Result<FileOffer, Error> {
         let engine = self.client.groups.engine(&args.group)?;
         let mut offers = engine.file_offers(vec![args.position]).await?;
         let offer = offers.remove(&args.position);
@@ -96,7 +238,7 @@ impl WindowSession {
     }
 }
 
-fn single_file(offer: &FileOffer) -> Option<&OfferItem> {
+pub(super) fn single_file(offer: &FileOffer) -> Option<&OfferItem> {
     let first = offer.items.first();
     first.filter(|item| offer.item_count == 1 && !item.is_folder)
 }

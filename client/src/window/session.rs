@@ -1,18 +1,21 @@
 //! The state of a window, and its life: start, hide, quit.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
 use sealpost_engine::profile::Profile;
+use sealpost_protocol::message_id::MessageId;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::attachments::{Attachments, PreviewQueue};
 use super::attention::Destinations;
 use super::emission::ChangedRows;
+use super::notifying::Action;
+use super::suspension::Suspension;
 use super::{Closing, TrayStatus, Window};
 use crate::client::Client;
 use crate::context::{Context, Setup, Stage, blocking, lock};
@@ -26,6 +29,8 @@ use crate::view::AppView;
 /// A client with a window. Dereferences to the [`Session`] with the commands of every front end.
 pub struct WindowSession {
     session: Session,
+    /// For work that goes on in the background.
+    pub(super) this: Weak<Self>,
     pub(crate) context: Arc<Context>,
     pub(super) window: Arc<dyn Window>,
     /// How long exiting waits for the notification that says so.
@@ -56,7 +61,26 @@ pub(super) struct State {
     pub(super) destinations: Destinations,
     /// The files that were last dropped on the window, until the page asks for them.
     pub(super) dropped: Vec<PathBuf>,
+    /// The same for dropped links.
+    pub(super) dropped_text: Option<String>,
+    /// The files that another program handed over, until the page asks for them.
+    pub(super) handed: Vec<PathBuf>,
+    /// Whether the window is still to be led to the preview of those.
+    pub(super) has_new_handed: bool,
     pub(super) attachments: Attachments,
+    /// By group: what a button may do with the newest message that raised a notification.
+    pub(super) next_actions: BTreeMap<String, Action>,
+    /// By group: what the button of the notification on the screen does.
+    pub(super) shown_actions: BTreeMap<String, Action>,
+    /// The groups whose trouble with automatic saving was announced.
+    pub(super) announced_folders: BTreeSet<String>,
+    /// The messages whose files are being saved in order to open them.
+    pub(super) opening: BTreeSet<(String, u64)>,
+    /// When the keys last became available. What was written earlier is a backlog.
+    pub(super) unlocked_at_ms: u64,
+    /// The latest message for the clipboard, so that a slow image doesn't replace a later text.
+    pub(super) clipboard_message: Option<MessageId>,
+    pub(super) suspension: Suspension,
     /// The backup that was chosen to be restored.
     pub(super) chosen_backup: Option<PathBuf>,
 }
@@ -68,6 +92,7 @@ impl WindowSession {
         let this = Arc::new_cyclic(|this: &Weak<Self>| Self {
             context: Arc::clone(&client.context),
             session: Session::new(client, this.clone()),
+            this: this.clone(),
             window,
             notice_timeout,
             state: Mutex::default(),
@@ -75,7 +100,7 @@ impl WindowSession {
             previews: PreviewQueue::default(),
             sending: tokio::sync::Mutex::default(),
         });
-        tokio::spawn(super::attention::run(
+        tokio::spawn(super::notifying::run(
             Arc::downgrade(&this),
             Arc::clone(&this.notifications_due),
         ));
@@ -91,6 +116,7 @@ impl WindowSession {
     pub async fn start(&self) {
         self.client.start().await;
         self.repair_login_entry().await;
+        self.restore_shortcut().await;
     }
 
     /// The whole state of the window, but for the messages.
@@ -109,13 +135,15 @@ impl WindowSession {
 
     /// Brings the window to the front.
     pub fn show(&self) {
-        self.window.show();
         self.handle_hidden(false);
+        self.window.show();
     }
 
     /// Handles that the window was hidden or shown: a list that nobody sees asks no network.
     pub fn handle_hidden(&self, is_hidden: bool) {
         self.relay_list(|list| list.is_hidden = is_hidden);
+        let now_ms = self.context.now_ms();
+        self.state().suspension.handle_hidden(is_hidden, now_ms);
     }
 
     /// Handles that the user closed the window. With a tray it is hidden; without one it could
@@ -229,8 +257,15 @@ impl Listener for WindowSession {
             Event::Transfer(change) if self.context.is_unlocked() => {
                 self.window.emit_transfer(change);
             }
-            Event::Unlocked => self.note_use(),
-            Event::Locked => self.state().attachments.clear(),
+            Event::Unlocked => {
+                self.note_use();
+                self.state().unlocked_at_ms = self.context.now_ms();
+            }
+            Event::Locked => {
+                let mut state = self.state();
+                state.attachments.clear();
+                state.suspension.forget_page();
+            }
             _ => {}
         }
     }

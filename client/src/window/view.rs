@@ -1,9 +1,10 @@
-//! The arguments and results of the window's commands for files. None of them holds a path.
+//! The arguments and results of the window's own commands. None of them holds a path.
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use crate::error::Error;
+use crate::view::{ClipboardSender, MessageIn};
 
 /// A file or folder that waits in the window to be sent.
 #[derive(Clone, Serialize, TS)]
@@ -97,4 +98,107 @@ pub struct ImageView {
     pub width: u32,
     /// Its height in pixels.
     pub height: u32,
+}
+
+/// The arguments of `reply_with_attachments`.
+#[derive(Clone, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReplyWithAttachments {
+    /// What to send.
+    #[serde(flatten)]
+    pub attachments: SendAttachments,
+    /// The position of the message that the first one answers.
+    pub reply_to: u64,
+}
+
+/// The arguments of `inline_image`.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct InlineImage {
+    /// The message.
+    #[serde(flatten)]
+    pub message: MessageIn,
+    /// The longest side that is shown, in the screen's pixels.
+    pub side: u32,
+}
+
+/// The answer of `open_file`.
+#[derive(Clone, Copy, Default, Serialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OpenedFile {
+    /// Whether the file was only shown in its folder, because it isn't known to be passive.
+    pub is_refused: bool,
+}
+
+/// Several messages of a group.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct MessagesIn {
+    /// The group.
+    pub group: String,
+    /// Their positions.
+    pub positions: Vec<u64>,
+}
+
+/// The arguments of `forward_messages`.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct ForwardMessages {
+    /// What to forward.
+    #[serde(flatten)]
+    pub messages: MessagesIn,
+    /// The group that gets them.
+    pub to: String,
+}
+
+/// The arguments of `choose_auto_save`.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct ChooseAutoSave {
+    /// The group.
+    pub group: String,
+    /// The position of the first message to save; null for the next that arrives.
+    pub from: Option<u64>,
+}
+
+/// The arguments of `set_keeps_location`.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetKeepsLocation {
+    /// The group.
+    pub group: String,
+    /// Whether its photos are sent with their location.
+    pub on: bool,
+}
+
+/// The arguments of `set_clipboard_sender`.
+#[derive(Clone, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetClipboardSender {
+    /// The group.
+    pub group: String,
+    /// A device in it.
+    pub sender: ClipboardSender,
+    /// Whether its new texts and images land on the clipboard.
+    pub on: bool,
+}
+
+/// How the clipboard is sent without the window.
+#[derive(Clone, Default, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct ClipboardSettings {
+    /// The group that gets it; null for the only one, or for a question if there are several.
+    pub group: Option<String>,
+    /// The global shortcut, such as `Control+Alt+KeyC`; null for none.
+    pub shortcut: Option<String>,
+}
+
+/// What a page that is freed leaves for the next one.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct PageState {
+    /// Only the page knows its form.
+    pub json: String,
 }

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sealpost_engine::engine::Engine;
-use sealpost_engine::history::PAGE_ROWS_MAX;
+use sealpost_engine::history::{PAGE_ROWS_MAX, StoredMessage};
 use sealpost_protocol::transfer::{Entry, safe_name};
 
 use crate::error::Error;
@@ -74,17 +74,30 @@ pub(crate) async fn count_file_messages(engines: &[Engine]) -> u64 {
     count
 }
 
-/// The positions of a group's file messages, as far as they can be read.
+/// The positions of a group's file messages, unless they can't be read.
 pub(super) async fn file_positions(engine: &Engine) -> Vec<u64> {
-    let mut positions: Vec<u64> = Vec::new();
-    while let Ok(rows) = engine
-        .file_messages(positions.last().copied(), PAGE_ROWS_MAX)
-        .await
-        && !rows.is_empty()
-    {
-        positions.extend(rows.iter().map(|row| row.position));
+    let rows = file_rows_after(engine, 0).await.unwrap_or_default();
+    rows.iter().map(|row| row.position).collect()
+}
+
+/// The file messages after a position, newest first.
+pub(in crate::groups) async fn file_rows_after(
+    engine: &Engine,
+    position: u64,
+) -> Result<Vec<StoredMessage>, Error> {
+    let mut rows: Vec<StoredMessage> = Vec::new();
+    loop {
+        // Most calls find few, so the pages begin small.
+        let limit = (2 * rows.len() + 1).min(PAGE_ROWS_MAX);
+        let before = rows.last().map(|row| row.position);
+        let mut page = engine.file_messages(before, limit).await?;
+        page.retain(|row| row.position > position);
+        let is_last = page.len() < limit;
+        rows.extend(page);
+        if is_last {
+            return Ok(rows);
+        }
     }
-    positions
 }
 
 fn entry_path(all: &[Entry], entry: &Entry) -> String {

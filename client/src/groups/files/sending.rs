@@ -23,6 +23,7 @@ impl Groups {
     pub(crate) async fn send_files(
         &self,
         args: SendFiles,
+        reply_to: Option<u64>,
         spools: Spools,
     ) -> Result<SentFiles, Error> {
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
@@ -48,7 +49,7 @@ impl Groups {
             caption: args.caption,
             thumbnail,
         };
-        match self.send_outgoing(&args.group, outgoing).await {
+        match self.send_outgoing(&args.group, outgoing, reply_to).await {
             Err(error) if is_spool_lost && error.code == ErrorCode::FileSourceUnusable => {
                 Err(spool_lost())
             }
@@ -61,8 +62,13 @@ impl Groups {
         &self,
         group: &str,
         outgoing: Outgoing,
+        reply_to: Option<u64>,
     ) -> Result<SentFiles, Error> {
-        let sent = self.transfers(group)?.send(outgoing).await?;
+        let transfers = self.transfers(group)?;
+        let sent = match reply_to {
+            Some(position) => transfers.reply(position, outgoing).await?,
+            None => transfers.send(outgoing).await?,
+        };
         Ok(SentFiles {
             id: sent.id.to_text(),
             position: sent.position,

@@ -251,7 +251,8 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
             }),
         };
         let groups = &sender.api().client.groups;
-        let sent = groups.send_outgoing(&sender.group, outgoing).await.unwrap();
+        let sent = groups.send_outgoing(&sender.group, outgoing, None);
+        let sent = sent.await.unwrap();
         let position = scene.recipient.arrival(&sent.id).await;
         let message = scene.recipient.message(position).await;
         assert_eq!(files_of(&message).thumbnail.is_some(), is_shown, "{number}");

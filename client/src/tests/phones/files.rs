@@ -1,5 +1,7 @@
 //! A phone's files: offers and details over the link, chunks over the phone port.
 
+mod incoming;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use rand_core::OsRng;
@@ -33,9 +35,13 @@ struct Upload {
 
 impl Upload {
     fn new(group: &str) -> Self {
+        Self::named(group, "photo.jpg")
+    }
+
+    fn named(group: &str, name: &str) -> Self {
         let entry = Entry {
             parent: None,
-            name: "photo.jpg".to_owned(),
+            name: name.to_owned(),
             size: Some(CONTENT_BYTES as u64),
             modified_s: 0,
         };

@@ -13,14 +13,12 @@ use crate::photo::{self, Locations};
 use crate::window::WindowSession;
 use crate::window::view::{SendAttachments, SentAttachments};
 
-/// More images than this would flood the conversation, and go with the other files instead.
-const SEPARATE_IMAGES_MAX: usize = 10;
-
 /// The attachments of one message, with their ids.
 type Batch = Vec<(u32, Source)>;
 
 impl WindowSession {
-    /// Sends each image as a message of its own, then everything else as one.
+    /// Sends each image as a message of its own, then everything else as one. The first message
+    /// has the caption, and answers the one at `reply_to`.
     ///
     /// # Errors
     ///
@@ -28,6 +26,7 @@ impl WindowSession {
     pub(in crate::window) async fn send_held(
         &self,
         args: SendAttachments,
+        reply_to: Option<u64>,
     ) -> Result<SentAttachments, Error> {
         // A second click waits here, and then finds its attachments gone.
         let _sending = self.sending.lock().await;
@@ -39,8 +38,14 @@ impl WindowSession {
         let mut outcome = SentAttachments::default();
         for batch in blocking(move || batches(sources)).await? {
             let (ids, sources): (Vec<u32>, Vec<Source>) = batch.into_iter().unzip();
-            let is_first = outcome.sent.is_empty();
-            outcome.error = self.send_batch(&args, sources, is_first).await.err();
+            let (caption, reply_to) = match outcome.sent.is_empty() {
+                true => (args.caption.as_str(), reply_to),
+                false => ("", None),
+            };
+            outcome.error = self
+                .send_batch(&args, sources, caption, reply_to)
+                .await
+                .err();
             if outcome.error.is_some() {
                 break;
             }
@@ -54,7 +59,8 @@ impl WindowSession {
         &self,
         args: &SendAttachments,
         sources: Vec<Source>,
-        has_caption: bool,
+        caption: &str,
+        reply_to: Option<u64>,
     ) -> Result<(), Error> {
         let (client, keep_location) = (Arc::clone(&self.client), args.keep_location);
         let (thumbnail, items) = blocking(move || {
@@ -73,10 +79,13 @@ impl WindowSession {
         let outgoing = Outgoing {
             id,
             items: items?,
-            caption: String::from(if has_caption { &args.caption } else { "" }),
+            caption: caption.to_owned(),
             thumbnail,
         };
-        let sent = self.client.groups.send_outgoing(&args.group, outgoing);
+        let sent = self
+            .client
+            .groups
+            .send_outgoing(&args.group, outgoing, reply_to);
         sent.await.map(drop)
     }
 }
@@ -105,15 +114,10 @@ impl Source {
 }
 
 fn batches(sources: Batch) -> Vec<Batch> {
-    let (images, mut others): (Batch, Batch) = sources
+    let (images, others): (Batch, Batch) = sources
         .into_iter()
         .partition(|(_, source)| source.is_image());
-    let mut batches = Vec::new();
-    if images.len() <= SEPARATE_IMAGES_MAX {
-        batches.extend(images.into_iter().map(|image| vec![image]));
-    } else {
-        others.extend(images);
-    }
+    let mut batches = Vec::from_iter(images.into_iter().map(|image| vec![image]));
     batches.extend((!others.is_empty()).then_some(others));
     batches
 }

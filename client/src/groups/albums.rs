@@ -1,0 +1,106 @@
+//! A group's images, and which of them were sent together.
+//!
+//! Each photo is a message of its own, so that it has a thumbnail and can be answered, deleted and
+//! shown by an older version. An album is a run of such messages from one device, sent in quick
+//! succession. Only its first photo may have a caption or answer a message.
+
+use std::collections::BTreeSet;
+
+use sealpost_engine::engine::Engine;
+use sealpost_engine::history::StoredMessage;
+
+use super::Groups;
+use super::files::file_rows_after;
+use super::messages::message_at;
+use crate::error::Error;
+
+/// The longest time between two photos of an album.
+const GAP_MS_MAX: u64 = 5_000;
+
+/// How many messages are read at once.
+const PAGE_ROWS: usize = 100;
+
+impl Groups {
+    /// Of the `count` messages up to position `last`, those that continue the album of the message
+    /// before them.
+    pub(crate) async fn album_continuations(
+        &self,
+        group: &str,
+        last: u64,
+        count: usize,
+    ) -> Result<BTreeSet<u64>, Error> {
+        let engine = self.engine(group)?;
+        let rows = engine
+            .messages_before(Some(last.saturating_add(1)), count + 1)
+            .await?;
+        continuations(&engine, &rows).await
+    }
+
+    /// The positions of the album that has the message at `position`, in order.
+    pub(crate) async fn album(&self, group: &str, position: u64) -> Result<Vec<u64>, Error> {
+        let engine = self.engine(group)?;
+        let mut first = message_at(&engine, position).await?.position;
+        loop {
+            let rows = engine
+                .messages_before(Some(first.saturating_add(1)), PAGE_ROWS)
+                .await?;
+            let continuing = continuations(&engine, &rows).await?;
+            let start = rows.iter().rfind(|row| !continuing.contains(&row.position));
+            match start.map(|row| row.position) {
+                Some(earlier) if earlier < first => first = earlier,
+                _ => break,
+            }
+        }
+        let mut album = vec![first];
+        while let Some(&last) = album.last() {
+            let rows = engine
+                .messages_after(last.saturating_sub(1), PAGE_ROWS)
+                .await?;
+            let continuing = continuations(&engine, &rows).await?;
+            let later = rows.iter().skip(1).map(|row| row.position);
+            album.extend(later.take_while(|position| continuing.contains(position)));
+            if album.last() == Some(&last) {
+                break;
+            }
+        }
+        Ok(album)
+    }
+
+    /// The positions of the messages with one image, from position `from` on and in order.
+    pub(crate) async fn image_positions(&self, group: &str, from: u64) -> Result<Vec<u64>, Error> {
+        let engine = self.engine(group)?;
+        let rows = file_rows_after(&engine, from.saturating_sub(1)).await?;
+        let mut images = Vec::new();
+        // In pages, because each offer holds its thumbnail.
+        for page in rows.rchunks(PAGE_ROWS) {
+            let mut offers = engine.file_offers(positions(page)).await?;
+            offers.retain(|_, offer| offer.thumbnail.is_some() && offer.item_count == 1);
+            images.extend(offers.into_keys());
+        }
+        Ok(images)
+    }
+}
+
+/// The positions among consecutive `rows` that continue the album of the row before them.
+async fn continuations(engine: &Engine, rows: &[StoredMessage]) -> Result<BTreeSet<u64>, Error> {
+    let mut photos = engine.file_offers(positions(rows)).await?;
+    photos.retain(|_, offer| offer.thumbnail.is_some() && offer.item_count == 1);
+    let details = engine.details(photos.keys().copied().collect()).await?;
+    let continues = |before: &StoredMessage, row: &StoredMessage| {
+        let (earlier, own) = (details.get(&before.position)?, details.get(&row.position)?);
+        let is_bare = photos.get(&row.position)?.caption.is_empty() && !own.is_reply;
+        let is_alike = (&before.author, &before.via, &earlier.passed_on_by)
+            == (&row.author, &row.via, &own.passed_on_by)
+            && earlier.expires_at_ms.is_some() == own.expires_at_ms.is_some();
+        let is_soon = row.sent_at_ms.abs_diff(before.sent_at_ms) <= GAP_MS_MAX;
+        (is_bare && is_alike && is_soon).then_some(row.position)
+    };
+    let pairs = rows.iter().zip(rows.iter().skip(1));
+    Ok(pairs
+        .filter_map(|(before, row)| continues(before, row))
+        .collect())
+}
+
+fn positions(rows: &[StoredMessage]) -> Vec<u64> {
+    rows.iter().map(|row| row.position).collect()
+}

@@ -1,0 +1,111 @@
+//! Sends messages again, as this device's own, to any of its groups.
+//!
+//! Files are sealed anew under a new key, so the other group learns nothing about the original
+//! transfer. They pass through spools, and never touch the disk unencrypted.
+
+use std::ops::Range;
+
+use sealpost_engine::transfer::{Item, Outgoing, Spool, Transfers};
+use sealpost_protocol::transfer::{FileOffer, Listing};
+
+use super::Groups;
+use super::messages::message_at;
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode, not_forwarded, write_error};
+use crate::spools::SPOOLS_MAX;
+use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};
+
+impl Groups {
+    /// Forwards the messages at `positions` in their order. Sends none if one of them is known not
+    /// to be forwardable.
+    ///
+    /// # Errors
+    ///
+    /// `message-unknown`; `file-unavailable` for a folder, for too many files, and for files that
+    /// aren't on this device; those of sending.
+    pub(crate) async fn forward(
+        &self,
+        from: &str,
+        mut positions: Vec<u64>,
+        to: &str,
+    ) -> Result<(), Error> {
+        let (engine, transfers) = (self.engine(from)?, self.transfers(from)?);
+        positions.sort_unstable();
+        positions.dedup();
+        let mut offers = engine.file_offers(positions.clone()).await?;
+        let mut texts = Vec::new();
+        for &position in &positions {
+            let row = message_at(&engine, position).await?;
+            texts.push(
+                row.content
+                    .text()
+                    .ok_or(ErrorCode::MessageUnknown)?
+                    .to_owned(),
+            );
+            if offers.contains_key(&position) {
+                forwardable(&transfers, position).await?;
+            }
+        }
+        for (position, text) in positions.into_iter().zip(texts) {
+            if let Some(offer) = offers.remove(&position) {
+                let outgoing = self.copy_of(&transfers, position, offer).await?;
+                self.send_outgoing(to, outgoing, None).await?;
+            } else {
+                self.send_message(SendMessage::plain(to, text)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn copy_of(
+        &self,
+        transfers: &Transfers,
+        position: u64,
+        offer: FileOffer,
+    ) -> Result<Outgoing, Error> {
+        let (mut items, mut start) = (Vec::new(), 0);
+        for entry in forwardable(transfers, position).await?.entries() {
+            let end = start + entry.size.unwrap_or(0);
+            let spool = fill(self.new_spool()?, transfers, position, start..end).await?;
+            items.push(Item::Spooled {
+                name: entry.name.clone(),
+                spool,
+            });
+            start = end;
+        }
+        Ok(Outgoing {
+            id: read_client_id(&new_client_id())?,
+            items,
+            caption: offer.caption,
+            thumbnail: offer.thumbnail,
+        })
+    }
+}
+
+/// The listing of a transfer that can be forwarded.
+async fn forwardable(transfers: &Transfers, position: u64) -> Result<Listing, Error> {
+    if !transfers.status(position).await?.is_readable {
+        return Err(not_forwarded("forwardNotHere"));
+    }
+    let listing = transfers.listing(position).await?;
+    let entries = listing.entries();
+    if entries.len() > SPOOLS_MAX || entries.iter().any(|entry| entry.size.is_none()) {
+        return Err(not_forwarded("forwardFolder").with_number("max", SPOOLS_MAX));
+    }
+    Ok(listing)
+}
+
+async fn fill(
+    mut spool: Spool,
+    transfers: &Transfers,
+    position: u64,
+    bytes: Range<u64>,
+) -> Result<Spool, Error> {
+    for start in bytes.clone().step_by(PIECE_BYTES_MAX) {
+        let end = bytes.end.min(start + PIECE_BYTES_MAX as u64);
+        let piece = transfers.read(position, start..end).await?;
+        let appended = blocking(move || spool.append(&piece).map(|()| spool));
+        spool = appended.await?.map_err(write_error)?;
+    }
+    Ok(spool)
+}

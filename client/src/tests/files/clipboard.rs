@@ -1,0 +1,242 @@
+//! Sending the clipboard without the window, and putting new messages on it.
+
+use super::*;
+
+const COPIED: &str = "A message from Laptop is on the clipboard";
+
+impl Scene {
+    /// A scene whose recipient has opted in for the sender.
+    async fn opted_in() -> Self {
+        let scene = Self::new().await;
+        scene.recipient.opt_in(None, true).await;
+        scene.recipient.until_caught_up().await;
+        scene
+    }
+
+    /// Waits for the usual notification of the latest message, and checks that nothing was copied.
+    async fn assert_only_notified(&self, body: &str) {
+        let ben = &self.recipient;
+        ben.app.window.until_notified(body).await;
+        assert_eq!(ben.app.window.take_copies(), []);
+        ben.api()
+            .forget_notification(&Subject::Group(ben.group.clone()));
+        ben.app.window.notices.lock().unwrap().clear();
+    }
+
+    /// Sends a text, and waits until the relay has it.
+    async fn leave_on_relay(&self, text: &str) {
+        let anna = &self.sender;
+        anna.app.send(&anna.group, text).await;
+        let position = anna.app.group(&anna.group).await.last_position;
+        let is_there = async || anna.delivery(position).await.state == DeliveryState::OnRelay;
+        until_async("the text is on the relay", is_there).await;
+    }
+}
+
+impl Device {
+    /// Opts in for the other computer, or for one of its phones.
+    async fn opt_in(&self, phone: Option<&str>, on: bool) {
+        let member = &self.app.group(&self.group).await.members[0].id;
+        let args = json!({ "sender": { "member": member, "phone": phone }, "on": on });
+        self.json("set_clipboard_sender", args).await;
+    }
+
+    async fn until_caught_up(&self) {
+        let (groups, clock) = (&self.api().client.groups, &self.app.clock);
+        until("the inbox is read", || {
+            !groups.is_backlog(&self.group, clock.now_ms())
+        })
+        .await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn text_and_image_go_from_one_clipboard_to_the_other() {
+    let scene = Scene::opted_in().await;
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    ben.set_auto_fetch(0).await;
+    *anna.app.window.copied_image.lock().unwrap() = Some(image::RgbaImage::new(30, 20));
+    anna.api().send_clipboard().await;
+    assert_eq!(ben.app.window.until_announced(1).await, [COPIED]);
+    *anna.app.window.copied_text.lock().unwrap() = Some("make test\n".to_owned());
+    anna.api().send_clipboard().await;
+    assert_eq!(ben.app.window.until_announced(2).await, [COPIED; 2]);
+    let expected = [Copied::Image(30, 20), Copied::Text("make test".to_owned())];
+    assert_eq!(ben.app.window.take_copies(), expected);
+    assert!(ben.app.window.notices.lock().unwrap().is_empty());
+    assert_eq!(
+        anna.app.window.until_announced(2).await,
+        ["The clipboard is on its way"; 2]
+    );
+    assert_eq!(anna.app.window.shown.load(Ordering::SeqCst), 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn message_that_is_read_twice_lands_once() {
+    let scene = Scene::opted_in().await;
+    let ben = &scene.recipient;
+    let position = scene.say("once").await;
+    ben.app.window.until_announced(1).await;
+    ben.api().handle_stored(&ben.group, position).await;
+    scene.say("next").await;
+    ben.app.window.until_announced(2).await;
+    let expected = ["once", "next"].map(|text| Copied::Text(text.to_owned()));
+    assert_eq!(ben.app.window.take_copies(), expected);
+    assert!(ben.app.window.notices.lock().unwrap().is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_chosen_device_reaches_the_clipboard() {
+    let scene = Scene::new().await;
+    let ben = &scene.recipient;
+    ben.until_caught_up().await;
+    ben.opt_in(Some("Moto"), true).await;
+    scene.say("only its phone was chosen").await;
+    scene.assert_only_notified("A message from Laptop").await;
+    ben.opt_in(None, true).await;
+    let chosen = ben.app.group_json(&ben.group).await["clipboardSenders"].clone();
+    let member = ben.app.group(&ben.group).await.members[0].id.clone();
+    assert_eq!(chosen, json!([{ "member": member, "phone": null }]));
+    ben.opt_in(None, false).await;
+    scene.say("no longer chosen").await;
+    scene.assert_only_notified("A message from Laptop").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_device_does_not_reach_the_clipboard() {
+    let mut scene = Scene::opted_in().await;
+    scene.relay.stop().await;
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    anna.app.send(&anna.group, "before it knew").await;
+    let member = ben.app.group(&ben.group).await.members[0].id.clone();
+    ben.json("remove_member", json!({ "member": member })).await;
+    scene.relay.resume().await;
+    let is_removed = |view: &AppView| group_is(view, &anna.group, |group| !group.admits());
+    anna.app.window.until("the removal", is_removed).await;
+    ben.until_caught_up().await;
+    assert_eq!(ben.app.window.take_copies(), []);
+    assert!(ben.app.group_json(&ben.group).await["clipboardSenders"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn control_characters_timers_other_files_and_old_messages_stay_off_the_clipboard() {
+    let scene = Scene::opted_in().await;
+    for text in ["ls\u{1b}[201~ rm", "safe\rrm", "a\u{202e}b"] {
+        scene.say(text).await;
+        scene.assert_only_notified("A message from Laptop").await;
+    }
+    scene.offer_bytes("notes.txt", b"a").await;
+    scene.assert_only_notified("A file from Laptop").await;
+    scene.set_timer(Some(3_600)).await;
+    scene.say("a password").await;
+    scene.assert_only_notified("A message from Laptop").await;
+    scene.set_timer(None).await;
+    scene.recipient.app.clock.advance(90_000);
+    scene.say("written long ago").await;
+    scene.assert_only_notified("A message from Laptop").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_was_sent_while_locked_stays_off_the_clipboard() {
+    let scene = Scene::opted_in().await;
+    let ben = &scene.recipient;
+    let passphrase = ben.app.set_passphrase().await;
+    ben.api().lock().await.unwrap();
+    scene.leave_on_relay("while locked").await;
+    ben.app.json("unlock", passphrase).await;
+    scene.assert_only_notified("A message from Laptop").await;
+    ben.until_caught_up().await;
+    scene.say("afterwards").await;
+    assert_eq!(ben.app.window.until_announced(1).await, [COPIED]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_waited_on_the_relay_for_a_moment_stays_off_the_clipboard() {
+    let mut scene = Scene::new().await;
+    scene.recipient.opt_in(None, true).await;
+    scene.recipient.quit().await;
+    // By its author's clock, the text is written after the recipient's next start.
+    scene.sender.app.clock.advance(45_000);
+    scene.leave_on_relay("while offline").await;
+    scene.recipient.start().await;
+    scene.assert_only_notified("A message from Laptop").await;
+    let ben = &scene.recipient;
+    ben.until_caught_up().await;
+    ben.api().handle_stored(&ben.group, 1).await;
+    scene.assert_only_notified("A message from Laptop").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn message_that_cannot_be_copied_gets_the_usual_notification() {
+    let scene = Scene::opted_in().await;
+    let window = &scene.recipient.app.window;
+    window.clipboard_fails.store(true, Ordering::SeqCst);
+    scene.say("a link").await;
+    scene.assert_only_notified("A message from Laptop").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn strictest_privacy_names_neither_the_sender_nor_the_group() {
+    let scene = Scene::opted_in().await;
+    let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
+    let nothing = SetSettings {
+        notifications: Some(NotificationPrivacy::Nothing),
+        ..SetSettings::default()
+    };
+    ben.api().set_settings(nothing).await.unwrap();
+    scene.say("a link").await;
+    assert_eq!(
+        window.until_announced(1).await,
+        ["A new message is on the clipboard"]
+    );
+    assert_eq!(window.announced.lock().unwrap()[0].title, "Sealpost");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn clipboard_goes_to_the_chosen_group_and_never_to_a_guessed_one() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let (first, second) = (app.start_group().await, app.start_group().await);
+    *app.window.copied_text.lock().unwrap() = Some("private".to_owned());
+    app.controller.send_clipboard().await;
+    let destination = app.controller.view().await.destination.unwrap();
+    assert_eq!(destination.place, Place::SendClipboard);
+    app.json("set_clipboard_settings", json!({ "group": second }))
+        .await;
+    app.controller.send_clipboard().await;
+    app.window.until_announced(1).await;
+
+    *app.window.copied_text.lock().unwrap() = None;
+    app.controller.send_clipboard().await;
+    let announced = app.window.until_announced(2).await;
+    assert!(
+        announced[1].ends_with("nothing to paste. Copy it again."),
+        "{announced:?}"
+    );
+    *app.window.copied_text.lock().unwrap() = Some("while locked".to_owned());
+    let passphrase = app.set_passphrase().await;
+    app.controller.lock().await.unwrap();
+    app.controller.send_clipboard().await;
+    app.json("unlock", passphrase).await;
+    assert!(app.messages(&first).await.is_empty());
+    assert_eq!(app.messages(&second).await.len(), 1);
+    assert_eq!(app.window.shown.load(Ordering::SeqCst), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shortcut_is_registered_at_each_start_unless_the_system_refused_it() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let chosen = json!({ "group": null, "shortcut": "Control+Alt+KeyC" });
+    app.json("set_clipboard_settings", chosen.clone()).await;
+    app.window.clipboard_fails.store(true, Ordering::SeqCst);
+    let taken = json!({ "shortcut": "Control+KeyC" });
+    let refused = app.controller.call("set_clipboard_settings", taken).await;
+    assert_eq!(refused.unwrap_err().reason, "shortcutTaken");
+    let app = app.restart(data.path(), "default").await;
+    assert_eq!(app.json("clipboard_settings", json!(null)).await, chosen);
+    assert_eq!(
+        json!(*app.window.shortcut.lock().unwrap()),
+        chosen["shortcut"]
+    );
+}

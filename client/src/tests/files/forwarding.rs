@@ -1,0 +1,82 @@
+//! Forwarding messages to another group.
+
+use super::*;
+
+impl Device {
+    async fn forward(&self, positions: &[u64], to: &str) -> Result<Value, Error> {
+        let args = json!({ "positions": positions, "to": to });
+        self.call("forward_messages", args).await
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn messages_are_forwarded_in_order_as_new_transfers() {
+    let scene = Scene::new().await;
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    let text = scene.say("Have a look").await;
+    let photo = scene.offer_bytes("photo.jpg", LOCATED_JPEG).await;
+    let files = [("a", 2 * MIB + 1), ("empty", 0), ("z", 7)];
+    let files = files.map(|(name, size)| scene.file(name, size));
+    let mut sending = anna.sending(&files.each_ref().map(|(path, _)| path.as_path()));
+    "Three".clone_into(&mut sending.caption);
+    let sent = anna.api().send_files(sending).await.unwrap();
+    let several = ben.arrival(&sent.id).await;
+    for position in [photo, several] {
+        ben.until(position, |status| status.is_kept).await;
+    }
+    ben.forward(&[several, text, photo, text], &ben.group)
+        .await
+        .unwrap();
+
+    let rows = anna
+        .app
+        .until_messages(&anna.group, "the copies", |rows| rows.len() == 6);
+    let rows = rows.await.split_off(3);
+    assert!(
+        rows.iter()
+            .all(|row| !row.own && row.author_name == "Phone")
+    );
+    assert_eq!(rows[0].content.plain_text(), Some("Have a look"));
+    assert!(files_of(&rows[1]).thumbnail.is_some());
+    assert_eq!(anna.kept_bytes(rows[1].position).await, LOCATED_JPEG);
+    assert_eq!(files_of(&rows[2]).caption, "Three");
+    anna.save(rows[2].position, &scene.downloads())
+        .await
+        .unwrap();
+    anna.until_saved(rows[2].position).await;
+    for (path, bytes) in &files {
+        let saved = scene.downloads().join(path.file_name().unwrap());
+        assert!(fs::read(saved).unwrap() == *bytes);
+    }
+    let engine = anna.api().client.groups.engine(&anna.group).unwrap();
+    let both = [sent.position, rows[2].position];
+    let offers = engine.file_offers(both.to_vec()).await.unwrap();
+    assert!(offers[&both[0]].access.id() != offers[&both[1]].access.id());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nothing_is_forwarded_if_one_message_cannot_be() {
+    let scene = Scene::new().await;
+    let ben = &scene.recipient;
+    let other = ben.app.start_group().await;
+    let text = scene.say("Have a look").await;
+    let inner = scene.file("folder/inner", 1).0;
+    let folder = scene.offer(inner.parent().unwrap()).await.1;
+    ben.until(folder, |status| status.is_kept).await;
+    ben.set_auto_fetch(0).await;
+    let not_here = scene.offer_bytes("plan", b"a").await;
+    for (position, expected) in [
+        (folder, because(ErrorCode::FileUnavailable, "forwardFolder")),
+        (
+            not_here,
+            because(ErrorCode::FileUnavailable, "forwardNotHere"),
+        ),
+        (99, because(ErrorCode::MessageUnknown, "")),
+    ] {
+        let refused = ben.forward(&[text, position], &other).await.unwrap_err();
+        assert_eq!(cause(refused), expected);
+    }
+    assert!(ben.app.messages(&other).await.is_empty());
+    ben.forward(&[text], &other).await.unwrap();
+    assert_eq!(ben.app.messages(&other).await.len(), 1);
+}

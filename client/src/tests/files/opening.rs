@@ -1,0 +1,203 @@
+//! Opening and copying received files, from the window and from a notification.
+
+use super::*;
+
+const PDF: &[u8] = b"%PDF-1.7\n";
+
+impl Device {
+    /// Opens a message's file, and returns whether that was refused.
+    async fn open(&self, position: u64) -> bool {
+        self.api()
+            .open_file(self.at(position))
+            .await
+            .unwrap()
+            .is_refused
+    }
+
+    fn opened(&self) -> Vec<PathBuf> {
+        self.app.window.opened_files.lock().unwrap().clone()
+    }
+
+    async fn press_button(&self) {
+        let subject = Subject::Group(self.group.clone());
+        self.api().act_on_notification(subject).await;
+    }
+
+    fn dismiss_notification(&self) {
+        self.api()
+            .forget_notification(&Subject::Group(self.group.clone()));
+        self.app.window.notices.lock().unwrap().clear();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn passive_file_is_downloaded_saved_once_and_opened() {
+    let scene = Scene::new().await;
+    let (ben, path) = (&scene.recipient, scene.downloads().join("ticket.pdf"));
+    ben.choose(&scene.downloads());
+    ben.set_auto_fetch(0).await;
+    let position = scene.offer_bytes("ticket.pdf", PDF).await;
+    let message = ben
+        .json("find_message", json!({ "id": position.to_string() }))
+        .await;
+    assert_eq!(message["isOpenable"], true);
+    assert!(!ben.open(position).await && !ben.open(position).await);
+    assert_eq!(ben.opened(), [path.clone(), path.clone()]);
+    assert_eq!(names_in(&scene.downloads()), ["ticket.pdf"]);
+    #[cfg(target_os = "linux")]
+    assert_has_download_mark(&path);
+
+    fs::write(&path, "#!/bin/sh\n").unwrap();
+    assert!(ben.open(position).await, "what is on the disk now decides");
+    assert_eq!(ben.opened().len(), 2);
+}
+
+/// Passes on a file system without extended attributes.
+#[cfg(target_os = "linux")]
+fn assert_has_download_mark(path: &Path) {
+    use rustix::fs::{XattrFlags, getxattr, setxattr};
+    if setxattr(path, "user.probe", b"1", XattrFlags::empty()).is_ok() {
+        getxattr(path, "user.xdg.origin.url", &mut [0_u8; 256]).unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn saved_file_that_is_gone_is_saved_again() {
+    let scene = Scene::new().await;
+    let (ben, path) = (&scene.recipient, scene.downloads().join("ticket.pdf"));
+    ben.choose(&scene.downloads());
+    let position = scene.offer_bytes("ticket.pdf", PDF).await;
+    ben.kept_bytes(position).await;
+    ben.open(position).await;
+    fs::remove_file(&path).unwrap();
+    ben.open(position).await;
+    assert_eq!(fs::read(&path).unwrap(), PDF);
+    assert_eq!(ben.opened(), [path.clone(), path]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn active_files_are_only_shown_in_their_folder() {
+    let scene = Scene::new().await;
+    let ben = &scene.recipient;
+    ben.choose(&scene.downloads());
+    let files: [(&str, &[u8]); 9] = [
+        ("invoice.pdf.exe", PDF),
+        ("invoice.desktop", b"[Desktop Entry]\nExec=true\n"),
+        ("invoice.pdf.lnk", b"L\0\0\0\x01\x14\x02\0"),
+        ("invoice.html", b"<html></html>"),
+        ("invoice.svg", b"<svg/>"),
+        ("invoice\u{202e}fdp.exe", PDF),
+        ("script.pdf", b"#!/bin/sh\ntrue\n"),
+        ("page.txt", b"Dear customer, <html></html>"),
+        ("drawing.png", b"<svg/>"),
+    ];
+    for (name, bytes) in files {
+        assert!(
+            ben.open(scene.offer_bytes(name, bytes).await).await,
+            "{name}"
+        );
+    }
+    let inner = scene.file("folder.pdf/inner.pdf", 0).0;
+    fs::write(&inner, PDF).unwrap();
+    assert!(ben.open(scene.offer(inner.parent().unwrap()).await.1).await);
+    assert!(ben.opened().is_empty() && ben.app.window.opened.lock().unwrap().is_empty());
+    assert_eq!(
+        ben.app.window.shown_in_folder.lock().unwrap().len(),
+        files.len() + 1
+    );
+
+    let page = ben.json("messages", json!({ "limit": 99 })).await;
+    let rows = page["messages"].as_array().unwrap().iter();
+    let offered = rows.filter(|row| row["isOpenable"] == true);
+    assert_eq!(
+        offered.count(),
+        3,
+        "only the contents give the last three files away"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn image_is_copied_as_pixels_and_anything_else_as_a_saved_file() {
+    let scene = Scene::new().await;
+    let (ben, folder) = (&scene.recipient, scene.downloads());
+    ben.choose(&folder);
+    ben.set_auto_fetch(0).await;
+    for (name, bytes) in [("photo.jpg", LOCATED_JPEG), ("ticket.pdf", PDF)] {
+        let position = scene.offer_bytes(name, bytes).await;
+        assert!(ben.api().copy_file(ben.at(position)).await.unwrap());
+    }
+    let expected = [
+        Copied::Image(32, 48),
+        Copied::Files(vec![folder.join("ticket.pdf")]),
+    ];
+    assert_eq!(ben.app.window.take_copies(), expected);
+    assert_eq!(names_in(&folder), ["ticket.pdf"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn notification_of_one_message_copies_its_text_or_opens_its_file() {
+    let scene = Scene::new().await;
+    let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
+    ben.choose(&scene.downloads());
+    scene.say("https://example.org/").await;
+    assert_eq!(
+        window
+            .until_notified("A message from Laptop")
+            .await
+            .unwrap(),
+        "Copy"
+    );
+    ben.press_button().await;
+    assert_eq!(
+        window.take_copies(),
+        [Copied::Text("https://example.org/".to_owned())]
+    );
+    scene.offer_bytes("ticket.pdf", PDF).await;
+    assert_eq!(
+        window.until_notified("A file from Laptop").await.unwrap(),
+        "Open"
+    );
+    ben.press_button().await;
+    assert_eq!(ben.opened(), [scene.downloads().join("ticket.pdf")]);
+    assert_eq!(window.shown.load(Ordering::SeqCst), 0);
+
+    ben.dismiss_notification();
+    scene.offer_bytes("script.pdf", b"#!/bin/sh\n").await;
+    window.until_notified("A file from Laptop").await;
+    ben.press_button().await;
+    assert_eq!(ben.opened().len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn notification_has_no_button_for_programs_series_timers_or_the_strictest_privacy() {
+    let scene = Scene::new().await;
+    let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
+    ben.choose(&scene.downloads());
+    scene.offer_bytes("invoice.pdf.exe", PDF).await;
+    assert_eq!(window.until_notified("A file from Laptop").await, None);
+    scene.offer_bytes("ticket.pdf", PDF).await;
+    assert_eq!(window.until_notified("2 files from Laptop").await, None);
+
+    ben.dismiss_notification();
+    scene.set_timer(Some(3_600)).await;
+    scene.offer_bytes("ticket.pdf", PDF).await;
+    assert_eq!(window.until_notified("A file from Laptop").await, None);
+    ben.dismiss_notification();
+    scene.say("a password").await;
+    assert_eq!(window.until_notified("A message from Laptop").await, None);
+    scene.set_timer(None).await;
+
+    let nothing = SetSettings {
+        notifications: Some(NotificationPrivacy::Nothing),
+        ..SetSettings::default()
+    };
+    ben.api().set_settings(nothing).await.unwrap();
+    scene.say("a link").await;
+    assert_eq!(
+        window.until_notified("New activity in Sealpost").await,
+        None
+    );
+    ben.press_button().await;
+    assert!(window.take_copies().is_empty() && ben.opened().is_empty());
+    assert_eq!(window.shown.load(Ordering::SeqCst), 1);
+}
