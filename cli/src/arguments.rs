@@ -18,7 +18,7 @@ use sealpost_protocol::limit;
 pub(crate) use self::conversation::{
     Delete, Edit, GroupTimer, History, Lifetime, OfMessage, React, ReceiptKind,
 };
-pub(crate) use self::files::{Attachments, Files, FilesCommand, Save, is_stream};
+pub(crate) use self::files::{Attachments, Files, FilesCommand, GroupSaveTo, Save, is_stream};
 pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
     Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkSend, LinkTail, OnLink,
@@ -227,6 +227,8 @@ pub(crate) enum Group {
     Rename(GroupRename),
     /// Print or set after how long new messages disappear, for everybody.
     Timer(GroupTimer),
+    /// Print or set the folder in which the daemon and the app save the files that arrive.
+    SaveTo(GroupSaveTo),
     /// Delete all messages of a group on this device.
     Clear(Confirmed),
     /// Let this device reach the group's relay at another address, or move to another relay.
@@ -405,7 +407,7 @@ pub(crate) struct Send {
     #[command(flatten)]
     pub(crate) group: InGroup,
     /// Answer this message, named by its Message ID or its position in `messages`.
-    #[arg(long, value_name = "ID", conflicts_with = "files")]
+    #[arg(long, value_name = "ID")]
     pub(crate) reply: Option<String>,
     /// Wait up to this many seconds (60 when left out) for the relay to have it, and fail if it
     /// hasn't. Without it, files are waited for as long as their upload advances.

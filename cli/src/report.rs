@@ -230,6 +230,11 @@ pub(crate) enum Report {
     Receipts {
         receipts: ReceiptChoice,
     },
+    AutoSave {
+        group: String,
+        folder: Option<String>,
+        waiting: u64,
+    },
     DeviceRenamed {
         name: String,
         told: bool,

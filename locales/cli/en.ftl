@@ -174,6 +174,7 @@ note-link-still-valid = { $cause } The invitation's link is still valid.
 note-looking = Looking for relays on this network…
 note-plain = { $cause }
 note-rejected = { $cause } { $action }
+note-save-folder = { $cause } { $action }
 note-relay-private = This relay is private and keeps no inbox for a test key, so handing a message over and getting it back were not tested.
 note-relay-proxied = The relay was reached through the proxy.
 note-relay-websocket = The relay's own ports can't be reached from here, so its sessions use WebSocket on port 443.
@@ -487,6 +488,10 @@ report-transfer =
        *[offered] not downloaded; `sealpost save { $position }` saves it, until { $expires_at_ms }
     }
 report-saved = { $path }
+report-auto-save = { $has_folder ->
+        [yes] While the daemon or the app runs, new files are saved in { $folder }
+       *[no] Files aren't saved automatically
+    }
 report-files-freed = Freed { $freed }. Unfinished transfers take { $used }.
 report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
         [on_relay] { $has_delivered_at_ms ->

@@ -50,6 +50,19 @@ pub(crate) struct Save {
     pub(crate) wait: Option<u32>,
 }
 
+// Arguments of `group save-to`.
+#[derive(Args, Debug)]
+pub(crate) struct GroupSaveTo {
+    /// Folder to save into, created if it is missing.
+    #[arg(value_name = "DIR")]
+    pub(crate) folder: Option<PathBuf>,
+    /// Stop saving files automatically.
+    #[arg(long, conflicts_with = "folder")]
+    pub(crate) off: bool,
+    #[command(flatten)]
+    pub(crate) group: InGroup,
+}
+
 // Arguments of `files`.
 #[derive(Args, Debug)]
 pub(crate) struct Files {

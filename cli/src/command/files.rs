@@ -1,5 +1,6 @@
 //! `files`: lists a group's transfers, and pauses, resumes or cancels one.
 
+pub(super) mod auto_save;
 mod follow;
 pub(super) mod save;
 pub(super) mod save_all;
@@ -157,11 +158,6 @@ fn files_of(message: &MessageView) -> Option<&FilesView> {
         Content::Files(files) => Some(files),
         Content::Text { .. } | Content::Unknown => None,
     }
-}
-
-/// Whether a message came from another device, which may be this one's phone.
-pub(super) fn is_incoming(message: &MessageView) -> bool {
-    message.passed_on_by.is_none() && (!message.own || message.via.is_some())
 }
 
 fn unknown() -> Failure {

@@ -56,6 +56,7 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
             })
         }
         Group::Timer(timer) => super::conversation::timer(cli, timer).await,
+        Group::SaveTo(args) => super::files::auto_save::run(cli, args).await,
         Group::Clear(confirmed) => super::conversation::clear(cli, confirmed).await,
         Group::Relay(moved) => move_to_relay(cli, moved).await,
         Group::Token(args) => set_token(cli, args).await,

@@ -82,7 +82,8 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
         ..cli.setup()?
     };
     let socket = socket_path(&setup.directory()).display().to_string();
-    let state = cli.connect(setup, None).await?.state().await?;
+    let api = cli.connect(setup, None).await?;
+    let state = api.state().await?;
     let end = interrupted();
     for error in [state.failure, state.relay.failure, state.phones.failure]
         .into_iter()
@@ -94,7 +95,10 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
         profile: cli.profile.clone(),
         socket,
     })?;
-    end.await;
+    tokio::select! {
+        () = end => {}
+        () = super::files::auto_save::report_trouble(api, cli.output) => {}
+    }
     cli.close().await;
     cli.output.print(Report::DaemonStopped)
 }

@@ -18,7 +18,6 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use self::group_changes::GroupChanges;
 use self::printed::{Part, Printed};
-use super::files::is_incoming;
 use super::files::save_all::Saver;
 use super::members::membership;
 use super::messages::at_most_after;
@@ -244,7 +243,7 @@ impl Follower<'_> {
         let page =
             at_most_after(self.group, self.printed, self.remaining.unwrap_or(u64::MAX)).await?;
         if let Some(remaining) = &mut self.remaining {
-            *remaining -= page.iter().filter(|message| is_incoming(message)).count() as u64;
+            *remaining -= page.iter().filter(|message| message.is_incoming()).count() as u64;
         }
         let Some(last) = page.last() else {
             return Ok(false);
@@ -320,7 +319,7 @@ impl Follower<'_> {
 /// The positions of the messages with files from other devices.
 fn incoming_files(page: &[view::MessageView]) -> Vec<u64> {
     page.iter()
-        .filter(|message| is_incoming(message) && matches!(message.content, Content::Files(_)))
+        .filter(|message| message.is_incoming() && matches!(message.content, Content::Files(_)))
         .map(|message| message.position)
         .collect()
 }

@@ -490,3 +490,18 @@ fn junk_has_a_count_and_asks_for_no_update() {
     let text = text(&report).to_lowercase();
     assert!(text.contains("325 unreadable messages") && !text.contains("update"));
 }
+
+#[test]
+fn auto_save_names_its_folder_safely_or_says_that_it_is_off() {
+    let report = |folder: Option<&str>| Report::AutoSave {
+        group: "000001".to_owned(),
+        folder: folder.map(str::to_owned),
+        waiting: 2,
+    };
+    assert_eq!(
+        to_json(&report(Some("/photos"))),
+        r#"{"type":"auto_save","group":"000001","folder":"/photos","waiting":2}"#
+    );
+    assert!(text(&report(Some("/a\u{1b}[2J"))).ends_with("are saved in /a\\u{1b}[2J"));
+    assert_eq!(text(&report(None)), "Files aren't saved automatically");
+}

@@ -7,6 +7,7 @@ use std::io::{BufRead as _, BufReader};
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
+use sealpost_testkit::wait::{blocking_until, blocking_until_some};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -447,4 +448,86 @@ fn files_in_a_group_of_one_are_not_called_uploaded() {
         .output();
     let listed = String::from_utf8(stdout(listed.unwrap())).unwrap();
     assert!(listed.contains("not uploaded"), "{listed}");
+}
+
+#[test]
+fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
+    let pair = Pair::new();
+    let save_to = |arguments: &[&str]| {
+        let arguments = [&["group", "save-to"], arguments].concat();
+        pair.succeed("guest", &arguments)[0]["folder"].clone()
+    };
+    let until_saved = |name: &str| blocking_until(name, || pair.path("inbox").join(name).exists());
+    assert_eq!(save_to(&[]), Value::Null);
+    stdout(
+        pair.command("guest", &["group", "save-to", "inbox"])
+            .output()
+            .unwrap(),
+    );
+    assert_eq!(save_to(&[]), pair.text("inbox"));
+    pair.send(&pair.file("first", "1"));
+    pair.succeed("guest", &["messages"]);
+    assert_eq!(pair.names("inbox"), [""; 0], "a command saves nothing");
+
+    let mut daemon = pair.start("guest", &["daemon"]);
+    daemon.wait_for_type("daemon_running");
+    until_saved("first");
+    let is_recorded = || {
+        pair.succeed("guest", &["files"])[0]
+            .to_string()
+            .contains("inbox/first")
+    };
+    blocking_until("the save is recorded", is_recorded);
+    daemon.kill();
+    let mut daemon = pair.start("guest", &["daemon"]);
+    daemon.wait_for_type("daemon_running");
+    pair.send(&pair.file("second", "2"));
+    until_saved("second");
+    assert_eq!(save_to(&["--off"]), Value::Null);
+    pair.send(&pair.file("third", "3"));
+    pair.succeed(
+        "guest",
+        &[
+            "save",
+            "3",
+            "--to",
+            &pair.text("elsewhere"),
+            "--wait",
+            "120",
+        ],
+    );
+    assert_eq!(pair.names("inbox"), ["first", "second"]);
+    assert_eq!(fs::read(pair.path("inbox/second")).unwrap(), b"2");
+}
+
+#[test]
+fn missing_folder_is_reported_and_its_files_go_to_the_next_one() {
+    let pair = Pair::new();
+    let mut daemon = pair.start("guest", &["daemon"]);
+    daemon.wait_for_type("daemon_running");
+    pair.succeed("guest", &["group", "save-to", &pair.text("drive")]);
+    fs::remove_dir(pair.path("drive")).unwrap();
+    pair.send(&pair.file("plan", "a"));
+    let asked = blocking_until_some("the trouble", || {
+        Some(pair.run("guest", &["group", "save-to"])).filter(|asked| !asked.errors.is_empty())
+    });
+    assert_eq!((asked.exit, asked.only_code()), (0, "save-folder-missing"));
+    assert_eq!(asked.said[0]["waiting"], 1);
+    pair.succeed("guest", &["group", "save-to", &pair.text("other")]);
+    blocking_until("the file is saved", || pair.path("other/plan").exists());
+    assert!(!pair.path("drive").exists());
+}
+
+#[test]
+fn file_can_answer_a_message() {
+    let pair = Pair::new();
+    pair.succeed("host", &["send", "Which one?", "--wait", "120"]);
+    let path = pair.file("plan", "a");
+    let reply = |id| ["send", "--file", &path, "--reply", id, "--wait", "120"];
+    pair.fail("host", &reply("9"), 3, "message-unknown");
+    pair.succeed("host", &reply("1"));
+    let rows = pair.succeed("guest", &["messages"]);
+    assert_eq!(rows.len(), 2);
+    assert_eq!(rows[1]["reply_to"]["message_id"], rows[0]["message_id"]);
+    assert_eq!(rows[1]["files"]["file_count"], 1);
 }

@@ -13,7 +13,7 @@ use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
 use super::follow::{Limit, follow, is_running};
-use super::{fetch_messages, files_of, is_incoming, message_at, newest_first, unknown};
+use super::{fetch_messages, files_of, message_at, newest_first, unknown};
 use crate::arguments::{Save, is_stream};
 use crate::command::backup::cancelled;
 use crate::failure::{Exit, Failure};
@@ -88,7 +88,9 @@ async fn find(
 ) -> Result<MessageView, Failure> {
     let stored = async || match position {
         Some(position) => message_at(group, position).await,
-        None => Ok(newest_first(group, 1, is_incoming).await?.pop()),
+        None => Ok(newest_first(group, 1, MessageView::is_incoming)
+            .await?
+            .pop()),
     };
     let missing = |exit| match position {
         Some(_) if exit == Exit::Group => unknown(),
@@ -124,7 +126,7 @@ async fn find(
 }
 
 /// The folder to save into, by its canonical path, so that a later run recognises it.
-pub(super) struct Folder(PathBuf);
+pub(super) struct Folder(pub(super) PathBuf);
 
 impl Folder {
     pub(super) fn create(path: &Path) -> Result<Self, Failure> {

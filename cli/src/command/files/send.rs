@@ -51,14 +51,20 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     }
     group.prepare_to_write().await?;
     let mut limit = Limit::new(args.wait);
-    let sent = group.api.send_files(view::SendFiles {
+    let files = view::SendFiles {
         group: group.id.clone(),
         items,
         caption,
         remove_location: attachments.remove_location,
         id: Some(view::new_client_id()),
-    });
-    let sent = sent.await?;
+    };
+    let sent = match &args.reply {
+        Some(id) => {
+            let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
+            group.api.reply_with_files(reply).await?
+        }
+        None => group.api.send_files(files).await?,
+    };
     let outbox = print_queued(&group, sent.id.clone()).await?;
     if sent.skipped > 0 {
         let fields = json!({ "count": sent.skipped });

@@ -1,0 +1,58 @@
+//! `group save-to`: the folder in which the daemon and the app save a group's files.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use sealpost_client::rpc::Connection;
+use sealpost_client::view::{InGroup, SetAutoSave};
+use tokio::time::sleep;
+
+use super::save::Folder;
+use crate::arguments::GroupSaveTo;
+use crate::failure::Failure;
+use crate::invocation::Invocation;
+use crate::output::Output;
+use crate::report::Report;
+
+/// How often the daemon looks for folders that can't be used.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+
+pub(in crate::command) async fn run(cli: &Invocation, args: &GroupSaveTo) -> Result<(), Failure> {
+    let group = cli.group(args.group.group.as_ref()).await?;
+    if args.off || args.folder.is_some() {
+        let folder = args.folder.as_deref().map(Folder::create).transpose()?;
+        let change = SetAutoSave::new(group.id.clone(), folder.map(|folder| folder.0.into()));
+        group.api.set_auto_save(change).await?;
+    }
+    let view = group.api.auto_save(group.args()).await?;
+    if let Some(trouble) = view.as_ref().and_then(|view| view.trouble.clone()) {
+        cli.output.warn(&trouble.into(), "save-folder");
+    }
+    cli.output.print(Report::AutoSave {
+        group: group.id,
+        waiting: view.as_ref().map_or(0, |view| view.waiting),
+        folder: view.map(|view| view.folder),
+    })
+}
+
+/// Warns once each time that a group's folder can't be used. Never returns.
+pub(in crate::command) async fn report_trouble(api: &Connection, output: Output) {
+    let mut reported = BTreeSet::new();
+    loop {
+        sleep(CHECK_INTERVAL).await;
+        for group in api.list_groups().await.unwrap_or_default() {
+            let view = api
+                .auto_save(InGroup {
+                    group: group.clone(),
+                })
+                .await;
+            match view.ok().flatten().and_then(|view| view.trouble) {
+                Some(trouble) if reported.insert(group.clone()) => {
+                    output.warn(&trouble.into(), "save-folder")
+                }
+                Some(_) => {}
+                None => drop(reported.remove(&group)),
+            }
+        }
+    }
+}
