@@ -13,20 +13,19 @@ use anyhow::Context as _;
 use sealpost_relay::process::exit;
 use sha2::{Digest as _, Sha256};
 use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 
 use crate::commands;
 use crate::desktop::Desktop;
+use crate::main_window::Appearance;
 use crate::notification::board::Answer;
 use crate::notification::server;
-#[cfg(target_os = "macos")]
-use crate::options::LINK_START;
 use crate::options::{IDENTIFIER, Options, PRODUCT_NAME};
 use crate::second_start::{self, Request, Watchdog};
 use crate::start_at_login::LoginEntry;
 use crate::tray::TrayChoice;
 use crate::window_frame::FrameFile;
-use crate::{rendering, screen_lock, tray};
+use crate::{global_shortcut, rendering, screen_lock, tray, web_view};
 use sealpost_client::log;
 use sealpost_client::notification::words::Words;
 use sealpost_client::texts::{CurrentCatalogue, Language};
@@ -60,7 +59,6 @@ pub fn run(options: Options) -> anyhow::Result<()> {
     name_instance(context.config_mut(), &instance);
     let app = tauri::Builder::default()
         .plugin(single_instance(&instance, requests.clone()))
-        .plugin(tauri_plugin_clipboard_manager::init())
         .plugin(tauri_plugin_dialog::init())
         .invoke_handler(commands::handle)
         .setup(move |app| {
@@ -110,15 +108,15 @@ fn name_instance(config: &mut tauri::Config, instance: &str) {
 }
 
 /// A second start of the same profile hands its arguments over and ends. It may bring an
-/// invitation; everything else about the running app was decided when that one started.
+/// invitation or something to send; everything else about the running app was decided when that one started.
 fn single_instance(
     id: &str,
     requests: mpsc::Sender<Request>,
 ) -> tauri::plugin::TauriPlugin<tauri::Wry> {
     tauri_plugin_single_instance::Builder::new()
         .dbus_id(id)
-        .callback(move |_app, arguments, _directory| {
-            drop(requests.try_send(Request::of(arguments)))
+        .callback(move |_app, arguments, directory| {
+            drop(requests.try_send(Request::of(arguments, Path::new(&directory))))
         })
         .build()
 }
@@ -176,23 +174,25 @@ fn set_up(
     app.manage(session.clone());
     // Before the window is seen.
     let ending = end_on_signal(session.clone());
-    let hidden = options.hidden && options.invitation.is_none();
-    desktop.open_window(hidden)?;
+    let first = Request::of_options(options, &std::env::current_dir().unwrap_or_default());
+    let hidden = matches!(first, Request::Nothing | Request::SendClipboard);
+    let (watching, telling) = (session.clone(), Arc::clone(&desktop));
+    desktop
+        .window()
+        .on_page_lost(move || give_page_up(&watching, &telling));
+    if !hidden {
+        desktop.window().open()?;
+    }
     session.handle_hidden(hidden);
     connect(&session, &desktop);
-    let (watching, telling) = (session.clone(), Arc::clone(&desktop));
-    desktop.watch_page(move || give_page_up(&watching, &telling));
-    if let Some(link) = &options.invitation {
-        session.open_invitation(link);
-    }
+    let (started, has_started) = watch::channel(false);
     let answering = session.clone();
     tokio::spawn(async move {
+        if first != Request::Show {
+            answer(&answering, first, &has_started);
+        }
         while let Some(request) = requests.recv().await {
-            match request {
-                Request::Open(link) => answering.open_invitation(&link),
-                Request::Show => answering.show(),
-                Request::Nothing => {}
-            }
+            answer(&answering, request, &has_started);
         }
     });
     tokio::spawn(ending);
@@ -200,16 +200,34 @@ fn set_up(
     tokio::spawn(async move {
         // Without a tray a hidden window could not be found again.
         if !session.ask_for_tray().await && hidden {
-            desktop.show_minimised();
+            desktop.window().show(Appearance::Minimised);
             session.handle_hidden(false);
         }
         session.start().await;
+        started.send_replace(true);
         // Nobody would know that a hidden app waits for them.
         if hidden && session.needs_attention().await {
             session.show();
         }
     });
     Ok(())
+}
+
+/// Does what a start of the app asks for.
+fn answer(session: &Arc<WindowSession>, request: Request, has_started: &watch::Receiver<bool>) {
+    match request {
+        Request::Open(link) => session.open_invitation(&link),
+        Request::Send(paths) => session.send_paths(paths),
+        Request::SendClipboard => {
+            let (session, mut has_started) = (session.clone(), has_started.clone());
+            tokio::spawn(async move {
+                let _ = has_started.wait_for(|has_started| *has_started).await;
+                session.send_clipboard().await;
+            });
+        }
+        Request::Show => session.show(),
+        Request::Nothing => {}
+    }
 }
 
 /// Leads what the person does outside of the window to the session.
@@ -220,11 +238,20 @@ fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
     desktop.add_board(move |answer| match answer {
         Answer::Chosen(subject, token) => {
             if let Some(token) = token {
-                raised.set_activation_token(token);
+                raised.window().set_activation_token(token);
             }
             answered.answer_notification(subject);
         }
+        Answer::Action(subject) => {
+            let session = answered.clone();
+            tauri::async_runtime::spawn(async move { session.act_on_notification(subject).await });
+        }
         Answer::Gone(subject) => answered.forget_notification(&subject),
+    });
+    let sender = session.clone();
+    global_shortcut::listen(move || {
+        let session = sender.clone();
+        tauri::async_runtime::spawn(async move { session.send_clipboard().await });
     });
     let (locked, handle) = (session.clone(), tokio::runtime::Handle::current());
     screen_lock::watch(move || handle.block_on(locked.handle_screen_lock()));
@@ -235,8 +262,8 @@ fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
     let _ = watch.spawn(move || {
         tray::watch_host(|| {
             let has_tray = handle.block_on(asking.ask_for_tray());
-            if !has_tray && desktop.is_hidden() {
-                desktop.show_minimised();
+            if !has_tray && desktop.window().is_hidden() {
+                desktop.window().show(Appearance::Minimised);
                 asking.handle_hidden(false);
             }
         });
@@ -258,9 +285,9 @@ async fn restart_if_blank(session: Arc<WindowSession>, desktop: Arc<Desktop>) {
         return;
     }
     let is_alive = || session.is_window_alive();
-    if rendering::stays_blank(desktop.until_shown(), BLANK_TIMEOUT, is_alive).await {
+    if rendering::stays_blank(desktop.window().until_shown(), BLANK_TIMEOUT, is_alive).await {
         tracing::warn!("the window stays empty: once more with the other renderer");
-        restart_with_other_renderer(&session, !desktop.is_hidden()).await;
+        restart_with_other_renderer(&session, !desktop.window().is_hidden()).await;
     }
 }
 
@@ -280,7 +307,7 @@ fn give_page_up(session: &Arc<WindowSession>, desktop: &Desktop) {
     if !rendering::has_fallback() {
         return desktop.report_page_lost();
     }
-    let (session, is_shown) = (session.clone(), !desktop.is_hidden());
+    let (session, is_shown) = (session.clone(), !desktop.window().is_hidden());
     tauri::async_runtime::spawn(
         async move { restart_with_other_renderer(&session, is_shown).await },
     );
@@ -327,9 +354,12 @@ fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
         }
         WindowEvent::DragDrop(DragDropEvent::Leave) => session.handle_drag(false),
         WindowEvent::DragDrop(DragDropEvent::Drop { paths, .. }) if !paths.is_empty() => {
-            session.handle_drop(paths.clone());
+            match web_view::dropped_links(paths) {
+                Some(links) => session.handle_dropped_text(links),
+                None => session.handle_drop(paths.clone()),
+            }
         }
-        WindowEvent::Moved(_) | WindowEvent::Resized(_) => desktop.note_frame(),
+        WindowEvent::Moved(_) | WindowEvent::Resized(_) => desktop.window().note_frame(),
         _ => {}
     }
 }
@@ -342,17 +372,20 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, requests: &mpsc::Sender<Re
         return;
     };
     match event {
-        // Without a code it is the system that wants the app to end, and nothing is closed yet.
+        // Without a code, the last window is gone or the system wants the app to end.
         RunEvent::ExitRequested {
             code: None, api, ..
         } => {
             api.prevent_exit();
+            if app.state::<Arc<Desktop>>().window().handle_gone() {
+                return;
+            }
             let session = session.inner().clone();
             tauri::async_runtime::spawn(async move { session.quit().await });
         }
         // Quit on macOS and the end of a session on Windows don't ask first.
         RunEvent::Exit if !session.is_closed() => {
-            app.state::<Arc<Desktop>>().store_frame();
+            app.state::<Arc<Desktop>>().prepare_exit();
             let closing = async { tokio::time::timeout(EXIT_TIMEOUT, session.close()).await };
             if tauri::async_runtime::block_on(closing).is_err() {
                 tracing::warn!("the app ends before everything is closed");
@@ -362,15 +395,14 @@ fn handle_run_event(app: &AppHandle, event: RunEvent, requests: &mpsc::Sender<Re
     }
 }
 
-/// What macOS asks of the app that runs, where other systems start it a second time. A link
-/// that the app was started with comes this way too, before the app is set up.
+/// What macOS asks of the app that runs, where other systems start it a second time. A link or
+/// files that the app was started with come this way too, before the app is set up.
 #[cfg(target_os = "macos")]
 fn request_of(event: &RunEvent) -> Option<Request> {
     match event {
         RunEvent::Opened { urls } => {
-            let mut links = urls.iter().map(ToString::to_string);
-            let link = links.find(|link| link.starts_with(LINK_START))?;
-            Some(Request::Open(link))
+            let items = Vec::from_iter(urls.iter().map(|url| url.as_str().into()));
+            Request::of_items(&items, Path::new("/"))
         }
         // Somebody clicked on the icon in the dock.
         RunEvent::Reopen { .. } => Some(Request::Show),

@@ -136,7 +136,17 @@ fn export_file_types(directory: &Path) {
         window::view::AttachmentId,
         window::view::AttachmentIds,
         window::view::AttachmentPreview,
+        window::view::ChooseAutoSave,
+        window::view::ClipboardSettings,
+        window::view::ForwardMessages,
         window::view::ImageView,
+        window::view::InlineImage,
+        window::view::MessagesIn,
+        window::view::OpenedFile,
+        window::view::PageState,
+        window::view::ReplyWithAttachments,
+        window::view::SetClipboardSender,
+        window::view::SetKeepsLocation,
         window::view::SendAttachments,
         window::view::SentAttachments,
     );
@@ -151,13 +161,14 @@ fn export_names(directory: &Path) {
          /**\n * The commands of the app.\n */\n\
          export type CommandName = {};\n\n\
          /**\n * The events of the app.\n */\n\
-         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
+         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
         commands.join(" | "),
         view::VIEW_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
         view::FILE_DRAG_EVENT,
         view::TRANSFER_EVENT,
+        view::SUSPEND_EVENT,
     );
     fs::write(directory.join("names.ts"), text).expect("a file can be written");
 }
@@ -232,14 +243,21 @@ fn quoted_after<'a>(text: &'a str, opening: &str) -> BTreeSet<&'a str> {
 fn the_window_calls_every_command_and_no_other() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src");
     let read = |path| fs::read_to_string(folder.join(path)).expect("the file can be read");
-    let api = ["api.ts", "conversation/api.ts", "files/api.ts", "reach.ts"]
-        .map(read)
-        .concat();
+    let api = [
+        "api.ts",
+        "clipboard.ts",
+        "conversation/api.ts",
+        "files/api.ts",
+        "reach.ts",
+    ]
+    .map(read)
+    .concat();
     assert_eq!(quoted_after(&api, "call(\""), allowed_commands());
     let events = BTreeSet::from([
         view::FILE_DRAG_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
+        view::SUSPEND_EVENT,
         view::TRANSFER_EVENT,
         view::VIEW_EVENT,
     ]);
@@ -263,7 +281,14 @@ fn the_window_is_allowed_every_command_and_no_other() {
 
 #[test]
 fn the_window_may_not_name_a_path() {
-    for command in ["read_backup", "save_file", "send_files", "write_backup"] {
+    for command in [
+        "read_backup",
+        "reply_with_files",
+        "save_file",
+        "send_files",
+        "set_auto_save",
+        "write_backup",
+    ] {
         assert!(METHODS.contains(&command), "{command} was renamed");
         assert!(!allowed_commands().contains(command), "{command}");
     }

@@ -1,18 +1,19 @@
-//! The person's browser, for links in messages.
+//! The user's programs for links and files.
 
+use std::ffi::OsStr;
 use std::io;
 
-/// Opens an address that was checked, and doesn't wait for the browser.
+/// Opens an address or an absolute path that was checked, and doesn't wait for the program.
 ///
 /// # Errors
 ///
 /// When the system has no program that opens addresses.
 #[cfg(target_os = "linux")]
-pub fn open(url: &str) -> io::Result<()> {
+pub fn open(target: impl AsRef<OsStr>) -> io::Result<()> {
     use std::os::unix::process::CommandExt as _;
     use std::process::Stdio;
 
-    let started = open::commands(url).into_iter().find_map(|mut command| {
+    let started = open::commands(target).into_iter().find_map(|mut command| {
         // What was set for this app's web view would hold for a browser's, too.
         crate::rendering::take_back(&mut command);
         command.stdin(Stdio::null());
@@ -25,12 +26,12 @@ pub fn open(url: &str) -> io::Result<()> {
     reaper.spawn(move || opener.wait()).map(drop)
 }
 
-/// Opens an address that was checked, and doesn't wait for the browser.
+/// Opens an address or an absolute path that was checked, and doesn't wait for the program.
 ///
 /// # Errors
 ///
 /// When the system has no program that opens addresses.
 #[cfg(not(target_os = "linux"))]
-pub fn open(url: &str) -> io::Result<()> {
-    open::that_detached(url)
+pub fn open(target: impl AsRef<OsStr>) -> io::Result<()> {
+    open::that_detached(target)
 }

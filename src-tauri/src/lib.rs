@@ -5,10 +5,13 @@
 
 pub mod app;
 pub mod browser;
+pub mod clipboard;
 pub mod commands;
 pub mod desktop;
 pub mod event_queue;
 pub mod file_manager;
+pub mod global_shortcut;
+pub mod main_window;
 pub mod notification;
 pub mod options;
 pub mod rendering;
@@ -17,6 +20,7 @@ pub mod second_start;
 pub mod start_at_login;
 pub mod tray;
 pub mod web_process;
+pub mod web_view;
 pub mod window_frame;
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //!
 //! Owns the flags and their defaults. It opens nothing.
 
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
@@ -46,9 +46,13 @@ pub struct Options {
     #[arg(long, value_name = "HOST", env = "SEALPOST_RELAY_HOST")]
     pub relay_host: Option<String>,
 
-    /// An invitation: opens the form that joins a group with it
-    #[arg(value_name = "INVITATION")]
-    pub invitation: Option<String>,
+    /// Sends the clipboard to the group that is chosen in the settings, without showing the window
+    #[arg(long, conflicts_with = "items")]
+    pub send_clipboard: bool,
+
+    /// Files and folders, whose preview opens; or an invitation, which opens the form that joins
+    #[arg(value_name = "PATH|INVITATION")]
+    pub items: Vec<OsString>,
 
     /// How much is written to the error output; never anything that identifies somebody
     #[arg(long, value_enum, value_name = "LEVEL", default_value_t = LogLevel::Warn)]
@@ -96,7 +100,8 @@ impl Options {
     }
 }
 
-fn is_link(argument: &impl AsRef<OsStr>) -> bool {
+/// Whether an argument starts like an invitation.
+pub fn is_link(argument: &impl AsRef<OsStr>) -> bool {
     let start = argument.as_ref().as_encoded_bytes().get(..LINK_START.len());
     start.is_some_and(|start| start.eq_ignore_ascii_case(LINK_START.as_bytes()))
 }
@@ -106,13 +111,6 @@ fn unknown_before_link<T: AsRef<OsStr>>(all: &[T], error: &clap::Error) -> Optio
     let link = all.iter().position(is_link)?;
     let unknown = error.get(ContextKind::InvalidArg)?.to_string();
     let before = all.get(..link)?;
-    if is_link(&unknown) {
-        // The value of an unknown flag was taken for the invitation.
-        let value = Options::try_parse_from(before.iter().map(AsRef::as_ref))
-            .ok()?
-            .invitation?;
-        return before.iter().rposition(|one| *one.as_ref() == *value);
-    }
     let is_unknown = |one: &T| {
         let text = one.as_ref().to_string_lossy();
         let is_short = !unknown.starts_with("--") && text.starts_with(&unknown);
@@ -150,8 +148,7 @@ mod tests {
         let schemes = &conf["plugins"]["deep-link"]["desktop"]["schemes"];
         assert_eq!(*schemes, serde_json::json!(["trueseal"]));
         let options = Options::parse_from(["sealpost-app", "trueseal://x#y"]);
-        assert_eq!(options.invitation.as_deref(), Some("trueseal://x#y"));
-        assert!(Options::try_parse_from(["sealpost-app", "trueseal:a", "trueseal:b"]).is_err());
+        assert_eq!(options.items, ["trueseal://x#y"]);
     }
 
     #[test]
@@ -169,7 +166,7 @@ mod tests {
             ]
             .concat();
             let options = Options::read(all).unwrap();
-            assert_eq!(options.invitation.as_deref(), Some("trueseal:a"));
+            assert_eq!(options.items.last().unwrap(), "trueseal:a");
             assert_eq!(options.profile, "work");
         }
         assert!(Options::read(["sealpost-app", "--new-window"]).is_err());

@@ -9,6 +9,8 @@
 //! person chose is respected, whatever it is, and so no variable causes a second restart.
 
 #[cfg(target_os = "linux")]
+use std::ffi::OsString;
+#[cfg(target_os = "linux")]
 use std::path::Path;
 use std::time::Duration;
 
@@ -52,7 +54,10 @@ const WITHOUT_CARD: Variables = &[
 pub fn prepare() {
     let is_chosen = std::env::var_os(VARIABLE).is_some();
     let renderer = variables_for(Path::new("/"), is_chosen).unwrap_or_default();
-    restart_with(&[EVERYWHERE, renderer].concat(), false);
+    restart_with(
+        &[EVERYWHERE, renderer].concat(),
+        std::env::args_os().skip(1).collect(),
+    );
 }
 
 /// Gives another program the environment that this one was started with.
@@ -107,21 +112,24 @@ pub async fn stays_blank(
     !is_alive()
 }
 
-/// A window that was fetched from the tray comes back, though the app was started hidden.
+/// The arguments for a restart of an app that is already running. Its window comes back as it is
+/// now, and the clipboard, which has changed since the start, isn't sent again.
 #[cfg(target_os = "linux")]
-fn is_passed_on(argument: &std::ffi::OsStr, is_shown: bool) -> bool {
-    !is_shown || argument != "--hidden"
+fn repeated(arguments: impl Iterator<Item = OsString>, is_shown: bool) -> Vec<OsString> {
+    let kept = arguments.filter(|one| one != "--hidden" && one != "--send-clipboard");
+    let hidden = (!is_shown).then(|| "--hidden".into());
+    hidden.into_iter().chain(kept).collect()
 }
 
 /// Starts the program anew with the other renderer. Comes back only when it can't be started;
 /// then it goes on as it is.
 #[cfg(target_os = "linux")]
 pub fn restart_with_fallback(is_shown: bool) {
-    restart_with(FALLBACK, is_shown);
+    restart_with(FALLBACK, repeated(std::env::args_os().skip(1), is_shown));
 }
 
 #[cfg(target_os = "linux")]
-fn restart_with(variables: &[(&str, &str)], is_shown: bool) {
+fn restart_with(variables: &[(&str, &str)], arguments: Vec<OsString>) {
     use std::os::unix::process::CommandExt as _;
 
     let is_unset = |(name, _): &(&str, &str)| std::env::var_os(name).is_none();
@@ -132,16 +140,11 @@ fn restart_with(variables: &[(&str, &str)], is_shown: bool) {
     let mut added = std::env::var(ADDED).unwrap_or_default();
     added.extend(unset.iter().flat_map(|(name, _)| [" ", name]));
     let mut command = std::process::Command::new(program);
-    let mut arguments = std::env::args_os();
     // The name that it was started by is what an entry for the login is written with.
-    if let Some(name) = arguments.next() {
+    if let Some(name) = std::env::args_os().next() {
         command.arg0(name);
     }
-    let error = command
-        .args(arguments.filter(|one| is_passed_on(one, is_shown)))
-        .envs(unset)
-        .env(ADDED, added)
-        .exec();
+    let error = command.args(arguments).envs(unset).env(ADDED, added).exec();
     tracing::warn!(kind = ?error.kind(), "the web view could not be set up");
 }
 
@@ -184,10 +187,12 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_hides_no_window_that_is_shown() {
-        assert!(!is_passed_on("--hidden".as_ref(), true));
-        assert!(is_passed_on("--hidden".as_ref(), false));
-        assert!(is_passed_on("--profile".as_ref(), true));
+    fn restart_keeps_the_window_as_it_is_and_sends_no_clipboard() {
+        let again = |line: &str, is_shown| repeated(line.split(' ').map(Into::into), is_shown);
+        assert_eq!(again("--hidden --profile a", true), ["--profile", "a"]);
+        assert_eq!(again("--hidden", false), ["--hidden"]);
+        assert_eq!(again("--send-clipboard", false), ["--hidden"]);
+        assert!(again("--send-clipboard", true).is_empty());
     }
 
     #[test]

@@ -4,11 +4,13 @@
 //! a channel until there is a session. And owns the end of a second start whose first one hangs:
 //! the call to it has no limit of its own.
 
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use crate::options::Options;
+use crate::options::{Options, is_link};
 
 /// How long the first start may take to answer the second.
 pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -23,21 +25,43 @@ pub enum Request {
     Show,
     /// To open an invitation.
     Open(String),
+    /// To show the preview of files and folders.
+    Send(Vec<PathBuf>),
+    /// To send the clipboard.
+    SendClipboard,
     /// Nothing: it is the login's, which the person didn't ask for.
     Nothing,
 }
 
 impl Request {
-    /// Reads the arguments of a second start. Whoever mistypes them wants to see something.
-    pub fn of(arguments: impl IntoIterator<Item = String>) -> Self {
-        match Options::read(arguments) {
-            Ok(Options {
-                invitation: Some(link),
-                ..
-            }) => Self::Open(link),
-            Ok(options) if options.hidden => Self::Nothing,
-            Ok(_) | Err(_) => Self::Show,
+    /// Reads the arguments of a second start in `directory`. Whoever mistypes them wants to see
+    /// something.
+    pub fn of(arguments: impl IntoIterator<Item = String>, directory: &Path) -> Self {
+        Options::read(arguments).map_or(Self::Show, |options| Self::of_options(&options, directory))
+    }
+
+    /// What a start in `directory` asks for.
+    pub fn of_options(options: &Options, directory: &Path) -> Self {
+        match Self::of_items(&options.items, directory) {
+            Some(request) => request,
+            None if options.send_clipboard => Self::SendClipboard,
+            None if options.hidden => Self::Nothing,
+            None => Self::Show,
         }
+    }
+
+    /// An invitation, or else paths and `file:` URLs. Nothing is sent beside an invitation, because
+    /// a web page may have written that command line.
+    pub fn of_items(items: &[OsString], directory: &Path) -> Option<Self> {
+        if let Some(link) = items.iter().find(is_link) {
+            return Some(Self::Open(link.to_string_lossy().into_owned()));
+        }
+        let path = |item: &OsString| {
+            let url = item.to_str().filter(|item| item.starts_with("file://"));
+            let named = url.and_then(|url| tauri::Url::parse(url).ok()?.to_file_path().ok());
+            named.unwrap_or_else(|| directory.join(item))
+        };
+        (!items.is_empty()).then(|| Self::Send(items.iter().map(path).collect()))
     }
 }
 
@@ -94,7 +118,7 @@ mod tests {
 
     fn request(arguments: &[&str]) -> Request {
         let all = std::iter::once(&"sealpost-app").chain(arguments);
-        Request::of(all.map(|one| (*one).to_owned()))
+        Request::of(all.map(|one| (*one).to_owned()), Path::new("/home"))
     }
 
     #[test]
@@ -106,6 +130,22 @@ mod tests {
         assert_eq!(request(&["trueseal://x"]), open);
         assert_eq!(request(&["--hidden", "trueseal://x"]), open);
         assert_eq!(request(&["trueseal://x", "--help"]), open);
+    }
+
+    #[test]
+    fn paths_are_relative_to_the_second_start_and_never_go_with_a_link() {
+        let send = |paths: &[&str]| Request::Send(paths.iter().map(PathBuf::from).collect());
+        assert_eq!(request(&["a.pdf", "/b"]), send(&["/home/a.pdf", "/b"]));
+        assert_eq!(
+            request(&["--hidden", "--", "--hidden"]),
+            send(&["/home/--hidden"])
+        );
+        #[cfg(unix)]
+        assert_eq!(request(&["file:///a%20b"]), send(&["/a b"]));
+        assert_eq!(request(&["--send-clipboard"]), Request::SendClipboard);
+        let open = Request::Open("trueseal://x".to_owned());
+        assert_eq!(request(&["--hidden", "trueseal://x", "/secret"]), open);
+        assert_eq!(request(&["trueseal://x", "--send-clipboard"]), open);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread;
 
 use super::Subject;
-use super::server::{End, Handle, Server};
+use super::server::{Choice, End, Handle, Server};
 use super::words::Words;
 
 /// What became of a notification.
@@ -18,13 +18,16 @@ use super::words::Words;
 pub enum Answer {
     /// The person chose it. Some servers add a token that lets the window take the focus.
     Chosen(Subject, Option<String>),
+    /// The person pressed its button.
+    Action(Subject),
     /// It is gone without that.
     Gone(Subject),
 }
 
 /// What the board is asked to do.
 enum Command {
-    Show(Subject, Words),
+    /// With the name of a button, perhaps.
+    Show(Subject, Words, Option<String>),
     Withdraw(Subject),
     /// A notification is not on the screen any more.
     End(End),
@@ -57,9 +60,10 @@ impl Board {
         Self { commands }
     }
 
-    /// Shows a notification, in place of the one about the same subject.
-    pub fn show(&self, subject: Subject, words: Words) {
-        let _ = self.commands.send(Command::Show(subject, words));
+    /// Shows a notification, in place of the one about the same subject. `action` names a
+    /// button.
+    pub fn show(&self, subject: Subject, words: Words, action: Option<String>) {
+        let _ = self.commands.send(Command::Show(subject, words, action));
     }
 
     /// Takes a notification away.
@@ -114,7 +118,9 @@ impl Worker {
     fn run(mut self, commands: &Receiver<Command>) {
         while let Ok(command) = commands.recv() {
             match command {
-                Command::Show(subject, words) => self.show(subject, &words),
+                Command::Show(subject, words, action) => {
+                    self.show(subject, &words, action.as_deref())
+                }
                 Command::Withdraw(subject) => {
                     if let Some(handle) = self.shown.remove(&subject) {
                         self.server.close(handle);
@@ -122,10 +128,10 @@ impl Worker {
                 }
                 Command::End(end) => {
                     if let Some(subject) = self.shown.end(end.number) {
-                        (self.on_answer)(if end.was_chosen {
-                            Answer::Chosen(subject, end.activation_token)
-                        } else {
-                            Answer::Gone(subject)
+                        (self.on_answer)(match end.choice {
+                            Choice::Notification => Answer::Chosen(subject, end.activation_token),
+                            Choice::Button => Answer::Action(subject),
+                            Choice::Nothing => Answer::Gone(subject),
                         });
                     }
                 }
@@ -133,10 +139,10 @@ impl Worker {
         }
     }
 
-    fn show(&mut self, subject: Subject, words: &Words) {
+    fn show(&mut self, subject: Subject, words: &Words, action: Option<&str>) {
         let old = self.shown.remove(&subject);
         // Where nothing shows notifications, the badges in the window and the tray remain.
-        if let Some((number, handle)) = self.server.show(words, old) {
+        if let Some((number, handle)) = self.server.show(words, action, old) {
             self.shown.insert(subject, number, handle);
         }
     }

@@ -29,22 +29,32 @@ pub use user_center::show_once;
 #[cfg(windows)]
 pub use windows_toast::show_once;
 
+/// The id of a notification's button.
+pub(super) const BUTTON: &str = "button";
+
+/// What the person clicked on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Choice {
+    Nothing,
+    Notification,
+    Button,
+}
+
 /// A notification is not on the screen any more.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct End {
     /// The number that it was shown with.
     pub(super) number: u32,
-    /// Whether the person chose it.
-    pub(super) was_chosen: bool,
+    pub(super) choice: Choice,
     /// Lets the window take the focus on Wayland.
     pub(super) activation_token: Option<String>,
 }
 
 impl End {
-    pub(super) const fn new(number: u32, was_chosen: bool) -> Self {
+    pub(super) const fn new(number: u32, choice: Choice) -> Self {
         Self {
             number,
-            was_chosen,
+            choice,
             activation_token: None,
         }
     }

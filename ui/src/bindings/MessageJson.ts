@@ -13,6 +13,14 @@ export type MessageJson = {
  */
 quotePassedOnBy?: string, 
 /**
+ * True for one file whose name is that of a type that the window opens.
+ */
+isOpenable?: boolean, 
+/**
+ * True for a photo that was sent together with the message before it. Only `messages` sets it.
+ */
+continuesAlbum?: boolean, 
+/**
  * Its place in the order of arrival on this device.
  */
 position: number, 

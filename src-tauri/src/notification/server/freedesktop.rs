@@ -15,7 +15,7 @@ use notify_rust::Notification;
 use zbus::blocking::{Connection, MessageIterator};
 use zbus::zvariant::{DynamicType, Value};
 
-use super::{End, OnEnd};
+use super::{BUTTON, Choice, End, OnEnd};
 use crate::options::{DESKTOP_ENTRY, ICON_NAME, PRODUCT_NAME};
 use sealpost_client::notification::words::Words;
 
@@ -55,6 +55,7 @@ impl Server {
     pub(in crate::notification) fn show(
         &mut self,
         words: &Words,
+        action: Option<&str>,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
         let (body, open) = (self.body(&words.body), self.open.clone());
@@ -62,13 +63,15 @@ impl Server {
             ("desktop-entry", Value::from(DESKTOP_ENTRY)),
             ("category", Value::from("im.received")),
         ]);
+        let mut actions = vec![DEFAULT_ACTION, &open];
+        actions.extend(action.into_iter().flat_map(|name| [BUTTON, name]));
         let arguments = (
             PRODUCT_NAME,
             old.unwrap_or(NEW),
             ICON_NAME,
             &words.title,
             body,
-            vec![DEFAULT_ACTION, &open],
+            actions,
             hints,
             USUAL_TIME,
         );
@@ -115,7 +118,7 @@ pub fn show_once(words: &Words) {
         .appname(PRODUCT_NAME)
         .icon(ICON_NAME)
         .summary(&words.title)
-        .body(&words.body)
+        .body(&escaped(&words.body))
         .show();
 }
 
@@ -152,25 +155,30 @@ fn end_of(signal: &zbus::Message, token: &mut Option<(u32, String)>) -> Option<E
     if header.message_type() != zbus::message::Type::Signal {
         return None;
     }
-    let (number, was_chosen) = match header.member()?.as_str() {
+    let (number, choice) = match header.member()?.as_str() {
         "ActivationToken" => {
             *token = signal.body().deserialize().ok();
             return None;
         }
         "ActionInvoked" => {
             let (number, action): (u32, String) = signal.body().deserialize().ok()?;
-            (number, action == DEFAULT_ACTION)
+            let choice = match action.as_str() {
+                DEFAULT_ACTION => Choice::Notification,
+                BUTTON => Choice::Button,
+                _ => Choice::Nothing,
+            };
+            (number, choice)
         }
         "NotificationClosed" => {
             let (number, _reason): (u32, u32) = signal.body().deserialize().ok()?;
-            (number, false)
+            (number, Choice::Nothing)
         }
         _ => return None,
     };
     let token = token.take_if(|(of, _)| *of == number);
     Some(End {
         activation_token: token.map(|(_, token)| token),
-        ..End::new(number, was_chosen)
+        ..End::new(number, choice)
     })
 }
 
@@ -188,19 +196,19 @@ mod tests {
 
     #[test]
     fn a_click_and_an_end_are_told_apart() {
-        let end = |number, was_chosen| Some(End::new(number, was_chosen));
+        let end = |number, choice| Some(End::new(number, choice));
         let end_of = |signal: &zbus::Message| end_of(signal, &mut None);
         assert_eq!(
             end_of(&signal("ActionInvoked", &(7_u32, "default"))),
-            end(7, true)
+            end(7, Choice::Notification)
         );
         assert_eq!(
             end_of(&signal("ActionInvoked", &(7_u32, "reply"))),
-            end(7, false)
+            end(7, Choice::Nothing)
         );
         assert_eq!(
             end_of(&signal("NotificationClosed", &(9_u32, 2_u32))),
-            end(9, false)
+            end(9, Choice::Nothing)
         );
         assert_eq!(end_of(&signal("ActivationToken", &(9_u32, "token"))), None);
         assert_eq!(end_of(&signal("ActionInvoked", &"nonsense")), None);

@@ -9,10 +9,10 @@ use std::thread;
 use mac_usernotifications::{Action, Notification, block_on};
 
 use super::permission::Permission;
-use super::{End, OnEnd};
+use super::{BUTTON, Choice, End, OnEnd};
 use sealpost_client::notification::words::Words;
 
-/// The only button; a click on the rest of it means the same.
+/// The button that means the same as a click on the rest of it.
 const OPEN: &str = "open";
 
 /// A notification that was sent.
@@ -45,6 +45,7 @@ impl Server {
     pub(in crate::notification) fn show(
         &mut self,
         words: &Words,
+        action: Option<&str>,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
         if !self.permission.is_granted(may_show) {
@@ -54,9 +55,11 @@ impl Server {
         let number = self.shown;
         let used = old.map(|old| old.identifier).or_else(|| self.unused.pop());
         let identifier = used.unwrap_or_else(|| number.to_string());
-        let notification = plain(words)
-            .id(&identifier)
-            .action(Action::button(OPEN, &self.open));
+        let button = match action {
+            Some(name) => Action::button(BUTTON, name),
+            None => Action::button(OPEN, &self.open),
+        };
+        let notification = plain(words).id(&identifier).action(button);
         let Ok(sent) = block_on(notification.send()) else {
             self.unused.push(identifier);
             return None;
@@ -66,8 +69,14 @@ impl Server {
         // Without the thread the person clicks in vain, and opens the window by hand.
         let _ = thread.spawn(move || {
             if let Ok(response) = block_on(sent.response()) {
-                let was_chosen = !response.is_dismiss_action();
-                on_end(End::new(number, was_chosen));
+                let choice = if response.is_dismiss_action() {
+                    Choice::Nothing
+                } else if response.action_identifier == BUTTON {
+                    Choice::Button
+                } else {
+                    Choice::Notification
+                };
+                on_end(End::new(number, choice));
             }
         });
         Some((number, Handle { identifier }))

@@ -8,11 +8,12 @@
 use windows::Data::Xml::Dom::XmlDocument;
 use windows::Foundation::TypedEventHandler;
 use windows::UI::Notifications::{
-    ToastDismissalReason, ToastDismissedEventArgs, ToastNotification, ToastNotificationManager,
+    ToastActivatedEventArgs, ToastDismissalReason, ToastDismissedEventArgs, ToastNotification,
+    ToastNotificationManager,
 };
-use windows::core::{HSTRING, IInspectable, Ref};
+use windows::core::{HSTRING, IInspectable, Interface as _, Ref};
 
-use super::{End, OnEnd};
+use super::{BUTTON, Choice, End, OnEnd};
 use crate::notification::toast;
 use crate::options::IDENTIFIER;
 use sealpost_client::notification::words::Words;
@@ -41,12 +42,13 @@ impl Server {
     pub(in crate::notification) fn show(
         &mut self,
         words: &Words,
+        action: Option<&str>,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
         self.shown = self.shown.wrapping_add(1);
         let number = self.shown;
         let tag = old.map_or_else(|| HSTRING::from(number.to_string()), |old| old.tag);
-        let shown = self.show_toast(words, number, &tag);
+        let shown = self.show_toast(words, action, number, &tag);
         let toast = shown
             .inspect_err(|error| tracing::debug!(code = error.code().0, "no toast is shown"))
             .ok()?;
@@ -56,17 +58,24 @@ impl Server {
     fn show_toast(
         &self,
         words: &Words,
+        action: Option<&str>,
         number: u32,
         tag: &HSTRING,
     ) -> windows::core::Result<ToastNotification> {
-        let toast = new_toast(words)?;
+        let toast = new_toast(words, action)?;
         toast.SetTag(tag)?;
         toast.SetGroup(&HSTRING::from(GROUP))?;
         let on_end = self.on_end.clone();
         toast.Activated(&TypedEventHandler::new(
-            move |_: Ref<'_, ToastNotification>, _: Ref<'_, IInspectable>| {
-                let was_chosen = true;
-                on_end(End::new(number, was_chosen));
+            move |_: Ref<'_, ToastNotification>, how: Ref<'_, IInspectable>| {
+                let arguments = how
+                    .ok()
+                    .and_then(|how| how.cast::<ToastActivatedEventArgs>()?.Arguments());
+                let choice = match arguments.is_ok_and(|arguments| arguments == BUTTON) {
+                    true => Choice::Button,
+                    false => Choice::Notification,
+                };
+                on_end(End::new(number, choice));
                 Ok(())
             },
         ))?;
@@ -75,8 +84,7 @@ impl Server {
             move |_: Ref<'_, ToastNotification>, gone: Ref<'_, ToastDismissedEventArgs>| {
                 // What the person leaves alone goes on to the notification centre.
                 if gone.ok()?.Reason()? == ToastDismissalReason::UserCanceled {
-                    let was_chosen = false;
-                    on_end(End::new(number, was_chosen));
+                    on_end(End::new(number, Choice::Nothing));
                 }
                 Ok(())
             },
@@ -99,12 +107,12 @@ impl Server {
 /// Says something that nobody answers.
 pub fn show_once(words: &Words) {
     // Where nothing shows notifications, there is no other place to say it.
-    let _ = new_toast(words).and_then(|toast| show(&toast));
+    let _ = new_toast(words, None).and_then(|toast| show(&toast));
 }
 
-fn new_toast(words: &Words) -> windows::core::Result<ToastNotification> {
+fn new_toast(words: &Words, action: Option<&str>) -> windows::core::Result<ToastNotification> {
     let document = XmlDocument::new()?;
-    document.LoadXml(&HSTRING::from(toast::xml(words)))?;
+    document.LoadXml(&HSTRING::from(toast::xml(words, action)))?;
     ToastNotification::CreateToastNotification(&document)
 }
 
