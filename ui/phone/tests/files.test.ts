@@ -77,13 +77,14 @@ describe("sending", () => {
     const { page, phone } = scene;
     const photo = await scene.jpeg(64, 48);
     const names = Array.from({ length: 12 }, (_, index) => `IMG_${index + 1}.jpg`);
-    const puts = { open: 0, most: 0, isHeld: true };
+    // An upload that has its turn has one request open, and no other upload has any.
+    const requests = { open: 0, most: 0 };
+    let release = (): void => {};
+    const released = new Promise<void>((resolve) => (release = resolve));
     await phone.context.route(/\/v1\/transfers\//, async (route) => {
-      if (route.request().method() === "PUT") {
-        puts.most = Math.max(puts.most, (puts.open += 1));
-        await expect.poll(() => puts.isHeld).toBe(false);
-        puts.open -= 1;
-      }
+      requests.most = Math.max(requests.most, (requests.open += 1));
+      await released;
+      requests.open -= 1;
       await route.fallback();
     });
     await scene.pick(...names.map((name): [string, Buffer] => [name, photo]));
@@ -91,10 +92,10 @@ describe("sending", () => {
     const accepted = [];
     while (accepted.length < names.length) accepted.push((await scene.accept(photo.length)).files);
     expect(accepted.map(({ items }) => items.map(({ name }) => name).join())).toEqual(names);
-    await expect.poll(() => puts.open).toBe(3);
-    puts.isHeld = false;
+    await expect.poll(() => requests.open).toBe(3);
+    release();
     for (const files of accepted) expect((await scene.uploaded(files)).equals(photo)).toBe(true);
-    expect(puts.most).toBe(3);
+    expect(requests.most).toBe(3);
   });
 
   itFull("puts several files into one message, and says that a video may have a location", async () => {
