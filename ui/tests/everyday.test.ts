@@ -37,9 +37,9 @@ describe("a conversation", () => {
     const page = await open("", DEFAULT_SIZE);
     await at(page, "messages").waitFor();
     await play(page, "receive", "devices", "On my way", 20);
-    await at(page, "composer").fill("See you");
+    await at(page, "composer").fill("Until then");
     await page.keyboard.press("Enter");
-    await at(page, "messages").getByText("See you").waitFor();
+    await at(page, "messages").getByText("Until then").waitFor();
     await settled(page);
     const heights = await at(page, "messages").evaluate((list) => {
       const boxes = [...list.querySelectorAll("article")].map((message) => message.getBoundingClientRect());
