@@ -69,6 +69,21 @@ impl Groups {
         Ok(())
     }
 
+    /// Opts out for this device's phones called `name`. A message names its phone by nothing else,
+    /// so a new phone would inherit what the user allowed another one.
+    pub(crate) async fn forget_clipboard_phone(&self, name: &str) -> Result<(), Error> {
+        for (group, engine) in self.engines() {
+            let sender = ClipboardSender {
+                member: engine.me().id.as_str().to_owned(),
+                phone: Some(name.to_owned()),
+            };
+            if self.is_clipboard_sender(&group, &sender) {
+                self.set_clipboard_sender(group, &sender, false).await?;
+            }
+        }
+        Ok(())
+    }
+
     pub(crate) fn is_clipboard_sender(&self, group: &str, sender: &ClipboardSender) -> bool {
         let all = self
             .context

@@ -208,6 +208,9 @@ impl Phones {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (links, link) = self.pairing()?;
         let kept = self.state().pairing.as_ref().map(Pairing::settings);
+        if let Some(info) = links.info(&link) {
+            self.groups.forget_clipboard_phone(&info.peer_name).await?;
+        }
         // Before it is let in: what it sees must not depend on when this program stops.
         self.change_phones(|settings| {
             let name = link.as_str().to_owned();

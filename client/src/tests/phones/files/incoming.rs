@@ -245,3 +245,21 @@ async fn text_lands_on_the_clipboard_only_from_the_chosen_phone() {
         [Copied::Text("123456".to_owned())]
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_phone_does_not_inherit_the_clipboard_with_the_name_of_a_removed_one() {
+    let home = Home::new().await;
+    let (app, group) = (&home.app, &home.phone.group);
+    let sender = json!({ "member": app.group(group).await.me.id, "phone": "Moto" });
+    home.json(
+        "set_clipboard_sender",
+        json!({ "sender": sender, "on": true }),
+    )
+    .await;
+    let phone = app.phones().await.phones[0].id.clone();
+    app.json("unpair_phone", json!({ "phone": phone })).await;
+    let guest = app.pair_phone("Moto").await;
+    guest.write(group, "not chosen").await;
+    app.window.until_notified("A message from Moto").await;
+    assert_eq!(app.window.take_copies(), []);
+}
