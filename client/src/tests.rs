@@ -170,7 +170,7 @@ impl RecordedWindow {
         let is_shown = || {
             let notices = self.notices.lock().unwrap();
             let latest = notices.last().and_then(|(_, words)| words.as_ref());
-            latest.is_some_and(|words| words.body == body)
+            latest.is_some_and(|words| visible(&words.body) == body)
         };
         until(body, is_shown).await;
         self.button.lock().unwrap().clone()
@@ -180,7 +180,10 @@ impl RecordedWindow {
     async fn until_announced(&self, count: usize) -> Vec<String> {
         let announced = || self.announced.lock().unwrap().clone();
         until("an announcement", || announced().len() >= count).await;
-        announced().into_iter().map(|words| words.body).collect()
+        announced()
+            .iter()
+            .map(|words| visible(&words.body))
+            .collect()
     }
 
     fn record_notice(&self, subject: &Subject, words: &Words, button: Option<&str>) {
@@ -579,6 +582,11 @@ impl App {
         });
         seen.await
     }
+}
+
+/// A text without the marks that isolate the direction of a name in it.
+fn visible(text: &str) -> String {
+    text.replace(['\u{2068}', '\u{2069}'], "")
 }
 
 fn in_group(group: &str) -> InGroup {

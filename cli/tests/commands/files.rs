@@ -466,7 +466,7 @@ fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
     );
     assert_eq!(save_to(&[]), pair.text("inbox"));
     pair.send(&pair.file("first", "1"));
-    pair.succeed("guest", &["messages"]);
+    assert_eq!(pair.succeed("guest", &["files"]).len(), 1);
     assert_eq!(pair.names("inbox"), [""; 0], "a command saves nothing");
 
     let mut daemon = pair.start("guest", &["daemon"]);
@@ -526,6 +526,7 @@ fn file_can_answer_a_message() {
     let reply = |id| ["send", "--file", &path, "--reply", id, "--wait", "120"];
     pair.fail("host", &reply("9"), 3, "message-unknown");
     pair.succeed("host", &reply("1"));
+    pair.succeed("guest", &["files"]);
     let rows = pair.succeed("guest", &["messages"]);
     assert_eq!(rows.len(), 2);
     assert_eq!(rows[1]["reply_to"]["message_id"], rows[0]["message_id"]);
