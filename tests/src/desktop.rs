@@ -87,6 +87,14 @@ impl Desktop {
         self.environment.push((name, value.to_owned()));
     }
 
+    /// Makes the programs in `folder` the first choice for what is started from now on.
+    pub fn prefer_programs_in(&mut self, folder: &Path) {
+        let known = self.environment().find(|(name, _)| *name == "PATH");
+        let known = known.map(|(_, path)| path.to_owned());
+        let known = known.unwrap_or_else(|| std::env::var("PATH").unwrap_or_default());
+        self.set_variable("PATH", &format!("{}:{known}", folder.display()));
+    }
+
     /// Lets the app choose its renderer, as it does for a person. WebDriver may get no picture then.
     pub fn leave_renderer_open(&mut self) {
         self.environment

@@ -62,6 +62,7 @@ pub mod log_canary;
 pub mod membership_simulation;
 pub mod page;
 pub mod phone;
+pub mod photo;
 pub mod port;
 pub mod postgres;
 pub mod process;

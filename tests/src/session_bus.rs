@@ -228,6 +228,8 @@ pub struct Notice {
     pub body: String,
     /// Whether a click does something.
     pub has_default: bool,
+    /// The key and the label of its button.
+    pub button: Option<(String, String)>,
     /// Whether the app took it away.
     pub withdrawn: bool,
 }
@@ -282,6 +284,10 @@ impl Server {
             title: title.to_owned(),
             body: body.to_owned(),
             has_default: actions.iter().any(|action| action == "default"),
+            button: actions.chunks(2).find_map(|action| match action {
+                [key, label] if key != "default" => Some((key.clone(), label.clone())),
+                _ => None,
+            }),
             withdrawn: false,
         };
         let id = notice.id;
@@ -362,6 +368,17 @@ impl NotificationServer {
     pub fn click(&self, id: u32) -> anyhow::Result<()> {
         self.emit("ActivationToken", &(id, Self::activation_token(id)))?;
         self.emit("ActionInvoked", &(id, "default"))
+    }
+
+    /// Presses the button of a notification.
+    ///
+    /// # Errors
+    ///
+    /// When it has no button with this label.
+    pub fn press(&self, notice: &Notice, label: &str) -> anyhow::Result<()> {
+        let button = notice.button.as_ref().filter(|button| button.1 == label);
+        let (key, _) = button.with_context(|| format!("{notice:?} has no button {label:?}"))?;
+        self.emit("ActionInvoked", &(notice.id, key))
     }
 
     /// Takes a notification away, as a click does too.

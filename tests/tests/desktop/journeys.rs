@@ -5,6 +5,7 @@
 //! Screenshots are kept in `target/journeys/`.
 
 mod backup;
+mod clipboard;
 mod computer;
 mod conversation;
 mod files;
@@ -12,12 +13,18 @@ mod first_start;
 mod history;
 mod input;
 mod joining;
+mod keyboard_layout;
 mod messages;
 mod names;
+mod opening;
 mod phone_conversation;
 mod phone_files;
 mod phone_interruptions;
 mod phone_routes;
+mod phone_to_folder;
 mod private_relay;
 mod random_walk;
 mod relay;
+mod sending_from_outside;
+mod tray;
+mod wayland;

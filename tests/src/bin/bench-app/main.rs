@@ -10,13 +10,17 @@
 //!   start, the files of the app and the web view are first evicted from the page cache.
 //! - Memory is the RSS of the app's own process, and the PSS of all its processes.
 //! - Key latency lasts from the key event to the end of the frame that shows it.
+//! - Reopening from the tray and the warm start beside it are timed without a driver, until the app
+//!   logs that its page shows the group.
 //! - CPU time in the tray is counted for `SECONDS`, starting 20 s after a hidden start.
 //!
 //! A missed goal is printed but is not a failure, because machines differ.
 
+mod album;
 mod content;
 mod guest;
 mod page;
+mod tray;
 mod usage;
 
 use std::path::PathBuf;
@@ -82,7 +86,7 @@ async fn measure() -> anyhow::Result<()> {
         desktop: Desktop::start(Keychain::Unlocked)?,
     };
     stage.desktop.leave_renderer_open();
-    let _tray = TrayHost::start(&stage.desktop)?;
+    let tray_host = TrayHost::start(&stage.desktop)?;
     let messages = number("MESSAGES", MESSAGES);
     let load = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
     report("load of the machine before", load.trim(), "none");
@@ -117,7 +121,9 @@ async fn measure() -> anyhow::Result<()> {
         MEMORY_GOAL,
     )?);
     window.close()?;
-    idle(&stage).await
+    tray::measure(&stage, &tray_host).await?;
+    idle(&stage).await?;
+    album::measure(stage.app).await
 }
 
 impl Stage {
@@ -127,6 +133,16 @@ impl Stage {
         ["--data-dir", &data, "--relay-host", "127.0.0.1"]
             .map(str::to_owned)
             .to_vec()
+    }
+
+    /// The command that starts the app without a driver.
+    fn command(&self) -> Command {
+        let mut command = Command::new(&self.app);
+        self.desktop
+            .place(&mut command)
+            .args(self.arguments())
+            .stdout(Stdio::null());
+        command
     }
 
     async fn open(&self) -> anyhow::Result<AppWindow> {
@@ -288,18 +304,9 @@ async fn long_history(window: &AppWindow, messages: u64) -> anyhow::Result<()> {
 
 /// Watches the app in the tray while it does nothing.
 async fn idle(stage: &Stage) -> anyhow::Result<()> {
-    let mut command = Command::new(&stage.app);
-    stage
-        .desktop
-        .place(&mut command)
-        .args(stage.arguments())
-        .arg("--hidden")
-        .stdout(Stdio::null())
-        .stderr(Stdio::null());
+    let mut command = stage.command();
+    command.arg("--hidden").stderr(Stdio::null());
     let mut app = OwnedProcess::start("sealpost-app", &mut command)?;
-    wait_until("the processes of the app", || {
-        (family(app.id()).len() > 2).then_some(())
-    })?;
     tokio::time::sleep(SETTLING).await;
     let seconds = number("SECONDS", IDLE_SECONDS);
     let all = || family(app.id()).into_iter().map(worked).sum::<f64>();
@@ -312,7 +319,11 @@ async fn idle(stage: &Stage) -> anyhow::Result<()> {
         format!("{own:.2} % of a processor own, {all:.2} % of all"),
         "0.1 %",
     );
-    say(&memory("memory, in the tray", app.id(), MEMORY_GOAL)?);
+    say(&memory(
+        "memory, after a hidden start",
+        app.id(),
+        MEMORY_GOAL,
+    )?);
     app.terminate(PATIENCE)?;
     Ok(())
 }

@@ -67,20 +67,29 @@ impl Computer {
     pub(super) async fn open(desktop: Desktop, arguments: &[&str]) -> anyhow::Result<Self> {
         let log = desktop.folder().join("app.log");
         let window = AppWindow::open(&desktop, &Program::App.built()?, arguments, &log).await?;
+        let mut computer = Self::watch(window, desktop).await?;
+        computer.window_id = computer.find_window("^Sealpost$")?;
+        Ok(computer)
+    }
+
+    /// Takes over an app that was just started. The caller sets the id of its window.
+    pub(super) async fn watch(window: AppWindow, desktop: Desktop) -> anyhow::Result<Self> {
         window
             .until_view("a screen", |view| {
                 view["screen"].as_str().is_some_and(|it| it != "starting")
             })
             .await?;
         window.run(INSTRUMENT, vec![]).await?;
-        let mut computer = Self {
+        Ok(Self {
             window,
             desktop,
             window_id: String::new(),
             clicks: 0,
-        };
-        computer.window_id = computer.find_window("^Sealpost$")?;
-        Ok(computer)
+        })
+    }
+
+    pub(super) fn home(&self) -> PathBuf {
+        self.desktop.folder().join("home")
     }
 
     /// Quits the app and starts it again.
@@ -225,13 +234,19 @@ impl Computer {
         Ok((group, there))
     }
 
-    /// Sets the scene: opens a conversation with a command-line device and `count` messages.
-    pub(super) async fn chat(&mut self, count: usize) -> anyhow::Result<(String, Device)> {
+    /// Sets the scene: starts a group that a command-line device joins.
+    pub(super) async fn host_for_command_line(&self) -> anyhow::Result<(String, Device)> {
         let (group, link) = self.host("Laptop").await?;
         let guest = Device::new("guest", "Ben")?;
         let mut joining = guest.start(&["join", &link, "--yes"])?;
         self.accept(&group).await?;
         ensure!(joining.wait()?.success(), "the guest did not join");
+        Ok((group, guest))
+    }
+
+    /// Sets the scene: opens a conversation with a command-line device and `count` messages.
+    pub(super) async fn chat(&mut self, count: usize) -> anyhow::Result<(String, Device)> {
+        let (group, guest) = self.host_for_command_line().await?;
         for number in 1..=count {
             self.write(&group, &format!("Message {number}")).await?;
         }

@@ -1,4 +1,4 @@
-"""Shows a window from which the file named on the command line can be dragged."""
+"""Shows a window from which the file or link named on the command line can be dragged."""
 
 import sys
 from pathlib import Path
@@ -8,7 +8,8 @@ import gi
 gi.require_versions({"Gdk": "3.0", "Gtk": "3.0"})
 from gi.repository import Gdk, Gtk  # noqa: E402
 
-uri = Path(sys.argv[1]).as_uri()
+item = sys.argv[1]
+uri = Path(item).as_uri() if item.startswith("/") else item
 button = Gtk.Button(label="Drag")
 button.drag_source_set(Gdk.ModifierType.BUTTON1_MASK, [], Gdk.DragAction.COPY)
 button.drag_source_add_uri_targets()

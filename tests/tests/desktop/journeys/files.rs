@@ -1,6 +1,6 @@
 //! Sending and saving files in the window: drop, paste, dialogs, the tray, and a large transfer.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
@@ -36,10 +36,6 @@ const WATCH_FRAMES: &str = "window.longestFrame = 0; let last = performance.now(
     requestAnimationFrame(next)";
 
 impl Computer {
-    fn home(&self) -> PathBuf {
-        self.desktop.folder().join("home")
-    }
-
     /// Copies a file, for as long as the returned process lives.
     fn copy_file(&self, file: &Path) -> anyhow::Result<OwnedProcess> {
         let mut command = Command::new("/usr/bin/python3");
@@ -52,17 +48,17 @@ impl Computer {
     }
 
     /// Waits for the preview to show sizes for `count` attachments.
-    async fn until_attached(&self, count: usize) -> anyhow::Result<()> {
+    pub(super) async fn until_attached(&self, count: usize) -> anyhow::Result<()> {
         let measured = format!("shown('attachment-size').length === {count}");
         self.until(&measured).await.map(drop)
     }
 
-    async fn send_preview(&self, caption: &str) -> anyhow::Result<()> {
+    pub(super) async fn send_preview(&self, caption: &str) -> anyhow::Result<()> {
         self.type_text(&format!("{caption}\n")).await?;
         self.until_gone("attachments").await
     }
 
-    async fn see_file(&self, name: &str) -> anyhow::Result<()> {
+    pub(super) async fn see_file(&self, name: &str) -> anyhow::Result<()> {
         let is_listed = format!("{FILE_NAMES}.includes({})", json!(name));
         self.until(&is_listed).await.map(drop)
     }
@@ -81,7 +77,7 @@ impl Computer {
 }
 
 /// Two computers with their common group open.
-async fn in_conversation(
+pub(super) async fn in_conversation(
     mut laptop: Computer,
     mut desktop: Computer,
 ) -> anyhow::Result<(Computer, Computer)> {
@@ -94,7 +90,7 @@ async fn in_conversation(
 }
 
 /// Waits for a file or folder. It gets its name only when it is complete.
-fn until_saved(path: &Path) -> anyhow::Result<()> {
+pub(super) fn until_saved(path: &Path) -> anyhow::Result<()> {
     wait_until("the saved file", || path.exists().then_some(()))
 }
 
@@ -171,10 +167,10 @@ async fn dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone(
 }
 
 /// Stands in for the desktop's file manager, and reports what it is asked to show.
-struct FileManager(mpsc::Sender<Vec<String>>);
+pub(super) struct FileManager(pub(super) mpsc::Sender<Vec<String>>);
 
 impl FileManager {
-    fn serve(self, desktop: &Desktop) -> anyhow::Result<zbus::blocking::Connection> {
+    pub(super) fn serve(self, desktop: &Desktop) -> anyhow::Result<zbus::blocking::Connection> {
         let mut variables = desktop.environment();
         let bus = variables.find(|(name, _)| *name == "DBUS_SESSION_BUS_ADDRESS");
         let bus = zbus::blocking::connection::Builder::address(bus.context("no bus")?.1)?;
@@ -282,9 +278,7 @@ async fn tray_sends_the_clipboard_and_a_file_after_a_preview() -> anyhow::Result
     tray.until_line("Send file", |line| line.enabled)?;
 
     let _clipboard = laptop.copy("UTF8_STRING", b"Copied elsewhere")?;
-    laptop.keys("alt+F4").await.ok();
-    let is_visible = ["search", "--onlyvisible", "--name", "^Sealpost$"];
-    wait_until("the window to hide", || laptop.xdotool(&is_visible).err())?;
+    laptop.close_window()?;
     tray.choose("Send clipboard")?;
     laptop.find_window("^Sealpost$")?;
     laptop.see_text("caption", "Copied elsewhere").await?;

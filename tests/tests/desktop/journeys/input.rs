@@ -1,5 +1,6 @@
 //! Real input to a [`Computer`]: pointer, keyboard, clipboard and drag and drop.
 
+use std::ffi::OsStr;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -144,7 +145,7 @@ impl Computer {
         })
     }
 
-    fn clipboard(&self, mime_type: &str) -> Vec<u8> {
+    pub(super) fn clipboard(&self, mime_type: &str) -> Vec<u8> {
         let output = self.xclip(mime_type).arg("-out").output();
         output.map(|output| output.stdout).unwrap_or_default()
     }
@@ -159,11 +160,16 @@ impl Computer {
 
     /// Drags a file from another program's window and drops it on an element.
     pub(super) async fn drop_file(&self, file: &Path, what: &str) -> anyhow::Result<()> {
+        self.drop_item(file.as_os_str(), what).await
+    }
+
+    /// The same for an absolute path or a link.
+    pub(super) async fn drop_item(&self, item: &OsStr, what: &str) -> anyhow::Result<()> {
         let [x, y] = self.centre(what).await?;
         let mut command = Command::new("/usr/bin/python3");
         command
             .args(["-c", include_str!("drag_source.py")])
-            .arg(file);
+            .arg(item);
         let mut source = OwnedProcess::start("the drag source", self.desktop.place(&mut command))?;
         let source_id = self.find_window("^Drag source$")?;
         self.xdotool(&[
@@ -196,6 +202,20 @@ impl Computer {
             self.xdotool(&["key", "Return", "sleep", "1"]).ok()?;
             (!is_dialog_active()?).then_some(())
         })
+    }
+
+    /// Closes the app's window, which leaves the app in the tray.
+    pub(super) fn close_window(&self) -> anyhow::Result<()> {
+        self.find_window("^Sealpost$")?;
+        self.xdotool(&["key", "alt+F4"])?;
+        wait_until("the window to hide", || {
+            (!self.has_visible_window()).then_some(())
+        })
+    }
+
+    pub(super) fn has_visible_window(&self) -> bool {
+        let search = ["search", "--onlyvisible", "--name", "^Sealpost$"];
+        self.xdotool(&search).is_ok()
     }
 
     /// Waits for a visible window whose title matches, gives it the keyboard and returns its id.

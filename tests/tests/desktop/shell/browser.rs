@@ -20,8 +20,7 @@ async fn a_browser_gets_the_link_and_what_the_person_set_but_nothing_that_the_ap
     let opener = folder.join("xdg-open");
     std::fs::write(&opener, BROWSER).unwrap();
     std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o700)).unwrap();
-    let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
-    stage.desktop.set_variable("PATH", &path);
+    stage.desktop.prefer_programs_in(&folder);
     stage.desktop.leave_renderer_open();
     stage
         .desktop

@@ -5,6 +5,7 @@ use anyhow::Context as _;
 use sealpost_tests::desktop::Keychain;
 use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
+use sealpost_tests::photo::write_photos;
 use sealpost_tests::program::target_folder;
 use serde_json::json;
 
@@ -28,6 +29,7 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
     let link = admit(&window, &server).await?;
 
     talk(&window, &desktop, &server).await?;
+    share_photos(&window, &desktop).await?;
     window.click("show-members").await?;
     window.element("rename-group").await?;
     picture(&window, "window").await?;
@@ -92,6 +94,16 @@ async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::
         .until_view("all to be read", |view| view["groups"][0]["unread"] == 0)
         .await?;
     Ok(())
+}
+
+async fn share_photos(window: &AppWindow, desktop: &Device) -> anyhow::Result<()> {
+    const PHOTOS: u16 = 4;
+    for photo in write_photos(&desktop.folder().join("camera"), PHOTOS, 1200)? {
+        desktop.run_well(&["send", "--file", &photo.to_string_lossy()])?;
+    }
+    until_count(window, "[data-sharp=true]", PHOTOS.into()).await?;
+    window.click("auto-save-decline").await?;
+    until_count(window, "[data-testid=auto-save-offer]", 0).await
 }
 
 async fn choose_theme(window: &AppWindow, theme: &str) -> anyhow::Result<()> {
