@@ -264,7 +264,10 @@ export class Desk {
     if (this.arrivedAt === id) return;
     this.arrivedAt = id;
     this.isSheetShown = false;
-    this.files.close();
+    // A file manager may hand its files over one by one, so they join a preview that came from outside too.
+    const { outgoing } = this.files;
+    const joins = place === "sendFile" && (outgoing === null || (outgoing.hasChoice && !outgoing.isSending));
+    if (!joins) this.files.close();
     if (place === "group" && group !== null) {
       this.landings += 1;
       this.suspension.forgetReadingPlace();

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { at, DEFAULT_SIZE, openGroup, play, sample, settled, useWindows } from "./fixture";
 import { addComputer, LINK, press } from "./scene";
-import { ALBUM, attach, photoMenu } from "./scenes_files";
+import { ALBUM, attach, photoMenu, tray } from "./scenes_files";
 
 const open = useWindows();
 
@@ -92,6 +92,17 @@ describe("attachments", () => {
       await at(page, "attachments").waitFor({ state: "detached" });
     }
     expect(await sample(page, (app) => app.files.sends.map((send) => send["replyTo"] ?? null))).toEqual([3, null]);
+  });
+
+  it("from another program join those that wait, however quickly they follow", async () => {
+    const page = await open();
+    await tray("sendFile")(page);
+    await at(page, "caption").fill("All of them");
+    await sample(page, (app) => {
+      for (const id of [1, 2]) app.set({ destination: { id, place: "sendFile", group: "family", invitation: null } });
+    });
+    await expect.poll(() => at(page, "attachment").count()).toBe(6);
+    expect(await at(page, "caption").inputValue()).toBe("All of them");
   });
 
   it("keep their location in the group where that was chosen, and in no other", async () => {

@@ -57,7 +57,8 @@
   // What something outside leads to is not to wait behind a question about something else.
   $effect.pre(() => {
     if (desk.arrivedAt === null) return;
-    for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[open]")) dialog.close();
+    // The desk closes the preview itself, unless more files have come for it.
+    for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[open]:not([data-testid=attachments])")) dialog.close();
   });
 </script>
 
