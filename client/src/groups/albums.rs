@@ -17,6 +17,10 @@ use crate::error::Error;
 /// The longest time between two photos of an album.
 const GAP_MS_MAX: u64 = 5_000;
 
+/// The same for a phone, whose photos get the time at which they reach its computer. They share a
+/// slow connection with the uploads of the earlier ones.
+const PHONE_GAP_MS_MAX: u64 = 60_000;
+
 /// How many messages are read at once.
 const PAGE_ROWS: usize = 100;
 
@@ -92,7 +96,11 @@ async fn continuations(engine: &Engine, rows: &[StoredMessage]) -> Result<BTreeS
         let is_alike = (&before.author, &before.via, &earlier.passed_on_by)
             == (&row.author, &row.via, &own.passed_on_by)
             && earlier.expires_at_ms.is_some() == own.expires_at_ms.is_some();
-        let is_soon = row.sent_at_ms.abs_diff(before.sent_at_ms) <= GAP_MS_MAX;
+        let gap_ms_max = match row.via {
+            Some(_) => PHONE_GAP_MS_MAX,
+            None => GAP_MS_MAX,
+        };
+        let is_soon = row.sent_at_ms.abs_diff(before.sent_at_ms) <= gap_ms_max;
         (is_bare && is_alike && is_soon).then_some(row.position)
     };
     let pairs = rows.iter().zip(rows.iter().skip(1));

@@ -4,10 +4,12 @@
 //! Nothing watches the clipboard. It is read only when the user asks to send it, and written only
 //! when the user copies something or has opted in for the sending device.
 
+use std::path::Path;
 use std::time::Duration;
 
 use sealpost_engine::history::StoredMessage;
 use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::transfer::FileOffer;
 use tokio::time::timeout;
 
 use super::received::single_file;
@@ -58,6 +60,10 @@ impl WindowSession {
 
     async fn send_clipboard_to(&self, group: &str) -> Result<(), Error> {
         let mut attached = self.take_clipboard().await?;
+        // An app that was started for this doesn't know of a removal or a timer yet.
+        if let Ok(engine) = self.client.groups.engine(group) {
+            engine.wait_for_inbox().await;
+        }
         if let Some(text) = attached.text {
             match self
                 .client
@@ -203,7 +209,11 @@ impl WindowSession {
             Some(offer) => offer.thumbnail.map(|_| None)?,
             None => Some(clipboard_text(row.content.text()?)?),
         };
-        if text.is_none() && self.is_in_album(group, position).await {
+        let message = MessageIn {
+            group: group.to_owned(),
+            position,
+        };
+        if text.is_none() && self.is_one_of_several_photos(&message).await {
             return None;
         }
         // A message that is stored while the ones before it are read is read twice.
@@ -212,10 +222,6 @@ impl WindowSession {
         }
         let (this, group, row) = (self.this.upgrade()?, group.to_owned(), row.clone());
         tokio::spawn(async move {
-            let message = MessageIn {
-                group: group.clone(),
-                position,
-            };
             match this.land(&message, text, row.id).await {
                 Some(()) => this.announce_copied(&group, sender_name(&row)),
                 None => this.notify_of(&group, &engine, vec![row]).await,
@@ -237,7 +243,7 @@ impl WindowSession {
         }
         let fetching = timeout(Duration::from_millis(FRESH_MS), self.fetch_pixels(message));
         let image = fetching.await.ok()?.ok()??;
-        if self.is_in_album(&message.group, message.position).await || !is_due() {
+        if self.is_one_of_several_photos(message).await || !is_due() {
             return None;
         }
         self.on_desktop(move |window| window.copy_image(image))
@@ -257,10 +263,16 @@ impl WindowSession {
             && groups.is_clipboard_sender(group, &sender)
     }
 
-    /// Whether a photo is known to be one of several.
-    async fn is_in_album(&self, group: &str, position: u64) -> bool {
-        let album = self.client.groups.album(group, position).await;
-        album.is_ok_and(|album| album.len() > 1)
+    /// Whether an image is known to be one of several photos. A PNG file counts as a screenshot
+    /// instead, of which the user expects the newest on the clipboard.
+    async fn is_one_of_several_photos(&self, message: &MessageIn) -> bool {
+        let is_png = |offer: FileOffer| {
+            let extension = single_file(&offer).and_then(|file| Path::new(&file.name).extension());
+            extension.is_some_and(|extension| extension.eq_ignore_ascii_case("png"))
+        };
+        let album = self.client.groups.album(&message.group, message.position);
+        !self.offer(message).await.is_ok_and(is_png)
+            && album.await.is_ok_and(|album| album.len() > 1)
     }
 }
 

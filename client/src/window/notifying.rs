@@ -16,7 +16,7 @@ use tokio::time::timeout;
 
 use super::received::single_file;
 use super::session::{State, WindowSession};
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::event::Event;
 use crate::notification::words::{Words, words};
 use crate::notification::{Change, NewMessage, Subject};
@@ -79,7 +79,12 @@ impl WindowSession {
             position,
         };
         let done = match opens {
-            true => self.open_saved(&message).await.map(drop),
+            true => self.open_saved(&message).await.map(|opened| {
+                if opened.is_refused {
+                    let refusal = Error::new(ErrorCode::FileManagerUnavailable);
+                    self.announce_error(Some(&group), &refusal.with_reason("notPassive"));
+                }
+            }),
             false => self.copy_message_text(message).await,
         };
         if done.is_err() {

@@ -72,6 +72,19 @@ async fn text_and_image_go_from_one_clipboard_to_the_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn screenshot_replaces_the_one_just_before_it() {
+    let scene = Scene::opted_in().await;
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    for (count, width) in [(1, 30), (2, 40)] {
+        let screenshot = image::RgbaImage::new(width, 20);
+        *anna.app.window.copied_image.lock().unwrap() = Some(screenshot);
+        anna.api().send_clipboard().await;
+        ben.app.window.until_announced(count).await;
+        assert_eq!(ben.app.window.take_copies(), [Copied::Image(width, 20)]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn message_that_is_read_twice_lands_once() {
     let scene = Scene::opted_in().await;
     let ben = &scene.recipient;

@@ -166,6 +166,7 @@ async fn notification_of_one_message_copies_its_text_or_opens_its_file() {
     window.until_notified("A file from Laptop").await;
     ben.press_button().await;
     assert_eq!(ben.opened().len(), 1);
+    assert!(window.until_announced(1).await[0].contains("saved, but not opened"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -208,6 +208,22 @@ async fn thirty_photos_are_saved_as_one_album_under_one_notification() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn album_outlasts_a_slow_connection_but_not_a_minute() {
+    let home = Home::new().await;
+    let (app, group) = (&home.app, &home.phone.group);
+    for (count, pause_ms) in [(1, 0), (2, 20_000), (3, 61_000)] {
+        app.clock.advance(pause_ms);
+        let mut upload = Upload::named(group, &format!("{count}.jpg"));
+        upload.offer["caption"] = json!("");
+        home.phone.say(&upload.offer).await;
+        app.until_messages(group, "the offer", |rows| rows.len() == count)
+            .await;
+    }
+    let album = home.json("album_positions", json!({ "position": 1 })).await;
+    assert_eq!(album, json!([1, 2]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn folder_that_goes_away_during_an_upload_is_not_created_again() {
     let home = Home::new().await;
     let folder = home.folder();
