@@ -44,7 +44,6 @@ import type { PageState, RelayChoice, RelayCode, RelayTestStarted, RelayTestView
 import { type ReachApi, makeReachApi } from "./reach";
 import { type ClipboardApi, makeClipboardApi } from "./clipboard";
 import { type ConversationApi, makeConversationApi } from "./conversation/api";
-import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
@@ -290,17 +289,4 @@ export function asAppError(thrown: unknown): AppError {
     if (typeof code === "string") return { code, args: { ...args }, ...reason } as AppError;
   }
   return { code: "internal", args: {} };
-}
-
-/** The channel to the app behind this window. */
-export async function tauriChannel(): Promise<Channel> {
-  const { invoke } = await import("@tauri-apps/api/core");
-  return {
-    call: (command, args) => invoke(command, { args }),
-    listen: makeListen({
-      nextEvents: (from) => invoke("next_events", { args: { from } }),
-      onLost: () => location.reload(),
-      onError: (error) => console.error(error),
-    }),
-  };
 }

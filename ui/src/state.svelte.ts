@@ -5,8 +5,9 @@
 import { tick, untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
 import { type Api, asAppError } from "./api";
-import type { AppError, AppView, DestinationView, FileDrag, GroupView, MessagesChanged, RelayTestView } from "./bindings";
+import type { AppError, AppView, FileDrag, GroupView, MessagesChanged, RelayTestView } from "./bindings";
 import { Composing } from "./conversation/composing.svelte";
+import { arrive } from "./destination";
 import { Drafts } from "./drafts";
 import { Files } from "./files/files.svelte";
 import { unreadCount } from "./groups";
@@ -154,11 +155,6 @@ export class Desk {
     this.go({ at: "pair", group, tab: isOnServer && this.view?.relay.state !== "on" ? "computer" : "phone" });
   }
 
-  /** Opens the join form, and stays with the group that is being joined again. */
-  #enterInvitation(invitation: string): void {
-    this.go({ at: "join", group: this.place.at === "join" ? this.place.group : null, invitation });
-  }
-
   /** Whoever goes somewhere sees where: a panel in its stead closes. */
   #uncover(): void {
     if (this.#isTight()) this.panel = null;
@@ -251,33 +247,12 @@ export class Desk {
     // No event reports the messages that disappeared while the groups were closed.
     else if (before !== null && before.screen !== "ready") for (const { id } of view.groups) this.#handleMessages({ group: id, from: 0 });
     if (this.search.hits.some((hit) => this.group(hit.group) === null)) this.search.type("");
-    if (view.destination !== null && view.screen !== "starting") this.#arrive(view.destination);
+    if (view.destination !== null && view.screen !== "starting") arrive(this, view.destination);
   }
 
   #handleMessages(change: MessagesChanged): void {
     void this.#messages.get(change.group)?.handleChanged(change.from);
     for (const part of [this.files, this.composing, this.search, this.issues]) void part.handleMessages(change);
-  }
-
-  /** Goes where a notification, the tray or a link leads, once. */
-  #arrive({ id, place, group, invitation }: DestinationView): void {
-    if (this.arrivedAt === id) return;
-    this.arrivedAt = id;
-    this.isSheetShown = false;
-    // A file manager may hand its files over one by one, so they join a preview that came from outside too.
-    const { outgoing } = this.files;
-    const joins = place === "sendFile" && (outgoing === null || (outgoing.hasChoice && !outgoing.isSending));
-    if (!joins) this.files.close();
-    if (place === "group" && group !== null) {
-      this.landings += 1;
-      this.suspension.forgetReadingPlace();
-      this.openGroup(group);
-    } else if (place === "issues") this.go({ at: "issues" });
-    else if (place === "pair") this.addDevice(group);
-    else if (place === "join") this.#enterInvitation(invitation ?? "");
-    else if (place === "relay") this.showRelay();
-    else if (place === "sendClipboard" || place === "sendFile") void this.files.handleTray(place, group);
-    void this.api.arrived(id).catch(() => undefined);
   }
 
   #handlePaired(group: string): void {
