@@ -169,10 +169,11 @@ impl Stage {
         self.write_in_window("A note at the computer").await?;
         shows(phone, "A note at the computer").await?;
         self.write_on_phone(phone, "A note on the phone").await?;
-        let kept = "return [...document.querySelectorAll('[data-testid=\"delivery-state\"]')]\
-            .filter((state) => state.dataset.state === 'kept').length === 2";
+        let sides = "return [...document.querySelectorAll('[data-testid=message]')]\
+            .map((row) => `${row.dataset.own} ${row.querySelector('[data-state=kept]') !== null}`)\
+            .join() === 'true true,false false'";
         self.window
-            .run_until("that both are kept", kept, vec![])
+            .run_until("a kept note and an incoming one", sides, vec![])
             .await?;
         for text in ["A note at the computer", "A note on the phone"] {
             phone
@@ -214,8 +215,7 @@ impl Stage {
                 vec![json!("From the phone")],
             )
             .await?;
-        let via =
-            "return [...document.querySelectorAll('[data-testid=\"author\"] .via')].length > 0";
+        let via = "return /phone/i.test([...document.querySelectorAll('[data-testid=author]')].at(-1).innerText)";
         self.window
             .run_until("the phone's name", via, vec![])
             .await?;

@@ -150,7 +150,8 @@ async fn dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone(
     let has_thumbnail = "shown('attachment')[0].querySelector('img')?.naturalWidth > 0";
     laptop.until(has_thumbnail).await?;
     laptop.check_fit("screenshot-preview").await?;
-    laptop.send_preview("").await?;
+    // Without a caption, it could join the photo before it in an album.
+    laptop.send_preview("My screen").await?;
     desktop.see_file("Pasted image.png").await?;
     let original = image::open(screenshot)?.into_rgb8();
     let size = desktop.view_newest("screenshot-viewer").await?;

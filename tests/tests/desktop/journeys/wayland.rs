@@ -118,7 +118,7 @@ async fn clipboard_and_files_travel_on_wayland() -> anyhow::Result<()> {
     laptop.output_of("sealpost-app", &[&file.to_string_lossy()])?;
     laptop.until_attached(1).await?;
     laptop.until("document.hasFocus()").await?;
-    laptop.screenshot("preview")?;
+    laptop.check_fit("preview").await?;
     laptop.keys("Return").await?;
     until_saved(&saved.join("ticket.pdf"))?;
     assert_eq!(digest(&saved.join("ticket.pdf"))?, digest(&file)?);

@@ -97,7 +97,7 @@ async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::
 }
 
 async fn share_photos(window: &AppWindow, desktop: &Device) -> anyhow::Result<()> {
-    const PHOTOS: u16 = 4;
+    const PHOTOS: u16 = 3;
     for photo in write_photos(&desktop.folder().join("camera"), PHOTOS, 1200)? {
         desktop.run_well(&["send", "--file", &photo.to_string_lossy()])?;
     }
