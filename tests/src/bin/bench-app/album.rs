@@ -1,6 +1,6 @@
 //! Memory while a very large album is scrolled through, in a profile of its own.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::desktop::{Desktop, Keychain};
@@ -59,8 +59,22 @@ pub(crate) async fn measure(app: PathBuf) -> anyhow::Result<()> {
     window.close()
 }
 
+/// Repeats a few drawings. Each is a transfer of its own, so the app can't share their memory.
+fn write_album(folder: &Path, photos: u16) -> anyhow::Result<Vec<PathBuf>> {
+    let drawings = write_photos(&folder.join("drawings"), 3, PHOTO_WIDTH)?;
+    let copy = |(number, drawing): (u16, &PathBuf)| {
+        let path = folder.join(format!("IMG_{number:04}.jpg"));
+        std::fs::copy(drawing, &path)?;
+        Ok(path)
+    };
+    (1..=photos)
+        .zip(drawings.iter().cycle())
+        .map(copy)
+        .collect()
+}
+
 async fn send_album(stage: &Stage, photos: u16) -> anyhow::Result<()> {
-    let files = write_photos(&stage.desktop.folder().join("camera"), photos, PHOTO_WIDTH)?;
+    let files = write_album(&stage.desktop.folder().join("camera"), photos)?;
     let window = stage.open().await?;
     window.element("device-name").await?;
     let group = json!({ "deviceName": "Anna", "relay": { "kind": "thisComputer" } });
