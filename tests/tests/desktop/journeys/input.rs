@@ -207,7 +207,10 @@ impl Computer {
     /// Closes the app's window, which leaves the app in the tray.
     pub(super) fn close_window(&self) -> anyhow::Result<()> {
         self.find_window("^Sealpost$")?;
-        self.xdotool(&["key", "alt+F4"])?;
+        // WebKit can lose the next key if its window hides before the page has handled Alt.
+        self.xdotool(&[
+            "keydown", "alt", "sleep", "0.5", "key", "F4", "sleep", "0.5", "keyup", "alt",
+        ])?;
         wait_until("the window to hide", || {
             (!self.has_visible_window()).then_some(())
         })

@@ -24,7 +24,7 @@ fn sway_config(user: u32) -> String {
         "xwayland disable\n\
          default_border none\n\
          bindsym Ctrl+Mod1+c exec unshare --map-user={user} sealpost-app --send-clipboard\n\
-         bindsym Ctrl+Mod1+q kill\n"
+         bindsym F10 kill\n"
     )
 }
 
@@ -90,7 +90,7 @@ async fn clipboard_and_files_travel_on_wayland() -> anyhow::Result<()> {
     // A screenshot leaves by the compositor's shortcut, with the window closed.
     let screenshot = laptop.home().join("screenshot.png");
     laptop.output_of("grim", &[&screenshot.to_string_lossy()])?;
-    laptop.xdotool(&["key", "ctrl+alt+q"])?;
+    laptop.xdotool(&["key", "F10"])?;
     laptop.until("document.hidden").await?;
     let mut command = Command::new("wl-copy");
     command
