@@ -7,7 +7,6 @@ import type { AppView } from "./bindings/AppView";
 import type { BackedUp } from "./bindings/BackedUp";
 import type { ChangePassphrase } from "./bindings/ChangePassphrase";
 import type { ChosenFile } from "./bindings/ChosenFile";
-import type { CodeReading } from "./bindings/CodeReading";
 import type { CompareCode } from "./bindings/CompareCode";
 import type { FileDrag } from "./bindings/FileDrag";
 import type { HistoryPage } from "./bindings/HistoryPage";
@@ -25,7 +24,6 @@ import type { ReadHistory } from "./bindings/ReadHistory";
 import type { ReadIssues } from "./bindings/ReadIssues";
 import type { ReadMessages } from "./bindings/ReadMessages";
 import type { PhoneSharingView } from "./bindings/PhoneSharingView";
-import type { ReceivedText } from "./bindings/ReceivedText";
 import type { RejoinGroup } from "./bindings/RejoinGroup";
 import type { Exported } from "./bindings/Exported";
 import type { RestoredBackup } from "./bindings/RestoredBackup";
@@ -37,13 +35,13 @@ import type { SentMessage } from "./bindings/SentMessage";
 import type { SetSettings } from "./bindings/SetSettings";
 import type { StartGroup } from "./bindings/StartGroup";
 import type { SupportBundle } from "./bindings/SupportBundle";
-import type { TakeCode } from "./bindings/TakeCode";
-import type { TakenInvitation } from "./bindings/TakenInvitation";
 import type { TestRelay } from "./bindings/TestRelay";
 import type { PageState, RelayChoice, RelayCode, RelayTestStarted, RelayTestView, RelayUsers, SetRelayPorts, SetRelayPrivate, StartPhonePairing } from "./bindings";
 import { type ReachApi, makeReachApi } from "./reach";
 import { type ClipboardApi, makeClipboardApi } from "./clipboard";
+import { type CodesApi, makeCodesApi } from "./codes_api";
 import { type ConversationApi, makeConversationApi } from "./conversation/api";
+import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
@@ -52,7 +50,7 @@ export interface Channel {
   listen(event: EventName, handler: (payload: unknown) => void): Promise<void>;
 }
 
-export interface Api {
+export interface Api extends CodesApi {
   clipboard: ClipboardApi;
   conversation: ConversationApi;
   reach: ReachApi;
@@ -77,16 +75,6 @@ export interface Api {
   cancelJoin(group: string): Promise<void>;
   startPairing(group: string): Promise<void>;
   cancelPairing(group: string): Promise<void>;
-  startCode(group: string, relay: string | null): Promise<void>;
-  readCode(text: string, any: boolean): Promise<CodeReading>;
-  takeCode(args: TakeCode): Promise<TakenInvitation>;
-  cancelTaking(): Promise<void>;
-  sendText(text: string, relay: string | null): Promise<void>;
-  receiveText(args: TakeCode): Promise<ReceivedText>;
-  textShown(): Promise<void>;
-  cancelText(): Promise<void>;
-  cancelReceiving(): Promise<void>;
-  dismissLostCode(): Promise<void>;
   acceptRequest(args: AcceptRequest): Promise<Accepted>;
   dismissRequest(group: string, request: string): Promise<void>;
   sendMessage(group: string, text: string, replyTo?: number): Promise<SentMessage>;
@@ -196,16 +184,7 @@ export function makeApi(channel: Channel): Api {
     cancelJoin: (group) => call("cancel_join", { group }),
     startPairing: (group) => call("start_pairing", { group }),
     cancelPairing: (group) => call("cancel_pairing", { group }),
-    startCode: (group, relay) => call("start_code", { group, relay }),
-    readCode: (text, any) => call("read_code", { text, any }),
-    takeCode: (args) => call("take_code", args),
-    cancelTaking: () => call("cancel_taking"),
-    sendText: (text, relay) => call("send_text", { text, relay }),
-    receiveText: (args) => call("receive_text", args),
-    textShown: () => call("text_shown"),
-    cancelText: () => call("cancel_text"),
-    cancelReceiving: () => call("cancel_receiving"),
-    dismissLostCode: () => call("dismiss_lost_code"),
+    ...makeCodesApi(call),
     acceptRequest: (args) => call("accept_request", args),
     dismissRequest: (group, request) => call("dismiss_request", { group, request }),
     sendMessage: (group, text, replyTo) => call("send_message", { group, text, replyTo }),
@@ -289,4 +268,17 @@ export function asAppError(thrown: unknown): AppError {
     if (typeof code === "string") return { code, args: { ...args }, ...reason } as AppError;
   }
   return { code: "internal", args: {} };
+}
+
+/** The channel to the app behind this window. */
+export async function tauriChannel(): Promise<Channel> {
+  const { invoke } = await import("@tauri-apps/api/core");
+  return {
+    call: (command, args) => invoke(command, { args }),
+    listen: makeListen({
+      nextEvents: (from) => invoke("next_events", { args: { from } }),
+      onLost: () => location.reload(),
+      onError: (error) => console.error(error),
+    }),
+  };
 }

@@ -1,8 +1,7 @@
 import { mount } from "svelte";
 import App from "./App.svelte";
-import { type Channel, makeApi } from "./api";
+import { type Channel, makeApi, tauriChannel } from "./api";
 import { Desk } from "./state.svelte";
-import { tauriChannel } from "./tauri_channel";
 import "./styles/tokens.css";
 import "./styles/base.css";
 import "./styles/controls.css";
