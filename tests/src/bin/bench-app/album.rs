@@ -1,6 +1,7 @@
 //! Memory while a very large album is scrolled through, in a profile of its own.
 
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::desktop::{Desktop, Keychain};
@@ -15,6 +16,9 @@ use crate::{ARRIVAL_PATIENCE, Stage, number, report, until};
 /// How many photos the album has, unless `PHOTOS` says otherwise.
 const PHOTOS: u64 = 1_000;
 
+/// How often the list is scrolled from one end to the other. WebKit collects its garbage rarely.
+const PASSES: usize = 10;
+
 const PHOTO_WIDTH: u16 = 2_000;
 
 /// Returns the names of the photos on the screen, once all of them are sharp.
@@ -28,10 +32,11 @@ const SHARP_PHOTOS: &str = r#"
     return tiles.length > 0 && areSharp && tiles.map((tile) => tile.dataset.name);
 "#;
 
-const PAGE_UP: &str = r#"
+/// Scrolls by a page, in the direction of the first argument's sign.
+const TURN_PAGE: &str = r#"
     const list = document.querySelector('[data-testid="messages"]');
-    list.scrollTop -= list.clientHeight * 0.9;
-    requestAnimationFrame(() => requestAnimationFrame(() => arguments[0](true)));
+    list.scrollTop += list.clientHeight * 0.9 * arguments[0];
+    requestAnimationFrame(() => requestAnimationFrame(() => arguments[1](true)));
 "#;
 
 pub(crate) async fn measure(app: PathBuf) -> anyhow::Result<()> {
@@ -45,16 +50,15 @@ pub(crate) async fn measure(app: PathBuf) -> anyhow::Result<()> {
     let window = stage.open().await?;
     window.click("group").await?;
     window.element("album-photo").await?;
-    let samples = scroll_to_first_photo(&window, photos).await?;
-    let peaks = samples.chunks(samples.len().div_ceil(4));
-    let peaks = peaks.map(|quarter| format!("{:.0}", quarter.iter().copied().fold(0.0, f64::max)));
+    let mut sizes = vec![Memory::of(window.app_id())?.of_all];
+    for (direction, target) in [(-1, 1), (1, photos)].into_iter().cycle().take(PASSES) {
+        sizes.push(scroll_to(&window, direction, target).await?);
+    }
+    let sizes = Vec::from_iter(sizes.iter().map(|mib| format!("{mib:.0}"))).join(", ");
     report(
         &format!("memory, scrolling through {photos} photos"),
-        format!(
-            "peaks of each quarter: {} MiB of all (PSS)",
-            Vec::from_iter(peaks).join(", ")
-        ),
-        "no growth",
+        format!("at first, and the peak of each pass: {sizes} MiB (PSS)"),
+        "levels off",
     );
     window.close()
 }
@@ -90,18 +94,25 @@ async fn send_album(stage: &Stage, photos: u16) -> anyhow::Result<()> {
     window.close()
 }
 
-/// Returns the memory of all processes after each page.
-async fn scroll_to_first_photo(window: &AppWindow, photos: u16) -> anyhow::Result<Vec<f64>> {
-    let mut samples = Vec::new();
+/// Scrolls until the photo with the number `target` is seen, and returns the peak memory on the way.
+async fn scroll_to(window: &AppWindow, direction: i8, target: u16) -> anyhow::Result<f64> {
+    let (target, mut peak) = (json!(format!("IMG_{target:04}.jpg")), 0.0_f64);
+    let begin = Instant::now();
     loop {
         let names = window
             .run_until("sharp photos", SHARP_PHOTOS, vec![])
             .await?;
-        samples.push(Memory::of(window.app_id())?.of_all);
-        if names.get(0).context("no photo")? == "IMG_0001.jpg" {
-            return Ok(samples);
+        peak = peak.max(Memory::of(window.app_id())?.of_all);
+        if names.as_array().context("no photo")?.contains(&target) {
+            return Ok(peak);
         }
-        ensure!(samples.len() <= photos.into(), "the list doesn't scroll");
-        window.run_async(PAGE_UP).await?;
+        ensure!(
+            begin.elapsed() < ARRIVAL_PATIENCE,
+            "the list doesn't scroll"
+        );
+        window
+            .client()
+            .execute_async(TURN_PAGE, vec![json!(direction)])
+            .await?;
     }
 }

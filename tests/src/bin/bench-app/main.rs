@@ -4,7 +4,8 @@
 //! relay on. A second device in this program sends it `MESSAGES` messages with images and reactions
 //! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between them has no limits: at the default of 20
 //! pushes per second to a recipient, 50,000 messages would take 40 minutes.
-//! `MESSAGES=2000 SECONDS=30 make bench-app` is a short run.
+//! `MESSAGES=2000 SECONDS=30 make bench-app` is a short run, and `ONLY=album` scrolls only
+//! through the album.
 //!
 //! - A start lasts from launching the app and its driver until the group can be chosen. For a cold
 //!   start, the files of the app and the web view are first evicted from the page cache.
@@ -77,7 +78,10 @@ struct Stage {
 
 fn main() -> anyhow::Result<()> {
     let runtime = tokio::runtime::Runtime::new()?;
-    runtime.block_on(measure())
+    match std::env::var("ONLY").as_deref() {
+        Ok("album") => runtime.block_on(album::measure(Program::App.built()?)),
+        _ => runtime.block_on(measure()),
+    }
 }
 
 async fn measure() -> anyhow::Result<()> {
