@@ -192,11 +192,7 @@ async fn message_that_cannot_be_copied_gets_the_usual_notification() {
 async fn strictest_privacy_names_neither_the_sender_nor_the_group() {
     let scene = Scene::opted_in().await;
     let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
-    let nothing = SetSettings {
-        notifications: Some(NotificationPrivacy::Nothing),
-        ..SetSettings::default()
-    };
-    ben.api().set_settings(nothing).await.unwrap();
+    ben.choose_strictest_privacy().await;
     scene.say("a link").await;
     assert_eq!(
         window.until_announced(1).await,

@@ -18,6 +18,14 @@ impl Device {
         self.app.window.opened_files.lock().unwrap().clone()
     }
 
+    pub(super) async fn choose_strictest_privacy(&self) {
+        let nothing = SetSettings {
+            notifications: Some(NotificationPrivacy::Nothing),
+            ..SetSettings::default()
+        };
+        self.api().set_settings(nothing).await.unwrap();
+    }
+
     async fn press_button(&self) {
         let subject = Subject::Group(self.group.clone());
         self.api().act_on_notification(subject).await;
@@ -188,11 +196,7 @@ async fn notification_has_no_button_for_programs_series_timers_or_the_strictest_
     assert_eq!(window.until_notified("A message from Laptop").await, None);
     scene.set_timer(None).await;
 
-    let nothing = SetSettings {
-        notifications: Some(NotificationPrivacy::Nothing),
-        ..SetSettings::default()
-    };
-    ben.api().set_settings(nothing).await.unwrap();
+    ben.choose_strictest_privacy().await;
     scene.say("a link").await;
     assert_eq!(
         window.until_notified("New activity in Sealpost").await,

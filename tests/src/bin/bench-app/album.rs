@@ -11,7 +11,7 @@ use serde_json::json;
 
 use crate::page::last_position;
 use crate::usage::Memory;
-use crate::{ARRIVAL_PATIENCE, Stage, number, report, until};
+use crate::{ARRIVAL_TIMEOUT, Stage, number, report, until};
 
 /// How many photos the album has, unless `PHOTOS` says otherwise.
 const PHOTOS: u64 = 1_000;
@@ -90,7 +90,7 @@ async fn send_album(stage: &Stage, photos: u16) -> anyhow::Result<()> {
     );
     window.click("attach-send").await?;
     let are_there = async || Ok(last_position(&window).await? >= photos.into());
-    until("the album", ARRIVAL_PATIENCE, are_there).await?;
+    until("the album", ARRIVAL_TIMEOUT, are_there).await?;
     window.close()
 }
 
@@ -106,10 +106,7 @@ async fn scroll_to(window: &AppWindow, direction: i8, target: u16) -> anyhow::Re
         if names.as_array().context("no photo")?.contains(&target) {
             return Ok(peak);
         }
-        ensure!(
-            begin.elapsed() < ARRIVAL_PATIENCE,
-            "the list doesn't scroll"
-        );
+        ensure!(begin.elapsed() < ARRIVAL_TIMEOUT, "the list doesn't scroll");
         window
             .client()
             .execute_async(TURN_PAGE, vec![json!(direction)])

@@ -60,10 +60,10 @@ const IDLE_SECONDS: u64 = 60;
 const QUIET_TYPING: Duration = Duration::from_secs(5);
 
 /// How long the long history may take to arrive.
-const ARRIVAL_PATIENCE: Duration = Duration::from_secs(1_200);
+const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(1_200);
 
 /// How long anything else may take.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// What is left to do after a start, or after messages, is no idle work.
 const SETTLING: Duration = Duration::from_secs(20);
@@ -191,7 +191,7 @@ async fn empty_web_view(stage: &Stage) -> anyhow::Result<()> {
     })?;
     tokio::time::sleep(SETTLING).await;
     say(&memory(what, browser.id(), "-")?);
-    browser.terminate(PATIENCE)?;
+    browser.terminate(TIMEOUT)?;
     Ok(())
 }
 
@@ -257,7 +257,7 @@ async fn pair(window: &AppWindow, relay: &RelayProcess) -> anyhow::Result<Guest>
     window.click("start-group").await?;
     let guest = Guest::ask(Invitation::parse(&window.invitation_link().await?)?).await?;
     window.click("accept").await?;
-    until("the admission", PATIENCE, async || Ok(guest.is_admitted())).await?;
+    until("the admission", TIMEOUT, async || Ok(guest.is_admitted())).await?;
     guest.confirm().await?;
     Ok(guest)
 }
@@ -270,7 +270,7 @@ async fn finish(mut writing: JoinSet<anyhow::Result<()>>) -> anyhow::Result<()> 
 }
 
 async fn arrive(window: &AppWindow, messages: u64) -> anyhow::Result<()> {
-    until("all messages", ARRIVAL_PATIENCE, async || {
+    until("all messages", ARRIVAL_TIMEOUT, async || {
         Ok(last_position(window).await? >= messages)
     })
     .await
@@ -328,16 +328,16 @@ async fn idle(stage: &Stage) -> anyhow::Result<()> {
         app.id(),
         MEMORY_GOAL,
     )?);
-    app.terminate(PATIENCE)?;
+    app.terminate(TIMEOUT)?;
     Ok(())
 }
 
 async fn until(
     what: &str,
-    patience: Duration,
+    timeout: Duration,
     is_so: impl AsyncFn() -> anyhow::Result<bool>,
 ) -> anyhow::Result<()> {
-    let end = Instant::now() + patience;
+    let end = Instant::now() + timeout;
     while !is_so().await? {
         ensure!(Instant::now() < end, "waited in vain for {what}");
         tokio::time::sleep(Duration::from_millis(250)).await;

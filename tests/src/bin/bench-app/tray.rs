@@ -10,7 +10,7 @@ use sealpost_tests::process::{OwnedProcess, child_of};
 use sealpost_tests::session_bus::TrayHost;
 
 use crate::usage::Memory;
-use crate::{PATIENCE, SETTLING, Stage, report, until};
+use crate::{SETTLING, Stage, TIMEOUT, report, until};
 
 const ROUNDS: usize = 3;
 
@@ -68,7 +68,7 @@ async fn round(stage: &Stage, tray: &TrayHost) -> anyhow::Result<Round> {
             .success()
     );
     let web_process = || child_of(app.id(), |program| program.ends_with("WebKitWebProcess"));
-    until("the web view to be freed", 2 * PATIENCE, async || {
+    until("the web view to be freed", 2 * TIMEOUT, async || {
         Ok(web_process().is_none())
     })
     .await?;
@@ -78,7 +78,7 @@ async fn round(stage: &Stage, tray: &TrayHost) -> anyhow::Result<Round> {
     let (earlier, begin) = (times_shown(&log)?, Instant::now());
     tray.choose("Show Sealpost")?;
     let reopen_s = until_group_is_shown(&log, earlier, begin).await?;
-    app.terminate(PATIENCE)?;
+    app.terminate(TIMEOUT)?;
     Ok(Round {
         start_s,
         reopen_s,
@@ -96,7 +96,7 @@ fn times_shown(log: &Path) -> anyhow::Result<usize> {
 /// Returns the seconds from `begin` until the group is shown more than `earlier` times.
 async fn until_group_is_shown(log: &Path, earlier: usize, begin: Instant) -> anyhow::Result<f64> {
     while times_shown(log)? <= earlier {
-        ensure!(begin.elapsed() < PATIENCE, "the group was never shown");
+        ensure!(begin.elapsed() < TIMEOUT, "the group was never shown");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     Ok(begin.elapsed().as_secs_f64())

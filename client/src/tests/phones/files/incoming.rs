@@ -14,6 +14,12 @@ struct Home {
 }
 
 impl Home {
+    async fn choose_phone_for_clipboard(&self) {
+        let member = self.app.group(&self.phone.group).await.me.id;
+        let args = json!({ "sender": { "member": member, "phone": "Moto" }, "on": true });
+        self.json("set_clipboard_sender", args).await;
+    }
+
     async fn new() -> Self {
         let data = tempfile::tempdir().unwrap();
         let app = App::fresh(data.path(), "default").await;
@@ -244,12 +250,7 @@ async fn folder_that_goes_away_during_an_upload_is_not_created_again() {
 async fn text_lands_on_the_clipboard_only_from_the_chosen_phone() {
     let home = Home::new().await;
     let (app, group) = (&home.app, &home.phone.group);
-    let sender = json!({ "member": app.group(group).await.me.id, "phone": "Moto" });
-    home.json(
-        "set_clipboard_sender",
-        json!({ "sender": sender, "on": true }),
-    )
-    .await;
+    home.choose_phone_for_clipboard().await;
     let other = app.pair_phone("Pixel").await;
     other.write(group, "not chosen").await;
     app.window.until_notified("A message from Pixel").await;
@@ -266,12 +267,7 @@ async fn text_lands_on_the_clipboard_only_from_the_chosen_phone() {
 async fn new_phone_does_not_inherit_the_clipboard_with_the_name_of_a_removed_one() {
     let home = Home::new().await;
     let (app, group) = (&home.app, &home.phone.group);
-    let sender = json!({ "member": app.group(group).await.me.id, "phone": "Moto" });
-    home.json(
-        "set_clipboard_sender",
-        json!({ "sender": sender, "on": true }),
-    )
-    .await;
+    home.choose_phone_for_clipboard().await;
     let phone = app.phones().await.phones[0].id.clone();
     app.json("unpair_phone", json!({ "phone": phone })).await;
     let guest = app.pair_phone("Moto").await;
