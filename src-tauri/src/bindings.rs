@@ -24,7 +24,6 @@ fn allowed_commands() -> BTreeSet<&'static str> {
 fn config(directory: &Path) -> Config {
     Config::new()
         .with_large_int("number")
-        .with_large_int("number")
         .with_out_dir(directory)
 }
 
@@ -239,19 +238,26 @@ fn quoted_after<'a>(text: &'a str, opening: &str) -> BTreeSet<&'a str> {
     calls.filter_map(|rest| rest.split('"').next()).collect()
 }
 
+/// The text of the window's TypeScript files below `folder`, without their tests.
+fn scripts_in(folder: &Path) -> String {
+    let entries = fs::read_dir(folder).expect("the folder can be read");
+    let texts = entries.map(|entry| {
+        let path = entry.expect("the entry can be read").path();
+        let name = path.to_string_lossy();
+        if path.is_dir() {
+            scripts_in(&path)
+        } else if name.ends_with(".ts") && !name.ends_with(".test.ts") {
+            fs::read_to_string(&path).expect("the file can be read")
+        } else {
+            String::new()
+        }
+    });
+    texts.collect()
+}
+
 #[test]
 fn the_window_calls_every_command_and_no_other() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src");
-    let read = |path| fs::read_to_string(folder.join(path)).expect("the file can be read");
-    let api = [
-        "api.ts",
-        "clipboard.ts",
-        "conversation/api.ts",
-        "files/api.ts",
-        "reach.ts",
-    ]
-    .map(read)
-    .concat();
+    let api = scripts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src"));
     assert_eq!(quoted_after(&api, "call(\""), allowed_commands());
     let events = BTreeSet::from([
         view::FILE_DRAG_EVENT,
