@@ -17,13 +17,9 @@ const IN_SETTINGS: [u32; 2] = [620, 300];
 
 async fn computer_with_tray() -> anyhow::Result<(Computer, (TrayHost, NotificationServer))> {
     let desktop = Desktop::start(Keychain::Unlocked)?;
-    let panel = (
-        TrayHost::start(&desktop)?,
-        NotificationServer::start(&desktop)?,
-    );
-    let computer = Computer::open(desktop, LOOPBACK).await?;
-    panel.0.until_icon()?;
-    Ok((computer, panel))
+    let server = NotificationServer::start(&desktop)?;
+    let (computer, tray) = Computer::open_with_tray(desktop, LOOPBACK).await?;
+    Ok((computer, (tray, server)))
 }
 
 /// Gives the keyboard to another program, which writes the image that is pasted into it to `file`.

@@ -10,6 +10,7 @@ use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::device_process::Device;
 use sealpost_tests::driver::AppWindow;
 use sealpost_tests::program::{Program, target_folder};
+use sealpost_tests::session_bus::TrayHost;
 use serde_json::{Value, json};
 
 /// Keeps the relay on the loopback interface.
@@ -70,6 +71,17 @@ impl Computer {
         let mut computer = Self::watch(window, desktop).await?;
         computer.window_id = computer.find_window("^Sealpost$")?;
         Ok(computer)
+    }
+
+    /// Like [`Self::open`], on a desktop with a tray that shows the app's icon.
+    pub(super) async fn open_with_tray(
+        desktop: Desktop,
+        arguments: &[&str],
+    ) -> anyhow::Result<(Self, TrayHost)> {
+        let tray = TrayHost::start(&desktop)?;
+        let computer = Self::open(desktop, arguments).await?;
+        tray.until_icon()?;
+        Ok((computer, tray))
     }
 
     /// Takes over an app that was just started. The caller sets the id of its window.

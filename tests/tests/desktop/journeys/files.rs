@@ -13,7 +13,6 @@ use sealpost_tests::file_tree::{digest, names_in, write_random};
 use sealpost_tests::local_network::LocalNetwork;
 use sealpost_tests::phone::{Browser, Phone};
 use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::session_bus::TrayHost;
 use serde_json::json;
 
 use super::computer::{Computer, LOOPBACK};
@@ -270,9 +269,7 @@ async fn pasted_text_that_is_too_long_is_sent_as_a_file() -> anyhow::Result<()> 
 async fn tray_sends_the_clipboard_and_a_file_after_a_preview() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = Desktop::start(Keychain::Unlocked)?;
-    let tray = TrayHost::start(&desktop)?;
-    let mut laptop = Computer::open(desktop, LOOPBACK).await?;
-    tray.until_icon()?;
+    let (mut laptop, tray) = Computer::open_with_tray(desktop, LOOPBACK).await?;
     tray.until_line("No groups yet", |_| true)?;
     assert!(!tray.line("Send clipboard")?.enabled && !tray.line("Send file")?.enabled);
     let (group, _guest) = laptop.chat(0).await?;

@@ -10,7 +10,7 @@ use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::local_network::LocalNetwork;
 use sealpost_tests::phone::Browser;
 use sealpost_tests::process::wait_until;
-use sealpost_tests::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::session_bus::NotificationServer;
 
 use super::computer::{Computer, LOOPBACK};
 use super::files::FileManager;
@@ -52,12 +52,8 @@ async fn pdf_from_a_phone_opens_with_one_click(
     let mut desktop = Desktop::start(Keychain::Unlocked)?;
     desktop.join_network();
     let opener = Opener::install(&mut desktop)?;
-    let (tray, server) = (
-        TrayHost::start(&desktop)?,
-        NotificationServer::start(&desktop)?,
-    );
-    let mut laptop = Computer::open(desktop, &[]).await?;
-    tray.until_icon()?;
+    let server = NotificationServer::start(&desktop)?;
+    let (mut laptop, _tray) = Computer::open_with_tray(desktop, &[]).await?;
     laptop.host("Laptop").await?;
     let phone = open_phone(browser, &network, &laptop).await?;
     pair_phone(&laptop, &phone).await?;

@@ -11,7 +11,7 @@ use sealpost_tests::local_network::LocalNetwork;
 use sealpost_tests::phone::{Browser, Phone};
 use sealpost_tests::photo::write_photos;
 use sealpost_tests::process::wait_until;
-use sealpost_tests::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::session_bus::NotificationServer;
 use serde_json::json;
 
 use super::computer::Computer;
@@ -42,12 +42,8 @@ async fn thirty_photos_reach_a_folder_with_no_click_and_one_notification(
 ) -> anyhow::Result<()> {
     let mut desktop = Desktop::start(Keychain::Unlocked)?;
     desktop.join_network();
-    let (tray, server) = (
-        TrayHost::start(&desktop)?,
-        NotificationServer::start(&desktop)?,
-    );
-    let mut laptop = Computer::open(desktop, &[]).await?;
-    tray.until_icon()?;
+    let server = NotificationServer::start(&desktop)?;
+    let (mut laptop, _tray) = Computer::open_with_tray(desktop, &[]).await?;
     laptop.host("Laptop").await?;
     let phone = open_phone(browser, &network, &laptop).await?;
     pair_phone(&laptop, &phone).await?;

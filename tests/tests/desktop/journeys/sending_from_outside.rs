@@ -8,7 +8,6 @@ use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::file_tree::{digest, write_random};
 use sealpost_tests::process::{OwnedProcess, wait_until};
 use sealpost_tests::program::Program;
-use sealpost_tests::session_bus::TrayHost;
 
 use super::computer::{Computer, LOOPBACK};
 
@@ -24,9 +23,7 @@ async fn three_files_are_sent_by_a_file_managers_menu_and_enter() -> anyhow::Res
     let actions = desktop.folder().join("data/file-manager/actions");
     fs::create_dir_all(&actions)?;
     fs::write(actions.join("sealpost-send.desktop"), MENU_ENTRY)?;
-    let tray = TrayHost::start(&desktop)?;
-    let mut laptop = Computer::open(desktop, LOOPBACK).await?;
-    tray.until_icon()?;
+    let (mut laptop, _tray) = Computer::open_with_tray(desktop, LOOPBACK).await?;
     let (_, recipient) = laptop.chat(0).await?;
     let folder = laptop.home().join("Papers");
     for name in ["--hidden", "Anna's plan; $HOME.txt", "Größe 100%.pdf"] {

@@ -66,9 +66,7 @@ impl Computer {
 async fn draft_scroll_position_and_attachment_outlive_the_web_view() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = Desktop::start(Keychain::Unlocked)?;
-    let tray = TrayHost::start(&desktop)?;
-    let mut laptop = Computer::open(desktop, LOOPBACK).await?;
-    tray.until_icon()?;
+    let (mut laptop, tray) = Computer::open_with_tray(desktop, LOOPBACK).await?;
     let (_, recipient) = laptop.chat(150).await?;
     laptop.fill("composer", "Hello\n").await?;
     laptop.see_text("message-text", "Hello").await?;
