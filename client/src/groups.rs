@@ -69,8 +69,6 @@ pub(crate) struct Groups {
     saving_ends: tokio::sync::Mutex<()>,
     /// Held while counts are read, so that nobody shows those from before.
     counting: tokio::sync::Mutex<()>,
-    /// Held while the record of automatic saving is read, acted on and written back.
-    auto_saving: tokio::sync::Mutex<()>,
 }
 
 #[derive(Default)]
@@ -193,7 +191,6 @@ impl Groups {
             state: Mutex::default(),
             saving_ends: tokio::sync::Mutex::default(),
             counting: tokio::sync::Mutex::default(),
-            auto_saving: tokio::sync::Mutex::default(),
         })
     }
 

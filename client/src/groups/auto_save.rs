@@ -11,13 +11,14 @@
 //!   drive may only be disconnected.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_engine::engine::Engine;
 use sealpost_engine::transfer::{
     Destination, Failure, State, Status, TransferError, Transfers, Wait,
 };
-use tokio::sync::watch;
+use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tokio::time::{sleep, timeout};
 
 use super::Groups;
@@ -42,6 +43,9 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 pub(super) struct Progress {
     /// Wakes the group's task, which ends when this is dropped.
     requests: Option<watch::Sender<()>>,
+    /// Held while the list is read, acted on and written back. Each group has its own, because a
+    /// folder on a network drive may not answer for minutes.
+    list_lock: Arc<Mutex<()>>,
     trouble: Option<Trouble>,
 }
 
@@ -103,7 +107,7 @@ impl Groups {
         folder: Option<PathBuf>,
         from: Option<u64>,
     ) -> Result<(), Error> {
-        let _saving = self.auto_saving.lock().await;
+        let _saving = self.lock_auto_save_list(group).await?;
         let newest = self.engine(group)?.messages_before(None, 1).await?.pop();
         let list = match folder {
             None => None,
@@ -162,7 +166,7 @@ impl Groups {
 
     /// Requests the saves that are due, and returns whether some have to wait.
     async fn save_due_files(&self, group: &str, retries: bool) -> Result<bool, Error> {
-        let _saving = self.auto_saving.lock().await;
+        let _saving = self.lock_auto_save_list(group).await?;
         let (Some(mut list), Some(transfers)) = (self.auto_save_list(group), self.limited(group))
         else {
             return Ok(false);
@@ -196,6 +200,11 @@ impl Groups {
             self.store_auto_save_list(group, Some(list)).await?;
         }
         Ok(trouble.is_some())
+    }
+
+    async fn lock_auto_save_list(&self, group: &str) -> Result<OwnedMutexGuard<()>, Error> {
+        let lock = self.with(group, |group| Arc::clone(&group.auto_save.list_lock));
+        Ok(lock.ok_or(ErrorCode::GroupUnknown)?.lock_owned().await)
     }
 
     fn auto_save_list(&self, group: &str) -> Option<AutoSave> {
