@@ -70,7 +70,7 @@ impl Groups {
         Ok(album)
     }
 
-    /// The positions of the messages with one image, from position `from` on and in order.
+    /// The positions of the messages that show an image, from position `from` on and in order.
     pub(crate) async fn image_positions(&self, group: &str, from: u64) -> Result<Vec<u64>, Error> {
         let engine = self.engine(group)?;
         let rows = file_rows_after(&engine, from.saturating_sub(1)).await?;
@@ -78,7 +78,7 @@ impl Groups {
         // In pages, because each offer holds its thumbnail.
         for page in rows.rchunks(PAGE_ROWS) {
             let mut offers = engine.file_offers(positions(page)).await?;
-            offers.retain(|_, offer| offer.thumbnail.is_some() && offer.item_count == 1);
+            offers.retain(|_, offer| offer.thumbnail.is_some());
             images.extend(offers.into_keys());
         }
         Ok(images)
