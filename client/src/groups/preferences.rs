@@ -85,12 +85,13 @@ impl Groups {
     }
 
     pub(crate) fn is_clipboard_sender(&self, group: &str, sender: &ClipboardSender) -> bool {
-        let all = self
-            .context
-            .profile()
-            .map(|profile| CLIPBOARD_SENDERS.get(&profile));
-        let chosen = all.as_ref().and_then(|all| all.get(group));
-        chosen.is_some_and(|chosen| chosen.contains(&digest(sender)))
+        self.clipboard_digests(group).contains(&digest(sender))
+    }
+
+    fn clipboard_digests(&self, group: &str) -> BTreeSet<String> {
+        let profile = self.context.profile();
+        let chosen = profile.and_then(|profile| CLIPBOARD_SENDERS.get(&profile).remove(group));
+        chosen.unwrap_or_default()
     }
 
     /// The group's present computers and phones whose new messages land on the clipboard.
@@ -102,8 +103,9 @@ impl Groups {
                 phone,
             })
         });
+        let chosen = self.clipboard_digests(&group.id);
         devices
-            .filter(|one| self.is_clipboard_sender(&group.id, one))
+            .filter(|one| chosen.contains(&digest(one)))
             .collect()
     }
 
