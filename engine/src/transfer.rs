@@ -111,7 +111,7 @@ struct Group {
     engine: Engine,
     folder: PathBuf,
     on_change: Box<dyn Fn(u64) + Send + Sync>,
-    /// Changes whenever `on_change` is called.
+    /// Changes whenever `on_change` is called, and when a transfer is removed.
     changes: watch::Sender<()>,
     /// The positions of the histories that a task sees through.
     followed: Mutex<BTreeSet<u64>>,
@@ -294,6 +294,27 @@ impl Transfers {
         self.note_unloaded(&stored);
         let loaded = self.find_loaded(position);
         Ok(loaded.as_deref().unwrap_or(&stored).status())
+    }
+
+    /// Waits until `is_wanted` accepts the status of the transfer at `position`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`], also if the message is deleted or the group is closed meanwhile.
+    pub async fn wait_for(
+        &self,
+        position: u64,
+        is_wanted: impl Fn(&Status) -> bool,
+    ) -> Result<Status, TransferError> {
+        let mut changes = self.group.changes.subscribe();
+        loop {
+            let status = self.status(position).await?;
+            if is_wanted(&status) {
+                return Ok(status);
+            }
+            let closing = &self.group.closing;
+            closing.run_until_cancelled(changes.changed()).await;
+        }
     }
 
     /// The position of the first offer with this id, among those that have been refreshed or

@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::time::timeout;
 
-use super::received::single_file;
+use super::received::{image_bytes, single_file};
 use super::session::WindowSession;
 use super::view::{ClipboardSettings, SendAttachments};
 use crate::context::blocking;
@@ -158,10 +158,8 @@ impl WindowSession {
 
     /// Downloads an image if need be, and decodes it. `None` if the user stops the download.
     async fn fetch_pixels(&self, args: &MessageIn) -> Result<Option<image::RgbaImage>, Error> {
-        let offer = self.offer(args).await?;
-        if single_file(&offer).is_none() || offer.access.content_bytes() > photo::IMAGE_BYTES_MAX {
-            return Err(ErrorCode::ImageNotViewable.into());
-        }
+        // What is no image isn't downloaded for nothing.
+        image_bytes(&self.offer(args).await?)?;
         let status = self.client.groups.file_status(args.clone()).await?;
         if !status.is_readable && !status.saved.is_empty() {
             return Err(ErrorCode::ImageNotViewable.into());

@@ -5,11 +5,9 @@
 //! if [`passive_file`] accepts what is on the disk at that moment.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use sealpost_engine::transfer::{Destination, State, Status};
 use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
-use tokio::time::sleep;
 
 use super::session::WindowSession;
 use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
@@ -17,9 +15,6 @@ use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::view::{MessageIn, SavedFile};
 use crate::{passive_file, photo};
-
-/// How often a transfer that something waits for is looked at.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 impl WindowSession {
     /// An image for the viewer or, at most `side` pixels long, for the list of messages.
@@ -50,11 +45,7 @@ impl WindowSession {
 
     /// The bytes of a message's only file, unless it is too large for an image.
     pub(super) async fn read_image(&self, args: &MessageIn) -> Result<Vec<u8>, Error> {
-        let offer = self.offer(args).await?;
-        let bytes = offer.access.content_bytes();
-        if single_file(&offer).is_none() || bytes > photo::IMAGE_BYTES_MAX {
-            return Err(ErrorCode::ImageNotViewable.into());
-        }
+        let bytes = image_bytes(&self.offer(args).await?)?;
         let transfers = self.client.groups.transfers(&args.group)?;
         Ok(transfers.read(args.position, 0..bytes).await?)
     }
@@ -119,22 +110,24 @@ impl WindowSession {
         args: &MessageIn,
         is_wanted: impl Fn(&Status) -> bool,
     ) -> Result<Option<Status>, Error> {
-        loop {
-            let status = self
-                .client
-                .groups
-                .transfers(&args.group)?
-                .status(args.position)
-                .await?;
-            match status.state {
-                // A failed upload doesn't keep this computer from saving what it has.
-                State::Failed(failure) if !status.is_readable || !is_wanted(&status) => {
-                    return Err(failure.into());
-                }
-                _ if is_wanted(&status) => return Ok(Some(status)),
-                State::Paused | State::Offered | State::Done => return Ok(None),
-                _ => sleep(POLL_INTERVAL).await,
+        let has_stopped = |state: &State| {
+            matches!(
+                state,
+                State::Failed(_) | State::Paused | State::Offered | State::Done
+            )
+        };
+        let transfers = self.client.groups.transfers(&args.group)?;
+        let status = transfers
+            .wait_for(args.position, |status| {
+                is_wanted(status) || has_stopped(&status.state)
+            })
+            .await?;
+        match status.state {
+            // A failed upload doesn't keep this computer from saving what it has.
+            State::Failed(failure) if !status.is_readable || !is_wanted(&status) => {
+                Err(failure.into())
             }
+            _ => Ok(Some(status).filter(is_wanted)),
         }
     }
 
@@ -241,6 +234,13 @@ impl WindowSession {
 pub(super) fn single_file(offer: &FileOffer) -> Option<&OfferItem> {
     let first = offer.items.first();
     first.filter(|item| offer.item_count == 1 && !item.is_folder)
+}
+
+/// The size of an offer's only file, unless it is too large for an image.
+pub(super) fn image_bytes(offer: &FileOffer) -> Result<u64, ErrorCode> {
+    let bytes = single_file(offer).map(|_| offer.access.content_bytes());
+    let bytes = bytes.filter(|bytes| *bytes <= photo::IMAGE_BYTES_MAX);
+    bytes.ok_or(ErrorCode::ImageNotViewable)
 }
 
 fn into_folder(folder: PathBuf) -> Destination {

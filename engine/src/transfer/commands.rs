@@ -188,6 +188,7 @@ impl Transfers {
         transfer.live().is_deleted = true;
         lock(&self.loaded).remove(&transfer.position);
         lock(&self.unloaded).remove(&transfer.position);
+        self.group.changes.send_replace(());
         Ok(())
     }
 

@@ -83,6 +83,51 @@ async fn saved_file_that_is_gone_is_saved_again() {
     assert_eq!(ben.opened(), [path.clone(), path]);
 }
 
+/// Opens a file whose download is stuck, interrupts that, and returns the error of the opening.
+async fn interrupted_opening(interrupt: impl AsyncFnOnce(&Device, u64)) -> Option<ErrorCode> {
+    let scene = Scene::new().await;
+    let ben = &scene.recipient;
+    ben.choose(&scene.downloads());
+    ben.set_auto_fetch(0).await;
+    scene.gate.downloads.stop_at(MIDDLE);
+    let position = scene.offer(&scene.file("large.pdf", LARGE).0).await.1;
+    let opening = tokio::time::timeout(TIMEOUT, ben.api().open_file(ben.at(position)));
+    let (opened, ()) = tokio::join!(opening, async {
+        ben.until(position, |status| status.done_bytes > 0).await;
+        interrupt(ben, position).await;
+    });
+    assert!(ben.opened().is_empty());
+    let opened = opened.expect("the opening still waits");
+    opened.err().map(|error| error.code)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn opening_ends_when_its_download_is_paused() {
+    let pause = async |ben: &Device, position| {
+        ben.api().pause_file(ben.at(position)).await.unwrap();
+    };
+    assert_eq!(interrupted_opening(pause).await, None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn opening_ends_when_its_message_is_deleted() {
+    let delete = async |ben: &Device, position| {
+        ben.api().delete_message(ben.at(position)).await.unwrap();
+    };
+    let error = interrupted_opening(delete).await;
+    // The transfer is removed just before its message, and the opening may notice either.
+    assert!(
+        matches!(error, None | Some(ErrorCode::FileUnknown)),
+        "{error:?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn opening_ends_when_the_app_quits() {
+    let error = interrupted_opening(async |ben, _| ben.quit().await).await;
+    assert_eq!(error, Some(ErrorCode::Closed));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn active_files_are_only_shown_in_their_folder() {
     let scene = Scene::new().await;
