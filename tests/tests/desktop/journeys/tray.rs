@@ -4,10 +4,12 @@
 //! what the next one does.
 
 use std::fs;
+use std::iter::zip;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::ensure;
+use image::Rgb;
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::desktop::{Desktop, Keychain};
 use sealpost_tests::file_tree::{digest, write_random};
@@ -44,18 +46,22 @@ impl Computer {
 
     /// Waits until the window looks like an earlier screenshot, but for the caret and the scroll bar.
     fn until_it_looks_like(&self, earlier: &Path, name: &str) -> anyhow::Result<()> {
-        const DIFFERENT_PIXELS_MAX: usize = 150;
+        const DIFFERENT_PIXELS_MAX: usize = 60;
+        /// WebKit smooths a rounded corner slightly differently from one painting to the next.
+        const CHANNEL_NOISE_MAX: u8 = 8;
         const SCROLL_BAR_PX: u32 = 12;
         let read = |path: &Path| {
             let image = image::open(path)?;
             let width = image.width() - SCROLL_BAR_PX;
             anyhow::Ok(image.crop_imm(0, 0, width, image.height()).into_rgb8())
         };
+        let differ = |(now, earlier): &(&Rgb<u8>, &Rgb<u8>)| {
+            zip(now.0, earlier.0).any(|(now, earlier)| now.abs_diff(earlier) > CHANNEL_NOISE_MAX)
+        };
         let earlier = read(earlier)?;
         wait_until("the window to look as before", || {
             let now = read(&self.screenshot(name).ok()?).ok()?;
-            let pairs = now.pixels().zip(earlier.pixels());
-            let different = pairs.filter(|(now, earlier)| now != earlier).count();
+            let different = zip(now.pixels(), earlier.pixels()).filter(differ).count();
             (now.dimensions() == earlier.dimensions() && different <= DIFFERENT_PIXELS_MAX)
                 .then_some(())
         })
