@@ -472,11 +472,8 @@ fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
     let mut daemon = pair.start("guest", &["daemon"]);
     daemon.wait_for_type("daemon_running");
     until_saved("first");
-    let is_recorded = || {
-        pair.succeed("guest", &["files"])[0]
-            .to_string()
-            .contains("inbox/first")
-    };
+    let saved = json!([pair.path("inbox").join("first")]);
+    let is_recorded = || pair.succeed("guest", &["files"])[0]["saved"] == saved;
     blocking_until("the save is recorded", is_recorded);
     daemon.kill();
     let mut daemon = pair.start("guest", &["daemon"]);
