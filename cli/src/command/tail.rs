@@ -8,6 +8,8 @@
 mod group_changes;
 mod printed;
 
+use std::time::SystemTime;
+
 use sealpost_client::event::Event;
 use sealpost_client::profile::APP_PROFILE;
 use sealpost_client::timeline::Content;
@@ -32,6 +34,7 @@ use crate::open_group::{OpenGroup, check_not_ended, end_reason};
 use crate::report::Report;
 
 pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
+    let started = SystemTime::now();
     let group = cli.group(args.group.group.as_ref()).await?;
     let output = cli.output;
     let saver = args.save_to.as_ref().map(|path| Saver::new(&group, path));
@@ -40,7 +43,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         args,
         printed: args.after,
         messages: Printed::default(),
-        changes: GroupChanges::new(&group).await?,
+        changes: GroupChanges::new(&group, started).await?,
         check_at: None,
         marks_read: cli.profile != APP_PROFILE,
         members: None,

@@ -3,6 +3,7 @@
 //! Most of them have no event of their own, so they are found by comparing states.
 
 use std::collections::BTreeSet;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use sealpost_client::view::{self, GroupStatus, GroupView, HistoryEntry, StatusReason};
 
@@ -24,12 +25,21 @@ pub(super) struct GroupChanges<'a> {
 }
 
 impl<'a> GroupChanges<'a> {
-    /// Starts from the group's present state. Call it before receiving.
-    pub(super) async fn new(group: &'a OpenGroup<'a>) -> Result<Self, Failure> {
+    /// Starts from the group's state at `started`. Opening the profile may already have brought
+    /// changes, which are then printed like later ones.
+    pub(super) async fn new(
+        group: &'a OpenGroup<'a>,
+        started: SystemTime,
+    ) -> Result<Self, Failure> {
+        let mut known = history(group).await?;
+        let since_start = started..=SystemTime::now();
+        known.retain(|entry| {
+            !since_start.contains(&(UNIX_EPOCH + Duration::from_millis(entry.at_ms)))
+        });
         Ok(Self {
             group,
             name: group.view().await?.name,
-            entries: history(group).await?.iter().map(key).collect(),
+            entries: known.iter().map(key).collect(),
             status: None,
         })
     }
