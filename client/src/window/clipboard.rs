@@ -158,7 +158,7 @@ impl WindowSession {
 
     /// Downloads an image if need be, and decodes it. `None` if the user stops the download.
     async fn fetch_pixels(&self, args: &MessageIn) -> Result<Option<image::RgbaImage>, Error> {
-        // What is no image isn't downloaded for nothing.
+        // This check comes first, so that an unsuitable file isn't downloaded.
         image_bytes(&self.offer(args).await?)?;
         let status = self.client.groups.file_status(args.clone()).await?;
         if !status.is_readable && !status.saved.is_empty() {
