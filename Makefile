@@ -123,7 +123,7 @@ bench-wormhole: setup ## measure the wormhole endpoint beside the Python mailbox
 bench-waits: setup ## how long pairing, reconnecting and the doctor keep a person waiting; fails on a missed goal
 	@cargo build --quiet --bins --tests
 	@SEALPOST_ENFORCE_TIME_GOALS=1 SEALPOST_PROGRAMS_BUILT=1 SEALPOST_DISCOVERY=off PATH="$(CURDIR)/.tools/bin:$$PATH" \
-		cargo nextest run --profile waits --no-capture
+		cargo nextest run --profile waits --run-ignored all --no-capture
 
 # Both versions are built with the same packages, so that they share their dependencies.
 SEND_BUILD = cargo build --quiet --release --package sealpost-cli --package sealpost-relay --package sealpost-tests --features sealpost-tests/tools,sealpost-relay/vendored-openssl --bin sealpost

@@ -68,4 +68,4 @@ jobs:
       - if: runner.os == 'Windows'
         run: choco install nasm --no-progress && echo "C:\Program Files\NASM" >> "$env:GITHUB_PATH"
       - run: cargo clippy --workspace --all-targets --exclude sealpost-bench --exclude sealpost-tests -- -D warnings
-      - run: cargo test --package sealpost-protocol --package sealpost-engine --package sealpost-client --package sealpost-relay --package sealpost-cli --package sealpost --no-fail-fast
+      - run: cargo test --package sealpost-protocol --package sealpost-engine --package sealpost-client --package sealpost-relay --package sealpost-cli --package sealpost --no-fail-fast -- --include-ignored

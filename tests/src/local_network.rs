@@ -130,7 +130,7 @@ pub(crate) fn enter(set_up: &str, test: &str) -> anyhow::Result<bool> {
         .args(["--map-root-user", "--net", "--mount", "--", "sh", "-euc"])
         .arg(set_up)
         .arg(std::env::current_exe()?)
-        .args(["--exact", test, "--nocapture"])
+        .args(["--exact", test, "--include-ignored", "--nocapture"])
         .env(INSIDE, seen.path())
         .env("PATH", path)
         // The proxy of whoever runs the tests can't be reached from there.

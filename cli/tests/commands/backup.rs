@@ -96,6 +96,7 @@ fn a_backup_comes_back_in_another_profile_and_says_what_it_is_to_be_let_in_again
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restore_that_is_killed_brings_all_of_it_or_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();

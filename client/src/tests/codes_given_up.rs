@@ -218,6 +218,7 @@ enum WindowEnd {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_code_ends_with_its_window_whatever_closes_it() {
     for end in [
         WindowEnd::Removed,

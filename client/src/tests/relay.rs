@@ -196,7 +196,7 @@ async fn a_group_can_use_the_relay_of_somebody_else() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[cfg_attr(target_os = "macos", ignore = "its loopback has only 127.0.0.1")]
+#[cfg(not(target_os = "macos"))] // Its loopback has only 127.0.0.1.
 async fn a_group_follows_the_address_of_its_computer() {
     let data = tempfile::tempdir().unwrap();
     let keychain = Arc::new(MemoryStore::new());

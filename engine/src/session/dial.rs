@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[tokio::test]
-    #[cfg_attr(target_os = "macos", ignore = "its loopback has only 127.0.0.1")]
+    #[cfg(not(target_os = "macos"))] // Its loopback has only 127.0.0.1.
     async fn a_connection_that_chose_its_source_address_has_no_route() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let to = listener.local_addr().unwrap();

@@ -747,6 +747,7 @@ fn manifests_that_wait_for_the_admission_keep_their_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn who_came_and_went_is_listed_in_pages_within_a_bound_and_outlives_the_group() {
     let home = Home::new();
     let mut store = home.open();

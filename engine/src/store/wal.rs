@@ -93,6 +93,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn an_outbox_of_an_earlier_version_is_moved_in_steps_that_a_stop_only_delays() {
         const MESSAGES: u32 = 1_050;
         let folder = tempfile::tempdir().unwrap();

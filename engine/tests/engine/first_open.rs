@@ -17,6 +17,7 @@ const PROCESSES: usize = 50;
 const GROUPS: usize = 12;
 
 #[test]
+#[ignore = "slow"]
 fn groups_that_are_opened_at_once_and_first_of_all_are_all_opened() {
     if subprocess::is_child() {
         return open_all();

@@ -447,6 +447,7 @@ mod tests {
 
     /// The WAL starts over only at a moment without a reader, so reads mustn't overlap for long.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    #[ignore = "slow"]
     async fn the_log_stays_bounded_while_somebody_always_reads() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");

@@ -1,8 +1,9 @@
 //! Tests of the real app in a desktop of its own, driven by WebDriver.
 
 /// Makes the tests `NAME::chromium` and `NAME::webkit` of an `async fn NAME(Browser, LocalNetwork)`.
+/// Attributes before the name apply to both tests.
 macro_rules! in_each_browser {
-    ($journey:ident) => {
+    ($(#[$attribute:meta])* $journey:ident) => {
         mod $journey {
             use sealpost_tests::local_network::LocalNetwork;
             use sealpost_tests::phone::Browser;
@@ -17,6 +18,7 @@ macro_rules! in_each_browser {
             }
 
             #[tokio::test]
+            $(#[$attribute])*
             async fn chromium() -> anyhow::Result<()> {
                 if sealpost_tests::phone::skip_without_chromium() {
                     return Ok(());
@@ -25,6 +27,7 @@ macro_rules! in_each_browser {
             }
 
             #[tokio::test]
+            $(#[$attribute])*
             async fn webkit() -> anyhow::Result<()> {
                 run(Browser::WebKit, "webkit").await
             }

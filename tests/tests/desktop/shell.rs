@@ -258,6 +258,7 @@ async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();

@@ -206,6 +206,7 @@ fn is_read_as(typed: &str, word: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_window_and_the_command_line_pair_by_a_code_both_ways() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();
@@ -271,6 +272,7 @@ fn answer(command: &mut RunningCommand, answer: &str) -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_wrong_code_a_cancelled_one_and_a_restart_are_said_on_both_sides() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();

@@ -134,6 +134,7 @@ fn laptop_that_leaves_home_gets_its_messages_through_a_mapping() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_protocol_maps_survives_a_crash_and_unmaps() -> Result<()> {
     let Some(network) = enter("each_protocol_maps_survives_a_crash_and_unmaps")? else {
         return Ok(());
@@ -169,6 +170,7 @@ fn each_protocol_maps_survives_a_crash_and_unmaps() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mappings_return_after_the_router_restarts() -> Result<()> {
     let Some(network) = enter("mappings_return_after_the_router_restarts")? else {
         return Ok(());
@@ -188,6 +190,7 @@ fn mappings_return_after_the_router_restarts() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn doctor_names_carrier_grade_nat() -> Result<()> {
     let Some(network) = enter("doctor_names_carrier_grade_nat")? else {
         return Ok(());
@@ -211,6 +214,7 @@ fn doctor_names_carrier_grade_nat() -> Result<()> {
 
 /// Tailscale is WireGuard too, with an interface and a range of addresses of its own.
 #[test]
+#[ignore = "slow"]
 fn chosen_vpn_address_works_from_another_network() -> Result<()> {
     if sealpost_testkit::skip::without_program("wireguard-go") {
         return Ok(());

@@ -9,6 +9,7 @@ use sealpost_tests::relay_process::RelayProcess;
 use sealpost_tests::time_goal;
 
 #[test]
+#[ignore = "slow"]
 fn a_conversation_survives_every_kill() {
     let plan = Plan {
         seed: seed(),
@@ -193,6 +194,7 @@ fn moment(seed: u64, number: u64, most: Duration) -> Duration {
 /// Whichever of the two is cut off, and whenever: the same two devices end up together by
 /// what the programs themselves say is to be done.
 #[test]
+#[ignore = "slow"]
 fn two_programs_that_are_killed_while_they_pair_can_pair() {
     let (seed, relay) = (seed(), RelayProcess::start().unwrap());
     let address = relay.address().unwrap();
@@ -293,6 +295,7 @@ fn a_program_that_is_killed_while_it_closes_has_sent_what_it_said() {
 /// The data of a group is made before the request is stored in it: a few milliseconds that a kill
 /// at any moment of a whole pairing hardly ever hits.
 #[test]
+#[ignore = "slow"]
 fn a_join_that_is_killed_while_it_makes_its_data_leaves_no_empty_group() -> anyhow::Result<()> {
     let relay = RelayProcess::start()?;
     let address = relay.address()?;

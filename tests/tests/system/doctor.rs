@@ -94,6 +94,7 @@ fn at_ports(address: &str, receive: u16, push: u16) -> anyhow::Result<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_fault_of_a_network_is_named_on_both_sides_in_time() {
     let name = "doctor::each_fault_of_a_network_is_named_on_both_sides_in_time";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {

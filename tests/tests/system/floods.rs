@@ -41,6 +41,7 @@ async fn texts_and_a_removal_are_stored_for_an_offline_device_whose_inbox_is_flo
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn send_warns_and_goes_on_when_its_inbox_never_empties() {
     let relay = HostileRelay::start().await.unwrap();
     let [sender, reader] = ["sender", "reader"].map(|name| Device::new(name, name).unwrap());

@@ -154,6 +154,7 @@ fn a_relay_that_moved_is_found_again_by_both_devices() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_same_holds_without_ipv6() {
     let name = "home_network::the_same_holds_without_ipv6";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
@@ -182,6 +183,7 @@ fn a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_w
 
 /// Nobody who watches the network may take the search for a relay for an attack.
 #[test]
+#[ignore = "slow"]
 fn a_device_whose_relay_is_silent_sends_nothing_but_to_who_was_named() {
     let name = "home_network::a_device_whose_relay_is_silent_sends_nothing_but_to_who_was_named";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {

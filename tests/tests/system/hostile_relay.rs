@@ -418,6 +418,7 @@ async fn answers_that_are_none_leave_a_message_in_the_outbox() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_ack_before_its_push_is_an_invented_one() {
     let scene = Scene::new().await;
     scene.relay.answer_with(Answer::AckBeforehand);

@@ -81,27 +81,32 @@ mod first_rules {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn lose_nothing_when_requests_are_lost_and_devices_crash() {
         let account = account(Row::Plain);
         assert_eq!(account.sum.lost, 0, "{}", account.line());
     }
 
     #[test]
+    #[ignore = "slow"]
     fn lose_messages_when_the_mailbox_vanishes() {
         assert_lost_and_stuck(Row::Vanishing);
     }
 
     #[test]
+    #[ignore = "slow"]
     fn lose_messages_when_the_relay_is_restored() {
         assert_lost_and_stuck(Row::RelayRestored);
     }
 
     #[test]
+    #[ignore = "slow"]
     fn lose_messages_when_the_mailbox_vanishes_and_the_relay_is_restored() {
         assert_lost_and_stuck(Row::Both);
     }
 
     #[test]
+    #[ignore = "slow"]
     fn lose_messages_when_devices_are_restored() {
         assert_lost_and_stuck(Row::ClientsRestored);
     }

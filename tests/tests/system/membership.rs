@@ -137,6 +137,7 @@ fn leave(device: &Device) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_admissions_and_a_leave_at_the_same_time_end_in_one_list_though_all_three_are_killed() {
     let mut moments = Moments::new();
     let relay = RelayProcess::start().unwrap();

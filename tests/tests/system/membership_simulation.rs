@@ -100,6 +100,7 @@ fn a_group_in_which_most_are_removed_agrees() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_large_group_agrees() {
     assert_unbroken("big", histories() / 50);
 }
@@ -116,12 +117,14 @@ fn devices_that_are_away_for_weeks_agree_when_they_are_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_that_has_folded_its_history_agrees() {
     let account = assert_unbroken("old", histories() / 40);
     assert_eq!(account.folded, account.histories, "more than is kept");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_removed_device_brings_nobody_in_once_all_know() {
     for id in ["known", "month", "puppets", "jumps", "parents"] {
         assert_unbroken(id, histories() / 4);
@@ -129,6 +132,7 @@ fn a_removed_device_brings_nobody_in_once_all_know() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_removed_device_brings_nobody_in_through_a_pending_joiner() {
     assert_unbroken("pending", histories() / 4);
 }
@@ -147,6 +151,7 @@ fn history_forged_by_a_removed_admitter_changes_nothing() {
 /// Also for those who haven't heard yet it brings nobody in for good in most cases; it does in
 /// some, which shows that what it signs is worth something.
 #[test]
+#[ignore = "slow"]
 fn a_removed_device_lists_puppets_while_its_removal_spreads() {
     for id in ["at-once", "rogue-weeks"] {
         let account = account(id, histories() / 2);
@@ -174,6 +179,7 @@ fn the_published_rule_breaks_its_promise_in_the_same_histories() {
 /// Keeps the scenarios from getting easier: the published rule must fail at about the rates to
 /// which they were calibrated.
 #[test]
+#[ignore = "slow"]
 fn the_schedules_are_as_hard_as_the_reference() {
     let reference = [
         ("s1", 16),
@@ -228,6 +234,7 @@ fn assert_found(fault: Fault, id: &str, kind: Failure, percent: u64) -> Account 
 }
 
 #[test]
+#[ignore = "slow"]
 fn it_is_noticed_that_removals_have_no_edges() {
     let kind = Failure::NoTermination;
     assert_found(Fault::NoRemovalEdges, "s4", kind, 100);

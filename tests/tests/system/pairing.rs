@@ -386,6 +386,7 @@ fn cut_by_one(token: &str) -> &str {
 }
 
 #[test]
+#[ignore = "slow"]
 fn devices_whose_clocks_differ_pair_and_write_to_each_other() {
     const HOUR: i32 = 60;
     for minutes in [-25 * HOUR, -10, 10, 25 * HOUR] {

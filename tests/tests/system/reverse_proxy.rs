@@ -27,11 +27,13 @@ const CADDY_MAIN: &str = "{
 import site";
 
 #[test]
+#[ignore = "slow"]
 fn nginx_example_works() -> Result<()> {
     check_example("nginx", NGINX_MAIN, nginx())
 }
 
 #[test]
+#[ignore = "slow"]
 fn caddy_example_works() -> Result<()> {
     let mut caddy = Command::new("caddy");
     caddy.args(["run", "--adapter", "caddyfile", "--config", "main"]);
@@ -39,6 +41,7 @@ fn caddy_example_works() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sessions_on_the_web_port_can_be_turned_off() -> Result<()> {
     for (setting, expected) in [("true", 426), ("false", 404)] {
         let [port] = free_ports()?;

@@ -69,6 +69,7 @@ fn the_same_seed_gives_the_same_log() {
 
 /// Each mutation must cause a violation. Prints the first seed that detects it.
 #[test]
+#[ignore = "slow"]
 fn every_mutation_is_found() {
     let found: Vec<_> = Mutation::ALL
         .into_iter()

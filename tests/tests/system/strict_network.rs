@@ -157,6 +157,7 @@ fn devices_that_reach_only_a_socks_proxy_pair_talk_and_send_a_file() -> Result<(
 }
 
 #[test]
+#[ignore = "slow"]
 fn http_proxy_that_allows_only_port_443_carries_sessions() -> Result<()> {
     let Some(network) = enter("http_proxy_that_allows_only_port_443_carries_sessions")? else {
         return Ok(());
@@ -219,6 +220,7 @@ fn filter_sees_a_user_agent_and_its_refusal_is_named() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn misconfigured_reverse_proxy_is_named() -> Result<()> {
     let Some(_network) = enter("misconfigured_reverse_proxy_is_named")? else {
         return Ok(());

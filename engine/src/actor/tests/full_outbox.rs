@@ -137,6 +137,7 @@ async fn copies_for_a_removed_member_are_taken_back_in_steps() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn a_group_that_is_left_or_destroyed_takes_its_messages_back_in_steps() {
     for ends_for_all in [false, true] {
         let home = Home::new();
@@ -167,6 +168,7 @@ async fn messages_that_grew_old_together_expire_in_steps() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn what_goes_for_different_reasons_at_once_shares_the_steps() {
     let home = Home::new();
     // The first ones are in flight and young.

@@ -100,6 +100,7 @@ async fn a_restore_that_is_killed_before_it_counts_leaves_nothing_at_the_next_st
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_restore_that_is_killed_once_it_counts_is_whole_at_the_next_start() {
     let (_home, file) = backup().await;
     for step in 0..4 {
@@ -257,6 +258,7 @@ fn note_part(name: &str) -> NotePart {
 }
 
 #[test]
+#[ignore = "slow"]
 fn more_groups_than_a_backup_has_are_refused_and_leave_nothing() {
     let new = Home::new();
     let profile = new.profile();

@@ -395,6 +395,7 @@ fn what_failed_is_remembered_within_bounds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_service_has_its_turn_whatever_the_others_are_called() {
     for count in [9, 15, 64] {
         let mut finding = finding("192.168.1.20");

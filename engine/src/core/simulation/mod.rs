@@ -64,31 +64,37 @@ fn two_devices_under_every_fault() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn three_devices_under_every_fault() {
     run(100_000, 3, 0, &Faults::ALL);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_third_device_joins_under_every_fault() {
     run(200_000, 2, 1, &Faults::ALL);
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_devices_join_at_once_without_crashes() {
     run(300_000, 2, 2, &Faults::NO_CRASHES);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_leaves_under_every_fault() {
     run_each(400_000, |seed| history_with(seed, Departure::Leave));
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_is_removed_under_every_fault() {
     run_each(500_000, |seed| history_with(seed, Departure::Remove));
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_is_destroyed_under_every_fault() {
     run_each(600_000, |seed| history_with(seed, Departure::Destroy));
 }

@@ -83,6 +83,7 @@ fn has_schema(bytes: &[u8]) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
@@ -143,6 +144,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rows_between_damaged_pages_are_found() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");

@@ -71,6 +71,7 @@ fn step(store: &Store) -> Result<bool, StorageFault> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small() {
     let home = Home::new();
     let mut store = home.open();
@@ -117,6 +118,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_was_handled_goes_at_once_and_fits_in_half_a_log() {
     const HANDLED: u32 = 300_000;
     const HALF_A_LOG: u64 = 32 * 1_024 * 1_024;

@@ -44,6 +44,7 @@ async fn a_code_makes_a_wormhole_that_both_sides_find_again_after_restarts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn ten_thousand_messages_leave_an_empty_mailbox_and_small_databases() {
     const COUNT: usize = 10_000;
     let mut relay = start_relay().await;

@@ -151,6 +151,7 @@ async fn a_draft_is_kept_within_a_bound_and_over_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_log_stays_small_in_a_day_of_traffic() {
     // What is promised; what a day writes is more than the second number, and the log is never
     // larger than that.

@@ -120,6 +120,7 @@ mod tests {
 
     /// Every eleventh word with single slips at each place: the word itself, or a choice, and never another word.
     #[test]
+    #[ignore = "slow"]
     fn one_slip_never_becomes_another_word() {
         let (mut corrected, mut named, mut tried) = (0_usize, 0_usize, 0_usize);
         for word in WORDS.iter().step_by(11) {

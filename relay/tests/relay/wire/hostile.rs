@@ -195,6 +195,7 @@ fn resident_bytes() -> Option<u64> {
 
 /// Pushes whose answers are never read: the relay stops reading instead of remembering.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn pushers_that_never_read_their_answers_are_stopped_and_hold_nobody_up() {
     let relay = TestRelay::start_with(|config| {
         config.sessions.push_session = Duration::from_secs(5);

@@ -1,4 +1,8 @@
 //! When the program creates a key, and what it reports.
+//!
+//! Most of these tests need Unix, because `HOME` doesn't move the default folder on Windows.
+
+#![cfg_attr(windows, allow(unused, reason = "most helpers serve the Unix tests"))]
 
 use std::fs;
 use std::path::Path;
@@ -22,7 +26,7 @@ fn entries(folder: &Path) -> usize {
 }
 
 #[test]
-#[cfg_attr(windows, ignore = "HOME doesn't move the default folder")]
+#[cfg(unix)]
 fn a_new_key_is_announced_once_on_stderr() {
     for arguments in ["pubkey", "address --host relay.example --receive-port 1"] {
         let folder = tempfile::tempdir().unwrap();
@@ -48,7 +52,7 @@ fn a_new_key_is_announced_once_on_stderr() {
 }
 
 #[test]
-#[cfg_attr(windows, ignore = "HOME doesn't move the default folder")]
+#[cfg(unix)]
 fn no_key_is_created_beside_a_running_relay() {
     let folder = tempfile::tempdir().unwrap();
     let running = Running::start(&mut run_command(folder.path()));
@@ -70,7 +74,7 @@ fn no_key_is_created_beside_a_running_relay() {
 }
 
 #[test]
-#[cfg_attr(windows, ignore = "HOME doesn't move the default folder")]
+#[cfg(unix)]
 fn an_unused_default_key_beside_a_running_relay_gets_a_warning() {
     let folder = tempfile::tempdir().unwrap();
     let key = succeed(relay(folder.path(), 0, "pubkey"));
@@ -81,7 +85,7 @@ fn an_unused_default_key_beside_a_running_relay_gets_a_warning() {
 }
 
 #[test]
-#[cfg_attr(windows, ignore = "HOME doesn't move the default folder")]
+#[cfg(unix)]
 fn other_subcommands_and_invalid_arguments_create_nothing() {
     let folder = tempfile::tempdir().unwrap();
     for arguments in ["health", "backup copy.db", "address --host a/b"] {

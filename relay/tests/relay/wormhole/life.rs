@@ -123,6 +123,7 @@ async fn an_exchange_goes_on_after_a_restart_in_its_middle() {
 
 /// Who is slow to read has, at the relay's end, everything that others were told is stored.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn what_was_stored_before_the_end_is_sent_before_the_goodbye() {
     const BIG: usize = 6;
     let door = Door::open_with(|web| wormhole(web).rules.limits.bytes_max = 64 << 20).await;

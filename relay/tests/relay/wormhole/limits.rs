@@ -151,6 +151,7 @@ async fn a_connection_that_answers_pings_stays_and_a_silent_one_is_dropped() {
 
 /// However little of an answer is read, at some time it is too long.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_connection_that_does_not_read_is_let_go() {
     let door = Door::open_with(|web| {
         wormhole(web).times.write_max = FAIR;

@@ -151,6 +151,7 @@ async fn a_reader_that_comes_late_finds_its_answers_in_order() {
 /// One that never reads is cut with 1013, holds nobody up and gets everything when it opens the
 /// mailbox again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_reader_that_is_too_slow_is_cut_and_gets_everything_at_its_next_open() {
     const MESSAGES: usize = 24;
     let door = Door::open_with(|web| {

@@ -46,6 +46,7 @@ async fn restore(computer: &mut Computer, path: &Path) -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn restore_on_the_first_screen_is_confirmed_and_can_join_again() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -65,6 +66,7 @@ async fn restore_on_the_first_screen_is_confirmed_and_can_join_again() -> anyhow
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);

@@ -34,6 +34,7 @@ fn open_editor(computer: &Computer, file: &Path) -> anyhow::Result<OwnedProcess>
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn screenshot_is_pasted_on_another_computer_after_one_shortcut() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (laptop, _panel) = computer_with_tray().await?;

@@ -21,6 +21,7 @@ async fn see_last(computer: &Computer, text: &str) -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn paging_and_the_wheel_scroll_only_the_messages() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -61,6 +62,7 @@ async fn list_follows_new_messages_after_panels_and_a_long_draft() -> anyhow::Re
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn messages_below_the_view_are_counted_after_a_phone_has_read_them() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -85,6 +87,7 @@ async fn messages_below_the_view_are_counted_after_a_phone_has_read_them() -> an
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn typing_reaches_the_composer_after_a_panel_or_a_click_on_a_message() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -104,6 +107,7 @@ async fn typing_reaches_the_composer_after_a_panel_or_a_click_on_a_message() -> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn huge_paste_is_refused_and_the_draft_survives_a_restart() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -130,6 +134,7 @@ async fn huge_paste_is_refused_and_the_draft_survives_a_restart() -> anyhow::Res
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn context_menus_copy_delete_rename_and_paste() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -166,6 +171,7 @@ async fn context_menus_copy_delete_rename_and_paste() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn search_ignores_accents() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -180,6 +186,7 @@ async fn search_ignores_accents() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn search_finds_a_sender() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -194,6 +201,7 @@ async fn search_finds_a_sender() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn dialog_stays_visible_when_a_panel_covers_the_conversation() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -211,6 +219,7 @@ async fn dialog_stays_visible_when_a_panel_covers_the_conversation() -> anyhow::
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn keyboard_works_in_search_one_time_text_and_lock_screen() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;

@@ -105,7 +105,10 @@ async fn phone_shows_images(phone: &Phone, count: usize) -> anyhow::Result<()> {
     Ok(())
 }
 
-in_each_browser!(dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone);
+in_each_browser!(
+    #[ignore = "slow"]
+    dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone
+);
 async fn dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone(
     browser: Browser,
     network: LocalNetwork,
@@ -187,6 +190,7 @@ impl FileManager {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn picked_and_copied_files_are_saved_byte_for_byte() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) =
@@ -245,6 +249,7 @@ async fn picked_and_copied_files_are_saved_byte_for_byte() -> anyhow::Result<()>
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn pasted_text_that_is_too_long_is_sent_as_a_file() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -266,6 +271,7 @@ async fn pasted_text_that_is_too_long_is_sent_as_a_file() -> anyhow::Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn tray_sends_the_clipboard_and_a_file_after_a_preview() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = Desktop::start(Keychain::Unlocked)?;
@@ -302,6 +308,7 @@ async fn tray_sends_the_clipboard_and_a_file_after_a_preview() -> anyhow::Result
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn windows_take_and_deliver_texts_during_a_large_transfer() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mib = env::var(SIZE_VARIABLE).map_or(Ok(SIZE_MIB), |text| text.parse());

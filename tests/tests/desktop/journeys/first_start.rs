@@ -7,6 +7,7 @@ use sealpost_tests::relay_process::RelayProcess;
 use super::computer::Computer;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn enter_in_the_relay_address_starts_the_group() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let relay = RelayProcess::start()?;
@@ -19,6 +20,7 @@ async fn enter_in_the_relay_address_starts_the_group() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn phone_then_computer_take_three_clicks_each() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::first_start::phone_then_computer_take_three_clicks_each";

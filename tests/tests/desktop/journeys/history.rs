@@ -15,6 +15,7 @@ async fn invite(host: &mut Computer, group: &str) -> anyhow::Result<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn new_device_gets_the_history_and_renames_itself() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
@@ -62,6 +63,7 @@ async fn new_device_gets_the_history_and_renames_itself() -> anyhow::Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn relay_without_files_admits_a_device_without_history() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (relay, mut laptop) = (RelayProcess::start()?, Computer::start().await?);

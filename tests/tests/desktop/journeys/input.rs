@@ -261,6 +261,7 @@ impl Computer {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn click_reaches_a_moved_element_once_and_nothing_else() -> anyhow::Result<()> {
     const SCENE: &str = r#"
         window.clicked = [];

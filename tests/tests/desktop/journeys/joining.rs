@@ -85,6 +85,7 @@ async fn dropped_image_is_read() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn link_is_found_in_a_sentence() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = at_join_form().await?;
@@ -96,6 +97,7 @@ async fn link_is_found_in_a_sentence() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn join_field_has_the_focus_and_enter_connects() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop = Computer::start().await?;
@@ -108,6 +110,7 @@ async fn join_field_has_the_focus_and_enter_connects() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn unknown_flag_before_a_link_is_ignored() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let arguments = ["--new-window", &unanswered_link()];
@@ -117,6 +120,7 @@ async fn unknown_flag_before_a_link_is_ignored() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn cancelled_join_leaves_no_error_in_another_group() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop = Computer::start().await?;
@@ -138,6 +142,7 @@ async fn cancelled_join_leaves_no_error_in_another_group() -> anyhow::Result<()>
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn preselected_relay_works_after_its_host_has_let_phones_in() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
@@ -158,6 +163,7 @@ async fn preselected_relay_works_after_its_host_has_let_phones_in() -> anyhow::R
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn stopping_a_code_leaves_no_error_in_the_next_attempt() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let laptop = Computer::start().await?;
@@ -175,6 +181,7 @@ async fn stopping_a_code_leaves_no_error_in_the_next_attempt() -> anyhow::Result
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn used_code_is_reported() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let laptop = Computer::start().await?;
@@ -199,6 +206,7 @@ async fn used_code_is_reported() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn closed_invitation_is_reported_on_both_sides_and_a_new_one_works() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -295,6 +303,7 @@ pub(super) async fn join_again(host: &mut Computer, guest: &mut Computer) -> any
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn computer_that_left_joins_again_from_a_screenshot() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);

@@ -89,6 +89,7 @@ async fn reply_follows_the_edit_and_deletion_of_its_original() -> anyhow::Result
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn two_windows_confirm_react_edit_and_delete() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
@@ -165,6 +166,7 @@ async fn react(reader: &mut Computer, author: &mut Computer) -> anyhow::Result<(
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn timer_mute_and_clear_apply_to_a_group() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;

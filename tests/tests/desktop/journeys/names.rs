@@ -6,6 +6,7 @@ use super::computer::Computer;
 use super::joining::unanswered_link;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn groups_get_distinct_names_and_can_be_named_while_alone() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;
@@ -33,6 +34,7 @@ async fn groups_get_distinct_names_and_can_be_named_while_alone() -> anyhow::Res
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn first_start_by_link_asks_for_a_name() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop =
@@ -50,6 +52,7 @@ async fn first_start_by_link_asks_for_a_name() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn invisible_name_is_refused_at_its_field() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop = Computer::start().await?;

@@ -44,7 +44,10 @@ impl Opener {
     }
 }
 
-in_each_browser!(pdf_from_a_phone_opens_with_one_click);
+in_each_browser!(
+    #[ignore = "slow"]
+    pdf_from_a_phone_opens_with_one_click
+);
 async fn pdf_from_a_phone_opens_with_one_click(
     browser: Browser,
     network: LocalNetwork,

@@ -74,7 +74,10 @@ fn until_listed(device: &Device, text: &str, is_wanted: bool) -> anyhow::Result<
     })
 }
 
-in_each_browser!(phone_replies_reacts_edits_and_deletes);
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_replies_reacts_edits_and_deletes
+);
 async fn phone_replies_reacts_edits_and_deletes(
     browser: Browser,
     network: LocalNetwork,
@@ -117,7 +120,10 @@ async fn phone_replies_reacts_edits_and_deletes(
     laptop.finish().await
 }
 
-in_each_browser!(phone_forgets_what_was_deleted_or_expired_while_it_was_away);
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_forgets_what_was_deleted_or_expired_while_it_was_away
+);
 async fn phone_forgets_what_was_deleted_or_expired_while_it_was_away(
     browser: Browser,
     network: LocalNetwork,

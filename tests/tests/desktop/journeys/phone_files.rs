@@ -120,7 +120,10 @@ pub(super) async fn screenshot(
     Ok(())
 }
 
-in_each_browser!(interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off);
+in_each_browser!(
+    #[ignore = "slow"]
+    interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off
+);
 async fn interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off(
     browser: Browser,
     network: LocalNetwork,
@@ -163,7 +166,10 @@ async fn interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off(
     laptop.finish().await
 }
 
-in_each_browser!(phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch);
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch
+);
 async fn phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch(
     browser: Browser,
     network: LocalNetwork,
@@ -194,7 +200,10 @@ async fn phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch(
     laptop.finish().await
 }
 
-in_each_browser!(photo_from_a_phone_loses_its_location_in_a_group_of_one);
+in_each_browser!(
+    #[ignore = "slow"]
+    photo_from_a_phone_loses_its_location_in_a_group_of_one
+);
 async fn photo_from_a_phone_loses_its_location_in_a_group_of_one(
     browser: Browser,
     network: LocalNetwork,

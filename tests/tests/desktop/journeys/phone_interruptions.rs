@@ -37,6 +37,7 @@ const WRITE_AFTER_CLOSE: &str = r#"
 "#;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn phone_goes_on_after_webkit_has_closed_its_database() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::phone_interruptions::phone_goes_on_after_webkit_has_closed_its_database";
@@ -62,6 +63,7 @@ async fn phone_goes_on_after_webkit_has_closed_its_database() -> anyhow::Result<
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn page_in_webkits_back_forward_cache_blocks_no_other_and_resumes() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::phone_interruptions::page_in_webkits_back_forward_cache_blocks_no_other_and_resumes";
@@ -90,7 +92,10 @@ async fn page_in_webkits_back_forward_cache_blocks_no_other_and_resumes() -> any
     laptop.finish().await
 }
 
-in_each_browser!(page_over_https_opens_without_a_network);
+in_each_browser!(
+    #[ignore = "slow"]
+    page_over_https_opens_without_a_network
+);
 async fn page_over_https_opens_without_a_network(
     browser: Browser,
     network: LocalNetwork,

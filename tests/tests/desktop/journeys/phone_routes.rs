@@ -32,7 +32,10 @@ async fn until_text(phone: &Phone, text: &str) -> Result<()> {
         .map(drop)
 }
 
-in_each_browser!(phone_paired_by_name_goes_on_when_the_address_changes);
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_paired_by_name_goes_on_when_the_address_changes
+);
 async fn phone_paired_by_name_goes_on_when_the_address_changes(
     browser: Browser,
     network: LocalNetwork,
@@ -85,7 +88,10 @@ async fn phone_paired_by_name_goes_on_when_the_address_changes(
     laptop.finish().await
 }
 
-in_each_browser!(phone_paired_through_a_server_needs_no_route_to_its_computer);
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_paired_through_a_server_needs_no_route_to_its_computer
+);
 async fn phone_paired_through_a_server_needs_no_route_to_its_computer(
     browser: Browser,
     network: LocalNetwork,

@@ -35,7 +35,10 @@ fn until_copied_to(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
     Ok(())
 }
 
-in_each_browser!(thirty_photos_reach_a_folder_with_no_click_and_one_notification);
+in_each_browser!(
+    #[ignore = "slow"]
+    thirty_photos_reach_a_folder_with_no_click_and_one_notification
+);
 async fn thirty_photos_reach_a_folder_with_no_click_and_one_notification(
     browser: Browser,
     network: LocalNetwork,
@@ -86,7 +89,10 @@ async fn thirty_photos_reach_a_folder_with_no_click_and_one_notification(
     laptop.window.close()
 }
 
-in_each_browser!(sixteen_photos_are_one_album_in_their_order);
+in_each_browser!(
+    #[ignore = "slow"]
+    sixteen_photos_are_one_album_in_their_order
+);
 async fn sixteen_photos_are_one_album_in_their_order(
     browser: Browser,
     network: LocalNetwork,

@@ -8,6 +8,7 @@ use super::computer::Computer;
 use super::input::WHEEL_DOWN;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn allowed_group_uses_a_private_relay_until_it_is_revoked() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut owner, mut friend) = (Computer::start().await?, Computer::start().await?);

@@ -5,6 +5,7 @@ use sealpost_tests::local_network::{LocalNetwork, ip};
 use super::computer::Computer;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn relay_that_returns_at_its_address_has_not_moved() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::relay::relay_that_returns_at_its_address_has_not_moved";
@@ -50,6 +51,7 @@ async fn relay_that_returns_at_its_address_has_not_moved() -> anyhow::Result<()>
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
@@ -81,6 +83,7 @@ async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn relay_says_why_it_is_not_reachable_from_outside() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::relay::relay_says_why_it_is_not_reachable_from_outside";
@@ -101,6 +104,7 @@ async fn relay_says_why_it_is_not_reachable_from_outside() -> anyhow::Result<()>
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn proxy_is_typed_checked_and_removed_in_the_settings() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;

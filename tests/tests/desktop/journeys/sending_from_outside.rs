@@ -16,6 +16,7 @@ const MENU_ENTRY: &str =
     include_str!("../../../../packaging/app/file-managers/sealpost-send.desktop");
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn three_files_are_sent_by_a_file_managers_menu_and_enter() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop = Desktop::start(Keychain::Unlocked)?;
@@ -55,6 +56,7 @@ async fn three_files_are_sent_by_a_file_managers_menu_and_enter() -> anyhow::Res
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn dropped_link_becomes_text_with_its_escapes() -> anyhow::Result<()> {
     const LINK: &str = "https://example.org/a%2Fb?q=caf%C3%A9%20noir";
     let _turn = crate::ONE_AT_A_TIME.lock().await;

@@ -69,6 +69,7 @@ impl Computer {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn draft_scroll_position_and_attachment_outlive_the_web_view() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = Desktop::start(Keychain::Unlocked)?;

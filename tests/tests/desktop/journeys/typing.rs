@@ -10,6 +10,7 @@ use sealpost_tests::process::wait_until;
 use super::computer::{Computer, LOOPBACK};
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn letter_shortcuts_work_in_a_russian_layout() -> anyhow::Result<()> {
     // The X key codes of the keys that are F and J in an American layout.
     const F: &str = "41";
@@ -33,6 +34,7 @@ async fn letter_shortcuts_work_in_a_russian_layout() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn misspelt_word_is_underlined() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut desktop = Desktop::start(Keychain::Unlocked)?;

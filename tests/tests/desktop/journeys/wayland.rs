@@ -70,6 +70,7 @@ impl Computer {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn clipboard_and_files_travel_on_wayland() -> anyhow::Result<()> {
     if sealpost_testkit::skip::without_namespaces() {
         return Ok(());

@@ -55,6 +55,7 @@ async fn until_zoom(window: &AppWindow, percent: u16) -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_maximised_window_stays_so_through_hidden_starts() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();

@@ -34,6 +34,7 @@ async fn a_locked_keychain_is_named_and_tried_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() {
     /// As long as a person looks at a question before closing it.
     const A_LOOK: Duration = Duration::from_secs(1);
@@ -69,6 +70,7 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are_back() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();

@@ -18,6 +18,7 @@ const LAST_TEXT_IS: &str = "return [...document.querySelectorAll('[data-testid=\
 const TAKE_FOCUS_AWAY: &str = "document.activeElement?.blur()";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_click_leads_out_of_hiding_off_the_task_bar_and_through_a_dialog() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
@@ -58,6 +59,7 @@ async fn a_click_leads_out_of_hiding_off_the_task_bar_and_through_a_dialog() {
 
 /// Like GNOME's, it tells of a click only to the connection that showed the notification.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_click_in_dunst_brings_the_window_back() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;

@@ -56,6 +56,7 @@ async fn the_renderer_that_the_app_chooses_draws_and_imitates_no_graphics_card()
 
 /// Without a graphics card the other renderer is the first, so the app is shown the sign of one.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_page_that_the_first_renderer_does_not_draw_is_drawn_by_the_other() {
     const WITH_CARD: &str = r#"
         set -e

@@ -13,6 +13,7 @@ const IS_RENAMED: &str =
     "return document.querySelector('[data-testid=group]').innerText.includes('Renamed')";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_request_to_join_stays_in_sight_when_something_else_changes() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;

@@ -13,6 +13,7 @@ use super::push_rubbish;
 use super::stage::{Stage, admit};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked)?;

@@ -19,6 +19,7 @@ const SAYS: &str = "return document.querySelector(`[data-testid=\"${arguments[0]
      && document.querySelector('[data-testid=\"connection\"]')?.dataset.state === 'disconnected'";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn what_waits_for_a_relay_outlives_a_kill_and_goes_once_it_is_on() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();

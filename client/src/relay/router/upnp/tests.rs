@@ -55,7 +55,7 @@ const ROUTER: &str = "127.0.0.1";
 const ONLINE: &str = "/Connected/203.0.113.9";
 
 #[tokio::test]
-#[cfg_attr(target_os = "macos", ignore = "its loopback has only 127.0.0.1")]
+#[cfg(not(target_os = "macos"))] // Its loopback has only 127.0.0.1.
 async fn search_outlasts_answers_that_are_not_the_routers_wan_device() {
     let other = "127.0.0.2";
     let (access_point, router) = (

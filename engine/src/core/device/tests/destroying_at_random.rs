@@ -217,6 +217,7 @@ fn stores() -> Vec<Store> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_that_is_destroyed_while_it_changes_is_destroyed_everywhere() {
     let stores = stores();
     let (mut destroyed, mut joined, mut left) = (0, 0, 0);

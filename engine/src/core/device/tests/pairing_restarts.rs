@@ -275,6 +275,7 @@ fn pairing_survives_a_restart_of_either_side_at_every_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pairing_survives_two_restarts_at_any_two_steps() {
     let (commits, _) = run(&[]);
     for first in 1..=commits {

@@ -373,6 +373,7 @@ fn rows_tell_how_far_they_are() {
 
 /// Crashes both machines at every point, and restarts them from what was committed.
 #[test]
+#[ignore = "slow"]
 fn a_crash_at_any_line_loses_nothing_and_shows_nothing_twice() {
     let points = {
         let mut rig = Rig::stopped();

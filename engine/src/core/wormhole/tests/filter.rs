@@ -69,6 +69,7 @@ fn too_many_held_messages_are_dropped_and_fetched_again() {
 /// What fills the gap doesn't come, and behind it is more than can be held: by count, and by
 /// bytes. What is behind it comes all the same, and what is missing is said, once.
 #[test]
+#[ignore = "slow"]
 fn more_than_can_be_held_behind_a_gap_comes_and_the_gap_is_said() {
     let long = timing::HELD_BYTES_MAX / 4;
     for (count, bytes) in [(timing::HELD_MESSAGES_MAX * 2 + 500, 1), (7, long)] {

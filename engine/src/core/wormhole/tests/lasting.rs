@@ -339,6 +339,7 @@ fn an_unwelcome_puts_it_off_and_ends_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn too_much_that_the_peer_has_not_fetched_is_refused_and_not_lost() {
     let (mut door, mut a, mut b) = lasting();
     b.lose(&mut door, 0);
