@@ -13,6 +13,8 @@ fn main() -> io::Result<()> {
     let folder = PathBuf::from(home).join(PAGE);
     let mut files = Vec::new();
     list(&folder, &mut files)?;
+    // The README only tells developers that the folder is generated.
+    files.retain(|file| !file.ends_with("README.md"));
     files.sort();
     let mut table = "const FILES: &[File] = &[\n".to_owned();
     for file in files {

@@ -13,6 +13,11 @@ const REFERRERS: Record<string, string> = {
   "page.css": "index.html",
   "cross.svg": "page.css",
 };
+const README = `# Generated files
+
+Don't edit this folder. \`npm run build:phone\` generates it from \`ui/phone\`, and a test checks that
+the two match. The relay embeds and serves every file here except this one.
+`;
 
 /** Works on the written files, because those of `public/` aren't part of the bundle. */
 export function offlinePage(): Plugin {
@@ -36,4 +41,6 @@ function stamp(folder: string): void {
 
   const files = names.filter((name) => name !== WORKER).map((name) => [url(name), integrity(name)]);
   replace(WORKER, "__BUILD__", JSON.stringify({ version, files: Object.fromEntries(files) } satisfies Build));
+  // Written last, because it belongs neither to the version nor to the cache.
+  writeFileSync(join(folder, "README.md"), README);
 }

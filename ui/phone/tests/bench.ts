@@ -66,7 +66,7 @@ async function watchFor(phone: TestPhone, screens: string): Promise<void> {
 }
 
 it("weighs at most 94 KiB", () => {
-  const sizes = readdirSync(PAGE).map((name) => [name, gzipSync(readFileSync(`${PAGE}${name}`), { level: 9 }).length] as const);
+  const sizes = readdirSync(PAGE).filter((name) => name !== "README.md").map((name) => [name, gzipSync(readFileSync(`${PAGE}${name}`), { level: 9 }).length] as const);
   const total = sizes.reduce((sum, [, size]) => sum + size, 0);
   tell("gzip, all files", `${total} bytes (${sizes.map(([name, size]) => `${name} ${size}`).join(", ")})`);
   expect(total).toBeLessThanOrEqual(94 * 1024);
