@@ -1,4 +1,4 @@
-//! `make bench-idle`: the relay's cost with idle devices, a burst of connects and a full store.
+//! `make bench NAME=idle`: the relay's cost with idle devices, a burst of connects and a full store.
 //!
 //! Each part starts the real relay program on an empty folder and measures it from outside:
 //! memory and CPU time from the kernel, and file sizes from the disk. A session's memory is the
@@ -43,7 +43,7 @@ pub fn run() -> Result<()> {
     let relay = folder.join("sealpost-relay");
     ensure!(
         relay.exists(),
-        "{} is missing; `make bench-idle` builds it",
+        "{} is missing; `make bench NAME=idle` builds it",
         relay.display()
     );
     let runtime = tokio::runtime::Runtime::new()?;

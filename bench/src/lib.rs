@@ -1,13 +1,13 @@
-//! The relay's benchmarks. Results are in `docs/performance.md`.
+//! Sealpost's benchmarks. `make bench NAME=…` runs one, and `docs/performance.md` has the results.
+//!
+//! Each benchmark is a program in `src/bin`, which `scripts/bench` builds and runs. This library
+//! holds the larger benchmarks of the relay, and the code that several programs share.
 
 mod figures;
-
 pub mod idle;
-
 mod knobs;
-
 pub mod link;
-
+pub mod open_relay;
 pub mod queue;
-
+pub mod session;
 pub mod wormhole;

@@ -1,4 +1,4 @@
-//! `make bench-link`: compares the relay's phone mailboxes with etcd in one run.
+//! `make bench NAME=link`: compares the relay's phone mailboxes with etcd in one run.
 //!
 //! Both servers are children of this process, with their data on the measured disk. `ROUNDS` and
 //! `SECONDS_EACH` set the length of the run.

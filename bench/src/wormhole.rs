@@ -1,4 +1,4 @@
-//! `make bench-wormhole`: compares the relay with the Python mailbox server in one run.
+//! `make bench NAME=wormhole`: compares the relay with the Python mailbox server in one run.
 //!
 //! Both servers are children of this process, with their databases on the measured disk. `ROUNDS`
 //! and `SECONDS_EACH` set the length of the run.

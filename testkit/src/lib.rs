@@ -3,6 +3,7 @@
 //! | need | use |
 //! |---|---|
 //! | a relay in this process | [`TestRelay`] |
+//! | engines in this process, and pairing them | [`devices`] |
 //! | a wall clock that the test moves | [`TestClock`] |
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
@@ -21,6 +22,7 @@
 //! for example, but must implement `crate::clock::Clock` for [`TestClock`] themselves.
 
 mod clock;
+pub mod devices;
 mod log;
 mod relay;
 pub mod skip;

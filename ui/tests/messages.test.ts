@@ -111,7 +111,7 @@ describe("a list of 10,000 messages", () => {
     }
   });
 
-  // How long a key takes meanwhile is measured in the real app, by `make bench-app`.
+  // How long a key takes meanwhile is measured in the real app, by `make bench NAME=app`.
   itFull("takes every key while 2,000 messages arrive, and draws only those in sight", async () => {
     const page = await openMany();
     await at(page, "composer").focus();

@@ -3,9 +3,9 @@
 
 use std::process::ExitCode;
 
-use sealpost_tests::cluster::Cluster;
-use sealpost_tests::relay_process::FILES_ON;
-use sealpost_tests::terminal::{conclude, say};
+use sealpost_tests::fixtures::cluster::Cluster;
+use sealpost_tests::fixtures::relay_process::FILES_ON;
+use sealpost_tests::fixtures::terminal::{conclude, say};
 use tokio::signal::unix::{SignalKind, signal};
 
 #[tokio::main(flavor = "current_thread")]

@@ -7,10 +7,10 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
-use sealpost_tests::conversation::{Plan, run};
-use sealpost_tests::delivery_account::Tally;
-use sealpost_tests::program::Program;
-use sealpost_tests::terminal::{conclude, narrator, seed_of_clock};
+use sealpost_tests::fixtures::conversation::{Plan, run};
+use sealpost_tests::fixtures::delivery_account::Tally;
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::terminal::{conclude, narrator, seed_of_clock};
 
 fn main() -> ExitCode {
     conclude("demo", demonstrate(), Tally::is_exact)

@@ -5,9 +5,9 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use sealpost_tests::kept_data::keep;
-use sealpost_tests::program::{Program, target_folder};
-use sealpost_tests::terminal::conclude;
+use sealpost_tests::fixtures::kept_data::keep;
+use sealpost_tests::fixtures::program::{Program, target_folder};
+use sealpost_tests::fixtures::terminal::conclude;
 
 fn main() -> ExitCode {
     let kept = programs().and_then(|programs| keep(&programs));

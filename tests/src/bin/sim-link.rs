@@ -8,8 +8,8 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use anyhow::{Context as _, bail};
-use sealpost_tests::link_simulation::{Row, Rules, run_many};
-use sealpost_tests::terminal::say;
+use sealpost_tests::fixtures::terminal::say;
+use sealpost_tests::simulations::link::{Row, Rules, run_many};
 
 fn main() -> ExitCode {
     match simulate() {

@@ -11,10 +11,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
-use sealpost_tests::membership_simulation::{
+use sealpost_tests::fixtures::terminal::say;
+use sealpost_tests::simulations::membership::{
     Account, Fault, Rule, SCENARIOS, Scenario, Standing, run, run_told,
 };
-use sealpost_tests::terminal::say;
 
 /// The share of a scenario's time that the published rule gets: its rates are no small ones.
 const PUBLISHED_SHARE: u32 = 12;

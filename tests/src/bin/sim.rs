@@ -13,8 +13,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
-use sealpost_tests::terminal::say;
-use sealpost_tests::{receipt_simulation, simulation, transfer_simulation};
+use sealpost_tests::fixtures::terminal::say;
+use sealpost_tests::simulations::{delivery, receipt, transfer};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -50,9 +50,9 @@ const SIMULATIONS: [Simulation; 3] = [
         weight: 8,
         run: |seed, is_logged| {
             let run = if is_logged {
-                simulation::run_logged
+                delivery::run_logged
             } else {
-                simulation::run
+                delivery::run
             };
             let history = run(seed);
             Outcome {
@@ -67,9 +67,9 @@ const SIMULATIONS: [Simulation; 3] = [
         weight: 1,
         run: |seed, is_logged| {
             let run = if is_logged {
-                transfer_simulation::run_logged
+                transfer::run_logged
             } else {
-                transfer_simulation::run
+                transfer::run
             };
             let history = run(seed);
             Outcome {
@@ -83,7 +83,7 @@ const SIMULATIONS: [Simulation; 3] = [
         name: "receipts",
         weight: 1,
         run: |seed, _| {
-            let history = receipt_simulation::run(seed);
+            let history = receipt::run(seed);
             Outcome {
                 steps: history.steps,
                 violation: history.violation,
@@ -152,7 +152,7 @@ fn simulate() -> anyhow::Result<u64> {
 
 /// Whether receipts add at most a fifth to the pushes of a burst in a full group.
 fn is_burst_cheap() -> bool {
-    let Some((copies, others)) = receipt_simulation::burst(32, 100, 100) else {
+    let Some((copies, others)) = receipt::burst(32, 100, 100) else {
         say("burst: not all messages were confirmed");
         return false;
     };

@@ -8,10 +8,10 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use sealpost_tests::program::Program;
-use sealpost_tests::soak::{Plan, run, run_cluster};
-use sealpost_tests::stream_account::StreamTally;
-use sealpost_tests::terminal::{conclude, narrator, seed_of_clock};
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::soak::{Plan, run, run_cluster};
+use sealpost_tests::fixtures::stream_account::StreamTally;
+use sealpost_tests::fixtures::terminal::{conclude, narrator, seed_of_clock};
 
 fn main() -> ExitCode {
     conclude("soak", soak(), StreamTally::is_exact)

@@ -5,7 +5,7 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::process::{Command, Output};
 
-use sealpost_tests::program::{Program, listed_subcommands};
+use sealpost_tests::fixtures::program::{Program, listed_subcommands};
 
 use crate::version::Version::{self, New, Old};
 

@@ -2,7 +2,7 @@
 
 use std::thread;
 
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::program::Program;
 
 use crate::interface::commands;
 use crate::scenario;

@@ -1,7 +1,7 @@
 //! Old and new devices together, on an old and on a new relay.
 
-use sealpost_tests::device_process::{Device, admit, pair};
-use sealpost_tests::kept_data::{keep_wormhole, link};
+use sealpost_tests::fixtures::device_process::{Device, admit, pair};
+use sealpost_tests::fixtures::kept_data::{keep_wormhole, link};
 use serde_json::Value;
 
 use crate::version::Version::{self, New, Old};

@@ -10,7 +10,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 
 use sealpost_protocol::wormhole::code::WormholeCode;
-use sealpost_tests::device_process::{Device, pair};
+use sealpost_tests::fixtures::device_process::{Device, pair};
 
 use crate::transcript::Transcript;
 use crate::version::{PROFILE, Relay};

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::program::Program;
 
 use crate::version::Version;
 

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use rusqlite::Connection;
 use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
 use sealpost_engine::profile::{Profile, database_path};
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::kept_data::{
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::kept_data::{
     GROUP, NOTES, PASSPHRASE, UnderWay, back_up, contains, keep_wormhole, link, receive, texts,
 };
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::program::Program;
 use serde_json::Value;
 
 use crate::mixed::{exchange, exchange_by_link_and_wormhole};

@@ -6,7 +6,7 @@ use std::panic::Location;
 use std::process::ExitStatus;
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
 use serde_json::Value;
 
 use crate::version::Version;

@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
-use sealpost_tests::cluster::wait_for_readiness;
-use sealpost_tests::device_process::{Device, RunningCommand};
-use sealpost_tests::port::free_ports;
-use sealpost_tests::program::Program;
-use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::port::free_ports;
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
 
 /// Names the directory in which `scripts/compat` has built the release.
 const RELEASE_VARIABLE: &str = "SEALPOST_COMPAT_RELEASE";

@@ -5,8 +5,8 @@
 macro_rules! in_each_browser {
     ($(#[$attribute:meta])* $journey:ident) => {
         mod $journey {
-            use sealpost_tests::local_network::LocalNetwork;
-            use sealpost_tests::phone::Browser;
+            use sealpost_tests::fixtures::local_network::LocalNetwork;
+            use sealpost_tests::fixtures::phone::Browser;
 
             async fn run(browser: Browser, name: &str) -> anyhow::Result<()> {
                 let _turn = crate::ONE_AT_A_TIME.lock().await;
@@ -20,7 +20,7 @@ macro_rules! in_each_browser {
             #[tokio::test]
             $(#[$attribute])*
             async fn chromium() -> anyhow::Result<()> {
-                if sealpost_tests::phone::skip_without_chromium() {
+                if sealpost_tests::fixtures::phone::skip_without_chromium() {
                     return Ok(());
                 }
                 run(Browser::Chromium, "chromium").await

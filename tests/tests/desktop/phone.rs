@@ -10,12 +10,12 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
 use sealpost_testkit::tier::is_full_tier;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::local_network::{COMPUTER, LocalNetwork};
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::program::{Program, target_folder};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::local_network::{COMPUTER, LocalNetwork};
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::program::{Program, target_folder};
 use serde_json::{Value, json};
 
 /// Every text of the list, in order.

@@ -21,12 +21,12 @@ use anyhow::{Context as _, ensure};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::relay_session::RelaySession;
-use sealpost_tests::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::relay_session::RelaySession;
+use sealpost_tests::fixtures::session_bus::{NotificationServer, TrayHost};
 use serde_json::{Value, json};
 
 use stage::{HAS_FOCUS, INVITATION_IS, Stage, pair};
@@ -67,7 +67,7 @@ async fn tray_and_notifications_lead_to_the_right_place() {
     let app = window.app_id();
     tray.choose("Quit").unwrap();
     wait_until("the end of the app", || {
-        (!sealpost_tests::process::is_alive(app)).then_some(())
+        (!sealpost_tests::fixtures::process::is_alive(app)).then_some(())
     })
     .unwrap();
 }

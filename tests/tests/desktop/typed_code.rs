@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use sealpost_protocol::wormhole::WormholeCode;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::{Device, RunningCommand};
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::program::{Program, target_folder};
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::program::{Program, target_folder};
+use sealpost_tests::fixtures::time_goal;
 use serde_json::{Value, json};
 
 /// The four words of a window, once they are there.

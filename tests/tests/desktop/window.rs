@@ -16,11 +16,11 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use sealpost_testkit::tier::by_tier;
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::log_canary::LogCanary;
-use sealpost_tests::program::{Program, target_folder};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::log_canary::LogCanary;
+use sealpost_tests::fixtures::program::{Program, target_folder};
 use serde_json::{Value, json};
 
 /// Messages that each person writes in each of the three parts.

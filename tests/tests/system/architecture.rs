@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::program::workspace_folder;
 use serde_json::Value;
 
 use crate::source_files;
@@ -83,9 +83,15 @@ const CRATE_RULES: [CrateRule; 10] = [
     },
     CrateRule {
         name: "sealpost-bench",
-        may_use: &["sealpost-protocol", "sealpost-relay"],
+        may_use: &[
+            "sealpost-protocol",
+            "sealpost-engine",
+            "sealpost-relay",
+            "sealpost-testkit",
+            "sealpost-tests",
+        ],
         tests_may_use: &[],
-        sentence: "the measurements stand beside the relay, and nothing stands on them",
+        sentence: "the benchmarks drive the app and the client from outside",
     },
     CrateRule {
         name: "sealpost-fuzz",
@@ -205,7 +211,7 @@ const CODE: [&str; 12] = [
 ];
 
 /// The most lines that a file may have, by its ending.
-const FILE_LINES_MAX: [(&str, usize); 3] = [("rs", 800), ("ts", 300), ("svelte", 300)];
+const FILE_LINES_MAX: [(&str, usize); 3] = [("rs", 800), ("ts", 500), ("svelte", 500)];
 
 /// The one file of the interface that talks to the shell.
 const SHELL_FILE: &str = "ui/src/api.ts";

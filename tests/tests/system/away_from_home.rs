@@ -6,11 +6,11 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use sealpost_tests::device_process::{Device, RunningCommand, admit};
-use sealpost_tests::internet::{HOME, HOSTS, Internet, MappingDaemon};
-use sealpost_tests::local_network::shell;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
+use sealpost_tests::fixtures::internet::{HOME, HOSTS, Internet, MappingDaemon};
+use sealpost_tests::fixtures::local_network::shell;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::time_goal;
 use serde_json::{Value, json};
 
 /// How long a device may take to have its messages in another network.

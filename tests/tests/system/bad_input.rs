@@ -10,10 +10,10 @@ use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use sealpost_tests::device_process::{Device, RunningCommand};
-use sealpost_tests::port::free_ports;
-use sealpost_tests::process::wait_until;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::port::free_ports;
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 /// A user who owns nothing, for what root may do anywhere.
 const NOBODY: u32 = 65_534;

@@ -4,9 +4,9 @@
 //! with the most verbose logs; afterwards the logs are searched for every text, name, key,
 //! token and address that was used. The app's log is searched by the window test.
 
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::log_canary::LogCanary;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::log_canary::LogCanary;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 const TEXTS: [&str; 3] = ["canary text one", "canary text two", "canary text three"];
 

@@ -17,14 +17,14 @@ use anyhow::{bail, ensure};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::wait::{TIMEOUT, within};
-use sealpost_tests::cluster::{Cluster, member};
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::postgres::{PASSWORD, Postgres};
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
-use sealpost_tests::relay_session::RelaySession;
-use sealpost_tests::soak::{Plan, run_cluster};
+use sealpost_tests::fixtures::cluster::{Cluster, member};
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::postgres::{PASSWORD, Postgres};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::relay_session::RelaySession;
+use sealpost_tests::fixtures::soak::{Plan, run_cluster};
 
 fn key() -> NoiseSecret {
     NoiseSecret::from_bytes([7; 32])

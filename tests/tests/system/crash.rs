@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
-use sealpost_tests::conversation::{Plan, run};
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::relay_process::RelayProcess;
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::conversation::{Plan, run};
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::time_goal;
 
 #[test]
 #[ignore = "slow"]

@@ -6,9 +6,9 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use sealpost_tests::device_process::{Device, Outcome};
-use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS};
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::device_process::{Device, Outcome};
+use sealpost_tests::fixtures::home_network::{HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS};
+use sealpost_tests::fixtures::time_goal;
 use serde_json::Value;
 
 /// How long the doctor may take, whatever is wrong.

@@ -11,7 +11,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use regex::Regex;
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::program::workspace_folder;
 
 use self::page::Page;
 use crate::source_files::files;

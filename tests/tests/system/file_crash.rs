@@ -14,12 +14,12 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::transfer::{TransferAccess, TransferSeed};
 use sealpost_testkit::tier::{by_tier, number_from};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::counting_proxy::CountingProxy;
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::file_tree::{digest, names_in, write_random};
-use sealpost_tests::process::wait_until;
-use sealpost_tests::relay_process::{FILES_ON, RelayProcess};
-use sealpost_tests::terminal::say;
+use sealpost_tests::fixtures::counting_proxy::CountingProxy;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::file_tree::{digest, names_in, write_random};
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::terminal::say;
 use tempfile::TempDir;
 
 const MIB: u64 = 1 << 20;

@@ -1,12 +1,12 @@
-//! Floods don't keep members from talking. `make bench-flood` times the same scenarios.
+//! Floods don't keep members from talking. `make bench NAME=flood` times the same scenarios.
 
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::tier::by_tier;
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::flood::scenarios::{
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::flood::scenarios::{
     burst_of_texts, remove_flooding_member, talk_among_strangers,
 };
-use sealpost_tests::hostile_relay::HostileRelay;
+use sealpost_tests::fixtures::hostile_relay::HostileRelay;
 
 /// The strangers' sessions fill both ports.
 #[tokio::test(flavor = "multi_thread")]

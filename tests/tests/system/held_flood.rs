@@ -6,8 +6,8 @@ use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
 use sealpost_testkit::{TestClock, TestRelay, wait};
-use sealpost_tests::engine_device::EngineDevice;
-use sealpost_tests::relay_session::RelaySession;
+use sealpost_tests::fixtures::engine_device::EngineDevice;
+use sealpost_tests::fixtures::relay_session::RelaySession;
 
 const START_MS: u64 = 1_790_812_800_000;
 const INBOX_BLOBS_MAX: u64 = 300;

@@ -5,10 +5,12 @@
 
 use std::time::{Duration, Instant};
 
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, RELAY_HOST};
-use sealpost_tests::local_network::ip;
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::home_network::{
+    HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, RELAY_HOST,
+};
+use sealpost_tests::fixtures::local_network::ip;
+use sealpost_tests::fixtures::time_goal;
 
 /// The relay's address elsewhere, and that of what leads on from there, to nobody.
 const RELAY_AWAY: &str = "10.99.0.20";

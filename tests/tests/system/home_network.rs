@@ -8,14 +8,16 @@ use std::str::FromStr as _;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, RELAY_ADDRESS};
-use sealpost_tests::home_traffic::Destination;
-use sealpost_tests::process::wait_until;
-use sealpost_tests::program::Program;
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::home_network::{
+    HOSTS, HomeNetwork, HomeRelay, OWN_ADDRESS, RELAY_ADDRESS,
+};
+use sealpost_tests::fixtures::home_traffic::Destination;
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::time_goal;
 use serde_json::Value;
 
 /// The address that the relay's computer has later.

@@ -15,7 +15,7 @@ use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{BoxFuture, Engine, OpenOptions};
 use sealpost_protocol::frame::Refusal;
 use sealpost_testkit::wait::until_async;
-use sealpost_tests::hostile_relay::{Answer, Disturbance, HostileRelay};
+use sealpost_tests::fixtures::hostile_relay::{Answer, Disturbance, HostileRelay};
 
 /// Looks of [`until_async`] between two attempts to connect, about a second.
 const LOOKS_PER_RECONNECT: u32 = 200;

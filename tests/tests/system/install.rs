@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use sealpost_tests::program::{Program, workspace_folder};
+use sealpost_tests::fixtures::program::{Program, workspace_folder};
 
 const INSTALL: &str = r#""$INSTALL" --from "$PROGRAMS""#;
 

@@ -3,13 +3,13 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_tests::counting_proxy::CountingProxy;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::kept_data::{
+use sealpost_tests::fixtures::counting_proxy::CountingProxy;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::kept_data::{
     GROUP, KEPT_FILE, KeptData, KeptFile, NOTES, PASSPHRASE, UNFINISHED_FILE, contains, receive,
     texts,
 };
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::Value;
 
 #[test]

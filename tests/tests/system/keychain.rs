@@ -1,8 +1,8 @@
 //! The command-line client and a real Secret Service.
 
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 #[test]
 fn keys_are_in_the_keychain_where_there_is_one_and_never_made_anew() {

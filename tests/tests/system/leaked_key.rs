@@ -2,11 +2,11 @@
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_tests::cluster::wait_for_readiness;
-use sealpost_tests::device_process::{Device, admit};
-use sealpost_tests::kept_data::texts;
-use sealpost_tests::postgres::Postgres;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::device_process::{Device, admit};
+use sealpost_tests::fixtures::kept_data::texts;
+use sealpost_tests::fixtures::postgres::Postgres;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::json;
 
 use crate::away_from_home::Desktop;

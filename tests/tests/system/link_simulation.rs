@@ -4,7 +4,7 @@
 //! `make sim-link` runs for long.
 
 use sealpost_testkit::tier::number_from;
-use sealpost_tests::link_simulation::{Account, Row, Rules, run_many};
+use sealpost_tests::simulations::link::{Account, Row, Rules, run_many};
 
 use crate::histories::Histories;
 

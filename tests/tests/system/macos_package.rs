@@ -1,6 +1,6 @@
 //! The settings of the dmg, which only a Mac can build.
 
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::program::workspace_folder;
 
 fn read(path: &str) -> String {
     std::fs::read_to_string(workspace_folder().join(path)).expect("a file of the repository")

@@ -10,9 +10,9 @@
 use std::time::{Duration, Instant};
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::relay_process::RelayProcess;
-use sealpost_tests::stepped_clock::DAY;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::stepped_clock::DAY;
 use serde_json::{Value, json};
 
 /// The moments of the kills: from a fixed seed, or from `SEALPOST_MEMBERSHIP_SEED`.

@@ -3,7 +3,7 @@
 //! `SEALPOST_HISTORIES=n` sets how many histories of the common scenarios are run, and large
 //! groups accordingly. `make sim-membership` runs for long.
 
-use sealpost_tests::membership_simulation::{
+use sealpost_tests::simulations::membership::{
     Account, Admission, Failure, Fault, Rule, Scenario, Standing, Traffic, run, run_many, run_told,
 };
 

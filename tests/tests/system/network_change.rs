@@ -9,10 +9,12 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::home_network::{HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS, RELAY_HOST};
-use sealpost_tests::process::wait_until;
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::home_network::{
+    HOSTS, HomeNetwork, HomeRelay, RELAY_ADDRESS, RELAY_HOST,
+};
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::time_goal;
 
 /// How long a device may take to be back once its link is.
 const BACK_MAX: Duration = Duration::from_secs(10);

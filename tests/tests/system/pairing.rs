@@ -1,9 +1,9 @@
 //! Pairing through two real programs: what each side says when it doesn't go as it should,
 //! and how it goes on from there.
 
-use sealpost_tests::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::process::wait_until;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::Value;
 
 /// A device with a group of its own on the relay.

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::program::workspace_folder;
 use serde_json::Value;
 
 use crate::source_files;

@@ -5,7 +5,7 @@
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::extension::Rejection;
 use sealpost_testkit::{TestRelay, wait};
-use sealpost_tests::engine_device::EngineDevice;
+use sealpost_tests::fixtures::engine_device::EngineDevice;
 
 const TOKEN_NAME: &str = "Family";
 

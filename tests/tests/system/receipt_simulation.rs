@@ -1,7 +1,7 @@
 //! Receipts on a relay that loses blobs. `make sim` runs further seeds.
 
 use sealpost_testkit::tier::by_tier;
-use sealpost_tests::receipt_simulation::{burst, run};
+use sealpost_tests::simulations::receipt::{burst, run};
 
 #[test]
 fn every_message_arrives_once_and_none_counts_as_delivered_too_early() {

@@ -1,7 +1,7 @@
 //! The stand-alone relay as its operator meets it.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 /// The most memory that an idle relay may make for itself, in KiB. Its code isn't counted: in a
 /// build for tests it is several times that of the build that people run, which holds 12 MiB with

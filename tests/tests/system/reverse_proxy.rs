@@ -6,11 +6,11 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::port::free_ports;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::relay_process::RelayProcess;
-use sealpost_tests::reverse_proxy::{NGINX_MAIN, certificate_file, documented, nginx};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::port::free_ports;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::reverse_proxy::{NGINX_MAIN, certificate_file, documented, nginx};
 
 /// Keeps Caddy on the loopback interface and out of the trust store. HTTP/3 is off because
 /// `free_ports` holds the UDP port.

@@ -6,7 +6,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::process::Command;
 
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::program::workspace_folder;
 use tempfile::TempDir;
 
 /// The only folder on the `PATH`, with the basic tools and the stand-ins.

@@ -3,7 +3,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sealpost_testkit::tier::number_from;
-use sealpost_tests::simulation::{Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated};
+use sealpost_tests::simulations::delivery::{
+    Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated,
+};
 
 use crate::histories::Histories;
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use sealpost_tests::soak::{Plan, run};
+use sealpost_tests::fixtures::soak::{Plan, run};
 
 #[test]
 fn a_relay_under_load_survives_every_kill() {

@@ -4,12 +4,12 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
-use sealpost_tests::device_process::{Device, pair};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::internet::{HOSTS, Internet, SERVER};
-use sealpost_tests::local_network::replace_file;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::reverse_proxy::{HttpsServer, SERVER_NAME, certificate_file};
+use sealpost_tests::fixtures::device_process::{Device, pair};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::internet::{HOSTS, Internet, SERVER};
+use sealpost_tests::fixtures::local_network::replace_file;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::reverse_proxy::{HttpsServer, SERVER_NAME, certificate_file};
 use serde_json::Value;
 
 const PROXY_PORT: u16 = 1080;

@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
 use sealpost_testkit::{TestRelay, wait};
-use sealpost_tests::engine_device::EngineDevice;
+use sealpost_tests::fixtures::engine_device::EngineDevice;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 

@@ -4,8 +4,8 @@
 //! on. A history that goes wrong is told with its seed.
 
 use sealpost_testkit::tier::number_from;
-use sealpost_tests::terminal::say;
-use sealpost_tests::wormhole_simulation::{Account, Row, run_many};
+use sealpost_tests::fixtures::terminal::say;
+use sealpost_tests::simulations::wormhole::{Account, Row, run_many};
 
 use crate::histories::Histories;
 

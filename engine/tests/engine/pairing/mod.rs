@@ -4,7 +4,6 @@ mod audience;
 mod catching_up;
 mod codes;
 mod copies;
-mod devices;
 mod ending;
 mod failures;
 mod files;
@@ -14,7 +13,6 @@ mod phone;
 
 use std::fs;
 
-use devices::{Device, Home, pair};
 use sealpost_engine::OpenError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::Event;
@@ -23,6 +21,7 @@ use sealpost_engine::core::status::{Connection, Status, StatusReason};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::devices::{self, Device, Home, pair};
 use sealpost_testkit::wait::{until, within};
 
 fn numbered(prefix: &str, count: usize) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! Replies, reactions, edits, deletions, timers, receipts and a history, beside a device without them.
 
-use sealpost_tests::device_process::pair;
+use sealpost_tests::fixtures::device_process::pair;
 use serde_json::{Value, json};
 
 use crate::mixed::{admit_with_history, assert_only_texts, exchange, send, wait_for_members};

@@ -1,8 +1,8 @@
 //! Files where a device or the relay is of a release without them.
 
-use sealpost_tests::device_process::{admit, pair};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::device_process::{admit, pair};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::program::Program;
 use serde_json::Value;
 
 use crate::mixed::{exchange, wait_for_members};

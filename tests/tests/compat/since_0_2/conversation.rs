@@ -1,7 +1,7 @@
 //! Files, a history and changes to messages, between an old and a new device.
 
-use sealpost_tests::device_process::pair;
-use sealpost_tests::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::device_process::pair;
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use serde_json::Value;
 
 use crate::mixed::{admit_with_history, exchange, send};

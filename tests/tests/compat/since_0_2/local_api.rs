@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::os::unix::net::UnixListener;
 
-use sealpost_tests::kept_data::{keep_wormhole, link};
+use sealpost_tests::fixtures::kept_data::{keep_wormhole, link};
 use serde_json::{Value, json};
 
 use crate::mixed::exchange_by_link_and_wormhole;

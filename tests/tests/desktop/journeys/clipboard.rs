@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::Command;
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::process::OwnedProcess;
-use sealpost_tests::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::process::OwnedProcess;
+use sealpost_tests::fixtures::session_bus::{NotificationServer, TrayHost};
 
 use super::computer::{Computer, LOOPBACK};
 use super::files::in_conversation;

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::program::{Program, target_folder};
-use sealpost_tests::session_bus::TrayHost;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::program::{Program, target_folder};
+use sealpost_tests::fixtures::session_bus::TrayHost;
 use serde_json::{Value, json};
 
 /// Keeps the relay on the loopback interface.

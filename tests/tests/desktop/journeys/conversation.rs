@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use sealpost_tests::time_goal;
+use sealpost_tests::fixtures::time_goal;
 use serde_json::json;
 
 use super::computer::{Computer, LOOPBACK};

@@ -8,11 +8,11 @@ use std::{env, fs};
 
 use anyhow::{Context as _, ensure};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::file_tree::{digest, names_in, write_random};
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::file_tree::{digest, names_in, write_random};
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use serde_json::json;
 
 use super::computer::{Computer, LOOPBACK};

@@ -1,8 +1,8 @@
 //! From the first start to a group, a phone and a second computer.
 
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::Phone;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::Phone;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 use super::computer::Computer;
 
@@ -24,7 +24,7 @@ async fn enter_in_the_relay_address_starts_the_group() -> anyhow::Result<()> {
 async fn phone_then_computer_take_three_clicks_each() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let test = "journeys::first_start::phone_then_computer_take_three_clicks_each";
-    if sealpost_tests::phone::skip_without_chromium() {
+    if sealpost_tests::fixtures::phone::skip_without_chromium() {
         return Ok(());
     }
     let Some(network) = LocalNetwork::enter(test)? else {

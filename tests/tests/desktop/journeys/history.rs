@@ -1,7 +1,7 @@
 //! Earlier messages for a new device.
 
-use sealpost_tests::device_process::Device;
-use sealpost_tests::relay_process::RelayProcess;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::json;
 
 use super::computer::Computer;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use serde_json::json;
 
 use super::computer::Computer;

@@ -6,7 +6,7 @@ use anyhow::Context as _;
 use rand_core::OsRng;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
-use sealpost_tests::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
 use serde_json::json;
 
 use super::computer::{Computer, LOOPBACK};

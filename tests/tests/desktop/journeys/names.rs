@@ -1,6 +1,6 @@
 //! Naming groups and this device.
 
-use sealpost_tests::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
 
 use super::computer::Computer;
 use super::joining::unanswered_link;

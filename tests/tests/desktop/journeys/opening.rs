@@ -6,11 +6,11 @@ use std::path::PathBuf;
 use std::sync::mpsc;
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::Browser;
-use sealpost_tests::process::wait_until;
-use sealpost_tests::session_bus::NotificationServer;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::Browser;
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::session_bus::NotificationServer;
 
 use super::computer::{Computer, LOOPBACK};
 use super::files::FileManager;

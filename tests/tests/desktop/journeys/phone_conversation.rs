@@ -4,10 +4,10 @@
 use anyhow::ensure;
 use fantoccini::Locator;
 use sealpost_testkit::wait::until_some;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::process::wait_until;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::process::wait_until;
 use serde_json::json;
 
 use super::computer::Computer;

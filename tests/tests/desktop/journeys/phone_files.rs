@@ -5,10 +5,10 @@ use std::path::Path;
 
 use anyhow::{Context as _, ensure};
 use fantoccini::Locator;
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::process::wait_until;
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::process::wait_until;
 use serde_json::{Value, json};
 
 use super::computer::Computer;

@@ -3,10 +3,10 @@
 use std::process::Command;
 
 use anyhow::Context as _;
-use sealpost_tests::local_network::{COMPUTER, LocalNetwork};
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::local_network::{COMPUTER, LocalNetwork};
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::program::workspace_folder;
 use serde_json::json;
 
 use super::computer::Computer;

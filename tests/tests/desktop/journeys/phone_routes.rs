@@ -2,12 +2,12 @@
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_testkit::wait::until_async;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::local_network::{COMPUTER, LocalNetwork, replace_file, shell};
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::process::wait_until;
-use sealpost_tests::reverse_proxy::{HttpsServer, SERVER_NAME, certificate_file};
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::local_network::{COMPUTER, LocalNetwork, replace_file, shell};
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::reverse_proxy::{HttpsServer, SERVER_NAME, certificate_file};
 use serde_json::json;
 
 use super::computer::Computer;

@@ -5,13 +5,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::file_tree::{digest, names_in};
-use sealpost_tests::local_network::LocalNetwork;
-use sealpost_tests::phone::{Browser, Phone};
-use sealpost_tests::photo::write_photos;
-use sealpost_tests::process::wait_until;
-use sealpost_tests::session_bus::NotificationServer;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::file_tree::{digest, names_in};
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::{Browser, Phone};
+use sealpost_tests::fixtures::photo::write_photos;
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::session_bus::NotificationServer;
 use serde_json::json;
 
 use super::computer::Computer;

@@ -1,7 +1,7 @@
 //! The owner of an app's relay allows somebody else's group, and revokes it.
 
 use anyhow::{Context as _, ensure};
-use sealpost_tests::device_process::Device;
+use sealpost_tests::fixtures::device_process::Device;
 use serde_json::json;
 
 use super::computer::Computer;

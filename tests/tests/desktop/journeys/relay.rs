@@ -1,6 +1,6 @@
 //! The relay in one computer's app goes away and comes back.
 
-use sealpost_tests::local_network::{LocalNetwork, ip};
+use sealpost_tests::fixtures::local_network::{LocalNetwork, ip};
 
 use super::computer::Computer;
 

@@ -4,10 +4,10 @@ use std::fs;
 use std::process::{Command, Stdio};
 
 use anyhow::Context as _;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::program::Program;
 
 use super::computer::{Computer, LOOPBACK};
 

@@ -11,11 +11,11 @@ use std::time::{Duration, Instant};
 use anyhow::ensure;
 use image::Rgb;
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::process::{child_of, wait_until};
-use sealpost_tests::program::Program;
-use sealpost_tests::session_bus::TrayHost;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::process::{child_of, wait_until};
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::session_bus::TrayHost;
 
 use super::computer::{Computer, LOOPBACK};
 use super::input::WHEEL_UP;

@@ -4,8 +4,8 @@ use std::fs;
 use std::process::Command;
 
 use anyhow::ensure;
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::process::wait_until;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::process::wait_until;
 
 use super::computer::{Computer, LOOPBACK};
 

@@ -6,12 +6,12 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, ensure};
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::file_tree::{digest, write_random};
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::program::Program;
-use sealpost_tests::session_bus::TrayHost;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::program::Program;
+use sealpost_tests::fixtures::session_bus::TrayHost;
 use serde_json::json;
 
 use super::computer::Computer;

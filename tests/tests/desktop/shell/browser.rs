@@ -2,8 +2,8 @@
 
 use std::os::unix::fs::PermissionsExt as _;
 
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::process::wait_until;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::process::wait_until;
 use serde_json::json;
 
 use super::stage::Stage;

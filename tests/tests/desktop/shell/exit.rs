@@ -6,9 +6,9 @@ use std::path::Path;
 use std::process::{Command, ExitStatus};
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::process::OwnedProcess;
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::process::OwnedProcess;
+use sealpost_tests::fixtures::program::Program;
 
 use super::stage::Stage;
 

@@ -1,9 +1,9 @@
 //! How large the window is and draws, and what of that the next start has.
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::session_bus::TrayHost;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::session_bus::TrayHost;
 use serde_json::json;
 
 use super::stage::Stage;

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::secret_service::{Prompter, Secrets};
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::secret_service::{Prompter, Secrets};
 use serde_json::json;
 
 use super::stage::Stage;
@@ -50,7 +50,7 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
     let asked = prompter.times_asked();
     assert!(asked > 0, "nobody was asked");
     window.click("try-keychain-again").await.unwrap();
-    sealpost_tests::process::wait_until("the question again", || {
+    sealpost_tests::fixtures::process::wait_until("the question again", || {
         (prompter.times_asked() > asked).then_some(())
     })
     .unwrap();

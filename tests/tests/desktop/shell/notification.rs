@@ -3,11 +3,11 @@
 use std::process::Command;
 
 use anyhow::ensure;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::session_bus::{NotificationServer, TrayHost};
 use serde_json::json;
 
 use super::stage::{HAS_FOCUS, Stage, pair};

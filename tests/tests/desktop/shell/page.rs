@@ -12,8 +12,8 @@ use anyhow::Context as _;
 use image::RgbImage;
 use rustix::process::{Pid, Signal, kill_process};
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::process::{OwnedProcess, child_of, wait_until};
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::process::{OwnedProcess, child_of, wait_until};
 
 use super::stage::Stage;
 

@@ -1,7 +1,7 @@
 //! The app locks when the screen does, whoever says so, and only where the person chose it.
 
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::session_bus::ScreenSaver;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::session_bus::ScreenSaver;
 use serde_json::{Value, json};
 
 use super::stage::Stage;

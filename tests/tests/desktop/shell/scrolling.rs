@@ -1,8 +1,8 @@
 //! A page stays where it was scrolled to. Only the real web view can tell: Chromium, in which
 //! the interface is tested, holds on to the place by itself.
 
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::device_process::Device;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::device_process::Device;
 use serde_json::json;
 
 use super::stage::Stage;

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use sealpost_testkit::wait::{TIMEOUT, blocking_poll};
-use sealpost_tests::desktop::{Desktop, Keychain};
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::process::{OwnedProcess, wait_until};
-use sealpost_tests::program::Program;
+use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::program::Program;
 use serde_json::json;
 
 /// How long a key may take to close the window.

@@ -2,11 +2,11 @@
 //! where `scripts/screenshots --docs` takes them.
 
 use anyhow::Context as _;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
-use sealpost_tests::photo::write_photos;
-use sealpost_tests::program::target_folder;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
+use sealpost_tests::fixtures::photo::write_photos;
+use sealpost_tests::fixtures::program::target_folder;
 use serde_json::json;
 
 use super::push_rubbish;

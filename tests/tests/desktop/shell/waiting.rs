@@ -1,9 +1,9 @@
 //! What waits for a relay: it is said, it outlives a kill, and it goes once the relay is back.
 
 use anyhow::ensure;
-use sealpost_tests::desktop::Keychain;
-use sealpost_tests::device_process::Device;
-use sealpost_tests::driver::AppWindow;
+use sealpost_tests::fixtures::desktop::Keychain;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::driver::AppWindow;
 use serde_json::{Value, json};
 
 use super::stage::{Stage, VALUE_OF, pair};

@@ -1,6 +1,6 @@
 //! An operator's mistakes that must not leave a relay open or empty.
 
-use sealpost_tests::cluster::{status, wait_for_readiness};
+use sealpost_tests::fixtures::cluster::{status, wait_for_readiness};
 
 use super::migration::configure_for;
 use super::*;

@@ -1,11 +1,11 @@
 //! A relay whose files are in a bucket.
 
 use anyhow::{Context as _, Result};
-use sealpost_tests::cluster::status;
-use sealpost_tests::counting_proxy::CountingProxy;
-use sealpost_tests::mock_bucket::MockBucket;
-use sealpost_tests::port::free_ports;
-use sealpost_tests::reverse_proxy::{NGINX_MAIN, certificate_file, nginx};
+use sealpost_tests::fixtures::cluster::status;
+use sealpost_tests::fixtures::counting_proxy::CountingProxy;
+use sealpost_tests::fixtures::mock_bucket::MockBucket;
+use sealpost_tests::fixtures::port::free_ports;
+use sealpost_tests::fixtures::reverse_proxy::{NGINX_MAIN, certificate_file, nginx};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! A running relay whose database fails and recovers.
 
-use sealpost_tests::cluster::{status, wait_for_readiness};
+use sealpost_tests::fixtures::cluster::{status, wait_for_readiness};
 
 use super::*;
 

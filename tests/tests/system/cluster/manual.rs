@@ -9,8 +9,8 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_tests::cluster::wait_for_readiness;
-use sealpost_tests::postgres::{hide_user_settings, programs_folder};
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::postgres::{hide_user_settings, programs_folder};
 
 use super::*;
 

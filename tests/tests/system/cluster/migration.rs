@@ -1,11 +1,11 @@
 //! `sealpost-relay migrate`.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_tests::cluster::wait_for_readiness;
-use sealpost_tests::kept_data::{
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::kept_data::{
     GROUP, UnderWay, keep_wormhole, link, receive as receive_texts, texts,
 };
-use sealpost_tests::port::free_ports;
+use sealpost_tests::fixtures::port::free_ports;
 
 use super::*;
 

@@ -2,9 +2,9 @@
 
 use std::net::TcpStream;
 
-use sealpost_tests::cluster::wait_for_readiness;
-use sealpost_tests::port::free_ports;
-use sealpost_tests::program::workspace_folder;
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::port::free_ports;
+use sealpost_tests::fixtures::program::workspace_folder;
 
 use super::*;
 

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
-use sealpost_tests::postgres::{hide_user_settings, programs_folder};
-use sealpost_tests::stepped_clock;
+use sealpost_tests::fixtures::postgres::{hide_user_settings, programs_folder};
+use sealpost_tests::fixtures::stepped_clock;
 
 use super::pooler::pooler_with;
 use super::*;

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use sealpost_tests::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
 
 use super::*;
 

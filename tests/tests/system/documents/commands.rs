@@ -5,8 +5,8 @@ use std::fs::File;
 use std::process::{Command, Stdio};
 
 use sealpost_testkit::wait::TIMEOUT;
-use sealpost_tests::process::OwnedProcess;
-use sealpost_tests::program::{Program, listed_subcommands, target_folder};
+use sealpost_tests::fixtures::process::OwnedProcess;
+use sealpost_tests::fixtures::program::{Program, listed_subcommands, target_folder};
 
 use super::page::Page;
 use super::{assert_none, read, root};

@@ -1,0 +1,298 @@
+//! `make bench NAME=files`: files from one command line to another through a relay on loopback, beside
+//! croc and magic-wormhole through their own relays.
+//!
+//! A time runs from starting the sender until sender and recipients have exited. Relays run and
+//! devices are paired beforehand; the source is in the page cache, and the disk is synced before
+//! each run. Only Sealpost and the baseline sync what they write. The variants take turns, every
+//! result is verified by SHA-256, and each peer is represented by its fastest variant.
+//!
+//! `scripts/bench-files` provides the peers and a network with nothing but loopback.
+
+mod large;
+mod peers;
+mod sealpost;
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context as _, bail, ensure};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::terminal::say;
+
+use peers::Peers;
+use sealpost::Group;
+
+const MIB: u64 = 1 << 20;
+
+/// A run that takes longer has failed.
+const RUN_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// A variant that is this many times slower than its tool's best isn't repeated.
+const HOPELESS: f64 = 2.0;
+
+const CASES: [&str; 4] = ["file", "folder", "group", "large"];
+
+struct Options {
+    only: Vec<String>,
+    rounds: u64,
+    file_mib: u64,
+    folder_files: u64,
+    large_mib: u64,
+}
+
+fn options() -> anyhow::Result<Options> {
+    let mut options = Options {
+        only: CASES.map(str::to_owned).into(),
+        rounds: 5,
+        file_mib: 512,
+        folder_files: 10_000,
+        large_mib: 4_096,
+    };
+    let mut words = std::env::args().skip(1);
+    while let Some(word) = words.next() {
+        let value = words.next().context("an option needs a value")?;
+        let number = || value.parse().ok().filter(|number| *number > 0);
+        let number = || number().with_context(|| format!("{word} needs a positive number"));
+        match word.as_str() {
+            "--only" => options.only = value.split(',').map(str::to_owned).collect(),
+            "--rounds" => options.rounds = number()?,
+            "--file-mib" => options.file_mib = number()?,
+            "--folder-files" => options.folder_files = number()?,
+            "--large-mib" => options.large_mib = number()?,
+            _ => bail!("there is no option {word}"),
+        }
+    }
+    let is_known = |case: &String| CASES.contains(&case.as_str());
+    ensure!(options.only.iter().all(is_known), "the cases are {CASES:?}");
+    Ok(options)
+}
+
+/// What is sent.
+struct Source {
+    path: PathBuf,
+    bytes: u64,
+    digest: [u8; 32],
+}
+
+impl Source {
+    const NAME: &str = "data";
+
+    fn file(folder: &Path, bytes: u64) -> anyhow::Result<Self> {
+        write_random(&folder.join(Self::NAME), bytes)?;
+        Self::of(folder, bytes)
+    }
+
+    fn folder(folder: &Path, files: u64) -> anyhow::Result<Self> {
+        for number in 0..files {
+            let name = format!("{}/{:03}/{number:05}.bin", Self::NAME, number / 100);
+            write_random(&folder.join(name), 4_096)?;
+        }
+        Self::of(folder, files * 4_096)
+    }
+
+    fn of(folder: &Path, bytes: u64) -> anyhow::Result<Self> {
+        let path = folder.join(Self::NAME);
+        let digest = digest(&path)?;
+        Ok(Self {
+            path,
+            bytes,
+            digest,
+        })
+    }
+
+    /// Checks the copy in `folder`.
+    fn verify(&self, folder: &Path) -> anyhow::Result<()> {
+        let copy = digest(&folder.join(Self::NAME)).context("nothing arrived")?;
+        ensure!(copy == self.digest, "what arrived is not what was sent");
+        Ok(())
+    }
+}
+
+/// One way to move a source into a folder.
+struct Variant {
+    tool: Tool,
+    flags: &'static [&'static str],
+    seconds: Vec<f64>,
+    is_dropped: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Tool {
+    Sealpost,
+    Croc,
+    Wormhole,
+    SyncedCopies,
+}
+
+impl Variant {
+    fn name(&self) -> String {
+        let tool = match self.tool {
+            Tool::Sealpost => "sealpost",
+            Tool::Croc => "croc",
+            Tool::Wormhole => "wormhole",
+            Tool::SyncedCopies => "two synced copies",
+        };
+        [&[tool], self.flags].concat().join(" ")
+    }
+
+    fn run(&self, peers: &Peers, source: &Source) -> anyhow::Result<f64> {
+        let target = tempfile::tempdir()?;
+        let seconds = match self.tool {
+            Tool::Sealpost => Group::new(1)?.transfer(source, &[target.path()]),
+            Tool::Croc => peers.croc(self.flags, source, target.path()),
+            Tool::Wormhole => peers.wormhole(source, target.path()),
+            Tool::SyncedCopies => peers::synced_copies(source, target.path()),
+        }?;
+        source.verify(target.path())?;
+        Ok(seconds)
+    }
+}
+
+fn main() -> anyhow::Result<()> {
+    let (options, peers) = (options()?, Peers::start()?);
+    let mut misses = Vec::new();
+    for case in &options.only {
+        let folder = tempfile::tempdir()?;
+        let file = |mib| Source::file(folder.path(), mib * MIB);
+        match case.as_str() {
+            "file" => {
+                say(&format!("\nOne file of {} MiB", options.file_mib));
+                let croc: &[&[&str]] =
+                    &[&[], &["--hash=imohash"], &["--hash=imohash", "--no-multi"]];
+                let ratio = compare(&peers, &file(options.file_mib)?, croc, options.rounds)?;
+                say(&format!(
+                    "  Sealpost is {ratio:.2} times as fast as the faster peer (floor 1, aim 1.5)"
+                ));
+                misses.extend((ratio < 1.0).then_some("slower than a peer"));
+            }
+            "folder" => {
+                say(&format!("\n{} files of 4 KiB", options.folder_files));
+                let source = Source::folder(folder.path(), options.folder_files)?;
+                let ratio = compare(&peers, &source, &[&["--zip"], &[]], options.rounds)?;
+                say(&format!(
+                    "  Sealpost is {ratio:.2} times as fast as the faster peer (aim 3)"
+                ));
+            }
+            "group" => {
+                say(&format!(
+                    "\nOne file of {} MiB to five recipients",
+                    options.file_mib
+                ));
+                misses.extend(five_recipients(&file(options.file_mib)?, options.rounds)?);
+            }
+            _ => {
+                say(&format!(
+                    "\nTexts and memory during a file of {} MiB",
+                    options.large_mib
+                ));
+                misses.extend(large::measure(&file(options.large_mib)?)?);
+            }
+        }
+    }
+    ensure!(misses.is_empty(), "missed: {}", misses.join(", "));
+    Ok(())
+}
+
+/// Prints each variant's times, and returns the faster peer's median divided by Sealpost's.
+fn compare(
+    peers: &Peers,
+    source: &Source,
+    croc_flags: &[&'static [&'static str]],
+    rounds: u64,
+) -> anyhow::Result<f64> {
+    let mut variants = vec![(Tool::Sealpost, &[][..])];
+    variants.extend(croc_flags.iter().map(|flags| (Tool::Croc, *flags)));
+    variants.extend([(Tool::Wormhole, &[][..]), (Tool::SyncedCopies, &[])]);
+    let variants = variants.into_iter().map(|(tool, flags)| Variant {
+        tool,
+        flags,
+        seconds: Vec::new(),
+        is_dropped: false,
+    });
+    let mut variants: Vec<_> = variants.collect();
+    for round in 0..rounds as usize {
+        for turn in 0..variants.len() {
+            let index = (turn + round) % variants.len();
+            let best = best_of(&variants, variants[index].tool);
+            let variant = &mut variants[index];
+            variant.is_dropped |= round > 0 && median(&variant.seconds) > HOPELESS * best;
+            if variant.is_dropped {
+                continue;
+            }
+            match variant.run(peers, source) {
+                Ok(seconds) => variant.seconds.push(seconds),
+                Err(error) if variant.tool == Tool::Sealpost => return Err(error),
+                Err(error) => say(&format!("  {} failed: {error:#}", variant.name())),
+            }
+        }
+    }
+    let own = best_of(&variants, Tool::Sealpost);
+    for variant in &variants {
+        let ratio = median(&variant.seconds) / own;
+        let times = times(&variant.seconds, source.bytes);
+        say(&format!(
+            "  {:32} {times}  {ratio:5.2} × Sealpost's time",
+            variant.name()
+        ));
+    }
+    let [croc, wormhole] = [Tool::Croc, Tool::Wormhole].map(|tool| best_of(&variants, tool));
+    ensure!(croc.max(wormhole).is_finite(), "a peer never finished");
+    Ok(croc.min(wormhole) / own)
+}
+
+fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Option<&'static str>> {
+    let (mut seconds, mut uploaded) = (Vec::new(), 0);
+    for _ in 0..rounds {
+        let (group, folder) = (Group::new(5)?, tempfile::tempdir()?);
+        let targets = ["1", "2", "3", "4", "5"].map(|name| folder.path().join(name));
+        seconds.push(group.transfer(source, &targets.each_ref().map(PathBuf::as_path))?);
+        targets
+            .iter()
+            .try_for_each(|target| source.verify(target))?;
+        uploaded = group.uploaded_bytes()?.max(uploaded);
+    }
+    let ratio = uploaded as f64 / source.bytes as f64;
+    say(&format!(
+        "  {:32} {}",
+        "sealpost",
+        times(&seconds, 5 * source.bytes)
+    ));
+    say(&format!(
+        "  The sender uploaded {ratio:.3} times the file's size, padding included"
+    ));
+    Ok((ratio > 1.05).then_some("uploaded more than once"))
+}
+
+fn best_of(variants: &[Variant], tool: Tool) -> f64 {
+    let own = variants.iter().filter(|variant| variant.tool == tool);
+    own.map(|variant| median(&variant.seconds))
+        .fold(f64::INFINITY, f64::min)
+}
+
+fn times(seconds: &[f64], bytes: u64) -> String {
+    let (runs, median) = (seconds.len(), median(seconds));
+    let (least, most) = (quantile(seconds, 0.0), quantile(seconds, 1.0));
+    let speed = bytes as f64 / MIB as f64 / median;
+    format!("{median:6.2} s ({least:.2} to {most:.2}, n = {runs}) {speed:5.0} MiB/s")
+}
+
+fn median(values: &[f64]) -> f64 {
+    quantile(values, 0.5)
+}
+
+/// Infinite if there are no values.
+fn quantile(values: &[f64], share: f64) -> f64 {
+    let mut sorted = values.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    let rank = sorted.len().saturating_sub(1) as f64 * share;
+    let at = |rank: f64| sorted.get(rank as usize).copied().unwrap_or(f64::INFINITY);
+    at(rank.floor()).midpoint(at(rank.ceil()))
+}
+
+/// Times `work` on a disk that has nothing left to write.
+fn timed(work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<f64> {
+    rustix::fs::syncfs(std::fs::File::open(std::env::temp_dir())?)?;
+    let start = std::time::Instant::now();
+    work()?;
+    Ok(start.elapsed().as_secs_f64())
+}

@@ -1,0 +1,184 @@
+//! Devices in one process, for the tests of whole engines.
+
+#![expect(
+    clippy::unwrap_used,
+    reason = "a test can't continue without its fixture"
+)]
+
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+
+use rand_core::OsRng;
+use sealpost_engine::clock::{Clock, SystemClock};
+use sealpost_engine::core::event::Event;
+use sealpost_engine::core::status::Status;
+use sealpost_engine::history::Content;
+use sealpost_engine::keys::{KeyItemName, KeyStore, MemoryStore};
+use sealpost_engine::namespace::Namespace;
+use sealpost_engine::profile::ProfileId;
+use sealpost_engine::{Engine, OpenError, OpenOptions};
+use sealpost_protocol::address::RelayAddress;
+
+use crate::wait::{until, until_async};
+
+/// What of a device survives its process.
+pub struct Home {
+    directory: tempfile::TempDir,
+    name: String,
+    profile_id: ProfileId,
+    /// Its keys.
+    pub keys: Arc<MemoryStore>,
+    /// What time it is for it.
+    pub clock: Arc<dyn Clock>,
+}
+
+impl Home {
+    /// A device that was never started.
+    pub fn new(name: &str) -> Self {
+        Self {
+            directory: tempfile::tempdir().unwrap(),
+            name: name.to_owned(),
+            profile_id: ProfileId::generate(&mut OsRng),
+            keys: Arc::new(MemoryStore::new()),
+            clock: Arc::new(SystemClock),
+        }
+    }
+
+    /// A copy of a closed device's directory, with keys of its own or the same key store.
+    pub fn copy(&self, with_keys: bool) -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        let copy = Self {
+            directory,
+            name: self.name.clone(),
+            profile_id: self.profile_id,
+            keys: Arc::clone(&self.keys),
+            clock: Arc::clone(&self.clock),
+        };
+        std::fs::copy(self.database(), copy.database()).unwrap();
+        if !with_keys {
+            return copy;
+        }
+        let item = KeyItemName::group(&self.profile_id, &Namespace::parse("group").unwrap());
+        let keys = Arc::new(MemoryStore::new());
+        keys.save(&item, &self.keys.load(&item).unwrap().unwrap())
+            .unwrap();
+        Self { keys, ..copy }
+    }
+
+    /// Where its database stands.
+    pub fn database(&self) -> PathBuf {
+        self.directory.path().join("trueseal_group.db")
+    }
+
+    /// What its engine is opened with.
+    pub fn options(&self, relay: Option<RelayAddress>) -> OpenOptions {
+        let key_store: Arc<dyn KeyStore> = Arc::<MemoryStore>::clone(&self.keys);
+        OpenOptions {
+            directory: self.directory.path().to_owned(),
+            namespace: Namespace::parse("group").unwrap(),
+            profile_id: self.profile_id,
+            relay,
+            device_name: self.name.clone(),
+            key_store,
+            clock: Arc::clone(&self.clock),
+            max_payload_bytes: None,
+        }
+    }
+
+    /// Opens its engine and nothing else.
+    pub async fn try_open(&self, relay: Option<RelayAddress>) -> Result<Engine, OpenError> {
+        Engine::open(self.options(relay)).await
+    }
+
+    /// Starts the device: engine, message handler, listener of events.
+    pub async fn start(&self, relay: Option<RelayAddress>) -> Device {
+        let engine = self.try_open(relay).await.unwrap();
+        let handled = Arc::new(Mutex::new(Vec::new()));
+        let seen = Arc::clone(&handled);
+        let handler = engine.on_message(move |message| {
+            // The group's name comes this way, too.
+            if let Some(text) = Content::of(&message.body).text() {
+                seen.lock().unwrap().push(text.to_owned());
+            }
+            Box::pin(async { Ok(()) })
+        });
+        handler.unwrap();
+        let events = Arc::new(Mutex::new(Vec::new()));
+        let seen = Arc::clone(&events);
+        engine.on_event(move |event| seen.lock().unwrap().push(event));
+        Device {
+            engine,
+            handled,
+            events,
+        }
+    }
+}
+
+/// A running device.
+pub struct Device {
+    /// Its engine.
+    pub engine: Engine,
+    handled: Arc<Mutex<Vec<String>>>,
+    events: Arc<Mutex<Vec<Event>>>,
+}
+
+impl Device {
+    /// The texts that the handler was given, in order.
+    pub fn handled(&self) -> Vec<String> {
+        self.handled.lock().unwrap().clone()
+    }
+
+    /// Whether such an event was told.
+    pub fn was_told(&self, is_it: impl FnMut(&Event) -> bool) -> bool {
+        self.events.lock().unwrap().iter().any(is_it)
+    }
+
+    /// The texts of the history, in order: all, and those of others.
+    pub async fn history(&self) -> (Vec<String>, Vec<String>) {
+        let rows = self.engine.messages_after(0, 1_000).await.unwrap();
+        let text =
+            |row: &sealpost_engine::history::StoredMessage| row.content.text().unwrap().to_owned();
+        let others = rows.iter().filter(|row| !row.own).map(text).collect();
+        (rows.iter().map(text).collect(), others)
+    }
+
+    /// Waits until the history holds `count` messages of others.
+    pub async fn until_received(&self, count: usize) {
+        let what = format!("{count} messages have arrived");
+        until_async(&what, async || self.history().await.1.len() >= count).await;
+    }
+
+    /// Waits until this device has received the other member's announcement and has answered it.
+    /// From then on, its outbox holds only what a test sends.
+    pub async fn until_announced(&self) {
+        let has_arrived = async || !self.engine.capabilities().await.unwrap().is_empty();
+        until_async("the announcement has arrived", has_arrived).await;
+        let is_empty = async || self.engine.outbox_copies().await == Ok(0);
+        until_async("the outbox is empty", is_empty).await;
+    }
+}
+
+/// Pairs two devices: `admitter` shows a token, `joiner` takes it, both people say yes.
+pub async fn pair(admitter: &Device, joiner: &Device) {
+    let token = admitter.engine.start_pairing().await.unwrap();
+    joiner.engine.join(token).await.unwrap();
+    let request = || {
+        admitter
+            .engine
+            .pairing()
+            .window
+            .and_then(|window| window.requests.first().cloned())
+    };
+    until("a request arrives", || request().is_some()).await;
+    let request = request().unwrap();
+    let words = || joiner.engine.pairing().join.and_then(|join| join.words);
+    until("the joiner knows its words", || words().is_some()).await;
+    assert_eq!(Some(request.words), words(), "both screens show the same");
+    admitter.engine.accept(request.id).await.unwrap();
+    until("the joiner is a member", || {
+        joiner.engine.status() == Status::Member
+    })
+    .await;
+    joiner.engine.confirm_words().await.unwrap();
+    assert_eq!(admitter.engine.status(), Status::Member);
+}
