@@ -1,4 +1,5 @@
-//! `make bench NAME=idle`: the relay's cost with idle devices, a burst of connects and a full store.
+//! `make bench NAME=idle`: the relay's cost with idle devices, a burst of connects and a full
+//! store.
 //!
 //! Each part starts the real relay program on an empty folder and measures it from outside:
 //! memory and CPU time from the kernel, and file sizes from the disk. A session's memory is the

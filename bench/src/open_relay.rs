@@ -1,4 +1,4 @@
-//! A relay that takes what it is given, where limits would be what is measured.
+//! A relay in this process, with rate limits and quotas too high to affect a measurement.
 
 #![expect(clippy::unwrap_used, reason = "a benchmark panics on any failure")]
 

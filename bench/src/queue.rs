@@ -1,4 +1,5 @@
-//! `make bench NAME=relay`: compares the relay with release 0.1 and other durable queues in one run.
+//! `make bench NAME=relay`: compares the relay with release 0.1 and other durable queues in one
+//! run.
 //!
 //! [`load`] and [`cell`] generate the load, [`peer`] has the network clients, and [`local`] the
 //! baselines without a network. Each peer's module describes its configuration. Every server is a
@@ -15,8 +16,9 @@
 //! | `IN_FLIGHT` | any of 1, 16, 64 and 256, spread over 1, 4, 8 and 16 inboxes | all |
 //! | `MARKDOWN` | a file that also gets the tables | none |
 //!
-//! `ROUNDS=1 SIZES=300 IN_FLIGHT=64 make bench NAME=relay` takes about a minute. `make bench NAME=regression`
-//! compares only the relay and release 0.1, and installs no other queue.
+//! `ROUNDS=1 SIZES=300 IN_FLIGHT=64 make bench NAME=relay` takes about a minute.
+//! `make bench NAME=regression` compares only the relay and release 0.1, and installs no other
+//! queue.
 //!
 //! # Fairness
 //!

@@ -1,4 +1,4 @@
-//! A device's end of a session, without the engine: as fast as the relay is.
+//! The client side of a relay session. It bypasses the engine, so that only the relay is measured.
 
 #![expect(clippy::unwrap_used, reason = "a benchmark panics on any failure")]
 

@@ -1,4 +1,4 @@
-//! Whatever somebody pastes as an access token.
+//! Text that a user pastes as an access token.
 
 use sealpost_protocol::access::AccessToken;
 

@@ -1,4 +1,5 @@
-//! What anybody on the local network can announce as a relay: a port, and a TXT record.
+//! The port and TXT record of a relay's mDNS announcement, which any host on the local network can
+//! send.
 
 use sealpost_protocol::announcement::{AnnouncedPorts, Announcement};
 use sealpost_protocol::key::NoisePublic;

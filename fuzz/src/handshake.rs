@@ -1,8 +1,8 @@
 //! Both handshakes, on both sides (`docs/wire/transport.md`). The first byte selects the handshake
 //! message; the rest of the input is that message.
 //!
-//! The random numbers are fixed, so that the one true message of each kind is among the seeds
-//! and the search also reaches what lies behind it.
+//! The RNG is seeded, so that the corpus can contain a valid message of each kind and the fuzzer
+//! also reaches the code that follows authentication.
 
 use sealpost_protocol::channel::{
     Channel, ExpectPushHello, ExpectReceiveHello, RecordBuffer, push_start, receive_start,

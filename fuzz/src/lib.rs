@@ -1,11 +1,10 @@
-//! What strangers can send to a relay or a device, or leave on a disk, as functions of bytes.
+//! Fuzz targets for the untrusted input of relays and devices, from the network or from disk.
 //!
-//! Owns: one function per target, which panics when a rule is broken, and the bytes that each
-//! search starts from. Never does: search. `make fuzz` runs the targets under libFuzzer, and
-//! `cargo test -p sealpost-fuzz` replays `fuzz/corpus/`, so that what was found once stays
-//! found.
+//! Each target is a function that takes bytes and panics if an invariant is broken, and comes with
+//! seed inputs. This crate contains no fuzzer: `make fuzz` runs the targets under libFuzzer. The
+//! crate's tests replay `fuzz/corpus/`, so that every finding becomes a regression test.
 //!
-//! Invariant: a target does the same for the same bytes, whenever and wherever it runs.
+//! A target must be deterministic: the same bytes give the same result on every machine.
 
 mod access_token;
 mod announcement;

@@ -1,8 +1,7 @@
 //! The files that a relay finds on disk when it starts. The first byte selects what the rest is:
 //! the database, its write-ahead log, or changes of single bytes to either.
 //!
-//! Whatever is there, the relay starts or says why it doesn't, and what it refuses is left
-//! byte for byte as it was.
+//! The relay must either start or report an error, and must leave files that it refuses unchanged.
 
 use std::path::Path;
 use std::sync::{Arc, LazyLock};

@@ -2,8 +2,8 @@
 //! token, host and origin (`docs/wire/link.md`). The input is a method, a target, a token,
 //! subprotocols and a host, each on its own line.
 //!
-//! Whatever is there, it fits one route or is refused in one way, and what was read can be
-//! written and read again.
+//! Every request must either match one route or get one refusal, and parsed values must survive
+//! being encoded and parsed again.
 
 use sealpost_protocol::limit::{LINK_PAGE_ENVELOPES_MAX, LINK_SEQUENCE_MAX};
 use sealpost_relay::{

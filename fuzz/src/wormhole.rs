@@ -1,8 +1,8 @@
-//! What clients send to the wormhole door: frames, one on each line, the first byte of which says
-//! which of four connections sends it.
+//! The frames that clients send to the wormhole endpoint, one per line. The first byte of a line
+//! selects one of four connections.
 //!
-//! Whatever comes, every object with a type is acked first and every frame out is one JSON
-//! object; and what the mailboxes hold stays within its bounds.
+//! The relay must acknowledge every object that has a type before it answers, send only JSON
+//! objects, and keep its mailboxes within their limits.
 
 use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng as _;

@@ -1,8 +1,8 @@
 //! The untrusted input of a wormhole client: frames from the mailbox server, one per line, the
 //! peer's bodies inside them, and codes as people type them (`docs/wire/wormhole.md`).
 //!
-//! Whatever comes, it is read in one way or refused; what a client makes of it is within its
-//! bounds, and a server can read it.
+//! Every input must be either parsed unambiguously or refused. What the client builds from it must
+//! stay within the limits and be readable by a server.
 
 use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng as _;

@@ -1,4 +1,4 @@
-//! Devices in one process, for the tests of whole engines.
+//! Devices whose engines run in this process, for the engine's integration tests and benchmark.
 
 #![expect(
     clippy::unwrap_used,

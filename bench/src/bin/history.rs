@@ -1,4 +1,5 @@
-//! Measures how long a history of 50,000 messages takes to reach a new device, and fails above 30 s.
+//! Measures how long a history of 50,000 messages takes to reach a new device, and fails above 30
+//! s.
 //!
 //! The real programs run on one machine. The time runs from starting `join` until the new device's
 //! `tail` has printed the last message, so it includes the pairing.

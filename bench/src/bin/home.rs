@@ -1,10 +1,10 @@
-//! Measures what a device costs while nothing happens, on a network as people have it at home.
+//! Measures the CPU time of idle programs on a simulated home network.
 //!
-//! The app has ten groups on a relay of the network, two phones on its own relay, looks for
-//! relays and announces its own; the command-line client follows one group. Everything runs in a
-//! network that this program makes, so searching is on. Processor time is read off the kernel's
-//! own account of each thread, in nanoseconds. A missed goal is no failure, because machines
-//! differ.
+//! The app has ten groups on a relay in the network and two phones on its embedded relay. It
+//! browses for relays and announces its own. The command-line client follows one group. Discovery
+//! is on, because everything runs in network namespaces that this program creates. CPU time comes
+//! from the kernel's per-thread counters, in nanoseconds. A missed goal is not a failure, because
+//! machines differ.
 //!
 //! `SECONDS` sets the measured time (default 60). The web view's processes are not counted.
 

@@ -1,5 +1,5 @@
-//! `make bench NAME=membership`: what one admission into a quiet group costs, beside the published
-//! rule: manifests pushed and the bytes of their Envelopes. Counts, not times; always the same.
+//! Counts the manifests and envelope bytes that one admission to an idle group sends, with the
+//! engine's rule and with the one that `TrueSeal` published. The result is deterministic.
 
 use sealpost_tests::fixtures::terminal::say;
 use sealpost_tests::simulations::membership::{Admission, Rule, Traffic};

@@ -1,9 +1,9 @@
-//! How long a push takes until it is durable, against the disk it goes to.
+//! Measures how long the relay takes to make a push durable, relative to the disk's sync time.
 //!
-//! Everything is measured in one run on one disk, in rounds that take turns, because a shared
-//! machine is slow and fast by the minute: only the ratios to F, the median of one append of
-//! 300 bytes with fdatasync, mean anything. The clients run on the same cores and do the other
-//! half of the cryptography.
+//! A shared machine's speed changes from minute to minute, so the measurements alternate within one
+//! run on one disk (`TMPDIR`). Only their ratios to F are meaningful, where F is the median time of
+//! a 300-byte append with fdatasync. The clients and their cryptography run on the same cores as
+//! the relay.
 
 #![expect(
     clippy::unwrap_used,

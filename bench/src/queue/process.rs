@@ -1,4 +1,4 @@
-//! Processes that are measured: started, watched in `/proc`, stopped.
+//! Starts and stops the measured processes, and reads their resource usage from `/proc`.
 //!
 //! CPU time and memory are those of a process and all its descendants, because PostgreSQL
 //! serves each connection with a process of its own.

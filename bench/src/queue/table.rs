@@ -1,4 +1,4 @@
-//! The table: every load, ours beside each peer.
+//! The table of results, which shows the relay beside each peer for every load.
 
 use super::cell::Cell;
 use super::load::{Load, size_name};

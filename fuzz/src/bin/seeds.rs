@@ -1,4 +1,4 @@
-//! Writes what each search starts from into `fuzz/corpus/`, beside what was found.
+//! Writes each target's seed inputs to `fuzz/corpus/`, beside the inputs that fuzzing has found.
 
 use std::path::Path;
 

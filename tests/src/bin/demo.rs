@@ -1,7 +1,8 @@
-//! `make demo`: two devices and a relay, everything killed on the way, nothing lost.
+//! `make demo`: two devices exchange messages through a relay while all three are killed
+//! repeatedly.
 //!
-//! Prints what happens and, as its last line, the account of both directions. Fails when the
-//! account isn't exact. `--seed N` repeats the times of the kills.
+//! It prints its progress and ends with the totals of both directions. It fails unless every
+//! message arrived exactly once and in order. `--seed N` repeats the schedule of the kills.
 
 use std::process::ExitCode;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! `make keep-data`: keeps data of this version, before the next one changes what is stored.
+//! `make keep-data`: saves data written by this version, which every later version must open.
 //!
 //! `SEALPOST_PROGRAMS` names a folder with the programs of another version.
 

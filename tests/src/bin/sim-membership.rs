@@ -1,10 +1,12 @@
-//! `make sim-membership`: stress histories of membership alone, a line per scenario.
+//! `make sim-membership`: runs the membership simulation and prints one line per scenario.
 //!
-//! `--seconds N` runs about that long, `--first N` begins at a seed of one's own, `--only ID`
-//! runs one scenario, `--seed ID-N` runs one history and prints what happened in it. Every line
-//! tells what the engine's rule came to and, beside it, what the published one did; a history
-//! that broke the engine's is named by its seed. A goal that is a rate is met only if the 95 %
-//! interval lies below it; if it lies above, or anything breaks that never may, it fails.
+//! `--seconds N` sets the duration, `--first N` the first seed, and `--only ID` selects a scenario.
+//! `--seed ID-N` replays one history and prints its log.
+//!
+//! Each line compares the engine's rule with the published one, and a history in which the engine's
+//! rule failed is reported with its seed. A goal for a failure rate is met only if the 95 %
+//! confidence interval lies below it. The run fails if the interval lies above the goal, or if an
+//! invariant is broken.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};

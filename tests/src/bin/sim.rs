@@ -1,11 +1,11 @@
 //! `make sim`: simulated histories until the time is up.
 //!
-//! It simulates file transfers and receipts for a tenth of the time each, and the delivery of messages
-//! for the rest; or `--only transfers`, `--only receipts` or `--only delivery`.
+//! File transfers and receipts each get a tenth of the time, and message delivery gets the rest.
+//! `--only` selects one of `transfers`, `receipts` and `delivery`.
 //!
-//! `--seconds N` runs that long, `--first N` begins at a seed of one's own, `--seed N` runs
-//! one history and prints its log. Says every ten seconds how far it is; each simulation ends with its
-//! account. A history that fails is named by its seed.
+//! `--seconds N` sets the duration and `--first N` the first seed. `--seed N` replays one history
+//! and prints its log. Progress is printed every ten seconds, and each simulation ends with its
+//! totals. A history that fails is reported with its seed.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};

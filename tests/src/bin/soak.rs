@@ -1,8 +1,8 @@
-//! `make soak`: many devices, one relay, SIGKILL every few seconds; nothing is lost.
-//! With `--cluster`, it is `make soak-cluster`.
+//! `make soak`: checks that a relay under load loses nothing when it is killed every few seconds.
+//! `make soak-cluster` adds `--cluster`.
 //!
-//! `SECONDS` says how long (60 without it), `SEED` repeats a plan. The last line is the
-//! account; the exit code is a failure where anything is wrong with it.
+//! `SECONDS` sets the duration (60 by default), and `SEED` repeats a plan. The last line has the
+//! totals, and the program fails if they show a fault.
 
 use std::process::ExitCode;
 use std::time::Duration;

@@ -1,19 +1,23 @@
-//! Whole groups in one thread: the real machines of the engine and the real rules of the
-//! relay, on a clock, a network and disks that are simulated, beside a reference model.
+//! Message delivery in whole groups. The engine's state machines and the relay's logic run in one
+//! thread on simulated clocks, networks and disks, and are checked against a reference model.
 //!
-//! One history is one seed: the same seed gives the same history, to the byte of its log.
-//! Pushes are lost, repeated and late, answers and acknowledgements get lost, sessions break,
-//! devices are cut off for days, the relay restarts, refuses and runs full, lives end or are
-//! met to the millisecond, clocks are wrong by days and are set, handlers fail, hang, send and
-//! run ahead of a shared commit, programs are upgraded before others, stores are restored from
-//! backups, devices are copied, and they stop before a commit, after it and between two
-//! effects. Inboxes are flooded with distinct and with identical blobs, and with junk from
-//! strangers and a removed member. Some devices run release 0.1, which has no delivery tokens.
-//! Then the faults end, and the [`model`] says what must have come of it.
+//! The seed determines a history and every byte of its log. A history can contain these faults:
 //!
-//! It stands here and not in the engine because it needs nothing that isn't public there.
-//! How groups form and lose members under the same faults is simulated beside the machines,
-//! in `engine/src/core/simulation`; both know the rules only from the machines.
+//! - Pushes are lost, repeated or delayed, and answers and acknowledgements are lost.
+//! - Sessions break, and devices are offline for days.
+//! - The relay restarts, refuses pushes or fills up.
+//! - Messages expire, or arrive at the exact millisecond of their expiry.
+//! - Clocks are wrong by days, and are adjusted.
+//! - Message handlers fail, hang, send messages, or run ahead of a batched commit.
+//! - Devices are upgraded at different times, and some run release 0.1 without delivery tokens.
+//! - Stores are restored from backups, and devices are copied.
+//! - Devices crash before a commit, after it, or between two effects.
+//! - Inboxes are flooded with distinct or identical blobs, or by strangers and a removed member.
+//!
+//! Then the faults stop, and the [`model`] checks the outcome.
+//!
+//! This simulation uses only the engine's public API. Pairing and removal under the same faults are
+//! simulated in `engine/src/core/simulation`.
 
 mod disk;
 mod events;

@@ -1,4 +1,4 @@
-//! Links under faults: the engine's own machine against the relay's own rules, in one thread.
+//! Links under faults: the engine's state machine and the relay's mailbox logic, in one thread.
 //!
 //! Two devices send each other messages and states through one mailbox. A tenth of all requests and
 //! a tenth of all responses are lost, devices crash between any write and any effect, the mailbox
@@ -8,7 +8,7 @@
 //! A naive baseline client ([`Rules::Seed`]) runs through the same faults, to show that they are
 //! severe enough to lose messages.
 //!
-//! One history is one [`Row`], one rule and one seed, and the same seed gives the same history.
+//! A history is determined by its [`Row`], its rules and its seed.
 
 mod account;
 mod device;

@@ -1,13 +1,12 @@
-//! Membership alone, in stress: the engine's own machine on a simulated clock and network.
+//! A stress test of the engine's membership state machine, on a simulated clock and network.
 //!
-//! Random groups, random concurrent changes, long offline periods, duplicate blobs, crashes, and a
-//! removed device that keeps signing. Afterwards all devices come online and must agree. The
+//! Random groups undergo concurrent changes, long offline periods, duplicate blobs and crashes,
+//! while a removed device keeps signing. Afterwards all devices come online and must agree. The
 //! engine's rule (`docs/wire/membership.md`) is compared with the one that `TrueSeal` published
-//! ([`Rule::Published`]). Results and limits: `docs/design/membership.md`.
+//! ([`Rule::Published`]). `docs/design/membership.md` has the results and limits.
 //!
-//! One history is one scenario and one seed, and the same seed gives the same history. It
-//! stands here and not in the engine because it needs nothing that isn't public there. It
-//! never seals or opens an Envelope: manifests go round as values.
+//! A history is determined by its scenario and its seed. The simulation uses only the engine's
+//! public API. It passes manifests as values, without sealing them in envelopes.
 //!
 //! Known failures, which `make sim-membership SEED=exact-5447` and so on replay:
 //!

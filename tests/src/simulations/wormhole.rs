@@ -1,17 +1,17 @@
 //! Lasting wormholes (`docs/wire/wormhole.md`) under faults: the engine's state machine against the
 //! relay's own rules, in one thread.
 //!
-//! Two sides send each other messages through one mailbox. Connections are lost in the middle of
-//! what is under way, messages are doubled and overtake each other, a process ends between any
-//! two things that it does, the server is restarted, prunes the mailbox, has no room, is set back
-//! to an older copy of itself, and so are sides. Afterwards it is quiet.
+//! Two sides send each other messages through one mailbox. Connections break with messages in
+//! flight, messages are duplicated and reordered, and a process can crash between any two actions.
+//! The server restarts, prunes the mailbox or runs out of space. The server and the sides are
+//! restored from older copies. Then the faults stop.
 //!
-//! Watched all the time: the server is told to forget nothing before its effects are saved; it
-//! stores nothing that it was told to forget; a number is never sent with two bodies; an own
-//! message goes only once the other side has it saved. At the end: each message was handled
-//! exactly once, and in order.
+//! Four invariants are checked throughout. A side deletes a message from the server only after
+//! saving its effects. The server stores no message that was deleted. A sequence number is never
+//! sent with two different bodies. A side discards its own message only after the other side has
+//! saved it. At the end, each message must have been handled exactly once and in order.
 //!
-//! One history is one [`Row`] and one seed, and the same seed gives the same history.
+//! A history is determined by its [`Row`] and its seed.
 
 mod account;
 mod side;

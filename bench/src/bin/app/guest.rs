@@ -1,7 +1,7 @@
 //! The second device, which writes the long history.
 //!
-//! Most of it is pushed past its engine, many at a time: the engine waits for the relay's
-//! answer before the next, and what is measured here is the device that receives.
+//! Most messages bypass its engine and are pushed many at a time. The engine would wait for the
+//! relay's answer after each one, and the benchmark measures only the receiving device.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -2,10 +2,10 @@
 //!
 //! The built app runs with its own display, session bus, keychain and tray, and with its embedded
 //! relay on. A second device in this program sends it `MESSAGES` messages with images and reactions
-//! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between them has no limits: at the default of 20
-//! pushes per second to a recipient, 50,000 messages would take 40 minutes.
-//! `MESSAGES=2000 SECONDS=30 make bench NAME=app` is a short run, and `ONLY=album` scrolls only
-//! through the album.
+//! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between
+//! them has no limits: at the default of 20 pushes per second to a recipient, 50,000 messages would
+//! take 40 minutes. `MESSAGES=2000 SECONDS=30 make bench NAME=app` is a short run, and `ONLY=album`
+//! scrolls only through the album.
 //!
 //! - A start lasts from launching the app and its driver until the group can be chosen. For a cold
 //!   start, the files of the app and the web view are first evicted from the page cache.

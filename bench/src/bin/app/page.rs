@@ -1,4 +1,4 @@
-//! What is asked of the app's own page.
+//! The measurements that are taken in the app's web view.
 
 use std::time::Duration;
 

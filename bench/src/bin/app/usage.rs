@@ -1,4 +1,4 @@
-//! What processes use of the machine: memory, processor, files in its cache.
+//! The resources that processes use: memory, CPU time and the page cache.
 
 use std::collections::BTreeSet;
 use std::fs::File;

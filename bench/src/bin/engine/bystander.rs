@@ -1,5 +1,5 @@
-//! What stands around the engines under measurement: a relay without limits, a group of two,
-//! and a sender that fills an inbox faster than a person's device may.
+//! The benchmark's fixtures: a relay without limits, a group of two, and a sender that fills an
+//! inbox faster than a real device is allowed to.
 
 use rand_core::OsRng;
 use sealpost_bench::open_relay;

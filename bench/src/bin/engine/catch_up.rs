@@ -1,4 +1,4 @@
-//! A device comes back to a full inbox, while a window asks what a window asks.
+//! Times a device that catches up on a full inbox while it answers the queries of a window.
 
 use std::path::Path;
 use std::time::{Duration, Instant};

@@ -1,5 +1,5 @@
-//! How large the write-ahead log of a client gets: under whoever reads for long, and in a day
-//! in the tray.
+//! Measures the size of a group's WAL while another program tries to hold a read transaction, and
+//! over a simulated day in the tray.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

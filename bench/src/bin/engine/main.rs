@@ -1,10 +1,10 @@
-//! What the engine promises about time and space, against the disk it stands on.
+//! Measures the engine's latency and disk use, and compares them with its goals.
 //!
-//! Everything is measured in one run on one disk, in rounds that take turns, because a shared
-//! machine is slow and fast by the minute: beside F, the median of one append of 300 bytes
-//! with fdatasync in the same turns, a time by itself means little.
+//! A shared machine's speed changes from minute to minute, so the measurements alternate within one
+//! run on one disk (`TMPDIR`). Read each time relative to F, the median time of a 300-byte append
+//! with fdatasync in the same rounds.
 //!
-//! `ONLY=send make bench NAME=engine` runs one part; the others are `catch-up`, `log` and `expiry`.
+//! `make bench NAME=engine ONLY=send` runs one of these parts:
 //!
 //! - `send` times calls that are 5 ms apart.
 //! - `catch-up` runs from opening a group until 10,000 waiting messages are in its history.

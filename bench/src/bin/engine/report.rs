@@ -1,4 +1,4 @@
-//! The table at the end: what was promised beside what was measured.
+//! The table of goals and measured values. `scripts/bench` parses its catch-up row.
 
 use std::io::{self, Write};
 use std::time::Duration;

@@ -1,5 +1,5 @@
-//! `make bench NAME=files`: files from one command line to another through a relay on loopback, beside
-//! croc and magic-wormhole through their own relays.
+//! `make bench NAME=files`: files from one command line to another through a relay on loopback,
+//! beside croc and magic-wormhole through their own relays.
 //!
 //! A time runs from starting the sender until sender and recipients have exited. Relays run and
 //! devices are paired beforehand; the source is in the page cache, and the disk is synced before

@@ -1,4 +1,5 @@
-//! One thread that writes what many producers queue: the bare log, and SQLite without a group.
+//! The baselines with one writer thread and many producers: an append-only log, and SQLite without
+//! group commit.
 
 use std::collections::VecDeque;
 use std::fs::File;

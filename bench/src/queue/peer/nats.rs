@@ -1,12 +1,13 @@
 //! NATS JetStream.
 //!
-//! Set up: `sync_interval: always`, without which an acknowledged message may be lost for two
-//! minutes. Work-queue retention, so that an acknowledgement deletes; a durable push consumer
-//! with explicit acknowledgement. Confirmations are JetStream's own publish acknowledgements.
+//! It runs with `sync_interval: always`, because an acknowledged message otherwise stays unsynced
+//! for up to two minutes. Streams have work-queue retention, so an acknowledgement deletes its
+//! message. The consumer is a durable push consumer that acknowledges explicitly. Confirmations are
+//! JetStream's own publish acknowledgements.
 //!
-//! JetStream syncs once per message and doesn't group, so how many streams there are decides.
-//! A stream per inbox lets their syncs run side by side, and is its best with a few inboxes;
-//! one stream for all is what a relay with very many inboxes would have. Both are measured.
+//! JetStream syncs once per message and has no group commit, so its speed depends on the number of
+//! streams. One stream per inbox lets the syncs run in parallel, which is fastest with a few
+//! inboxes. A relay with very many inboxes would use a single stream. Both are measured.
 
 use std::process::Command;
 use std::sync::Arc;

@@ -1,14 +1,14 @@
-//! A queue in a table of PostgreSQL.
+//! A queue in a PostgreSQL table.
 //!
-//! Set up: `synchronous_commit on` and `fsync on` as by default; 256 MiB of shared buffers and
-//! room for the log so that no checkpoint falls into a load for its size. A transaction per
-//! message over prepared statements; up to 64 connections publish, since PostgreSQL commits a
-//! group only across connections, and what is more in flight is pipelined on them. Bodies are
-//! stored outside the row and uncompressed where they are large, as fits ciphertext.
+//! The server keeps the defaults `synchronous_commit on` and `fsync on`. It has 256 MiB of shared
+//! buffers, and a WAL limit high enough that no load triggers a checkpoint. Each message is one
+//! transaction of prepared statements. Up to 64 connections publish, because group commit only
+//! works across connections; further messages in flight are pipelined on them. Large bodies are
+//! stored out of line and uncompressed, which suits ciphertext.
 //!
-//! In its favour: the consumer is told of new rows by the publishers within the measuring
-//! process, at no cost to the server (`NOTIFY` takes a lock that undoes group commit), and its
-//! deletes don't wait for the disk, as ours don't; a lost one is only a second delivery.
+//! Two choices favour PostgreSQL. Publishers notify the consumer inside the benchmark's process,
+//! because `NOTIFY` takes a lock that defeats group commit. Like the relay's, its deletes don't
+//! wait for the disk, because a lost delete only causes a second delivery.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

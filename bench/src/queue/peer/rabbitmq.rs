@@ -1,8 +1,8 @@
 //! RabbitMQ quorum queues.
 //!
-//! Set up: one node; a durable quorum queue per inbox, persistent messages and publisher
-//! confirms, which a quorum queue gives once its log is synced. The consumer prefetches 256
-//! messages and acknowledges what it got with one frame. No plugins, no statistics.
+//! One node runs without plugins or statistics, with a durable quorum queue per inbox. Messages are
+//! persistent, and the queue confirms them once its log is synced. The consumer prefetches 256
+//! messages and acknowledges each batch with one frame.
 
 use std::process::Command;
 use std::sync::Arc;

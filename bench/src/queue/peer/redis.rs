@@ -1,10 +1,9 @@
 //! Redis Streams.
 //!
-//! Set up: an append-only file that is synced after every command (`appendfsync always`), which
-//! is Redis' only setting that loses nothing, and neither snapshots nor rewrites of that file
-//! while it is measured. A stream per inbox; the consumer reads as a consumer group, blocks
-//! while there is nothing, and acknowledges and deletes everything it got with one command
-//! each, sent together with the next read.
+//! The append-only file is synced after every command (`appendfsync always`), which is the only
+//! setting that loses nothing. Snapshots and rewrites of that file are off. Each inbox is a stream,
+//! which a consumer group reads with blocking calls. One command acknowledges a batch and another
+//! deletes it; both are sent together with the next read.
 
 use std::process::Command;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The disk of a simulated device: the rows, the short way of a `send`, and what a crash leaves.
+//! The disk of a simulated device: its rows, the fast path of `send`, and what survives a crash.
 
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};

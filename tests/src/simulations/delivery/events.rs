@@ -1,4 +1,4 @@
-//! What happens in a history: by chance, by the script of its kind, and until all is quiet.
+//! Generates a history's random and scripted events, and runs them until all devices are idle.
 
 use sealpost_engine::core::issue::HandlerError;
 use sealpost_engine::core::step::PushOutcome;

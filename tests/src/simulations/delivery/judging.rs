@@ -1,5 +1,5 @@
-//! What is judged while a history runs: each step against the model, each life against the
-//! clock that counts it.
+//! The checks that run during a history: each step against the model, and each expiry against the
+//! clock that governs it.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,9 @@
-//! The reference model: who must have been shown what, in which order, with which issues.
+//! The reference model: which messages and delivery issues each device must show, and in which
+//! order.
 //!
-//! It knows what was sent, what the relay held and what each device decided, and nothing of
-//! how the machines work. Every decision is judged when it is committed; what is missing is
-//! judged in the end.
+//! It sees what was sent, what the relay stored and what each device decided, but not the internals
+//! of the state machines. It checks each decision when it is committed, and looks for omissions at
+//! the end.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
-//! Checks switched off on purpose, to see that the simulation would notice.
+//! Deliberate bugs, which show that the simulation detects a broken rule.
 //!
-//! None of them is in the program: each changes what the simulated shell, disk, clock or
-//! relay does around the real machines, where the rule in question rests on them.
+//! The product has no switches for them. Each changes the simulated I/O layer, disk, clock or relay
+//! on which that rule depends.
 
 /// One check switched off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,4 +1,4 @@
-//! A simulated device: the real machine, its disk, its clock and what its shell holds.
+//! A simulated device: the real state machine, its disk, its clock and the state of its I/O layer.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,4 +1,4 @@
-//! What may happen in a history: drawn from its seed.
+//! Derives from a seed which faults may occur in its history.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::RngCore;

@@ -1,4 +1,4 @@
-//! The end of a history: the faults cease, and what must have come of it all is judged.
+//! The last phase of a history, in which the faults stop and the outcome is checked.
 
 use std::collections::BTreeMap;
 

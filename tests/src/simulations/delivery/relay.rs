@@ -1,7 +1,7 @@
-//! The relay of the simulation: the real admission and inboxes on a clock that is given.
+//! The simulated relay, which runs the real admission and inbox logic on a simulated clock.
 //!
-//! Owns the size check and what a crash leaves. Rates, quotas, reserved shares, arrival order and
-//! lifetimes are those of `sealpost-relay`.
+//! This module models only the size check and the effect of a crash. Rates, quotas, reserved
+//! shares, arrival order and lifetimes come from `sealpost-relay`.
 
 use std::collections::BTreeMap;
 use std::future::Future;

@@ -1,4 +1,4 @@
-//! What a person does to messages that are in the history: sends them once more, deletes them.
+//! A user's actions on stored messages: resending and deleting them.
 
 use std::collections::BTreeSet;
 

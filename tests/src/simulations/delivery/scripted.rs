@@ -1,5 +1,5 @@
-//! Histories that failed once, step by step: what a seed can't keep, since every change of
-//! what is drawn gives it another history.
+//! Regression histories, written out step by step. A seed can't preserve one, because any change to
+//! the generator gives that seed a different history.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;

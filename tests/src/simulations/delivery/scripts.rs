@@ -1,5 +1,5 @@
-//! What a kind of history does that no other does: upgrades, restored and copied stores,
-//! floods, ages and lives to the millisecond, the end of the group.
+//! The events that are specific to each kind of history: upgrades, restored and copied stores,
+//! floods, exact age and expiry boundaries, and the end of the group.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{RngCore as _, SeedableRng as _};

@@ -1,4 +1,5 @@
-//! One history: devices, the relay, the network between them, and what each step must do.
+//! The state of one history: its devices, the relay and the network. It also runs each step's
+//! writes and effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 

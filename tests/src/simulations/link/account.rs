@@ -1,4 +1,4 @@
-//! What a history came to.
+//! The results of a history.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! One device of the model: the engine's machine, its disk, and where it may crash.
+//! A simulated device: the engine's state machine, its disk and its crash points.
 
 use std::collections::{BTreeSet, VecDeque};
 

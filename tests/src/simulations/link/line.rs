@@ -1,4 +1,4 @@
-//! The dice of a history, and the relay behind a line that loses things.
+//! The RNG of a history, and a lossy connection to the relay.
 
 use bytes::Bytes;
 use rand_chacha::ChaCha8Rng;

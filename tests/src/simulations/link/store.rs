@@ -1,4 +1,4 @@
-//! What a device of the model has on its disk.
+//! The durable state of a simulated device.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Two devices, a line, a relay, and what goes wrong with them.
+//! Runs two devices and a relay, and injects the faults.
 
 use std::collections::BTreeSet;
 

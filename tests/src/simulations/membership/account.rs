@@ -1,4 +1,4 @@
-//! What many histories of one scenario add up to.
+//! The totals over many histories of one scenario.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! One simulated device: its keys, its machine, and what it ever received.
+//! A simulated device: its keys, its state machine and everything that it has received.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;

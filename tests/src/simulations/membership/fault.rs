@@ -1,8 +1,8 @@
-//! Faults planted around the machine to show that the checker can fail.
+//! Deliberate bugs, which show that the checker can fail.
 //!
-//! The machine itself has no switch: what it is told, what it says and when it is asked is
-//! changed on the way, so that it does what a machine with that fault would. Each stands for
-//! one kind of failure, and but for one of them the world still comes to rest.
+//! The state machine has no switches for them. A wrapper changes its inputs, outputs or timing, so
+//! that it behaves as if it had the bug. Each bug causes one kind of failure, and all but one still
+//! let the simulation become idle.
 
 use sealpost_protocol::key::{SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{Manifest, ManifestHash, Member, SignedManifest};

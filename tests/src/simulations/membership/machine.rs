@@ -1,8 +1,8 @@
-//! What a simulated device asks of its membership rule, and the product's own answer.
+//! The interface between a simulated device and its membership rule, and the engine's
+//! implementation of it.
 //!
-//! [`Product`] is a thin shell around the engine's machine, as the device is in the product:
-//! it commits what the machine drains and restores it from what was committed. It decides
-//! nothing.
+//! [`Product`] is a thin wrapper that makes no decisions. Like a real device, it commits the state
+//! machine's changes and restores the machine from them.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! A removed device that ignores its removal and goes on signing.
 //!
-//! It and its puppets know every manifest that any of them was sent. What they sign is valid
-//! in form; nothing else about it has to be.
+//! It and its Sybil keys know every manifest that was sent to any of them. The manifests that they
+//! sign are well-formed, but may claim anything.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The scenarios: who acts, what is changed and how often, and what must come of it.
+//! The scenarios: which devices make which changes, how often, and the required outcome.
 
 use super::fault::Fault;
 use super::rogue::Arts;

@@ -1,11 +1,11 @@
 //! Checks the final state of a history, once no device has anything left to do.
 //!
-//! An admission is excused if somebody who removed its admitter didn't list the newcomer at
-//! that moment, and then so is what the newcomer did. Two outcomes that no rule can mend are
-//! told apart: a *partition*, in which the live devices form camps and nobody lists anybody
-//! of another camp, and an *info-death*, in which no live device ever received a removal. One
-//! that only devices of another camp received is *unheard* in this one. Everything else is
-//! judged camp by camp.
+//! An admission needn't survive if a device that removed the admitter didn't list the newcomer at
+//! that moment. The same then applies to the newcomer's own changes. Two outcomes that no rule can
+//! prevent are counted separately. In a *partition*, the live devices form camps, and no device
+//! lists a member of another camp. In an *info-death*, no live device ever received a removal. A
+//! removal that only another camp received is *unheard* in this one. Everything else is checked
+//! within each camp.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

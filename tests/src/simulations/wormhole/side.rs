@@ -1,4 +1,4 @@
-//! One side: the machine, what it has stored, and its connection.
+//! One side of the wormhole: its state machine, its durable state and its connection.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! Two sides, a server, and what goes wrong with them.
+//! Runs two sides and a server, and injects the faults.
 
 use std::collections::BTreeMap;
 
