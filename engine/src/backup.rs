@@ -35,7 +35,6 @@ use crate::profile::{NotWritable, ProfileError};
 
 pub use self::make::{Contents, make};
 pub(crate) use self::place::{Place, Unfinished};
-pub(crate) use self::record::{DeliveryPart, IssuePart, Kind, MessagePart, NotePart, ReactionPart};
 pub(crate) use self::restore::restore_plaintext;
 pub use self::restore::{Restored, clear_unfinished, restore};
 pub use self::seal::FORMAT;

@@ -25,7 +25,7 @@ pub use crate::core::finding::{Look, RelayPlaces};
 use crate::core::neighbourhood::AnnouncedService;
 pub use crate::core::neighbourhood::FoundRelay;
 use crate::core::timing::QUIET_AFTER_MS;
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 /// The environment variable that switches everything here off with the value `off`: nothing is
 /// sent to the network, and nothing is heard.

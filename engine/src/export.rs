@@ -13,13 +13,13 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 
-use crate::engine::OpenError;
-use crate::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::core::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::core::namespace::Namespace;
+use crate::group::OpenError;
+use crate::group::store::{Store, salvage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
-use crate::namespace::Namespace;
+use crate::os::utc;
 use crate::profile::{Profile, database_path};
-use crate::store::{Store, salvage};
-use crate::utc;
 
 /// What could be read of a group.
 pub struct Export {
@@ -179,7 +179,7 @@ pub fn write_text(
             .saturating_add(u64::from(read.is_damaged || !is_whole));
     }
     file.flush()
-        .and_then(|()| crate::fsync::all(file.get_ref()))
+        .and_then(|()| crate::os::fsync::all(file.get_ref()))
         .map_err(BackupError::of_writing)?;
     progress.check()?;
     place.check_text()?;
@@ -242,7 +242,7 @@ mod tests {
     use sealpost_protocol::message_id::MessageId;
 
     use super::*;
-    use crate::history::Content;
+    use crate::core::history::Content;
 
     #[test]
     fn no_line_of_a_message_looks_like_another_message() {

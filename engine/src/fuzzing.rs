@@ -13,11 +13,11 @@ use sealpost_protocol::name::{self, DeviceName};
 use crate::backup::{BackupError, restore_plaintext};
 use crate::core::conversation::HiddenMessage;
 use crate::core::event::Member;
+use crate::core::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::step::Change;
-use crate::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::group::store::{Store, TIME_MS_MAX};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore as _, MemoryStore};
 use crate::profile::{Profile, database_path};
-use crate::store::{Store, TIME_MS_MAX};
 use crate::transfer::history::records;
 
 const NOW_MS: u64 = 5_000;

@@ -1,59 +1,59 @@
-//! The Sealpost client engine: one group, its keys, its messages, its relay.
+//! End-to-end encrypted messages and files between the devices of a small group.
 //!
-//! Owns everything between a program's call and the bytes of `sealpost-protocol`. The rules
-//! of delivery, pairing and membership are pure machines in [`core`]; around them stands a
-//! shell that owns sockets, the database, the key store, threads and the clock, and holds no
-//! rule of its own.
+//! An [`Engine`] is one device in one group. It keeps the keys, an encrypted history and an outbox,
+//! and exchanges messages through a relay that can't read them. `docs/sdk.md` shows how to open one,
+//! pair it and send, and `examples/two_devices.rs` is a complete program.
 //!
-//! The way of an input: a call or a frame reaches the group's one actor thread; the machine
-//! turns it into a step; its writes are committed in one transaction; only then is anything
-//! pushed, acknowledged or told.
+//! # Layers
 //!
-//! Never logs a name, a key, an address, an id that lasts, or a text, at any level.
+//! A module imports only from the rows below it and, without cycles, from its own.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | [`transfer`], [`backup`], [`export`], [`discovery`], [`doctor`] | features built on groups |
+//! | [`group`], [`link`], [`wormhole`] | conversations, each with a handle, an actor and a store |
+//! | [`profile`] | the directory that holds one user's databases |
+//! | `actor`, `db`, [`net`], [`keys`] | threads, SQLCipher, connections and key stores |
+//! | `os` | the [`clock`], crash-safe files and locks |
+//! | [`core`] | state machines and value types, without I/O |
+//!
+//! All rules of delivery, pairing and membership are in [`core`]. An actor passes each call or
+//! received frame to its state machine, commits the resulting writes in one transaction, and only
+//! then pushes, acknowledges or emits anything.
+//!
+//! The crate never logs a name, key, address, persistent id or text, at any level.
 
 #[macro_use]
-mod random_id;
-#[macro_use]
-mod redact;
+mod macros;
 
 mod actor;
 pub mod backup;
-pub mod clock;
 pub mod core;
+mod db;
 pub mod discovery;
-mod durable_file;
-pub mod engine;
+pub mod doctor;
 pub mod export;
-mod folding;
-mod fsync;
 #[doc(hidden)]
 pub mod fuzzing;
-pub mod history;
+pub mod group;
 pub mod keys;
 pub mod link;
-mod listeners;
-mod mutex;
-pub mod namespace;
 pub mod net;
-mod network_monitor;
-mod notices;
+mod os;
 pub mod profile;
-mod relay_info;
-mod relay_probe;
-pub mod relay_test;
-mod session;
-mod store;
-pub mod subscription;
 pub mod transfer;
-pub mod utc;
 pub mod wormhole;
 
-pub use engine::{Engine, OpenError, OpenOptions, Versions, versions};
-pub use relay_info::{RelayInfoError, relay_info};
-pub use relay_probe::{probe_relay, probe_web_url};
-pub use relay_test::test_relay;
-pub use store::encrypted::settle_cipher;
-pub use subscription::Subscription;
+pub use self::actor::BoxFuture;
+pub use self::actor::subscription::Subscription;
+pub use self::db::encrypted::settle_cipher;
+pub use self::doctor::test_relay;
+pub use self::group::{Engine, OpenError, OpenOptions, Versions, versions};
+pub use self::net::probe::{probe_relay, probe_web_url};
+pub use self::net::relay_info::{RelayInfoError, relay_info};
+pub use self::os::{clock, utc};
 
-/// A future that a handler returns.
-pub type BoxFuture<T> = std::pin::Pin<Box<dyn Future<Output = T> + Send>>;
+// The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.
+pub use self::actor::subscription;
+pub use self::core::{history, namespace};
+pub use self::{doctor as relay_test, group as engine};

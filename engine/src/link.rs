@@ -15,20 +15,19 @@ mod event;
 mod http;
 mod info;
 mod links;
-mod name;
-mod relay_url;
 mod store;
 mod transport;
 
 pub use error::{LinksError, LinksOpenError};
 pub use event::{LinksEvent, LinksEvents};
 pub use http::HttpTransport;
-pub(crate) use http::{connection, get, socket};
 pub use info::{
     Arrived, LinkContent, LinkEnd, LinkInfo, LinkPlace, LinkProgress, LinkState, LinkTrouble,
     PairingInfo, PairingStarted, PairingUrl, SentRow,
 };
 pub use links::{Links, LinksOptions, PairingOptions};
-pub use name::LinkName;
-pub use relay_url::{RelayUrl, RelayUrlError};
-pub use transport::{LinkAddress, LinkFailure, LinkTransport, WatchSink};
+pub use transport::{LinkAddress, LinkTransport, WatchSink};
+
+pub use crate::core::link::LinkName;
+pub use crate::core::relay_url::{RelayUrl, RelayUrlError};
+pub use crate::net::LinkFailure;

@@ -4,11 +4,21 @@
 //! is one setting for the whole process. Hosts and addresses are never logged.
 
 mod check;
+pub(crate) mod dial;
+mod failure;
+pub(crate) mod http;
+pub(crate) mod monitor;
 mod path;
+pub(crate) mod probe;
 mod proxy;
+pub(crate) mod relay_info;
 mod revocable;
+pub(crate) mod session;
+pub(crate) mod text_socket;
+pub(crate) mod timing;
 pub(crate) mod tls;
 mod tunnel;
+pub(crate) mod web;
 pub(crate) mod websocket;
 
 use std::time::Duration;
@@ -18,15 +28,16 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 pub use self::check::{check_web_port, serves_phones};
+use self::dial::{IpRoute, dial};
+pub use self::failure::LinkFailure;
 pub use self::path::{PathFault, path_fault, uses_websocket, web_url};
 pub(crate) use self::path::{Transport, note_response, note_transport, preferred_transport};
 pub use self::proxy::{
     InvalidProxy, Proxy, ProxyInUse, authority, is_proxied, proxy_in_use, set_proxy,
 };
 use self::revocable::Revocable;
+use self::timing::{PROXY_ALLOWANCE, Timing};
 use crate::core::status::ConnectFailure;
-use crate::session::dial::{IpRoute, dial};
-use crate::session::timing::{PROXY_ALLOWANCE, Timing};
 
 /// The `User-Agent` of every HTTP request, because web filters refuse requests without one. It has
 /// no version or system, which would help a relay to tell devices apart.

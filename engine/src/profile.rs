@@ -28,11 +28,10 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 use serde::{Deserialize, Serialize};
 
 use crate::core::error::StorageFault;
-use crate::durable_file;
-use crate::link::Links;
-use crate::mutex;
-use crate::namespace::Namespace;
-use crate::store::salvage;
+use crate::core::namespace::Namespace;
+pub use crate::core::profile_id::ProfileId;
+use crate::db;
+use crate::os::{durable_file, mutex};
 
 /// The format of `profile.json` that this version writes.
 const FORMAT: u32 = 1;
@@ -40,30 +39,9 @@ const FORMAT: u32 = 1;
 /// Largest `profile.json` that is read.
 const RECORD_BYTES_MAX: u64 = 1024 * 1024;
 
+pub(crate) const LINKS_DATABASE: &str = "links.db";
 const DATABASE_PREFIX: &str = "trueseal_";
 const DATABASE_SUFFIX: &str = ".db";
-
-/// The random id of a profile: it ties key items to the directory they belong to.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ProfileId([u8; 16]);
-
-impl ProfileId {
-    /// The id as 32 hexadecimal digits.
-    #[must_use]
-    pub fn to_text(&self) -> String {
-        hex::encode(self.0)
-    }
-
-    /// Reads an id back.
-    #[must_use]
-    pub fn parse(text: &str) -> Option<Self> {
-        let mut id = [0; 16];
-        hex::decode_to_slice(text, &mut id).ok()?;
-        Some(Self(id))
-    }
-}
-
-random_id!(ProfileId);
 
 /// Which key store a profile uses. The person chose it; nothing falls back by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -345,7 +323,7 @@ impl Profile {
     ///
     /// What keeps the file from being kept; it stays where it was then.
     pub fn retire_group(&self, namespace: &Namespace) -> Result<(), StorageFault> {
-        salvage::retire(&database_path(self.directory(), namespace))
+        db::file::retire(&database_path(self.directory(), namespace))
     }
 
     /// Names a new group. Nothing is written but the count of groups, so that no name is
@@ -452,7 +430,8 @@ fn read_record(path: &Path) -> Result<Option<(ProfileId, Record)>, ProfileError>
 }
 
 fn make_record(directory: &Path) -> Result<(ProfileId, Record), ProfileError> {
-    if !list_namespaces(directory)?.is_empty() || Links::exist(directory) {
+    let has_links = db::file::exists(&directory.join(LINKS_DATABASE)).unwrap_or(true);
+    if !list_namespaces(directory)?.is_empty() || has_links {
         return Err(ProfileError::Damaged);
     }
     let id = ProfileId::generate(&mut OsRng);

@@ -48,12 +48,12 @@ use self::requests::RequestTasks;
 pub use self::sending::{Outgoing, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
-use crate::Engine;
+use crate::core::history::PAGE_ROWS_MAX;
 pub use crate::core::transfer::{Failure, State, Wait};
-use crate::history::PAGE_ROWS_MAX;
-use crate::mutex::lock;
-use crate::session::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
-use crate::store::offers::OfferRow;
+use crate::group::Engine;
+use crate::group::store::offers::OfferRow;
+use crate::net::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
+use crate::os::mutex::lock;
 
 /// A transfer up to this size is copied into the profile when it is sent, and never queues behind
 /// a larger one.

@@ -8,12 +8,12 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 use super::thread::ActorThread;
-use crate::clock::Clock;
 use crate::core::error::StorageFault;
-use crate::network_monitor::{self, Notice, Watching};
+use crate::net::monitor::{self, Notice, Watching};
+use crate::os::clock::Clock;
 
 /// The longest wait for an input. A change of network or clock wakes the thread earlier.
-pub(super) const INPUT_TIMEOUT_MAX: Duration = Duration::from_secs(3_600);
+pub(crate) const INPUT_TIMEOUT_MAX: Duration = Duration::from_secs(3_600);
 
 /// How long to wait for an input before the timer at `due_ms`. It is at least `min`, so that a
 /// timer that stays due can't make the thread spin.
@@ -34,7 +34,7 @@ pub(crate) trait Control: Send + Sync + 'static {
     /// Forwards changes of network or clock until the result is dropped.
     fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> Watching {
         let shared = Arc::downgrade(self);
-        network_monitor::watch(Arc::clone(clock), move |notice| {
+        monitor::watch(Arc::clone(clock), move |notice| {
             if let Some(shared) = shared.upgrade() {
                 shared.notify(notice);
             }

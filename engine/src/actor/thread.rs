@@ -10,8 +10,8 @@ use std::thread::{self, JoinHandle};
 use tokio::sync::oneshot;
 
 use crate::core::error::StorageFault;
-use crate::mutex::lock;
-use crate::store::encrypted::reserve_heap;
+use crate::db::encrypted::reserve_heap;
+use crate::os::mutex::lock;
 
 /// The part of a handle that waits for the actor's end. The handle asks for that end first.
 #[derive(Default)]

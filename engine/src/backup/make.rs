@@ -13,11 +13,12 @@ use rand_core::{CryptoRng, RngCore};
 use tokio::runtime::Handle;
 
 use super::place::{Place, Unfinished};
-use super::record::{EndPart, GroupPart, Kind, ProfilePart, write};
+use super::record::write;
 use super::seal::Sealer;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
-use crate::Engine;
-use crate::store::Store;
+use crate::core::backup_record::{EndPart, GroupPart, Kind, ProfilePart};
+use crate::group::Engine;
+use crate::group::store::Store;
 
 /// What goes into a backup.
 pub struct Contents {
@@ -107,7 +108,7 @@ fn write_all(
     write(&mut sealer, Kind::End(end))?;
     let mut file = sealer.finish()?;
     file.flush()
-        .and_then(|()| crate::fsync::all(file.get_ref()))
+        .and_then(|()| crate::os::fsync::all(file.get_ref()))
         .map_err(BackupError::of_writing)?;
     progress.check()?;
     Ok(counts)

@@ -15,7 +15,7 @@ use rand_core::{CryptoRng, RngCore};
 
 use super::BackupError;
 use super::seal::MAGIC;
-use crate::durable_file;
+use crate::os::durable_file;
 
 /// Ends the name of a backup that isn't whole yet; before it stand a point and so many digits.
 const UNFINISHED: &str = ".part";

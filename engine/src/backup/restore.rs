@@ -11,16 +11,17 @@ use std::path::{Path, PathBuf};
 
 use rand_core::{CryptoRng, OsRng, RngCore};
 
-use super::record::{GroupPart, Kind, ProfilePart, read};
+use super::record::read;
 use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
-use crate::durable_file;
+use crate::core::backup_record::{GroupPart, Kind, ProfilePart};
+use crate::core::namespace::Namespace;
+use crate::group::store::{HistoryWriter, NotTaken, TIME_MS_MAX};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
-use crate::namespace::Namespace;
+use crate::os::durable_file;
 use crate::profile::restore::{PLAN, Plan, READY};
 use crate::profile::settings::bounded;
 use crate::profile::{Profile, database_path, list_namespaces};
-use crate::store::{HistoryWriter, NotTaken, TIME_MS_MAX};
 
 const UNFINISHED: &str = "restore.new";
 

@@ -18,19 +18,19 @@ use tempfile::TempDir;
 use tokio::runtime::Handle;
 
 use super::*;
-use crate::clock::SystemClock;
 use crate::core::error::EngineError;
 use crate::core::event::Member;
 use crate::core::group_name::GroupName;
 use crate::core::issue::{DeliveryIssue, SendFailure};
 use crate::core::message::{DeliveryState, NewMessage};
+use crate::core::namespace::Namespace;
 use crate::core::status::Status;
 use crate::core::step::Change;
-use crate::engine::{Engine, OpenOptions};
+use crate::group::store::Store;
+use crate::group::{Engine, OpenOptions};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore, MemoryStore};
-use crate::namespace::Namespace;
+use crate::os::clock::SystemClock;
 use crate::profile::{Profile, database_path};
-use crate::store::Store;
 
 const PASSPHRASE: &str = "correct horse";
 

@@ -34,7 +34,6 @@ use super::error::{EngineError, StorageFault};
 use super::event::{Event, JoinProgress, Member, PairingState};
 use super::group_name::GroupName;
 use super::held::HeldBlobs;
-use super::inbox;
 use super::inbox::Inbox;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
 use super::membership::{Cohesion, Membership};
@@ -48,7 +47,7 @@ use super::step::{
     BufferedManifest, Change, Effect, HandlerRun, Lookup, PushId, PushOutcome, SessionId, Snapshot,
     Step, WordsTarget,
 };
-use super::timing;
+use super::{inbox, timing};
 
 mod announcing;
 mod audience;

@@ -202,7 +202,7 @@ pub enum JoinProgress {
     /// has restarted or runs release 0.1 doesn't report that its window has closed.
     OnRelay,
     /// The request was refused for good: by the inviting device if
-    /// [`Engine::join_refusal`](crate::engine::Engine::join_refusal) gives a reason, else by the
+    /// [`Engine::join_refusal`](crate::group::Engine::join_refusal) gives a reason, else by the
     /// relay.
     Refused,
     /// This device is in the group; only the words are still to be compared.

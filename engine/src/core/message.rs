@@ -72,7 +72,7 @@ pub struct MessageHandle {
 redacted_debug!(MessageHandle(..));
 
 /// How far an own message got on its way to one recipient. This is what the relay
-/// confirms; the recipient's own receipts are in [`crate::history::Details`].
+/// confirms; the recipient's own receipts are in [`crate::core::history::Details`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum DeliveryState {
     /// In the outbox.

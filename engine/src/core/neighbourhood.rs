@@ -16,11 +16,11 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::announcement::Announcement;
 use sealpost_protocol::key::NoisePublic;
 
+use super::relay_url::RelayUrl;
 use super::timing::{
     ANNOUNCED_ADDRESSES_MAX, ANNOUNCED_RELAYS_MAX, ANNOUNCED_SERVICE_ADDRESSES_MAX,
     ANNOUNCED_SERVICES_MAX,
 };
-use crate::link::RelayUrl;
 
 /// A relay that announced itself.
 #[derive(Clone, PartialEq, Eq)]

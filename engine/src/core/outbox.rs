@@ -29,13 +29,12 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
 
-use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::message::DeliveryState;
 use super::step::{
     Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, PushOutcome, Step,
 };
-use super::timing;
+use super::{inbox, timing};
 
 /// The outbox of one device.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 //!
 //! This is the simplest possible store, and the one on disk must behave like it. The tests of the
 //! machines and the simulation of whole groups share it, so a change means the same in all of them.
-//! The program itself keeps its rows in [`crate::store`].
+//! The program itself keeps its rows in [`crate::group::store`].
 //!
 //! Of the actions it applies only deletions: no decision of a machine depends on a reaction or an
 //! edit.

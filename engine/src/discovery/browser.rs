@@ -17,7 +17,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
 use super::{Heard, Look, Most};
 use crate::core::neighbourhood::{AnnouncedAddress, Neighbourhood};
-use crate::network_monitor::{self, fact};
+use crate::net::monitor::{self, fact};
 
 /// How soon the thread looks at the interfaces once they changed, in seconds, and how long it
 /// is given for that. Otherwise it doesn't: this process looks at them anyway.
@@ -136,7 +136,7 @@ impl Browser {
 
 /// Has the thread look at the interfaces whenever something changed around this process.
 async fn follow(daemon: ServiceDaemon) {
-    let mut route_changes = network_monitor::route_changes();
+    let mut route_changes = monitor::route_changes();
     while route_changes.changed().await.is_ok() {
         // A thread that is gone looks at nothing, and what it says ends then, too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));

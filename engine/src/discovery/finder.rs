@@ -13,16 +13,16 @@ use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
 use super::{Discovery, Wish};
-use crate::actor::RelayRoute;
-use crate::clock::Clock;
 use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near, is_outside};
 use crate::core::neighbourhood::AnnouncedService;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
-use crate::engine::Engine;
+use crate::group::Engine;
+use crate::group::actor::RelayRoute;
 use crate::net;
-use crate::network_monitor::{self, Watching, fact};
-use crate::relay_probe::probe_endpoints;
+use crate::net::monitor::{self, Watching, fact};
+use crate::net::probe::probe_endpoints;
+use crate::os::clock::Clock;
 
 /// A relay that was found again.
 #[derive(Clone, PartialEq, Eq)]
@@ -58,7 +58,7 @@ impl Finder {
         on_move: impl Fn(FoundAgain) + Send + Sync + 'static,
     ) -> Self {
         let (noticed, changes) = watch::channel(());
-        let monitor = network_monitor::watch(Arc::clone(&clock), move |notice| {
+        let monitor = monitor::watch(Arc::clone(&clock), move |notice| {
             if notice.network.is_some() {
                 noticed.send_replace(());
             }

@@ -11,12 +11,12 @@ use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::*;
-use crate::clock::{Clock, SystemClock};
+use crate::core::namespace::Namespace;
+use crate::core::profile_id::ProfileId;
 use crate::core::status::Connection;
-use crate::engine::{Engine, OpenOptions};
+use crate::group::{Engine, OpenOptions};
 use crate::keys::MemoryStore;
-use crate::namespace::Namespace;
-use crate::profile::ProfileId;
+use crate::os::clock::{Clock, SystemClock};
 
 // The testkit implements the trait of the library build, which is not this build's.
 impl Clock for TestClock {

@@ -17,9 +17,9 @@ use zeroize::Zeroizing;
 
 use super::KeyStoreError;
 use super::layout::{CHECK_BYTES, check, checked, take};
+use crate::core::namespace::Namespace;
+use crate::core::profile_id::ProfileId;
 use crate::core::run_marker::RunMarker;
-use crate::namespace::Namespace;
-use crate::profile::ProfileId;
 
 const MAGIC: &[u8; 3] = b"SPK";
 const FORMAT: u8 = 2;

@@ -26,8 +26,8 @@ use zeroize::Zeroizing;
 use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
-use crate::durable_file;
-use crate::mutex::lock;
+use crate::os::durable_file;
+use crate::os::mutex::lock;
 
 const MAGIC: &[u8; 4] = b"SPKF";
 const FORMAT: u8 = 1;
@@ -400,8 +400,8 @@ mod tests {
     use rand_core::SeedableRng;
 
     use super::*;
-    use crate::namespace::Namespace;
-    use crate::profile::ProfileId;
+    use crate::core::namespace::Namespace;
+    use crate::core::profile_id::ProfileId;
 
     fn name(namespace: &str) -> KeyItemName {
         let profile = ProfileId::generate(&mut ChaCha20Rng::seed_from_u64(1));

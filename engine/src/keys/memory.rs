@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 /// Keeps items in memory, and fails on demand.
 #[derive(Default)]

@@ -37,15 +37,15 @@ use self::erasing::Erasing;
 use self::pairing::PairingEntry;
 pub(super) use self::start::start;
 use self::traffic::{Traffic, Transports};
-use super::name::LinkName;
 use super::store::LinkStore;
-use super::transport::{LinkFailure, LinkTransport};
+use super::transport::LinkTransport;
 use crate::actor::{Backoff, timeout_until};
-use crate::clock::Clock;
 use crate::core::link::pairing::LinkPairing;
-use crate::core::link::{Answer, ClockJump, Link, RequestId, WatchClose, WatchEvent};
+use crate::core::link::{Answer, ClockJump, Link, LinkName, RequestId, WatchClose, WatchEvent};
 use crate::core::uplink::NetworkChange;
-use crate::network_monitor::{ClockJumps, Watching};
+use crate::net::LinkFailure;
+use crate::net::monitor::{ClockJumps, Watching};
+use crate::os::clock::Clock;
 
 /// How many inputs are taken before the timers are looked at.
 const INPUTS_AT_ONCE_MAX: usize = 64;

@@ -3,10 +3,10 @@
 
 use sealpost_protocol::link::code::CodeError;
 
-use super::relay_url::RelayUrlError;
 use crate::core::error::StorageFault;
+use crate::core::relay_url::RelayUrlError;
+use crate::db::OpenFault;
 use crate::keys::KeyStoreError;
-use crate::store::OpenFault;
 
 /// Why the links of a profile can't be opened. Their data is as it was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! What listeners are told about the links.
 
-use super::name::LinkName;
-use crate::listeners;
+use crate::actor::listeners;
+use crate::core::link::LinkName;
 
 /// Something happened to a link.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,21 +3,14 @@
 //! Owns the wire form of requests, responses and watch frames, over http and https, and their time
 //! and size limits. The link's state machine interprets the responses.
 //!
-//! - [`exchange`]: one request, and the connections between requests;
-//! - [`socket`]: the WebSocket client;
-//! - [`connection`]: from an address to a connection.
-//!
 //! Invariant: neither token nor mailbox reach a log, and the token stands in a header only.
 
-pub(crate) mod connection;
-mod exchange;
 mod reading;
-pub(crate) mod socket;
 #[cfg(test)]
 mod tests;
-mod timing;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::Full;
@@ -27,16 +20,21 @@ use sealpost_protocol::limit::LINK_PAGE_ENVELOPES_MAX;
 use sealpost_protocol::link::key::{Direction, LinkToken};
 use zeroize::Zeroizing;
 
-use self::exchange::{Connections, Request};
 use self::reading::{answer, frame};
-use self::socket::{Incoming, Limits, Socket};
-use self::timing::{FRAME_BYTES_MAX, WATCH_SILENCE_MAX};
-use super::relay_url::RelayUrl;
-use super::transport::{LinkAddress, LinkFailure, LinkTransport, WatchSink};
-use crate::BoxFuture;
+use super::transport::{LinkAddress, LinkTransport, WatchSink};
+use crate::actor::BoxFuture;
 use crate::core::link::{Answer, LinkRequest, WatchClose, WatchEvent};
-use crate::net::Stream;
+use crate::core::relay_url::RelayUrl;
+use crate::net::http::{Connections, Request};
+use crate::net::text_socket::{Incoming, Limits, Socket};
 use crate::net::websocket::{self, UpgradeError};
+use crate::net::{LinkFailure, Stream};
+
+/// How long a watch may be silent; the door sends a beat every 25 s.
+const WATCH_SILENCE_MAX: Duration = Duration::from_secs(75);
+
+/// The largest frame of a watch that is read.
+const FRAME_BYTES_MAX: usize = 16 * 1024;
 
 const WATCH_LIMITS: Limits = Limits {
     frame_bytes: FRAME_BYTES_MAX,
@@ -93,14 +91,6 @@ impl LinkTransport for HttpTransport {
     fn renew(&self) {
         self.connections.forget();
     }
-}
-
-/// Makes one GET request for `path` below `url`.
-pub(crate) async fn get(url: &RelayUrl, path: &str) -> Result<hyper::Response<Bytes>, LinkFailure> {
-    let request = hyper::Request::get(format!("{}{path}", url.path()));
-    let request = request.header(HOST, url.authority()).body(Full::default());
-    let request = request.map_err(|_| LinkFailure::SomethingElse)?;
-    Connections::new(url.clone()).ask(request).await
 }
 
 /// Opens the stream on which the relay forwards the chunk requests for a mailbox.

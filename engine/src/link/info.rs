@@ -8,12 +8,11 @@ use sealpost_protocol::link::key::Role;
 use sealpost_protocol::link::payload::PayloadId;
 use zeroize::Zeroizing;
 
-use super::name::LinkName;
-use super::relay_url::RelayUrl;
-use super::transport::LinkFailure;
 use crate::core::error::StorageFault;
-use crate::core::link::RowFailure;
 use crate::core::link::pairing::{PairingFailure, PairingPhase};
+use crate::core::link::{LinkName, RowFailure};
+use crate::core::relay_url::RelayUrl;
+use crate::net::LinkFailure;
 
 /// Where the mailbox of a link is.
 #[derive(Clone, Debug, PartialEq, Eq)]

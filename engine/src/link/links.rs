@@ -20,15 +20,15 @@ use super::actor::{self, ActorHandle};
 use super::error::{LinksError, LinksOpenError};
 use super::event::LinksEvents;
 use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, LinkState, PairingStarted, SentRow};
-use super::name::LinkName;
-use super::relay_url::RelayUrl;
 use super::store;
-use super::transport::{LinkAddress, LinkFailure, LinkTransport};
-use crate::clock::Clock;
+use super::transport::{LinkAddress, LinkTransport};
+use crate::core::link::LinkName;
+use crate::core::profile_id::ProfileId;
+use crate::core::relay_url::RelayUrl;
+use crate::db;
 use crate::keys::KeyStore;
-use crate::net::Stream;
-use crate::profile::ProfileId;
-use crate::store::{Store, salvage};
+use crate::net::{LinkFailure, Stream};
+use crate::os::clock::Clock;
 
 /// What the links of a profile are opened with.
 pub struct LinksOptions {
@@ -65,7 +65,7 @@ impl Links {
     #[must_use]
     pub fn exist(directory: &Path) -> bool {
         // What can't be looked at is there, so that opening it tells.
-        Store::exists(&store::path(directory)).unwrap_or(true)
+        db::file::exists(&store::path(directory)).unwrap_or(true)
     }
 
     /// Gives up the links of the profile in `directory`, whose store can't be opened for good:
@@ -76,7 +76,7 @@ impl Links {
     ///
     /// [`LinksOpenError::Storage`] when the file can't be kept; it stays where it was then.
     pub fn retire(directory: &Path) -> Result<(), LinksOpenError> {
-        Ok(salvage::retire(&store::path(directory))?)
+        Ok(db::file::retire(&store::path(directory))?)
     }
 
     /// Opens the links of a profile, with an empty store where there is none, and goes on with

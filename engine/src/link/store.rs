@@ -2,7 +2,7 @@
 //!
 //! Owns its schema, its versions and every SQL statement. Decides nothing: what is written
 //! follows from the core's [`LinkChange`]s and from what the person calls a device. The file is
-//! one as [`crate::store::encrypted`] makes it, under a key of its own
+//! one as [`crate::db::encrypted`] makes it, under a key of its own
 //! ([`crate::keys::KeyItemName::links`]).
 //!
 //! Invariants:
@@ -22,7 +22,8 @@ use std::path::{Path, PathBuf};
 use rusqlite::Connection;
 
 use crate::core::error::StorageFault;
-use crate::store::{OpenFault, Queries as _, encrypted, fault};
+use crate::db::{OpenFault, Queries as _, encrypted, fault};
+use crate::profile::LINKS_DATABASE;
 
 pub(super) use self::apply::{EndRecord, Of};
 pub(super) use self::read::LinkRecord;
@@ -33,12 +34,9 @@ const MIGRATIONS: [&str; 2] = [
     include_str!("store/schema_2.sql"),
 ];
 
-/// The name of the database in the directory of the profile.
-const FILE: &str = "links.db";
-
 /// Where the database of the links is.
 pub(super) fn path(directory: &Path) -> PathBuf {
-    directory.join(FILE)
+    directory.join(LINKS_DATABASE)
 }
 
 /// The open store.

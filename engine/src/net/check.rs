@@ -4,9 +4,10 @@ use bytes::Bytes;
 use hyper::{Response, StatusCode};
 use sealpost_protocol::limit::{PUSH_SESSION_PATH, WORMHOLE_FRAME_BYTES_MAX};
 
-use super::path_fault;
+use super::http::get;
 use super::websocket::{self, UpgradeError};
-use crate::link::{LinkFailure, RelayUrl, get};
+use super::{LinkFailure, path_fault};
+use crate::core::relay_url::RelayUrl;
 
 /// Checks that a relay answers at `url`, and that WebSocket upgrades reach it.
 ///

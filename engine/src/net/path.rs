@@ -1,7 +1,7 @@
 //! What the latest connections showed about the path to each host: which transport works, and
 //! what stands in the way.
 //!
-//! [`LinkFailure`](crate::link::LinkFailure) and
+//! [`LinkFailure`](crate::net::LinkFailure) and
 //! [`ConnectFailure`](crate::core::status::ConnectFailure) can't gain variants, so the more precise
 //! cause of a failure is kept here. It is in memory only.
 
@@ -14,8 +14,8 @@ use hyper::header::{HeaderMap, LOCATION};
 use sealpost_protocol::address::RelayAddress;
 use tokio::time::Instant;
 
-use crate::link::{RelayUrl, RelayUrlError};
-use crate::mutex::lock;
+use crate::core::relay_url::{RelayUrl, RelayUrlError};
+use crate::os::mutex::lock;
 
 /// How many hosts are remembered.
 const HOSTS_MAX: usize = 256;

@@ -9,8 +9,8 @@ use hyper::Uri;
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
 use tokio_util::sync::CancellationToken;
 
-use crate::mutex::lock;
-use crate::network_monitor;
+use super::monitor;
+use crate::os::mutex::lock;
 
 /// The variables that name a proxy. The first that isn't empty counts, as in curl.
 const PROXY_VARIABLES: [&str; 4] = ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"];
@@ -153,7 +153,7 @@ impl Rule {
 /// A proxy would take these for its own computer, or couldn't reach them.
 fn is_this_computer(host: &str) -> bool {
     match host.parse::<IpAddr>() {
-        Ok(ip) => ip.is_loopback() || network_monitor::source((ip, 9).into()) == Some(ip),
+        Ok(ip) => ip.is_loopback() || monitor::source((ip, 9).into()) == Some(ip),
         Err(_) => host.eq_ignore_ascii_case("localhost"),
     }
 }

@@ -18,8 +18,7 @@ use tokio_rustls::rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
 };
 
-use super::Stream;
-use crate::link::LinkFailure;
+use super::{LinkFailure, Stream};
 
 /// The DER encoding of the object identifier of a common name, 2.5.4.3.
 const COMMON_NAME: [u8; 5] = [0x06, 0x03, 0x55, 0x04, 0x03];

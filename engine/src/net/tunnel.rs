@@ -12,9 +12,9 @@ use tokio_socks::Error as SocksError;
 use tokio_socks::tcp::Socks5Stream;
 
 use super::proxy::{InvalidProxy, Protocol, Proxy, authority};
+use super::timing::Timing;
 use super::{Connected, PRODUCT, PathFault, Stream, direct, tls};
 use crate::core::status::ConnectFailure;
-use crate::session::timing::Timing;
 
 /// Why there is no tunnel.
 #[derive(Debug, PartialEq, Eq)]

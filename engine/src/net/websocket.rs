@@ -13,10 +13,10 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 
+use super::dial::{IpRoute, moved};
 use super::path::{note_no_response, note_response};
-use super::{Connected, PRODUCT, Stream};
-use crate::link::{LinkFailure, RelayUrl, connection};
-use crate::session::dial::{IpRoute, moved};
+use super::{Connected, LinkFailure, PRODUCT, Stream, web};
+use crate::core::relay_url::RelayUrl;
 
 /// How long the server may take to answer an upgrade.
 const UPGRADE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -60,7 +60,7 @@ pub(crate) async fn open(
     authorization: Option<HeaderValue>,
     message_bytes: usize,
 ) -> Result<(WebSocket, Option<IpRoute>), UpgradeError> {
-    let connected = connection::open(url).await;
+    let connected = web::open(url).await;
     let Connected { stream, ip_route } = connected.inspect_err(|_| note_no_response(url))?;
     let scheme = if url.is_tls() { "wss" } else { "ws" };
     let mut request = format!("{scheme}://{}{}{path}", url.authority(), url.path())

@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use super::settings::ShellSettings;
 use super::{ProfileError, database_path, list_namespaces};
-use crate::durable_file;
-use crate::namespace::Namespace;
+use crate::core::namespace::Namespace;
+use crate::os::durable_file;
 
 /// The folder of a committed restore.
 pub(crate) const READY: &str = "restore.ready";

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::Profile;
-use crate::namespace::Namespace;
+use crate::core::namespace::Namespace;
 
 /// Settings of the shell, by their keys in `profile.json`.
 pub type ShellSettings = BTreeMap<String, Value>;

@@ -9,7 +9,7 @@ use super::handle::Transfer;
 use super::{
     Destination, TransferError, Transfers, blocking, folder, label_of, storage, unless_gone,
 };
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 impl Transfers {
     /// Removes what is left of deleted messages, ends the transfers from and to removed members,

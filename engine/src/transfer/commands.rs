@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::handle::Transfer;
 use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
 use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 impl Transfers {
     /// Fetches a transfer into the profile, where it stays encrypted.

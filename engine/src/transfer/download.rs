@@ -17,11 +17,11 @@ use super::slots::Slot;
 use super::storage::{self, Count, Record};
 use super::{Destination, TransferError, joined};
 use crate::core::transfer::{Download, Failure, Fault, Wait};
-use crate::session::extension::ExtensionSession;
+use crate::net::session::extension::ExtensionSession;
 
 const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
 
-type Syncing = crate::BoxFuture<Result<(), TransferError>>;
+type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 
 /// Where chunks go, with the buffer that they pass through.
 struct Sink {

@@ -8,7 +8,7 @@ use super::SourceError;
 use crate::core::error::EngineError;
 use crate::core::status::ConnectFailure;
 use crate::core::transfer::{Failure, Fault};
-use crate::session::SessionFault;
+use crate::net::session::SessionFault;
 
 /// Why a call about a transfer failed. The text is safe to log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -33,7 +33,7 @@ use self::tree::{Cursor, Tree};
 #[cfg(windows)]
 use self::windows::Dir;
 use super::file_name::UniqueNames;
-use crate::durable_file;
+use crate::os::durable_file;
 
 /// Where a transfer is saved.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,8 +15,8 @@ use super::reading::Sealing;
 use super::storage::{Count, Record, Storage};
 use super::{Group, Status, TransferError, folder, joined, label_of};
 use crate::core::transfer::{Failure, Holdings, Plan, Speed, State, UploadState, Wait};
-use crate::mutex::lock;
-use crate::store::offers::{Departure, OfferRow};
+use crate::group::store::offers::{Departure, OfferRow};
+use crate::os::mutex::lock;
 
 pub(super) struct Transfer {
     pub(super) group: Arc<Group>,

@@ -15,12 +15,12 @@ use tokio::time::sleep;
 
 use super::sending::Prepared;
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
-use crate::backup::MessagePart;
+use crate::core::backup_record::MessagePart;
 use crate::core::conversation::PassedMessages;
 use crate::core::error::EngineError;
 use crate::core::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
-use crate::store::HistoryOffer;
+use crate::group::store::HistoryOffer;
 
 /// How much of the file is read at once, and so the longest record.
 pub(super) const READ_BYTES: u64 = 1 << 20;
@@ -138,7 +138,7 @@ impl Transfers {
     /// Starts to see each history through that nobody follows yet.
     pub(super) async fn follow_histories(&self) -> Result<(), TransferError> {
         for offer in self.history_offers().await? {
-            if crate::mutex::lock(&self.group.followed).insert(offer.position) {
+            if crate::os::mutex::lock(&self.group.followed).insert(offer.position) {
                 let (this, closing) = (self.clone(), self.group.closing.clone());
                 tokio::spawn(async move {
                     if let Some(Err(error)) = closing.run_until_cancelled(this.follow(&offer)).await

@@ -15,7 +15,7 @@ use sealpost_protocol::transfer::ChunkSealer;
 use super::TransferError;
 use super::handle::Transfer;
 use super::history::READ_BYTES;
-use crate::backup::MessagePart;
+use crate::core::backup_record::MessagePart;
 use crate::core::transfer::Failure;
 
 /// Neither UTF-8 nor the end of a varint, so a body is malformed even if only its end is erased.

@@ -14,7 +14,7 @@ use super::slots::{Origin, Slot};
 use super::{SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 /// The running job of a transfer.
 pub(super) struct Job {

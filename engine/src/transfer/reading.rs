@@ -10,7 +10,7 @@ use super::handle::Transfer;
 use super::source::Source;
 use super::{TransferError, Transfers, blocking};
 use crate::core::transfer::Failure;
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 /// Makes chunks from the sender's files.
 pub(super) struct Sealing {

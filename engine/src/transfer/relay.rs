@@ -9,10 +9,10 @@ use tokio::time::timeout;
 use super::handle::Transfer;
 use super::{Group, TransferError};
 use crate::core::transfer::{Failure, Fault};
-use crate::session::dial::Dialler;
-use crate::session::extension::ExtensionSession;
-use crate::session::timing::{Timing, probe_timeout};
-use crate::store::transfer_requests::TransferRequest;
+use crate::group::store::transfer_requests::TransferRequest;
+use crate::net::dial::Dialler;
+use crate::net::session::extension::ExtensionSession;
+use crate::net::timing::{Timing, probe_timeout};
 
 impl Group {
     /// Opens a session, and returns it with the relay's key.

@@ -10,8 +10,8 @@ use super::{Group, TransferError, Transfers, unless_gone};
 use crate::core::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
-use crate::mutex::lock;
-use crate::store::offers::{Departure, OfferRow};
+use crate::group::store::offers::{Departure, OfferRow};
+use crate::os::mutex::lock;
 
 impl Transfers {
     /// An upload that isn't loaded ends when it is resumed, before it moves a chunk.

@@ -14,9 +14,9 @@ use super::{Group, TransferError};
 use crate::core::error::EngineError;
 use crate::core::status::Connection;
 use crate::core::transfer::{Fault, Next, Retries, Task};
-use crate::session::extension::ExtensionSession;
-use crate::session::timing::{LAST_REQUEST_GRACE, probe_timeout};
-use crate::store::transfer_requests::TransferRequest;
+use crate::group::store::transfer_requests::TransferRequest;
+use crate::net::session::extension::ExtensionSession;
+use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
 
 /// Lets one task retry the requests, and one more wait for its turn.
 #[derive(Default)]

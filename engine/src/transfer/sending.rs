@@ -20,8 +20,8 @@ use crate::core::error::EngineError;
 use crate::core::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
-use crate::mutex::lock;
-use crate::session::timing::probe_timeout;
+use crate::net::timing::probe_timeout;
+use crate::os::mutex::lock;
 
 /// Files to send.
 pub struct Outgoing {

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use sealpost_protocol::key::MemberId;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
-use crate::mutex::lock;
+use crate::os::mutex::lock;
 
 /// Who has put a transfer on this device.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

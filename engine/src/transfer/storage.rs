@@ -29,7 +29,7 @@ use sha2::{Digest as _, Sha256};
 use super::{Destination, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
-use crate::durable_file;
+use crate::os::durable_file;
 
 const RECORD: &str = "record";
 const SOURCE: &str = "source";
@@ -148,7 +148,7 @@ impl Storage {
         let mut file = self.open_for_writing(count.extension())?;
         let is_new = file.metadata()?.len() == 0;
         file.write_all(&value.to_be_bytes())?;
-        crate::fsync::data(&file)?;
+        crate::os::fsync::data(&file)?;
         if is_new {
             durable_file::sync_directory(&self.folder)?;
         }
@@ -183,7 +183,7 @@ impl Storage {
                 seal(index, &mut chunk)?;
                 file.write_all(&chunk).map_err(failed)?;
             }
-            crate::fsync::data(&file).map_err(failed)?;
+            crate::os::fsync::data(&file).map_err(failed)?;
             drop(file);
             durable_file::rename(&path, &self.path(CHUNKS)).map_err(failed)
         };

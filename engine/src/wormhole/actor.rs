@@ -36,11 +36,11 @@ use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
 use crate::actor::{Backoff, timeout_until};
-use crate::clock::Clock;
 use crate::core::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
-use crate::link::LinkFailure;
-use crate::network_monitor::{ClockJumps, Watching};
+use crate::net::LinkFailure;
+use crate::net::monitor::{ClockJumps, Watching};
+use crate::os::clock::Clock;
 
 /// How many inputs may share one commit.
 const INPUTS_AT_ONCE_MAX: usize = 512;

@@ -8,10 +8,11 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::sleep;
 
 use super::meeting::{Meeting, MeetingEvent};
-use crate::clock::Clock;
 use crate::core::hand_over::{Action, Contents, HandOver, HandOverEnd, Parcel, Role, Stage};
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, WormholeEvent};
-use crate::link::{LinkFailure, RelayUrl};
+use crate::net::LinkFailure;
+use crate::os::clock::Clock;
 
 /// Longer than this the task never sleeps without looking at the clock.
 const NAP_MAX_MS: u64 = 60_000;

@@ -2,8 +2,8 @@
 
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{SendError, timing};
+use crate::db::OpenFault;
 use crate::keys::KeyStoreError;
-use crate::store::OpenFault;
 
 /// Why the wormholes of a profile can't be opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! What listeners are told about the wormholes that last.
 
 use super::name::WormholeName;
-use crate::listeners;
+use crate::actor::listeners;
 
 /// Something happened to a lasting wormhole.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

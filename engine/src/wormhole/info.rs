@@ -5,8 +5,9 @@ use zeroize::Zeroizing;
 
 use super::name::WormholeName;
 use crate::core::error::StorageFault;
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{WormholeEnd, WormholeTrouble};
-use crate::link::{LinkFailure, RelayUrl};
+use crate::net::LinkFailure;
 
 /// A lasting wormhole as it stands.
 #[derive(Clone, Debug, PartialEq, Eq)]

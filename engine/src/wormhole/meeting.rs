@@ -11,13 +11,14 @@ use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::socket::{TOO_LARGE, connect};
-use crate::BoxFuture;
-use crate::clock::Clock;
+use crate::actor::BoxFuture;
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{
     SendError, Start, Wormhole, WormholeEffect, WormholeEnd, WormholeEvent,
 };
-use crate::link::socket::{Incoming, Socket};
-use crate::link::{LinkFailure, RelayUrl};
+use crate::net::LinkFailure;
+use crate::net::text_socket::{Incoming, Socket};
+use crate::os::clock::Clock;
 
 /// How long leaving the mailbox may take.
 const LEAVE_MAX: Duration = Duration::from_secs(5);
@@ -257,7 +258,7 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
-    use crate::clock::SystemClock;
+    use crate::os::clock::SystemClock;
 
     /// Nobody else may dial on for a meeting that is given up, however little the server says.
     #[tokio::test(start_paused = true)]

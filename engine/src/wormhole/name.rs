@@ -2,7 +2,7 @@
 
 use rand_core::{CryptoRng, RngCore};
 
-use crate::link::LinkName;
+use crate::core::link::LinkName;
 
 /// Names a lasting wormhole on this device: random, never sent, as a [`LinkName`] is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

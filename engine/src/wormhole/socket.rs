@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 
-use crate::link::socket::{Limits, Socket};
-use crate::link::{LinkFailure, RelayUrl};
+use crate::core::relay_url::RelayUrl;
+use crate::net::LinkFailure;
+use crate::net::text_socket::{Limits, Socket};
 
 /// The close code for a frame that is longer than the server accepts (RFC 6455, section 7.4.1).
 pub(super) const TOO_LARGE: u16 = 1009;

@@ -1,7 +1,7 @@
 //! The store of the lasting wormholes of a profile: one encrypted database beside the others.
 //!
 //! Owns its schema, its versions and every SQL statement. What is written follows from the core's
-//! [`WormholeChange`]s. The file is created by [`crate::store::encrypted`] under its own key
+//! [`WormholeChange`]s. The file is created by [`crate::db::encrypted`] under its own key
 //! ([`crate::keys::KeyItemName::wormholes`]). The wormholes' seeds are stored here and not in the
 //! key store, so that seed, counters and messages stay consistent.
 //!
@@ -22,7 +22,7 @@ use rusqlite::Connection;
 
 pub(super) use self::apply::{Batch, Of};
 pub(super) use self::read::{Amount, WormholeRecord};
-use crate::store::{OpenFault, encrypted};
+use crate::db::{OpenFault, encrypted};
 
 #[cfg(doc)]
 use crate::core::wormhole::WormholeChange;

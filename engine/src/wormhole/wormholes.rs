@@ -25,16 +25,16 @@ use super::event::WormholesEvents;
 use super::info::{WormholeArrived, WormholeInfo};
 use super::name::WormholeName;
 use super::store;
-use crate::BoxFuture;
-use crate::clock::Clock;
+use crate::actor::BoxFuture;
+use crate::actor::subscription::Subscription;
 use crate::core::issue::HandlerError;
+use crate::core::profile_id::ProfileId;
+use crate::core::relay_url::RelayUrl;
 use crate::core::timing::doubled_ms;
 use crate::core::wormhole::Start;
+use crate::db;
 use crate::keys::KeyStore;
-use crate::link::RelayUrl;
-use crate::profile::ProfileId;
-use crate::store::Store;
-use crate::subscription::Subscription;
+use crate::os::clock::Clock;
 
 /// How long a message waits whose handler failed, at first and at most.
 const HANDLER_BACKOFF_FIRST_MS: u64 = 1_000;
@@ -69,7 +69,7 @@ impl Wormholes {
     #[must_use]
     pub fn exist(directory: &Path) -> bool {
         // What can't be looked at is there, so that opening it tells.
-        Store::exists(&store::path(directory)).unwrap_or(true)
+        db::file::exists(&store::path(directory)).unwrap_or(true)
     }
 
     /// Opens the wormholes of a profile, with an empty store where there is none, and goes on

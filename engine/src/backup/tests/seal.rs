@@ -1,8 +1,9 @@
 //! The bytes, and what becomes of those that were tampered with.
 
-use super::super::record::{self, EndPart, Kind};
+use super::super::record;
 use super::super::seal::{HEAD_BYTES, Opener, PART_BYTES, PART_HEAD_BYTES, Sealer};
 use super::*;
+use crate::core::backup_record::{EndPart, Kind};
 use crate::keys::passphrase::Cost;
 
 /// So that a test takes no second for each file.

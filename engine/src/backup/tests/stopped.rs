@@ -1,13 +1,16 @@
 //! A restore that ends before its end, or is given half a file.
 
-use super::super::record::{self, EndPart, GroupPart, Kind, ProfilePart};
+use super::super::record;
 use super::super::restore::Staging;
 use super::super::seal::Sealer;
 use super::*;
+use crate::core::backup_record::{
+    DeliveryPart, EndPart, GroupPart, IssuePart, Kind, MessagePart, NotePart, ProfilePart,
+};
+use crate::group::store::TIME_MS_MAX;
 use crate::keys::passphrase::Cost;
 use crate::keys::{KeyItem, KeyStoreError};
 use crate::profile::ProfileError;
-use crate::store::TIME_MS_MAX;
 use sealpost_protocol::limit::NAME_BYTES_MAX;
 
 /// Two groups in a file.

@@ -8,8 +8,7 @@ use sealpost_protocol::manifest::{Member, SignedManifest};
 
 use super::Device;
 use crate::core::error::EngineError;
-use crate::core::event::AdmissionDropped;
-use crate::core::event::Event;
+use crate::core::event::{AdmissionDropped, Event};
 use crate::core::issue::DeliveryIssue;
 use crate::core::membership::{AdmissionDropReason, Attribution, Membership, MembershipEffect};
 use crate::core::status::{Ending, Phase};

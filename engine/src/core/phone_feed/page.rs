@@ -7,8 +7,8 @@ use sealpost_protocol::link::feed::{
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::{BODY_BYTES_MAX, HISTORY_MESSAGES_MAX, TEXT_BYTES_MAX};
+use crate::core::history::{Delivery, Progress, StoredMessage};
 use crate::core::message::{AppMessageId, DeliveryState};
-use crate::history::{Delivery, Progress, StoredMessage};
 
 /// The most messages in the tail of a group.
 pub const TAIL_MESSAGES_MAX: usize = 20;

@@ -10,10 +10,10 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::*;
 use crate::core::error::{EngineError, StorageFault};
+use crate::core::history::{Content, Delivery, StoredMessage};
 use crate::core::issue::SendFailure;
 use crate::core::message::DeliveryState;
 use crate::core::status::Status;
-use crate::history::{Content, Delivery, StoredMessage};
 
 pub(super) fn row(position: u64, text: &str) -> StoredMessage {
     let bytes = [u8::try_from(position % 256).unwrap(); 32];

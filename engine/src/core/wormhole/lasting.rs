@@ -9,11 +9,10 @@ use rand_core::CryptoRngCore;
 use sealpost_protocol::wormhole::frame::{ClientFrame, Refusal};
 use sealpost_protocol::wormhole::{Lasting, Phase};
 
-use super::SendError;
 use super::connection::ConnectionState;
 use super::machine::Wormhole;
 use super::step::{WormholeEffect, WormholeEnd};
-use super::timing;
+use super::{SendError, timing};
 use crate::core::timing::doubled_ms;
 
 /// Why a lasting wormhole doesn't get on at its server, which is tried again.

@@ -8,14 +8,14 @@ use tokio::sync::oneshot;
 
 use super::Actor;
 use crate::actor::{ActorRef, Control};
-use crate::core::link::{Answer, RequestId, WatchEvent};
+use crate::core::link::{Answer, LinkName, RequestId, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;
-use crate::link::name::LinkName;
-use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
-use crate::mutex::lock;
-use crate::network_monitor::Notice;
+use crate::link::transport::{LinkAddress, LinkTransport};
+use crate::net::LinkFailure;
+use crate::net::monitor::Notice;
+use crate::os::mutex::lock;
 
 /// Runs a call, and answers it.
 pub(super) type Call = Box<dyn FnOnce(&mut Actor) + Send>;

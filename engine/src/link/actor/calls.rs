@@ -11,15 +11,14 @@ use super::entry::{Entry, Machine};
 use super::pairing::PairingEntry;
 use super::{Actor, LINKS_MAX};
 use crate::core::link::pairing::{LinkPairing, PairingPhase};
-use crate::core::link::{QueueError, RowKind, RowProgress, timing};
+use crate::core::link::{LinkName, QueueError, RowKind, RowProgress, timing};
+use crate::core::relay_url::RelayUrl;
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::{
     Arrived, LinkContent, LinkPlace, LinkProgress, PairingStarted, PairingUrl, SentRow,
 };
 use crate::link::links::PairingOptions;
-use crate::link::name::LinkName;
-use crate::link::relay_url::RelayUrl;
 use crate::link::store::Of;
 
 type Result<T> = std::result::Result<T, LinksError>;

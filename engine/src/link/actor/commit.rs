@@ -11,11 +11,12 @@ use super::traffic::Traffic;
 use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
-use crate::core::link::{Link, LinkChange, LinkEffect, LinkEvent, LinkStep, RowFailure, RowKind};
+use crate::core::link::{
+    Link, LinkChange, LinkEffect, LinkEvent, LinkName, LinkStep, RowFailure, RowKind,
+};
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::LinkEnd;
-use crate::link::name::LinkName;
 use crate::link::store::{EndRecord, LinkRecord, Of};
 
 impl Actor {

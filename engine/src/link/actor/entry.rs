@@ -5,11 +5,12 @@ use sealpost_protocol::link::key::{LinkKeys, Role};
 use super::traffic::Traffic;
 use crate::core::error::StorageFault;
 use crate::core::link::{Link, LinkCondition, LinkError};
+use crate::core::relay_url::RelayUrl;
 use crate::link::error::LinksError;
 use crate::link::info::{LinkEnd, LinkInfo, LinkPlace, LinkState, LinkTrouble};
-use crate::link::relay_url::RelayUrl;
 use crate::link::store::Of;
-use crate::link::transport::{LinkAddress, LinkFailure};
+use crate::link::transport::LinkAddress;
+use crate::net::LinkFailure;
 
 /// A link on the thread.
 pub(super) struct Entry {

@@ -14,12 +14,12 @@ use crate::core::error::StorageFault;
 use crate::core::link::pairing::{
     LinkPairing, PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep,
 };
-use crate::core::link::{Answer, LinkChange, RequestId, WatchEvent};
+use crate::core::link::{Answer, LinkChange, LinkName, RequestId, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::info::{LinkEnd, LinkInfo, LinkState, PairingInfo, PairingUrl};
-use crate::link::name::LinkName;
 use crate::link::store::{EndRecord, Of};
-use crate::link::transport::{LinkAddress, LinkFailure};
+use crate::link::transport::LinkAddress;
+use crate::net::LinkFailure;
 
 /// A pairing, until the person has seen how it ended.
 pub(super) struct PairingEntry {

@@ -11,12 +11,12 @@ use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
 use super::traffic::Transports;
 use crate::actor::Control as _;
+use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::link::error::LinksOpenError;
 use crate::link::links::LinksOptions;
 use crate::link::store::{self, LinkStore};
-use crate::network_monitor::ClockJumps;
-use crate::store::Store;
+use crate::net::monitor::ClockJumps;
 
 /// Opens the links on a thread of their own and returns its handle.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
@@ -41,7 +41,7 @@ impl Actor {
         let key = database_key(
             &*options.key_store,
             &KeyItemName::links(profile),
-            Store::exists(&path)?,
+            db::file::exists(&path)?,
             |item| item.links_key(profile),
             |key| KeyItem::from_links_key(profile, key),
         )?;

@@ -9,19 +9,19 @@ use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, Role};
 use sealpost_testkit::wait::until;
 
 use super::*;
-use crate::BoxFuture;
-use crate::clock::SystemClock;
+use crate::actor::BoxFuture;
 use crate::core::error::StorageFault;
 use crate::core::link::{
     Done, LinkChange, LinkRequest, LinkRow, NewLink, PageEnvelope, RelayHeaders,
 };
+use crate::core::profile_id::ProfileId;
 use crate::keys::MemoryStore;
 use crate::link::error::LinksError;
 use crate::link::info::{LinkContent, LinkTrouble};
 use crate::link::links::LinksOptions;
 use crate::link::store::{EndRecord, Of};
 use crate::link::transport::{LinkAddress, WatchSink};
-use crate::profile::ProfileId;
+use crate::os::clock::SystemClock;
 
 /// One mailbox that never fills up and refuses nothing.
 #[derive(Default)]
@@ -262,7 +262,7 @@ async fn there_are_only_so_many_links() {
     let begin = |actor: &mut Actor| {
         actor.start_pairing(&crate::link::links::PairingOptions {
             place: crate::link::info::LinkPlace::Here,
-            shown_url: crate::link::relay_url::RelayUrl::parse("http://192.0.2.1:7703").unwrap(),
+            shown_url: crate::core::relay_url::RelayUrl::parse("http://192.0.2.1:7703").unwrap(),
             my_name: "Desk".to_owned(),
         })
     };

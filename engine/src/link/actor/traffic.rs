@@ -14,9 +14,10 @@ use tokio::task::AbortHandle;
 
 use super::call::{Input, Shared};
 use crate::core::link::{LinkRequest, RequestId};
+use crate::core::relay_url::RelayUrl;
 use crate::link::http::HttpTransport;
-use crate::link::relay_url::RelayUrl;
-use crate::link::transport::{LinkAddress, LinkFailure, LinkTransport};
+use crate::link::transport::{LinkAddress, LinkTransport};
+use crate::net::LinkFailure;
 
 /// The transports to the relays.
 pub(super) struct Transports {

@@ -8,11 +8,10 @@ use super::LinkStore;
 use super::read::{ROLE_A, ROLE_B};
 use crate::core::error::StorageFault;
 use crate::core::link::{
-    ArrivedRow, EraseRow, LinkChange, LinkRow, NewLink, OutboxRow, RowFailure, RowKind, Stored,
+    ArrivedRow, EraseRow, LinkChange, LinkName, LinkRow, NewLink, OutboxRow, RowFailure, RowKind,
+    Stored,
 };
-use crate::link::name::LinkName;
-use crate::store::encrypted::integer;
-use crate::store::{Queries as _, begin, fault};
+use crate::db::{Queries as _, begin, fault, integer};
 
 /// The link that changes are about.
 #[derive(Clone)]

@@ -7,12 +7,10 @@ use sealpost_protocol::link::payload::PayloadId;
 use super::LinkStore;
 use crate::core::error::StorageFault;
 use crate::core::link::{
-    EraseRow, Farewell, LinkRow, LinkSnapshot, OutboxRow, RowFailure, RowKind, Stored,
+    EraseRow, Farewell, LinkName, LinkRow, LinkSnapshot, OutboxRow, RowFailure, RowKind, Stored,
 };
+use crate::db::{Queries as _, fault, integer, number};
 use crate::link::info::{Arrived, LinkContent, LinkProgress, SentRow};
-use crate::link::name::LinkName;
-use crate::store::encrypted::{integer, number};
-use crate::store::{Queries as _, fault};
 
 pub(super) const ROLE_A: u8 = 1;
 pub(super) const ROLE_B: u8 = 2;

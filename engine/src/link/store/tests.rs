@@ -11,12 +11,11 @@ use super::apply::{EndRecord, Of};
 use super::*;
 use crate::core::error::StorageFault;
 use crate::core::link::{
-    ArrivedRow, EraseRow, Farewell, LinkChange, LinkRow, NewLink, OutboxRow, RowFailure, RowKind,
-    Stored,
+    ArrivedRow, EraseRow, Farewell, LinkChange, LinkName, LinkRow, NewLink, OutboxRow, RowFailure,
+    RowKind, Stored,
 };
+use crate::db::Queries as _;
 use crate::link::info::{LinkContent, LinkProgress};
-use crate::link::name::LinkName;
-use crate::store::Queries as _;
 
 const KEY: [u8; 32] = [7; 32];
 /// The link's own key, to be looked for in the file.

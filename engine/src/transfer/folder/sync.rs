@@ -11,7 +11,7 @@ use cap_std::fs::OpenOptions;
 
 use super::Dir;
 use super::tree::{Cursor, Tree};
-use crate::fsync;
+use crate::os::fsync;
 
 /// Above this many entries, one `syncfs` is cheaper than an `fsync` for each, although it also
 /// waits for other programs' writes.

@@ -9,8 +9,8 @@ use rand_core::OsRng;
 use sealpost_protocol::limit::{TAG_BYTES, TRANSFER_BYTES_MAX};
 use sealpost_protocol::transfer::PayloadKey;
 
-use crate::durable_file::create_private_directory;
-use crate::mutex::lock;
+use crate::os::durable_file::create_private_directory;
+use crate::os::mutex::lock;
 
 /// The plaintext in one sealed block.
 pub(super) const BLOCK_BYTES: usize = 512 * 1024;

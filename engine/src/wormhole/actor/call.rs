@@ -9,9 +9,9 @@ use zeroize::Zeroizing;
 
 use super::Actor;
 use crate::actor::{ActorRef, Control};
-use crate::link::LinkFailure;
-use crate::mutex::lock;
-use crate::network_monitor::Notice;
+use crate::net::LinkFailure;
+use crate::net::monitor::Notice;
+use crate::os::mutex::lock;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::event::{Listeners, WormholesEvents};
 use crate::wormhole::info::WormholeInfo;

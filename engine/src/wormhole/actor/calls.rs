@@ -6,8 +6,8 @@ use sealpost_protocol::wormhole::Application;
 
 use super::entry::{Entry, Machine};
 use super::{Actor, WORMHOLES_MAX};
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, Wormhole, WormholeEnd, timing};
-use crate::link::RelayUrl;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::info::WormholeArrived;
 use crate::wormhole::name::WormholeName;

@@ -11,10 +11,10 @@ use super::connection::Connection;
 use super::entry::{Entry, Machine};
 use crate::actor::Backoff;
 use crate::core::error::StorageFault;
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
 };
-use crate::link::RelayUrl;
 use crate::wormhole::event::WormholesEvent;
 use crate::wormhole::name::WormholeName;
 use crate::wormhole::store::{Amount, Batch, WormholeRecord};

@@ -13,9 +13,9 @@ use tokio::time::timeout;
 
 use super::Actor;
 use super::call::{Input, Shared, room_of};
-use crate::link::RelayUrl;
-use crate::link::connection::GOODBYE_MAX;
-use crate::link::socket::{Incoming, Socket};
+use crate::core::relay_url::RelayUrl;
+use crate::net::text_socket::{Incoming, Socket};
+use crate::net::timing::GOODBYE_MAX;
 use crate::wormhole::socket::{TOO_LARGE, connect};
 
 /// How many frames are written before they are flushed.

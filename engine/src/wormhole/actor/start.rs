@@ -10,9 +10,9 @@ use tokio::runtime::Handle;
 use super::Actor;
 use super::call::{ActorHandle, Input, Shared};
 use crate::actor::Control as _;
+use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
-use crate::network_monitor::ClockJumps;
-use crate::store::Store;
+use crate::net::monitor::ClockJumps;
 use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::store::{self, WormholeStore};
 use crate::wormhole::wormholes::WormholesOptions;
@@ -42,7 +42,7 @@ impl Actor {
         let key = database_key(
             &*options.key_store,
             &KeyItemName::wormholes(profile),
-            Store::exists(&path)?,
+            db::file::exists(&path)?,
             |item| item.wormholes_key(profile),
             |key| KeyItem::from_wormholes_key(profile, key),
         )?;

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::clock::{SteppedClock, SystemClock};
 use crate::core::error::StorageFault;
+use crate::core::profile_id::ProfileId;
+use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, Wormhole, WormholeChange, WormholeEnd, timing};
 use crate::keys::{KeyItemName, KeyStore as _, MemoryStore};
-use crate::link::RelayUrl;
-use crate::profile::ProfileId;
+use crate::os::clock::{SteppedClock, SystemClock};
 use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::info::WormholeState;
 use crate::wormhole::store::{Amount, Batch, Of};

@@ -5,8 +5,7 @@ use rusqlite::{Transaction, params};
 use super::WormholeStore;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeRow};
-use crate::store::encrypted::integer;
-use crate::store::{Queries as _, begin, fault};
+use crate::db::{Queries as _, begin, fault, integer};
 use crate::wormhole::name::WormholeName;
 
 /// The wormhole that changes are about.

@@ -10,8 +10,7 @@ use zeroize::Zeroizing;
 use super::{Of, WormholeStore};
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeEnd, WormholeMessage, WormholeRow, WormholeSnapshot};
-use crate::store::encrypted::{integer, number};
-use crate::store::{Queries as _, fault};
+use crate::db::{Queries as _, fault, integer, number};
 use crate::wormhole::info::WormholeArrived;
 use crate::wormhole::name::WormholeName;
 

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 use super::*;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeChange, WormholeEnd, WormholeMessage, WormholeRow};
-use crate::store::Queries as _;
+use crate::db::Queries as _;
 use crate::wormhole::name::WormholeName;
 
 const KEY: [u8; 32] = [7; 32];

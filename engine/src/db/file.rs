@@ -1,0 +1,73 @@
+//! File operations on a closed database, which keep it together with its WAL.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use super::io_fault;
+use crate::core::error::StorageFault;
+use crate::os::durable_file;
+
+/// How many damaged files are kept; beyond that nothing is repaired.
+const KEPT_MAX: u32 = 100;
+
+/// Whether there is a store at `path`. An empty file is the trace of a creation that
+/// was cut short, and holds nothing.
+pub(crate) fn exists(path: &Path) -> Result<bool, StorageFault> {
+    match fs::metadata(path) {
+        Ok(found) => Ok(found.len() > 0),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(io_fault(&error)),
+    }
+}
+
+/// Leaves no store at `path`. The one that was there is kept as a damaged one is.
+pub(crate) fn retire(path: &Path) -> Result<(), StorageFault> {
+    copy(path, &free_place(path)?)
+        .and_then(|()| remove(path))
+        .map_err(|error| io_fault(&error))
+}
+
+/// Where the next damaged file of this name is kept.
+pub(crate) fn free_place(path: &Path) -> Result<PathBuf, StorageFault> {
+    (1..=KEPT_MAX)
+        .map(|number| beside(path, &format!(".damaged-{number}")))
+        .find(|kept| !kept.exists())
+        .ok_or(StorageFault::Damaged)
+}
+
+pub(crate) fn beside(path: &Path, suffix: &str) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(suffix);
+    name.into()
+}
+
+/// Copies a database with the WAL that belongs to it.
+pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<()> {
+    remove(to)?;
+    for suffix in ["", "-wal"] {
+        let bytes = match fs::read(beside(from, suffix)) {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind() == io::ErrorKind::NotFound && !suffix.is_empty() => continue,
+            Err(error) => return Err(error),
+        };
+        durable_file::replace(&beside(to, suffix), &bytes)?;
+    }
+    Ok(())
+}
+
+/// Puts the new database in place. The old WAL goes first: it would be played into any file
+/// of that name.
+pub(crate) fn put(fresh: &Path, path: &Path) -> io::Result<()> {
+    for wal in ["-wal", "-shm"] {
+        durable_file::remove_unsynced(&beside(fresh, wal))?;
+        durable_file::remove(&beside(path, wal))?;
+    }
+    durable_file::rename(fresh, path)
+}
+
+pub(crate) fn remove(path: &Path) -> io::Result<()> {
+    for suffix in ["", "-wal", "-shm"] {
+        durable_file::remove_unsynced(&beside(path, suffix))?;
+    }
+    Ok(())
+}

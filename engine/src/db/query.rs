@@ -1,0 +1,112 @@
+//! The shapes of SQL statement that all three stores use. Statements are cached.
+
+use rusqlite::types::FromSql;
+use rusqlite::{Connection, OptionalExtension as _, Params, Row, Transaction, TransactionBehavior};
+
+use super::fault;
+use crate::core::error::StorageFault;
+
+type Result<T> = std::result::Result<T, StorageFault>;
+
+/// Begins a transaction that takes the write lock at once.
+pub(crate) fn begin(connection: &mut Connection) -> Result<Transaction<'_>> {
+    let begun = connection.transaction_with_behavior(TransactionBehavior::Immediate);
+    begun.map_err(fault)
+}
+
+/// Runs a statement and classifies its errors.
+pub(crate) trait Queries {
+    /// Runs a statement and returns the number of rows that it changed.
+    fn run(&self, sql: &str, params: impl Params) -> Result<usize>;
+
+    /// Runs a statement for its effect.
+    fn write(&self, sql: &str, params: impl Params) -> Result<()> {
+        self.run(sql, params).map(drop)
+    }
+
+    /// Reads every row of a query.
+    fn all<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        read: impl FnMut(&Row<'_>) -> Result<T>,
+    ) -> Result<Vec<T>>;
+
+    /// Reads every row of a query as a tuple.
+    fn tuples<T>(&self, sql: &str) -> Result<Vec<T>>
+    where
+        T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
+    {
+        self.all(sql, [], |row| T::try_from(row).map_err(fault))
+    }
+
+    /// Reads a row that must exist as a tuple.
+    fn tuple<T>(&self, sql: &str, params: impl Params) -> Result<T>
+    where
+        T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
+    {
+        let found = self.first(sql, params, |row| T::try_from(row))?;
+        found.ok_or(StorageFault::Damaged)
+    }
+
+    /// Reads the first row of a query, if there is one.
+    fn first<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        read: impl FnOnce(&Row<'_>) -> rusqlite::Result<T>,
+    ) -> Result<Option<T>>;
+
+    /// Reads the first column of the first row, if there is one.
+    fn optional<T: FromSql>(&self, sql: &str, params: impl Params) -> Result<Option<T>> {
+        self.first(sql, params, |row| row.get(0))
+    }
+
+    /// Reads the first column of a row that must exist.
+    fn value<T: FromSql>(&self, sql: &str, params: impl Params) -> Result<T> {
+        self.optional(sql, params)?.ok_or(StorageFault::Damaged)
+    }
+
+    /// Moves the WAL into the file and empties it, so that it holds nothing of deleted rows. If
+    /// that fails, closing the connection does it.
+    fn truncate_wal(&self);
+}
+
+impl Queries for Connection {
+    fn run(&self, sql: &str, params: impl Params) -> Result<usize> {
+        let mut statement = self.prepare_cached(sql).map_err(fault)?;
+        statement.execute(params).map_err(fault)
+    }
+
+    fn all<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        mut read: impl FnMut(&Row<'_>) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        let mut statement = self.prepare_cached(sql).map_err(fault)?;
+        let mut rows = statement.query(params).map_err(fault)?;
+        let mut found = Vec::new();
+        while let Some(row) = rows.next().map_err(fault)? {
+            found.push(read(row)?);
+        }
+        Ok(found)
+    }
+
+    fn first<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        read: impl FnOnce(&Row<'_>) -> rusqlite::Result<T>,
+    ) -> Result<Option<T>> {
+        let mut statement = self.prepare_cached(sql).map_err(fault)?;
+        statement.query_row(params, read).optional().map_err(fault)
+    }
+
+    fn truncate_wal(&self) {
+        if let Err(error) = self.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |_| Ok(())) {
+            let fault = fault(error);
+            tracing::debug!(%fault, "the write-ahead log stays for now");
+        }
+    }
+}

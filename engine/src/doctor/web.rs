@@ -1,0 +1,119 @@
+//! The web door, and what time it says it is.
+
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::time::{Instant, timeout};
+
+use super::{Program, RelayExam, RelayStepFailure};
+use crate::core::diagnosis::PortFact;
+use crate::core::relay_url::RelayUrl;
+use crate::core::status::ConnectFailure;
+use crate::core::timing::RELAY_TEST_WEB_MS;
+use crate::net;
+use crate::net::{LinkFailure, web};
+use crate::os::utc;
+
+/// How many bytes of an answer are looked at: its head, and more.
+const ANSWER_BYTES_MAX: u64 = 8_192;
+
+/// What was found at the web door.
+#[derive(Clone, Copy, Default)]
+pub(super) struct WebLook {
+    pub(super) took: Duration,
+    /// `None` where a web server answered.
+    pub(super) failure: Option<RelayStepFailure>,
+    fact: PortFact,
+    pub(super) program: Option<Program>,
+    /// What time the door says it is, if it does, and what time it was here then.
+    pub(super) relay_ms: Option<u64>,
+    pub(super) here_ms: Option<u64>,
+}
+
+impl WebLook {
+    /// What is known of the port.
+    pub(super) const fn fact(&self) -> PortFact {
+        self.fact
+    }
+}
+
+/// Asks the web door of an exam.
+pub(super) async fn ask(exam: RelayExam) -> WebLook {
+    let begun = Instant::now();
+    let usual = || net::web_url(&exam.relay).ok();
+    let Some(url) = exam.web.clone().or_else(usual) else {
+        return failed(LinkFailure::NameNotFound);
+    };
+    let limit = net::with_allowance(Duration::from_millis(RELAY_TEST_WEB_MS));
+    let answer = timeout(limit, get(&url)).await;
+    let look = match answer.unwrap_or(Err(LinkFailure::NoAnswer)) {
+        Ok(answer) => read(&answer, exam.clock.now_ms()),
+        Err(failure) => failed(failure),
+    };
+    WebLook {
+        took: begun.elapsed(),
+        ..look
+    }
+}
+
+/// Asks for what no door has, which every web server answers.
+async fn get(url: &RelayUrl) -> Result<Vec<u8>, LinkFailure> {
+    let mut stream = web::open(url).await?.stream;
+    let (path, host, product) = (url.path(), url.authority(), net::PRODUCT);
+    let question = format!(
+        "GET {path}/ HTTP/1.1\r\nHost: {host}\r\nUser-Agent: {product}\r\nConnection: close\r\n\r\n"
+    );
+    let written = stream.write_all(question.as_bytes()).await;
+    written
+        .and(stream.flush().await)
+        .map_err(|_| LinkFailure::Lost)?;
+    let mut answer = Vec::new();
+    let mut stream = stream.take(ANSWER_BYTES_MAX);
+    while !answer.windows(4).any(|end| end == b"\r\n\r\n") {
+        match stream.read_buf(&mut answer).await {
+            Ok(read) if read > 0 => {}
+            _ => break,
+        }
+    }
+    Ok(answer)
+}
+
+fn read(answer: &[u8], here_ms: u64) -> WebLook {
+    let answer = String::from_utf8_lossy(answer);
+    if !answer.starts_with("HTTP/1.") {
+        let program = Program::of_answer(answer.as_bytes()).unwrap_or(Program::Closes);
+        return WebLook {
+            program: Some(program),
+            ..failed(LinkFailure::SomethingElse)
+        };
+    }
+    let date = answer.lines().find_map(|line| {
+        let (name, value) = line.split_once(':')?;
+        name.eq_ignore_ascii_case("date").then_some(value)
+    });
+    WebLook {
+        fact: PortFact::Open,
+        relay_ms: date.and_then(utc::from_http),
+        here_ms: Some(here_ms),
+        ..WebLook::default()
+    }
+}
+
+fn failed(failure: LinkFailure) -> WebLook {
+    let (fact, failure) = match failure {
+        LinkFailure::Refused => (PortFact::Refused, ConnectFailure::Refused.into()),
+        LinkFailure::NoAnswer => (PortFact::Silent, ConnectFailure::NoAnswer.into()),
+        LinkFailure::NameNotFound | LinkFailure::RelayOff => {
+            (PortFact::Untried, ConnectFailure::NameNotFound.into())
+        }
+        LinkFailure::Certificate => (PortFact::Open, RelayStepFailure::Certificate),
+        LinkFailure::Busy => (PortFact::Open, ConnectFailure::Unavailable.into()),
+        LinkFailure::SomethingElse => (PortFact::Open, ConnectFailure::SomethingElse.into()),
+        LinkFailure::Lost => (PortFact::Open, ConnectFailure::Lost.into()),
+    };
+    WebLook {
+        fact,
+        failure: Some(failure),
+        ..WebLook::default()
+    }
+}

@@ -1,0 +1,14 @@
+//! One device's side of a group.
+//!
+//! The handle, [`Engine`], passes calls to the group's actor. The actor runs
+//! [`Device`](crate::core::device::Device), the state machine, and commits its changes to the store.
+
+pub(crate) mod actor;
+mod handle;
+mod notices;
+pub(crate) mod store;
+
+pub use self::actor::open::{OpenError, OpenOptions};
+pub use self::handle::{Engine, LeavingWarning, Versions, versions};
+pub use crate::actor::BoxFuture;
+pub use crate::core::history::{IssueSummary, RepeatedIssue};

@@ -1,0 +1,98 @@
+//! Starts the actor of a group.
+
+use std::collections::VecDeque;
+use std::sync::mpsc::{self, Sender};
+use std::sync::{Arc, mpsc::Receiver};
+use std::time::Instant;
+
+use tokio::runtime::Handle;
+
+use super::call::{ActorHandle, Input, Shared};
+use super::group::Group;
+use super::open::{OpenError, OpenOptions};
+use super::runs::Runs;
+use super::sessions::Sessions;
+use super::view::View;
+use super::{Actor, TIDY_AFTER, words_of};
+use crate::actor::handle::Control as _;
+use crate::core::catch_up::Receiving;
+use crate::core::error::StorageFault;
+use crate::core::event::Event;
+use crate::core::status::{Status, StatusReason};
+use crate::group::notices::Notices;
+use crate::net::monitor::ClockJumps;
+
+/// Opens the group on a thread of its own and returns its handle.
+pub(crate) async fn start(
+    options: OpenOptions,
+    receiving: Receiving,
+) -> Result<ActorHandle, OpenError> {
+    let (inputs, inputs_of) = mpsc::channel();
+    let runtime = Handle::current();
+    ActorHandle::spawn("sealpost-group", move || {
+        let mut actor = Actor::build(options, runtime, inputs, inputs_of)?;
+        actor.group.device.handle_receiving(receiving);
+        Ok((Arc::clone(&actor.shared), move || actor.run()))
+    })
+    .await
+}
+
+impl Actor {
+    pub(super) fn build(
+        options: OpenOptions,
+        runtime: Handle,
+        inputs: Sender<Input>,
+        inputs_of: Receiver<Input>,
+    ) -> Result<Self, OpenError> {
+        let now_ms = options.clock.now_ms();
+        let group = Group::open(&options, now_ms)?;
+        Self::of(group, options, runtime, inputs, inputs_of)
+    }
+
+    /// The actor of a group that is open.
+    pub(super) fn of(
+        group: Group,
+        options: OpenOptions,
+        runtime: Handle,
+        inputs: Sender<Input>,
+        inputs_of: Receiver<Input>,
+    ) -> Result<Self, OpenError> {
+        let clock = options.clock;
+        let relay = group.resolve_relay(options.relay)?;
+        let notices = Notices::start().map_err(|_| StorageFault::Unavailable)?;
+        let opened_ms = clock.now_ms();
+        if group.is_reset {
+            notices.emit(Event::StatusChanged {
+                status: Status::NotJoined,
+                reason: Some(StatusReason::StoreReset),
+            });
+        }
+        let view = View::of(&group.device, relay.clone());
+        let shared = Arc::new(Shared::new(inputs, notices, view));
+        shared.dialect.set(group.store.trueseal_relay()?);
+        shared.set_relay_state(group.device.relay_state());
+        let sessions = Sessions::start(&runtime, &shared, 0);
+        let monitor = shared.monitor(&clock);
+        Ok(Self {
+            inputs: inputs_of,
+            shared,
+            clock,
+            runtime,
+            group,
+            relay,
+            sessions,
+            runs: Runs::default(),
+            generation: 0,
+            backoff: None,
+            jumps: ClockJumps::new(Instant::now(), opened_ms),
+            _monitor: monitor,
+            is_ahead: false,
+            owes_sync: false,
+            tidy_at: Instant::now().checked_add(TIDY_AFTER),
+            words: VecDeque::new(),
+            is_computing: false,
+            compute: words_of,
+            stale: None,
+        })
+    }
+}

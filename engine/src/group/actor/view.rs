@@ -1,0 +1,83 @@
+//! What can be asked of a group at any time, without waiting for its actor.
+
+use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::manifest::ManifestHash;
+
+use crate::core::conversation::Options;
+use crate::core::device::Device;
+use crate::core::error::StorageFault;
+use crate::core::event::{Member, PairingState};
+use crate::core::finding::RelayPlaces;
+use crate::core::history::{Delivery, StoredMessage};
+use crate::core::message::DeliveryState;
+use crate::core::status::{ConnectFailure, Connection, Status};
+use crate::group::store::Store;
+
+/// The committed state of a group, as of the last step.
+#[derive(Clone)]
+pub(crate) struct View {
+    pub(crate) status: Status,
+    pub(crate) is_group_of_one: bool,
+    pub(crate) me: Member,
+    pub(crate) members: Vec<Member>,
+    pub(crate) manifest: Option<(u64, ManifestHash)>,
+    pub(crate) connection: Connection,
+    pub(crate) catch_up_failure: Option<ConnectFailure>,
+    pub(crate) pairing: PairingState,
+    pub(crate) join_refusal: Option<RefusalReason>,
+    pub(crate) group_name: Option<String>,
+    pub(crate) relay: Option<RelayPlaces>,
+    pub(crate) max_payload_bytes: usize,
+    /// How often what the device sent to itself came back.
+    pub(crate) own_returns: u64,
+    pub(crate) options: Options,
+}
+
+impl View {
+    /// Reads it off the machine.
+    pub(super) fn of(device: &Device, relay: Option<RelayPlaces>) -> Self {
+        Self {
+            status: device.status(),
+            is_group_of_one: device.is_group_of_one(),
+            me: device.me(),
+            members: device.members(),
+            manifest: device.manifest(),
+            connection: device.connection(),
+            catch_up_failure: device.catch_up_failure(),
+            pairing: device.pairing(),
+            join_refusal: device.join_refusal(),
+            group_name: device.group_name().map(str::to_owned),
+            relay,
+            max_payload_bytes: device.max_payload_bytes(),
+            own_returns: device.own_returns(),
+            options: device.options(),
+        }
+    }
+}
+
+/// Shows a copy that is in flight as such: the store only knows that it waits. It may have gone
+/// out under any of the message's ids.
+pub(crate) fn with_sending<M>(
+    mut found: M,
+    store: &Store,
+    device: &Device,
+) -> Result<M, StorageFault>
+where
+    for<'a> &'a mut M: IntoIterator<Item = &'a mut StoredMessage>,
+{
+    for message in &mut found {
+        let is_waiting = |delivery: &&mut Delivery| delivery.state == DeliveryState::Waiting;
+        let mut waiting = message.deliveries.iter_mut().filter(is_waiting).peekable();
+        if waiting.peek().is_none() {
+            continue;
+        }
+        let mut ids = vec![message.id];
+        ids.extend(store.resent_ids(message.position)?);
+        for delivery in waiting {
+            if ids.iter().any(|id| device.is_sending(id, &delivery.member)) {
+                delivery.state = DeliveryState::Sending;
+            }
+        }
+    }
+    Ok(found)
+}

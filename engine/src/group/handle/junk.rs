@@ -1,0 +1,85 @@
+//! The delivery issues with junk counted instead of listed.
+//!
+//! Junk is what anybody who knows a device's key can cause: `unreadable.*`, `unauthorized`, and
+//! `heldForUpgrade` for an End-to-End Version that no member has announced.
+
+use sealpost_protocol::limit::END_TO_END_VERSION;
+
+use super::Engine;
+use crate::core::device::Device;
+use crate::core::error::EngineError;
+use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
+
+impl Engine {
+    /// Counts the delivery issues.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn issue_summary(&self) -> Result<IssueSummary, EngineError> {
+        self.actor
+            .query(|store, device| store.issue_summary(announced_version(device)))
+            .await
+    }
+
+    /// Up to `limit` of the issues that are neither junk nor held blobs, newest first.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn individual_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
+        let mut found: Vec<StoredIssue> = Vec::new();
+        loop {
+            let (before, missing) = (found.last().map(|issue| issue.id), limit - found.len());
+            let page = self
+                .actor
+                .query(move |store, _| store.individual_issues(before, missing))
+                .await?;
+            let is_last = page.len() < PAGE_ROWS_MAX;
+            found.extend(page);
+            if is_last {
+                return Ok(found);
+            }
+        }
+    }
+
+    /// Dismisses all junk. Returns whether there was any.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn dismiss_junk(&self) -> Result<bool, EngineError> {
+        self.actor
+            .query(|store, device| store.remove_junk(announced_version(device)))
+            .await
+    }
+
+    /// Dismisses an issue and, if it is one of [`IssueSummary::held`], all of those. Returns
+    /// whether it was there.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn dismiss_with_repeats(&self, id: u64) -> Result<bool, EngineError> {
+        self.actor
+            .query(move |store, device| store.remove_with_repeats(id, announced_version(device)))
+            .await
+    }
+
+    /// Dismisses the newest `count` issues `unauthorized`.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn dismiss_unauthorized(&self, count: u64) -> Result<(), EngineError> {
+        self.actor
+            .change_store(move |store| store.remove_unauthorized(count))
+            .await
+    }
+}
+
+fn announced_version(device: &Device) -> u32 {
+    let announced = device.capabilities().into_values();
+    let versions = announced.map(|stated| stated.end_to_end_version);
+    versions.fold(END_TO_END_VERSION.into(), u32::max)
+}

@@ -1,0 +1,66 @@
+//! Searching a group's message history.
+
+use std::sync::Arc;
+
+use super::Engine;
+use crate::core::device::Device;
+use crate::core::error::EngineError;
+use crate::core::history::{PAGE_ROWS_MAX, SearchHit};
+use crate::group::store::{Query, Store};
+
+impl Engine {
+    /// Up to `limit` messages before `before` (`None`: the newest) that contain every word of
+    /// `text`, ignoring case and accents, newest first. Fewer than `limit` are all.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn search(
+        &self,
+        text: &str,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<SearchHit>, EngineError> {
+        self.run_query(Query::parse(text), before, limit).await
+    }
+
+    /// As [`Self::search`], but a word may also be in the name of the sending device or phone.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn search_with_senders(
+        &self,
+        text: &str,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<SearchHit>, EngineError> {
+        let query = Query::parse(text).map(Query::with_senders);
+        self.run_query(query, before, limit).await
+    }
+
+    async fn run_query(
+        &self,
+        query: Option<Query>,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<SearchHit>, EngineError> {
+        let Some(query) = query.map(Arc::new) else {
+            return Ok(Vec::new());
+        };
+        let limit = limit.min(PAGE_ROWS_MAX);
+        let (mut hits, mut rest) = (Vec::new(), before);
+        // In steps, so that other calls are answered in between.
+        while hits.len() < limit {
+            let (asked, room) = (Arc::clone(&query), limit.saturating_sub(hits.len()));
+            let step = move |store: &Store, _: &Device| store.search(&asked, rest, room);
+            let found = self.actor().query(step).await?;
+            hits.extend(found.hits);
+            rest = found.rest;
+            if rest.is_none() {
+                break;
+            }
+        }
+        Ok(hits)
+    }
+}

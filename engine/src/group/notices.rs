@@ -1,0 +1,397 @@
+//! Dispatches events and delivery issues to listeners.
+//!
+//! Owns the listeners, their queue and the thread that calls them one at a time, so that a slow
+//! listener delays neither messages nor the actor. Events are queued until the first listener is
+//! registered. Issues are not, because the store keeps them.
+//!
+//! Invariants:
+//! - listeners are called in the order of emission;
+//! - of the states that replace each other (members, connection, pairing) only the latest is
+//!   queued, so a slow or missing listener costs a bounded amount of memory.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem::{discriminant, take};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::thread;
+
+use sealpost_protocol::message_id::MessageId;
+
+use super::store::Applied;
+use crate::actor::subscription::Subscription;
+use crate::core::conversation::ConversationEvent;
+use crate::core::event::Event;
+use crate::core::issue::DeliveryIssue;
+use crate::os::mutex::lock;
+
+type EventListener = Arc<dyn Fn(Event) + Send + Sync>;
+type ConversationListener = Arc<dyn Fn(ConversationEvent) + Send + Sync>;
+type IssueListener = Arc<dyn Fn(DeliveryIssue) + Send + Sync>;
+
+/// The way from the actor to the listeners. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Notices {
+    shared: Arc<Shared>,
+}
+
+#[derive(Default)]
+struct Shared {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+#[derive(Default)]
+struct State {
+    queue: VecDeque<Notice>,
+    /// The messages that the queue says have changed: each once, however far behind the
+    /// listeners are.
+    changed: BTreeSet<MessageId>,
+    event_listeners: BTreeMap<u64, EventListener>,
+    issue_listeners: BTreeMap<u64, IssueListener>,
+    conversation_listeners: BTreeMap<u64, ConversationListener>,
+    listeners_made: u64,
+    /// Events wait until there was a first listener.
+    had_event_listener: bool,
+    is_closed: bool,
+}
+
+enum Notice {
+    Event(Event),
+    Issue(DeliveryIssue),
+    Conversation(ConversationEvent),
+}
+
+impl Notices {
+    /// Starts the thread that calls the listeners.
+    pub(crate) fn start() -> std::io::Result<Self> {
+        let notices = Self {
+            shared: Arc::default(),
+        };
+        let shared = Arc::clone(&notices.shared);
+        thread::Builder::new()
+            .name("sealpost-notices".to_owned())
+            .spawn(move || shared.run())?;
+        Ok(notices)
+    }
+
+    /// Emits an event.
+    pub(crate) fn emit(&self, event: Event) {
+        self.shared.lock().add_event(event);
+        self.shared.changed.notify_one();
+    }
+
+    /// Emits what a commit changed in the history, to those who listen now.
+    pub(crate) fn report(&self, applied: &Applied) {
+        if applied.changed.is_empty() && applied.events.is_empty() {
+            return;
+        }
+        let mut state = self.shared.lock();
+        if !state.conversation_listeners.is_empty() {
+            let events = applied.events.iter().cloned();
+            state.queue.extend(events.map(Notice::Conversation));
+        }
+        for &id in &applied.changed {
+            state.add_event(Event::MessageChanged { id });
+        }
+        drop(state);
+        self.shared.changed.notify_one();
+    }
+
+    /// Adds a listener of changes to the history.
+    pub(crate) fn listen_to_conversation(
+        &self,
+        listener: impl Fn(ConversationEvent) + Send + Sync + 'static,
+    ) -> Subscription {
+        let mut state = self.shared.lock();
+        let id = state.next_id();
+        state.conversation_listeners.insert(id, Arc::new(listener));
+        drop(state);
+        self.subscription(move |state| state.conversation_listeners.remove(&id))
+    }
+
+    /// Tells a delivery issue to those who listen now.
+    pub(crate) fn raise(&self, issue: DeliveryIssue) {
+        self.shared.lock().queue.push_back(Notice::Issue(issue));
+        self.shared.changed.notify_one();
+    }
+
+    /// Whether anybody listens to delivery issues.
+    pub(crate) fn has_issue_listener(&self) -> bool {
+        !self.shared.lock().issue_listeners.is_empty()
+    }
+
+    /// Adds a listener of events.
+    pub(crate) fn listen(&self, listener: impl Fn(Event) + Send + Sync + 'static) -> Subscription {
+        let mut state = self.shared.lock();
+        let id = state.next_id();
+        state.event_listeners.insert(id, Arc::new(listener));
+        state.had_event_listener = true;
+        drop(state);
+        self.shared.changed.notify_one();
+        self.subscription(move |state| state.event_listeners.remove(&id))
+    }
+
+    /// Adds a listener of delivery issues.
+    pub(crate) fn listen_to_issues(
+        &self,
+        listener: impl Fn(DeliveryIssue) + Send + Sync + 'static,
+    ) -> Subscription {
+        let mut state = self.shared.lock();
+        let id = state.next_id();
+        state.issue_listeners.insert(id, Arc::new(listener));
+        drop(state);
+        self.subscription(move |state| state.issue_listeners.remove(&id))
+    }
+
+    fn subscription<T>(
+        &self,
+        remove: impl FnOnce(&mut State) -> T + Send + Sync + 'static,
+    ) -> Subscription {
+        let shared = Arc::clone(&self.shared);
+        Subscription::new(move || {
+            // It may hold the group, whose end needs the lock.
+            let listener = remove(&mut shared.lock());
+            drop(listener);
+        })
+    }
+
+    /// Lets the thread end once what waits is told.
+    pub(crate) fn close(&self) {
+        self.shared.lock().is_closed = true;
+        self.shared.changed.notify_one();
+    }
+}
+
+impl Shared {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    fn run(&self) {
+        while let Some(call) = self.next() {
+            // A listener that panics has broken itself, and must not break the others.
+            if catch_unwind(AssertUnwindSafe(call)).is_err() {
+                tracing::error!("a listener panicked");
+            }
+        }
+        // What the listeners hold, perhaps the group itself, is let go.
+        let mut state = self.lock();
+        let listeners = (
+            take(&mut state.event_listeners),
+            take(&mut state.issue_listeners),
+            take(&mut state.conversation_listeners),
+        );
+        drop(state);
+        drop(listeners);
+    }
+
+    /// Waits for something to tell; `None` when nothing will come any more.
+    fn next(&self) -> Option<Box<dyn FnOnce()>> {
+        let mut state = self.lock();
+        loop {
+            if let Some(call) = state.take() {
+                return Some(call);
+            }
+            if state.is_closed {
+                return None;
+            }
+            state = self
+                .changed
+                .wait(state)
+                .unwrap_or_else(PoisonError::into_inner);
+        }
+    }
+}
+
+impl State {
+    const fn next_id(&mut self) -> u64 {
+        self.listeners_made += 1;
+        self.listeners_made
+    }
+
+    fn add_event(&mut self, event: Event) {
+        if self.had_event_listener && self.event_listeners.is_empty() {
+            return;
+        }
+        let replaces = match &event {
+            Event::MembersChanged(_)
+            | Event::ConnectionChanged(_)
+            | Event::PairingChanged
+            | Event::GroupRenamed => true,
+            // Who listens later reads the history instead.
+            Event::MessageStored { .. } | Event::MessageChanged { .. }
+                if !self.had_event_listener =>
+            {
+                return;
+            }
+            Event::MessageChanged { id } => {
+                if !self.changed.insert(*id) {
+                    return;
+                }
+                false
+            }
+            Event::StatusChanged { .. }
+            | Event::JoinRequested(_)
+            | Event::StaleRequest { .. }
+            | Event::AdmissionDropped { .. }
+            | Event::MessageStored { .. } => false,
+        };
+        if replaces {
+            let kind = discriminant(&event);
+            self.queue.retain(|waiting| match waiting {
+                Notice::Event(of) => discriminant(of) != kind,
+                Notice::Issue(_) | Notice::Conversation(_) => true,
+            });
+        }
+        self.queue.push_back(Notice::Event(event));
+    }
+
+    /// The next call of listeners, if anything may be told yet.
+    fn take(&mut self) -> Option<Box<dyn FnOnce()>> {
+        let may_emit = |notice: &Notice| match notice {
+            Notice::Event(_) => self.had_event_listener,
+            Notice::Issue(_) | Notice::Conversation(_) => true,
+        };
+        let place = self.queue.iter().position(may_emit)?;
+        match self.queue.remove(place)? {
+            Notice::Event(event) => {
+                if let Event::MessageChanged { id } = &event {
+                    self.changed.remove(id);
+                }
+                let listeners: Vec<_> = self.event_listeners.values().cloned().collect();
+                Some(Box::new(move || {
+                    listeners.iter().for_each(|emit| emit(event.clone()))
+                }))
+            }
+            Notice::Conversation(event) => {
+                let listeners: Vec<_> = self.conversation_listeners.values().cloned().collect();
+                Some(Box::new(move || {
+                    listeners.iter().for_each(|emit| emit(event.clone()))
+                }))
+            }
+            Notice::Issue(issue) => {
+                let listeners: Vec<_> = self.issue_listeners.values().cloned().collect();
+                Some(Box::new(move || {
+                    listeners.iter().for_each(|emit| emit(issue.clone()))
+                }))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::mpsc;
+
+    use sealpost_testkit::wait::TIMEOUT;
+
+    use super::*;
+    use crate::core::status::{Connection, Status, StatusReason};
+
+    fn status(status: Status) -> Event {
+        Event::StatusChanged {
+            status,
+            reason: Some(StatusReason::Created),
+        }
+    }
+
+    #[test]
+    fn early_events_wait_for_the_first_listener_and_states_only_as_their_latest() {
+        let notices = Notices::start().unwrap();
+        notices.emit(status(Status::PendingJoin));
+        notices.emit(Event::ConnectionChanged(Connection::Connecting));
+        notices.emit(Event::MessageStored { position: 1 });
+        notices.emit(status(Status::Member));
+        notices.emit(Event::ConnectionChanged(Connection::Connected));
+        let (told, tells) = mpsc::channel();
+        let _subscription = notices.listen(move |event| told.send(event).unwrap());
+        let next = || tells.recv_timeout(TIMEOUT).unwrap();
+        assert!(matches!(
+            next(),
+            Event::StatusChanged {
+                status: Status::PendingJoin,
+                ..
+            }
+        ));
+        assert!(matches!(
+            next(),
+            Event::StatusChanged {
+                status: Status::Member,
+                ..
+            }
+        ));
+        assert!(matches!(
+            next(),
+            Event::ConnectionChanged(Connection::Connected)
+        ));
+        notices.emit(Event::MessageStored { position: 2 });
+        assert!(matches!(next(), Event::MessageStored { position: 2 }));
+        notices.close();
+        assert!(
+            tells.recv().is_err(),
+            "the thread ends and drops the listener"
+        );
+    }
+
+    #[test]
+    fn a_listener_that_panics_or_is_cancelled_does_not_stop_the_others() {
+        let notices = Notices::start().unwrap();
+        let (told, tells) = mpsc::channel();
+        let broken = notices.listen(|_| panic!("on purpose"));
+        drop(notices.listen(move |event| told.send(event).unwrap()));
+        notices.emit(status(Status::Member));
+        broken.cancel();
+        notices.emit(status(Status::Leaving));
+        let mut seen = std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok());
+        assert!(seen.any(|event| matches!(
+            event,
+            Event::StatusChanged {
+                status: Status::Leaving,
+                ..
+            }
+        )));
+        notices.close();
+    }
+
+    #[test]
+    fn a_listener_that_is_behind_hears_of_each_changed_message_once() {
+        let notices = Notices::start().unwrap();
+        let (told, tells) = mpsc::channel();
+        let (go_on, may_go_on) = mpsc::channel::<()>();
+        let may_go_on = Mutex::new(may_go_on);
+        let _subscription = notices.listen(move |event| {
+            if let Event::MessageChanged { id } = event {
+                told.send(id).unwrap();
+                let _ = may_go_on.lock().unwrap().recv_timeout(TIMEOUT);
+            }
+        });
+        let id = |number| MessageId::from_bytes([number; 32]);
+        notices.emit(Event::MessageChanged { id: id(0) });
+        assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), id(0));
+        // It is busy with that one, while seven steps of two others are told, and one more
+        // of its own: that isn't what it reads now, so it is told again.
+        for number in [1, 2, 1, 1, 2, 0, 2, 1] {
+            notices.emit(Event::MessageChanged { id: id(number) });
+        }
+        notices.close();
+        drop(go_on);
+        let rest: Vec<_> = tells.iter().collect();
+        assert_eq!(rest, [id(1), id(2), id(0)]);
+    }
+
+    #[test]
+    fn issues_do_not_wait_behind_events_that_nobody_listens_to() {
+        let notices = Notices::start().unwrap();
+        notices.emit(status(Status::Member));
+        assert!(!notices.has_issue_listener());
+        let (told, tells) = mpsc::channel();
+        let _subscription = notices.listen_to_issues(move |issue| told.send(issue).unwrap());
+        assert!(notices.has_issue_listener());
+        notices.raise(DeliveryIssue::Unauthorized);
+        assert_eq!(
+            tells.recv_timeout(TIMEOUT).unwrap(),
+            DeliveryIssue::Unauthorized
+        );
+        notices.close();
+    }
+}

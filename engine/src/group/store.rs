@@ -1,0 +1,264 @@
+//! Session State: the encrypted database of one group.
+//!
+//! Owns the file, its encryption, its versions and every SQL statement. Decides nothing:
+//! what is written follows from the core's [`Change`](crate::core::step::Change)s and a few
+//! settings of the shell.
+//!
+//! Layout: `schema_1.sql` and what follows it, in a file as [`encrypted`] makes it.
+//!
+//! Invariants:
+//! - [`Store::apply`] writes all changes of a step in one transaction or none;
+//! - a store of a newer version is refused and not one byte of it changes;
+//! - a wrong key or a damaged file is an error and never causes a reset;
+//! - the message history, the issues and the label survive a wipe.
+
+mod actions;
+mod apply;
+mod audience;
+mod backup;
+mod details;
+mod device_info;
+mod erasure;
+mod file_timers;
+mod history;
+mod issues;
+mod membership;
+pub(crate) mod offers;
+mod passed_on;
+mod receipts;
+mod reset;
+mod restore;
+mod roster;
+mod runs;
+pub(crate) mod salvage;
+mod schema;
+mod search;
+mod sent;
+#[cfg(test)]
+mod tests;
+mod transfer_cleanup;
+pub(crate) mod transfer_requests;
+mod unexpired;
+mod unlisted;
+mod unread_from_phone;
+mod wal;
+mod wipe;
+
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+use rusqlite::{Connection, params};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::{MemberId, NoisePublic};
+use sealpost_protocol::message_id::MessageId;
+
+pub(crate) use self::apply::Applied;
+pub(crate) use self::backup::{HistoryWriter, NotTaken, TIME_MS_MAX};
+pub(crate) use self::passed_on::HistoryOffer;
+pub(crate) use self::schema::FLOOR;
+pub(crate) use self::search::Query;
+use crate::core::conversation::Resendable;
+use crate::core::error::StorageFault;
+use crate::core::message::AppMessageId;
+use crate::core::step::{Lookup, LookupError, StoredContent};
+#[cfg(test)]
+use crate::db::encrypted::key_text;
+use crate::db::encrypted::{configure, connect};
+use crate::db::{OpenFault, Queries, encrypted, fault, integer, io_fault, number};
+use crate::keys::IdentityId;
+
+/// The open store of one group.
+pub(crate) struct Store {
+    connection: Connection,
+    path: PathBuf,
+    /// Whether a `send` may have left its row in `sent`: what follows goes before every other
+    /// write of the machine.
+    has_left: bool,
+    /// The earliest time for the next VACUUM.
+    next_vacuum: Option<Instant>,
+    /// Reads hide the messages that have expired by this time.
+    now_ms: u64,
+}
+
+impl Store {
+    /// Opens the store at `path`, or makes it with `first` as the identity in use.
+    pub(crate) fn open(path: &Path, key: &[u8; 32], first: &IdentityId) -> Result<Self, OpenFault> {
+        Self::open_above(FLOOR, path, key, first)
+    }
+
+    /// As [`Store::open`], with stores below version `floor` as [`OpenFault::Outdated`].
+    pub(crate) fn open_above(
+        floor: u32,
+        path: &Path,
+        key: &[u8; 32],
+        first: &IdentityId,
+    ) -> Result<Self, OpenFault> {
+        let (connection, found) = encrypted::open(path, key, &schema::MIGRATIONS, floor)?;
+        let mut store = Self {
+            connection,
+            path: path.to_owned(),
+            has_left: true,
+            next_vacuum: None,
+            now_ms: 0,
+        };
+        schema::migrate(&mut store.connection, found, first)?;
+        match store.finish_sends_left() {
+            // The group opens all the same; they go before the next write.
+            Err(StorageFault::Full) => tracing::warn!("what was sent last can't be written yet"),
+            finished => finished?,
+        }
+        Ok(store)
+    }
+
+    /// Closes the file and keeps nothing of it: whatever is asked from here on fails.
+    pub(crate) fn let_go(&mut self) -> Result<(), StorageFault> {
+        self.connection = Connection::open_in_memory().map_err(fault)?;
+        Ok(())
+    }
+
+    /// Which identity is in use.
+    pub(crate) fn identity(&self) -> Result<IdentityId, StorageFault> {
+        let identity = self.connection.value("SELECT identity FROM device", [])?;
+        Ok(IdentityId::from_bytes(identity))
+    }
+
+    /// The relay of the group.
+    pub(crate) fn relay(&self) -> Result<Option<RelayAddress>, StorageFault> {
+        let sql = "SELECT relay FROM device";
+        let text: Option<String> = self.connection.value(sql, [])?;
+        text.map(|text| RelayAddress::parse(&text).map_err(|_| StorageFault::Damaged))
+            .transpose()
+    }
+
+    /// Where the relay of the group was found, if that isn't at its address.
+    pub(crate) fn relay_found(&self) -> Result<Option<RelayAddress>, StorageFault> {
+        let sql = "SELECT relay_found FROM device";
+        let text: Option<String> = self.connection.value(sql, [])?;
+        // One that can't be read is found again, if need be.
+        Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
+    }
+
+    /// The key of the relay that last answered in TrueSeal's dialect.
+    pub(crate) fn trueseal_relay(&self) -> Result<Option<NoisePublic>, StorageFault> {
+        let key: Option<_> = self
+            .connection
+            .value("SELECT trueseal_relay FROM device", [])?;
+        Ok(key.map(NoisePublic::from_bytes))
+    }
+
+    pub(crate) fn set_trueseal_relay(&self, key: Option<NoisePublic>) -> Result<(), StorageFault> {
+        let sql = "UPDATE device SET trueseal_relay = ?1";
+        self.connection
+            .write(sql, [key.as_ref().map(NoisePublic::as_bytes)])
+    }
+
+    /// Keeps the relay of the group, and where it was found.
+    pub(crate) fn set_relay(
+        &self,
+        relay: &RelayAddress,
+        found: Option<&RelayAddress>,
+    ) -> Result<(), StorageFault> {
+        self.connection.write(
+            "UPDATE device SET relay = ?1, relay_found = ?2",
+            (relay.to_text(), found.map(RelayAddress::to_text)),
+        )
+    }
+}
+
+#[cfg(test)]
+impl Store {
+    /// Plays a store that can't be read. `false` ends it.
+    pub(crate) fn hide_tables(&self, is_hidden: bool) {
+        let (from, to) = if is_hidden {
+            ("device", "hidden")
+        } else {
+            ("hidden", "device")
+        };
+        let sql = format!("ALTER TABLE {from} RENAME TO {to}");
+        self.connection.execute_batch(&sql).unwrap();
+    }
+
+    /// The present version.
+    pub(crate) const VERSION: u32 = schema::VERSION;
+
+    /// Plays a store of another version, without looking at what is in it.
+    pub(crate) fn set_version(path: &Path, key: &[u8; 32], version: u32) {
+        let connection = connect(path, key).unwrap();
+        encrypted::set_checkpoint_on_close(&connection, true).unwrap();
+        connection
+            .execute("UPDATE store_version SET version = ?1", [version])
+            .unwrap();
+    }
+
+    /// Plays a full disk: the file may not grow. `false` ends it.
+    pub(crate) fn fill_disk(&self, is_full: bool) {
+        encrypted::fill_disk(&self.connection, is_full);
+    }
+}
+
+impl Lookup for Store {
+    fn is_handled(&self, id: &MessageId) -> Result<bool, LookupError> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM handled WHERE id = ?1)";
+        let found = self.connection.value(sql, [id.as_bytes()]);
+        found.map_err(|_| LookupError)
+    }
+
+    fn outbox_body(&self, sequence: u64) -> Result<Option<Vec<u8>>, LookupError> {
+        let sql = "SELECT body FROM outbox_message WHERE sequence = ?1
+                   UNION ALL SELECT body FROM sent WHERE sequence = ?1";
+        let found = self.connection.optional(sql, [integer(sequence)]);
+        found.map_err(|_| LookupError)
+    }
+
+    fn stored_message(&self, id: &MessageId) -> Result<Option<StoredContent>, LookupError> {
+        self.content(
+            "SELECT sent_at_ms, body FROM message WHERE id = ?1",
+            &[id.as_bytes()],
+        )
+    }
+
+    fn stored_app_message(
+        &self,
+        author: &MemberId,
+        app_id: &AppMessageId,
+    ) -> Result<Option<StoredContent>, LookupError> {
+        self.content(
+            "SELECT sent_at_ms, body FROM message
+             WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NULL",
+            &[&author.as_str(), app_id],
+        )
+    }
+
+    fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2)";
+        let found = self.connection.value(sql, params![author.as_str(), app_id]);
+        found.map_err(|_| LookupError)
+    }
+
+    fn counted_checksum(&self, counter: u64) -> Result<Option<u32>, LookupError> {
+        self.checksum_of(counter).map_err(|_| LookupError)
+    }
+
+    fn resendable(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.unconfirmed(counter, member).map_err(|_| LookupError)
+    }
+}
+
+impl Store {
+    fn content(
+        &self,
+        sql: &str,
+        of: &[&dyn rusqlite::ToSql],
+    ) -> Result<Option<StoredContent>, LookupError> {
+        let found = self.connection.all(sql, of, |row| {
+            let sent_at_ms = number(row.get(0).map_err(fault)?)?;
+            let body = row.get(1).map_err(fault)?;
+            Ok(StoredContent { sent_at_ms, body })
+        });
+        Ok(found.map_err(|_| LookupError)?.into_iter().next())
+    }
+}

@@ -1,0 +1,241 @@
+//! Merges reactions, edits and deletions with the history.
+//!
+//! The result doesn't depend on their order: a deletion is final, and otherwise the highest version
+//! wins, then the greater text. An action whose target hasn't arrived is kept and applied later.
+
+use rusqlite::{Connection, params};
+use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::conversation::{Action, Attributes, with_text};
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::limit::OUTBOX_LIFE_MS;
+use sealpost_protocol::message_id::MessageId;
+
+use super::apply::Applied;
+use super::history::member;
+use super::{erasure, receipts, search};
+use crate::core::conversation::{ConversationEvent, HiddenMessage};
+use crate::core::error::StorageFault;
+use crate::core::history::Content;
+use crate::core::message::AppMessageId;
+use crate::db::{Queries as _, fault, integer, number};
+
+/// How many actions of one sender wait for their targets, and how many bytes of them. Beyond that
+/// the oldest are dropped.
+pub(super) const EARLY_ACTIONS_MAX: i64 = 1_000;
+pub(super) const EARLY_BYTES_MAX: i64 = 1 << 20;
+
+/// An action and who sent it.
+struct Sent<'a> {
+    sender: &'a MemberId,
+    name: &'a str,
+    body: &'a [u8],
+}
+
+/// The stored message that an action concerns.
+struct Target {
+    position: u64,
+    id: MessageId,
+    body: Vec<u8>,
+}
+
+pub(super) fn store(
+    connection: &Connection,
+    message: &HiddenMessage,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let (from, body) = (&message.member, message.body.as_slice());
+    let Some(action) = Action::of_body(body) else {
+        return Ok(());
+    };
+    let named = action.target(from.keys.signing);
+    let named = named.map(|target| (target.author.member_id(), target.id));
+    let target = match &named {
+        Some((author, app_id)) => find(connection, author, app_id)?,
+        None => None,
+    };
+    if message.is_own {
+        let edited = target
+            .as_ref()
+            .filter(|_| matches!(action, Action::Edit { .. }));
+        receipts::count_action(connection, body, edited.map(|target| target.position))?;
+    }
+    match (target, named) {
+        (Some(target), _) => {
+            let (sender, name) = (&from.id, from.name.as_str());
+            apply(connection, &Sent { sender, name, body }, &target, applied)
+        }
+        (None, Some((author, app_id))) => {
+            let is_deletion = matches!(action, Action::Delete { .. });
+            if is_deletion {
+                applied.has_erased |= forget_early(connection, &author, &app_id)?;
+            }
+            keep_early(connection, message, &author, &app_id, is_deletion)
+        }
+        (None, None) => Ok(()),
+    }
+}
+
+/// Applies the actions that arrived before the message that was just stored.
+pub(super) fn apply_early(
+    connection: &Connection,
+    author: &MemberId,
+    app_id: &AppMessageId,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let sql =
+        "SELECT sender, sender_name, body FROM early_action WHERE author = ?1 AND app_id = ?2";
+    let early = connection.all(sql, params![author.as_str(), app_id], |row| {
+        <(String, String, Vec<u8>)>::try_from(row).map_err(fault)
+    })?;
+    if !early.is_empty() {
+        forget_early(connection, author, app_id)?;
+    }
+    for (sender, name, body) in early {
+        if let Some(target) = find(connection, author, app_id)? {
+            let (sender, name, body) = (&member(sender)?, &name, &body);
+            apply(connection, &Sent { sender, name, body }, &target, applied)?;
+        }
+    }
+    Ok(())
+}
+
+/// Drops the actions whose target can't arrive any more, or would have disappeared.
+pub(super) fn purge_early(connection: &Connection, now_ms: u64) -> Result<(), StorageFault> {
+    connection.write(
+        "DELETE FROM early_action WHERE until_ms < ?1",
+        [integer(now_ms)],
+    )
+}
+
+pub(super) fn set_reaction(
+    connection: &Connection,
+    position: u64,
+    (member, name): (&MemberId, &str),
+    version: u64,
+    emoji: &str,
+) -> Result<bool, StorageFault> {
+    let changed = connection.run(
+        "INSERT INTO reaction (position, member, name, version, emoji) VALUES (?1, ?2, ?3, ?4, ?5)
+         ON CONFLICT DO UPDATE SET name = ?3, version = ?4, emoji = ?5
+             WHERE (?4, ?5) > (version, emoji)",
+        params![
+            integer(position),
+            member.as_str(),
+            name,
+            integer(version),
+            emoji
+        ],
+    )?;
+    Ok(changed > 0)
+}
+
+fn find(
+    connection: &Connection,
+    author: &MemberId,
+    app_id: &AppMessageId,
+) -> Result<Option<Target>, StorageFault> {
+    let sql = "SELECT position, id, body FROM message WHERE author = ?1 AND app_id = ?2";
+    let mut found = connection.all(sql, params![author.as_str(), app_id], |row| {
+        let (position, id, body) = row.try_into().map_err(fault)?;
+        let (position, id) = (number(position)?, MessageId::from_bytes(id));
+        Ok(Target { position, id, body })
+    })?;
+    Ok(found.pop())
+}
+
+fn apply(
+    connection: &Connection,
+    sent: &Sent<'_>,
+    target: &Target,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let (version, position) = (Attributes::of_body(sent.body).version, target.position);
+    let event = match Action::of_body(sent.body) {
+        Some(Action::React { emoji, .. }) => {
+            let (by, emoji) = ((sent.sender, sent.name), emoji.unwrap_or_default());
+            set_reaction(connection, position, by, version, &emoji)?
+                .then_some(ConversationEvent::Reacted(position))
+        }
+        Some(Action::Edit { text, .. }) => {
+            edit(connection, target, &text, version)?.then_some(ConversationEvent::Edited(position))
+        }
+        Some(Action::Delete { .. }) => return erasure::delete(connection, position, None, applied),
+        _ => None,
+    };
+    if let Some(event) = event {
+        applied.changed.push(target.id);
+        applied.events.push(event);
+    }
+    Ok(())
+}
+
+fn edit(
+    connection: &Connection,
+    target: &Target,
+    text: &str,
+    version: u64,
+) -> Result<bool, StorageFault> {
+    let current = AppMessage::decode(&target.body).map_or(Content::Unknown, Content::from);
+    let current = (Attributes::of_body(&target.body).version, current.text());
+    let is_newer = version > 0 && (version, Some(text)) > current;
+    let Some(body) = with_text(&target.body, text, version).filter(|_| is_newer) else {
+        return Ok(false);
+    };
+    let sql = "UPDATE message SET body = ?2 WHERE position = ?1";
+    connection.write(sql, params![integer(target.position), body])?;
+    search::reindex(connection, target.position)?;
+    Ok(true)
+}
+
+fn keep_early(
+    connection: &Connection,
+    message: &HiddenMessage,
+    author: &MemberId,
+    app_id: &AppMessageId,
+    is_deletion: bool,
+) -> Result<(), StorageFault> {
+    let sender = message.member.id.as_str();
+    let lifetime_s = Attributes::of_body(&message.body).lifetime_s;
+    let kept_ms = lifetime_s
+        .map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000)
+        .min(2 * OUTBOX_LIFE_MS);
+    // An edit that follows its message's deletion must not bring the text back.
+    connection.write(
+        "INSERT INTO early_action
+             (author, app_id, sender, sender_name, until_ms, bytes, body, is_deletion)
+         SELECT ?1, ?2, ?3, ?4, ?5, length(?6), ?6, ?7
+         WHERE NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?1 AND app_id = ?2)
+             AND NOT EXISTS (SELECT 1 FROM early_action
+                             WHERE author = ?1 AND app_id = ?2 AND is_deletion)",
+        params![
+            author.as_str(),
+            app_id,
+            sender,
+            message.member.name.as_str(),
+            integer(message.stored_at_ms.saturating_add(kept_ms)),
+            message.body,
+            is_deletion,
+        ],
+    )?;
+    connection.write(
+        "DELETE FROM early_action WHERE id IN (
+             SELECT id FROM (
+                 SELECT id, count(*) OVER newer AS actions, sum(bytes) OVER newer AS total
+                 FROM early_action WHERE sender = ?1 WINDOW newer AS (ORDER BY id DESC))
+             WHERE actions > ?2 OR total > ?3)",
+        params![sender, EARLY_ACTIONS_MAX, EARLY_BYTES_MAX],
+    )
+}
+
+/// Returns whether there were any.
+fn forget_early(
+    connection: &Connection,
+    author: &MemberId,
+    app_id: &AppMessageId,
+) -> Result<bool, StorageFault> {
+    let sql = "DELETE FROM early_action WHERE author = ?1 AND app_id = ?2";
+    Ok(connection.run(sql, params![author.as_str(), app_id])? > 0)
+}
+
+#[cfg(test)]
+pub(super) mod tests;

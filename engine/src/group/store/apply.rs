@@ -1,0 +1,410 @@
+//! Writes the changes of one step.
+
+use rusqlite::{Connection, Transaction, params};
+use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::conversation::{Attributes, with_text};
+use sealpost_protocol::key::{MemberId, NoisePublic};
+use sealpost_protocol::message_id::MessageId;
+
+use super::file_timers::kept_seconds;
+use super::{
+    Store, actions, audience, erasure, issues, membership, passed_on, receipts, roster, search,
+    wipe,
+};
+use crate::core::conversation::ConversationEvent;
+use crate::core::error::StorageFault;
+use crate::core::history::Content;
+use crate::core::message::{DeliveryState, NewMessage};
+use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
+use crate::db::{Queries, begin, fault, integer, number};
+use crate::keys::IdentityId;
+
+/// The stored numbers of the kinds of outbox messages: those of their tags on the wire.
+pub(super) const KIND_PAIR: u8 = 1;
+pub(super) const KIND_SYNC: u8 = 2;
+pub(super) const KIND_REVOKE: u8 = 3;
+pub(super) const KIND_GROUP_MANIFEST: u8 = 4;
+
+/// What came of the changes.
+#[derive(Debug, Default)]
+pub(crate) struct Applied {
+    /// The message rows that were really added, with the positions they got.
+    pub(crate) stored: Vec<(MessageId, u64)>,
+    /// Whether any row was added, changed or removed.
+    pub(crate) has_written: bool,
+    /// The messages that were confirmed, edited, reacted to or deleted.
+    pub(crate) changed: Vec<MessageId>,
+    pub(crate) events: Vec<ConversationEvent>,
+    /// Whether a text was deleted, of which the WAL still has copies.
+    pub(super) has_erased: bool,
+}
+
+impl Store {
+    /// Writes `changes` in one transaction. `identity` is the id under which the key store
+    /// holds the secrets of [`Change::IdentityReplaced`].
+    pub(crate) fn apply(
+        &mut self,
+        changes: &[Change],
+        identity: Option<&IdentityId>,
+    ) -> Result<Applied, StorageFault> {
+        if changes.is_empty() {
+            return Ok(Applied::default());
+        }
+        if self.has_left {
+            self.finish_sends_left()?;
+        }
+        self.apply_after(changes, identity, |_| Ok(()))
+    }
+
+    /// Writes `changes` in one transaction, after what `first` does in it.
+    pub(super) fn apply_after(
+        &mut self,
+        changes: &[Change],
+        identity: Option<&IdentityId>,
+        first: impl FnOnce(&Transaction<'_>) -> Result<(), StorageFault>,
+    ) -> Result<Applied, StorageFault> {
+        let mut applied = Applied::default();
+        let transaction = begin(&mut self.connection)?;
+        let written = rows_written(&transaction)?;
+        first(&transaction)?;
+        for change in changes {
+            write(&transaction, change, identity, self.now_ms, &mut applied)?;
+        }
+        applied.has_written = rows_written(&transaction)? != written;
+        transaction.commit().map_err(fault)?;
+        if applied.has_erased {
+            self.truncate_wal();
+        }
+        Ok(applied)
+    }
+
+    /// Counts up with every row that is written.
+    pub(crate) fn rows_written(&self) -> i64 {
+        rows_written(&self.connection).unwrap_or_default()
+    }
+}
+
+/// How many rows the connection has written since it was opened.
+fn rows_written(connection: &Connection) -> Result<i64, StorageFault> {
+    connection.value("SELECT total_changes()", [])
+}
+
+#[expect(
+    clippy::too_many_lines,
+    reason = "a flat dispatcher: one arm per change"
+)]
+fn write(
+    transaction: &Transaction<'_>,
+    change: &Change,
+    identity: Option<&IdentityId>,
+    now_ms: u64,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let run = |sql, values: &[&dyn rusqlite::ToSql]| transaction.write(sql, values);
+    match change {
+        Change::PhaseSaved(phase) => run(
+            "UPDATE device SET phase = ?1, was_member = was_member OR ?2",
+            &[&phase.code(), &phase.has_group()],
+        ),
+        Change::LeaveWanted(wants) => run("UPDATE device SET wants_leave = ?1", &[wants]),
+        Change::SeenSaved(at_ms) => run("UPDATE device SET seen_ms = ?1", &[&integer(*at_ms)]),
+        Change::SequenceSaved(last) => {
+            // Never back: a number that comes again may be taken for the message that had it.
+            let sql = "UPDATE device SET last_sequence = max(last_sequence, ?1)";
+            run(sql, &[&integer(*last)])
+        }
+        Change::JoinSaved(join) => save_join(transaction, join),
+        Change::JoinRemoved => run("DELETE FROM pending_join", &[]),
+        Change::ManifestBuffered(buffered) => run(
+            "INSERT INTO buffered_manifest (author, encoded) VALUES (?1, ?2)",
+            &[buffered.author.as_bytes(), &buffered.manifest.encode()],
+        ),
+        Change::BufferedManifestsRemoved => run("DELETE FROM buffered_manifest", &[]),
+        Change::OutboxMessageAdded(message, body) => add_outbox(transaction, message, body),
+        Change::OutboxEntryAdded(entry) => run(
+            "INSERT OR IGNORE INTO outbox_entry (sequence, recipient_noise, recipient_signing)
+             VALUES (?1, ?2, ?3)",
+            &[
+                &integer(entry.sequence),
+                entry.recipient.noise.as_bytes(),
+                entry.recipient.signing.as_bytes(),
+            ],
+        ),
+        Change::OutboxEntryRemoved {
+            sequence,
+            recipient,
+        } => run(
+            "DELETE FROM outbox_entry WHERE sequence = ?1 AND recipient_noise = ?2",
+            &[&integer(*sequence), recipient.as_bytes()],
+        ),
+        Change::OutboxMessageRemoved { sequence } => run(
+            "DELETE FROM outbox_message WHERE sequence = ?1",
+            &[&integer(*sequence)],
+        ),
+        Change::OutboxFailureReported { sequence, failure } => run(
+            "UPDATE outbox_message SET reported = trim(reported || ' ' || ?2) WHERE sequence = ?1",
+            &[&integer(*sequence), &failure.code()],
+        ),
+        Change::MessageHandled { id, keep_until_ms } => run(
+            "INSERT INTO handled (id, keep_until_ms) VALUES (?1, ?2)
+             ON CONFLICT (id) DO UPDATE SET keep_until_ms = max(keep_until_ms, ?2)",
+            &[id.as_bytes(), &integer(*keep_until_ms)],
+        ),
+        Change::HandledPurged { before_ms } => {
+            actions::purge_early(transaction, *before_ms)?;
+            run(
+                "DELETE FROM handled WHERE keep_until_ms < ?1",
+                &[&integer(*before_ms)],
+            )
+        }
+        Change::MessageStored(message) => store_message(transaction, message, applied),
+        Change::TimerDeferred(id) => super::unlisted::defer_timer(transaction, id),
+        Change::MessageDeleted { position } => {
+            erasure::delete(transaction, *position, Some(now_ms), applied)
+        }
+        Change::MessageResent {
+            position,
+            id,
+            members,
+        } => resend_message(transaction, *position, id, members),
+        Change::DeliveryChanged {
+            message,
+            member,
+            state,
+        } => change_delivery(transaction, message, member.as_str(), *state),
+        Change::GroupNamed { name, is_mine } => run(
+            "UPDATE device SET label = ?1, label_version = ?2, label_is_mine = ?3",
+            &[&name.text, &integer(name.version), is_mine],
+        ),
+        Change::IssueAdded { at_ms, issue } => issues::add(transaction, *at_ms, issue),
+        Change::HeldBlobAdded(held) => add_held(transaction, held),
+        Change::HeldBlobRemoved { digest } => {
+            run("DELETE FROM held_blob WHERE digest = ?1", &[digest])
+        }
+        Change::Membership(change) => membership::write(transaction, change),
+        Change::MembershipNoted(note) => membership::note(transaction, note),
+        Change::PinSaved(pin) => roster::save_pin(transaction, pin),
+        Change::PinRemoved(member) => {
+            run("DELETE FROM pin WHERE member = ?1", &[member.as_bytes()])
+        }
+        Change::MemberChangeNoted(change) => roster::note(transaction, change),
+        Change::AccessTokenSaved((relay, token)) => run(
+            "UPDATE device SET access_relay = ?1, access_token = ?2",
+            &[relay.as_bytes(), token.as_bytes()],
+        ),
+        Change::ConversationSaved(options) => receipts::save_options(transaction, options),
+        Change::ActionStored(action) => actions::store(transaction, action, applied),
+        Change::HistoryOffered(offer) => passed_on::store_offer(transaction, offer, applied),
+        Change::Confirmed(confirmation) => receipts::confirm(transaction, confirmation, applied),
+        Change::PeerSaved(member, peer) => {
+            receipts::save_peer(transaction, member, peer.as_deref())
+        }
+        Change::HistoryNoticeStored(from, notice) => {
+            audience::store_notice(transaction, from, notice)
+        }
+        Change::HistoryNoticeSent(body) => receipts::count_action(transaction, body, None),
+        Change::MissedActionQueued(member, counter) => {
+            audience::mark_queued(transaction, member, *counter)
+        }
+        Change::GroupWiped => wipe::wipe(transaction),
+        Change::IdentityReplaced(_) => match identity {
+            Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),
+            // Without its keys in the key store an identity must not come into use.
+            None => Err(StorageFault::Damaged),
+        },
+    }
+}
+
+fn save_join(transaction: &Transaction<'_>, join: &JoinRecord) -> Result<(), StorageFault> {
+    transaction.write(
+        "INSERT OR REPLACE INTO pending_join
+                 (one, admitter_noise, admitter_signing, secret, confirmed, refused, refusal)
+             VALUES (1, ?1, ?2, ?3, ?4, ?5, ?6)",
+        params![
+            join.admitter.noise.as_bytes(),
+            join.admitter.signing.as_bytes(),
+            join.secret.as_bytes(),
+            join.confirmed,
+            join.is_refused,
+            join.refusal.map(RefusalReason::number),
+        ],
+    )
+}
+
+fn add_outbox(
+    transaction: &Transaction<'_>,
+    message: &OutboxMessage,
+    body: &OutboxBody,
+) -> Result<(), StorageFault> {
+    let (kind, sent_at_ms) = match message.kind {
+        OutboxKind::Pair => (KIND_PAIR, 0),
+        OutboxKind::Sync { sent_at_ms } => (KIND_SYNC, integer(sent_at_ms)),
+        OutboxKind::Revoke => (KIND_REVOKE, 0),
+        OutboxKind::GroupManifest => (KIND_GROUP_MANIFEST, 0),
+    };
+    let reported: Vec<_> = message
+        .reported
+        .iter()
+        .map(|failure| failure.code())
+        .collect();
+    transaction.write(
+        "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body, first, reported)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+        params![
+            integer(message.sequence),
+            kind,
+            sent_at_ms,
+            body.0,
+            message.first.as_ref().map(NoisePublic::as_bytes),
+            reported.join(" "),
+        ],
+    )
+}
+
+/// Adds a row of the history with its deliveries, unless it is there under either id or was
+/// deleted. It replaces a passed-on copy.
+fn store_message(
+    transaction: &Transaction<'_>,
+    message: &NewMessage,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let attributes = Attributes::of_body(&message.body);
+    // A message without a counter may be from release 0.1, which states no lifetime.
+    let sql = "INSERT INTO message
+                   (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
+               SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8,
+                   ?8 + 1000 * coalesce(?9, (SELECT lifetime_s FROM device WHERE ?10))
+               WHERE ?2 OR NOT EXISTS (SELECT 1 FROM deleted WHERE author = ?3 AND app_id = ?5)
+               ON CONFLICT DO NOTHING";
+    let values = params![
+        message.id.as_bytes(),
+        message.own,
+        message.author.as_str(),
+        message.author_name.as_str(),
+        message.app_id,
+        message.body,
+        integer(message.sent_at_ms),
+        integer(message.stored_at_ms),
+        kept_seconds(message, &attributes),
+        attributes.serial.is_none(),
+    ];
+    if transaction.run(sql, values)? == 0 {
+        return replace_passed_on(transaction, message, applied);
+    }
+    let position = transaction.last_insert_rowid();
+    let sql = "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
+         VALUES (?1, ?2, ?3, ?4, ?5)";
+    let waiting = DeliveryState::Waiting.code();
+    for (place, member) in (0_i64..).zip(&message.recipients) {
+        let (id, name) = (member.id.as_str(), member.name.as_str());
+        transaction.run(sql, params![position, id, name, place, waiting])?;
+    }
+    applied.stored.push((message.id, number(position)?));
+    match &message.app_id {
+        Some(_) if message.own => {
+            super::unread_from_phone::note(transaction, position, &message.body)?;
+            receipts::count_message(transaction, &message.body, number(position)?)
+        }
+        Some(app_id) => actions::apply_early(transaction, &message.author, app_id, applied),
+        None => Ok(()),
+    }
+}
+
+/// Of the passed-on body, only the text of an edit that the author has sent meanwhile stays.
+fn replace_passed_on(
+    transaction: &Transaction<'_>,
+    message: &NewMessage,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let sql = "SELECT position, body FROM message
+               WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NOT NULL";
+    let key = params![message.author.as_str(), message.app_id];
+    let Some((position, body)): Option<(i64, Vec<u8>)> =
+        transaction.first(sql, key, |row| row.try_into())?
+    else {
+        return Ok(());
+    };
+    let attributes = Attributes::of_body(&message.body);
+    let version = Attributes::of_body(&body).version;
+    let edited = Content::of(&body)
+        .text()
+        .filter(|_| version > attributes.version.max(1))
+        .and_then(|text| with_text(&message.body, text, version));
+    transaction.write(
+        "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
+             stored_at_ms = ?6, passed_on_by = NULL,
+             expires_at_ms = ?6 + 1000 * coalesce(?7, (SELECT lifetime_s FROM device WHERE ?8))
+         WHERE position = ?1",
+        params![
+            position,
+            message.id.as_bytes(),
+            message.author_name.as_str(),
+            edited.as_ref().unwrap_or(&message.body),
+            integer(message.sent_at_ms),
+            integer(message.stored_at_ms),
+            kept_seconds(message, &attributes),
+            attributes.serial.is_none(),
+        ],
+    )?;
+    super::offers::note_replaced(transaction, position, &body, message)?;
+    applied
+        .events
+        .push(ConversationEvent::PassedOn(number(position)?));
+    search::reindex(transaction, number(position)?)
+}
+
+fn resend_message(
+    transaction: &Transaction<'_>,
+    position: u64,
+    id: &MessageId,
+    members: &[MemberId],
+) -> Result<(), StorageFault> {
+    let position = integer(position);
+    transaction.run(
+        "INSERT INTO resend (id, position)
+             SELECT ?1, position FROM message WHERE position = ?2",
+        params![id.as_bytes(), position],
+    )?;
+    let sql = "UPDATE delivery SET state = ?3, failure = NULL, at_ms = NULL
+         WHERE position = ?1 AND member = ?2 AND state = 'failed'";
+    for member in members {
+        let waiting = DeliveryState::Waiting.code();
+        transaction.run(sql, params![position, member.as_str(), waiting])?;
+    }
+    Ok(())
+}
+
+fn change_delivery(
+    transaction: &Transaction<'_>,
+    message: &MessageId,
+    member: &str,
+    state: DeliveryState,
+) -> Result<(), StorageFault> {
+    let (failure, at_ms) = match state {
+        DeliveryState::OnRelay { at_ms } => (None, Some(integer(at_ms))),
+        DeliveryState::Failed(failure) => (Some(failure.code()), None),
+        DeliveryState::Waiting | DeliveryState::Withdrawn => (None, None),
+        // Not a state that lasts: after a restart the copy waits again.
+        DeliveryState::Sending => return Ok(()),
+    };
+    transaction.write(
+        "UPDATE delivery SET state = ?3, failure = ?4, at_ms = ?5
+             WHERE member = ?2 AND position =
+                 coalesce((SELECT position FROM message WHERE id = ?1),
+                          (SELECT position FROM resend WHERE id = ?1))",
+        params![message.as_bytes(), member, state.code(), failure, at_ms],
+    )
+}
+
+fn add_held(transaction: &Transaction<'_>, held: &HeldBlob) -> Result<(), StorageFault> {
+    transaction.write(
+        "INSERT OR IGNORE INTO held_blob (digest, version, place, first_seen_ms)
+             VALUES (?1, ?2, ?3, ?4)",
+        params![
+            held.digest,
+            held.version,
+            integer(held.order),
+            integer(held.first_seen_ms)
+        ],
+    )
+}

@@ -1,0 +1,176 @@
+//! The audience of an own message: the members that may be sent its text.
+//!
+//! They are its recipients, and whoever this device or a member of the audience has passed it on
+//! to. A notice from anybody else has no effect, so nobody gets a text by claiming to have it. Such
+//! a notice is stored all the same, because the one that vouches for its sender may arrive later.
+
+use std::collections::BTreeSet;
+
+use rusqlite::{Connection, params};
+use sealpost_protocol::conversation::{Action, Attributes, HistoryNotice};
+use sealpost_protocol::key::{MemberId, SigningPublic};
+
+use super::Store;
+use super::history::member;
+use crate::core::conversation::MissedAction;
+use crate::core::error::StorageFault;
+use crate::core::message::AppMessageId;
+use crate::core::timing::{RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX};
+use crate::db::{Queries as _, fault, integer, number};
+
+/// For how many members one voucher is believed per message. It bounds the work for a notice.
+const VOUCHED_MEMBERS_MAX: i64 = 128;
+
+/// Records a notice about own messages, and lists the actions that their new readers have missed.
+pub(super) fn store_notice(
+    connection: &Connection,
+    from: &SigningPublic,
+    notice: &HistoryNotice,
+) -> Result<(), StorageFault> {
+    let (me, mut gone) = (notice.author.member_id(), BTreeSet::new());
+    let voucher: &[u8] = if *from == notice.author {
+        &[]
+    } else {
+        from.as_bytes()
+    };
+    for (id, version) in &notice.messages {
+        let sql = "SELECT position FROM message WHERE author = ?1 AND app_id = ?2";
+        match connection.optional(sql, params![me.as_str(), id])? {
+            Some(position) => vouch(connection, position, voucher, &notice.member, *version)?,
+            None => _ = gone.insert(*id),
+        }
+    }
+    add_missed_deletions(connection, &notice.member, &gone)
+}
+
+/// Records that `voucher` has passed this version of a message on to `member`.
+fn vouch(
+    connection: &Connection,
+    position: i64,
+    voucher: &[u8],
+    member: &SigningPublic,
+    version: u64,
+) -> Result<(), StorageFault> {
+    let insert = || {
+        connection.write(
+            "INSERT OR IGNORE INTO passed_to (position, voucher, member) SELECT ?1, ?2, ?3
+             WHERE (SELECT count(*) FROM passed_to WHERE position = ?1 AND voucher = ?2) < ?4",
+            params![position, voucher, member.as_bytes(), VOUCHED_MEMBERS_MAX],
+        )
+    };
+    let sql = "SELECT counter, body FROM counted WHERE position = ?1 AND body IS NOT NULL";
+    let edit: Option<(i64, Vec<u8>)> = connection.first(sql, [position], |row| row.try_into())?;
+    let Some((counter, edit)) = edit else {
+        return insert();
+    };
+    let mut up_to_date = audience(connection, position)?;
+    up_to_date.extend((version >= Attributes::of_body(&edit).version).then_some(*member));
+    insert()?;
+    audience(connection, position)?
+        .difference(&up_to_date)
+        .try_for_each(|member| add_missed(connection, member, counter))
+}
+
+/// A deletion holds no text, so it needs no voucher.
+fn add_missed_deletions(
+    connection: &Connection,
+    member: &SigningPublic,
+    gone: &BTreeSet<AppMessageId>,
+) -> Result<(), StorageFault> {
+    if gone.is_empty() {
+        return Ok(());
+    }
+    let sql = "SELECT counter, body FROM counted WHERE position IS NULL AND body IS NOT NULL
+                   AND counter > (SELECT max(counter) FROM counted) - ?1";
+    let deletions = connection.all(sql, [integer(RESEND_HISTORY_MAX)], |row| {
+        let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+        Ok(match Action::of_body(&body) {
+            Some(Action::Delete { id }) if gone.contains(&id) => Some(counter),
+            _ => None,
+        })
+    })?;
+    let mut counters = deletions.into_iter().flatten();
+    counters.try_for_each(|counter| add_missed(connection, member, counter))
+}
+
+fn add_missed(
+    connection: &Connection,
+    member: &SigningPublic,
+    counter: i64,
+) -> Result<(), StorageFault> {
+    let sql = "INSERT OR IGNORE INTO missed_action (member, counter) VALUES (?1, ?2)";
+    connection.write(sql, params![member.as_bytes(), counter])
+}
+
+pub(super) fn mark_queued(
+    connection: &Connection,
+    member: &SigningPublic,
+    counter: u64,
+) -> Result<(), StorageFault> {
+    let sql = "UPDATE missed_action SET is_queued = 1 WHERE member = ?1 AND counter = ?2";
+    connection.write(sql, params![member.as_bytes(), integer(counter)])
+}
+
+fn audience(
+    connection: &Connection,
+    position: i64,
+) -> Result<BTreeSet<SigningPublic>, StorageFault> {
+    let vouched_by = |voucher: &[u8]| {
+        let sql = "SELECT member FROM passed_to WHERE position = ?1 AND voucher = ?2";
+        connection.all(sql, params![position, voucher], |row| {
+            row.get(0).map(SigningPublic::from_bytes).map_err(fault)
+        })
+    };
+    let sql = "SELECT member FROM delivery WHERE position = ?1";
+    let recipients = connection.all(sql, [position], |row| member(row.get(0).map_err(fault)?))?;
+    let (mut found, mut next) = (BTreeSet::new(), vouched_by(&[])?);
+    next.extend(recipients.iter().filter_map(MemberId::signing_key));
+    while let Some(member) = next.pop() {
+        if found.insert(member) {
+            next.extend(vouched_by(member.as_bytes())?);
+        }
+    }
+    Ok(found)
+}
+
+impl Store {
+    /// The audience of the own message at `position`, including former members.
+    pub(crate) fn audience(&self, position: u64) -> Result<BTreeSet<SigningPublic>, StorageFault> {
+        audience(&self.connection, integer(position))
+    }
+
+    /// Whether the text of the own message at `position` may be sent to `member`.
+    pub(super) fn may_be_sent(
+        &self,
+        position: u64,
+        member: &MemberId,
+    ) -> Result<bool, StorageFault> {
+        let audience = self.audience(position)?;
+        Ok(member
+            .signing_key()
+            .is_some_and(|key| audience.contains(&key))
+            && self.is_unexpired(position)?)
+    }
+
+    /// The next actions to queue. Those for a member that this device doesn't know yet wait.
+    pub(crate) fn missed_actions(&self) -> Result<Vec<MissedAction>, StorageFault> {
+        let sql = "SELECT member, counter
+                   FROM peer CROSS JOIN missed_action INDEXED BY missed_action_waiting USING (member)
+                   WHERE NOT is_queued LIMIT ?1";
+        let limit = integer(RESENDS_AT_ONCE_MAX as u64);
+        self.connection.all(sql, [limit], |row| {
+            let (member, counter) = row.try_into().map_err(fault)?;
+            let (member, counter) = (SigningPublic::from_bytes(member), number(counter)?);
+            let action = self.unconfirmed(counter, &member.member_id())?;
+            let body = action.map(|action| action.body);
+            Ok(MissedAction {
+                member,
+                counter,
+                body,
+            })
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

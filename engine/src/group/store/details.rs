@@ -1,0 +1,100 @@
+//! Reads what is known of a message beside its [`StoredMessage`].
+
+use std::collections::BTreeMap;
+
+use rusqlite::params;
+use sealpost_protocol::conversation::{Attributes, MessageRef};
+
+use super::Store;
+use super::history::{COLUMNS, member, read_message};
+use crate::core::error::StorageFault;
+use crate::core::history::{Details, Reaction, Receipt, StoredMessage};
+use crate::db::{Queries as _, fault, integer, number};
+
+impl Store {
+    /// The details of the messages at `positions`.
+    pub(crate) fn details(
+        &self,
+        positions: impl IntoIterator<Item = u64>,
+    ) -> Result<BTreeMap<u64, Details>, StorageFault> {
+        let sql = "SELECT own, body, expires_at_ms, passed_on_by FROM message WHERE position = ?1";
+        let mut found = BTreeMap::new();
+        for position in positions {
+            let row = self
+                .connection
+                .first(sql, [integer(position)], |row| row.try_into())?;
+            let Some((own, body, expires, passed_on_by)): Option<(_, Vec<u8>, Option<i64>, _)> =
+                row
+            else {
+                continue;
+            };
+            let attributes = Attributes::of_body(&body);
+            let details = Details {
+                is_reply: attributes.reply_to.is_some(),
+                quoted: attributes
+                    .reply_to
+                    .map_or(Ok(None), |to| self.quoted(&to))?,
+                is_edited: attributes.version > 0,
+                reactions: self.reactions(position)?,
+                expires_at_ms: expires.map(number).transpose()?,
+                passed_on_by,
+                wants_receipt: attributes.serial.is_some(),
+                receipts: if own {
+                    self.receipts(position)?
+                } else {
+                    Vec::new()
+                },
+            };
+            found.insert(position, details);
+        }
+        Ok(found)
+    }
+
+    /// How other devices name the message at `position`.
+    pub(crate) fn reference(&self, position: u64) -> Result<Option<MessageRef>, StorageFault> {
+        let sql = "SELECT author, app_id FROM message WHERE position = ?1 AND app_id IS NOT NULL";
+        let row = self
+            .connection
+            .first(sql, [integer(position)], |row| row.try_into())?;
+        let Some((author, id)) = row else {
+            return Ok(None);
+        };
+        Ok(member(author)?
+            .signing_key()
+            .map(|author| MessageRef { author, id }))
+    }
+
+    pub(super) fn reactions(&self, position: u64) -> Result<Vec<Reaction>, StorageFault> {
+        let sql = "SELECT member, name, emoji FROM reaction
+                   WHERE position = ?1 AND emoji <> '' ORDER BY version, member";
+        self.connection.all(sql, [integer(position)], |row| {
+            let (id, name, emoji) = row.try_into().map_err(fault)?;
+            Ok(Reaction {
+                member: member(id)?,
+                name,
+                emoji,
+            })
+        })
+    }
+
+    pub(super) fn receipts(&self, position: u64) -> Result<Vec<Receipt>, StorageFault> {
+        let sql = "SELECT member, delivered_ms, read_ms FROM delivery
+                   WHERE position = ?1 AND delivered_ms IS NOT NULL";
+        self.connection.all(sql, [integer(position)], |row| {
+            let (id, delivered, read): (_, _, Option<i64>) = row.try_into().map_err(fault)?;
+            Ok(Receipt {
+                member: member(id)?,
+                delivered_at_ms: number(delivered)?,
+                read_at_ms: read.map(number).transpose()?,
+            })
+        })
+    }
+
+    fn quoted(&self, message: &MessageRef) -> Result<Option<StoredMessage>, StorageFault> {
+        let messages = self.unexpired()?;
+        let sql = format!("SELECT {COLUMNS} FROM {messages} WHERE author = ?1 AND app_id = ?2");
+        let author = message.author.member_id();
+        let values = params![author.as_str(), message.id];
+        Ok(self.connection.all(&sql, values, read_message)?.pop())
+    }
+}

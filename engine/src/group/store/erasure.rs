@@ -1,0 +1,170 @@
+//! Deletes messages so that nothing of their text is left in the file.
+//!
+//! `secure_delete` zeroes a deleted row, the search index erases its entries, and the WAL is
+//! truncated after the commit. One trace can remain: when SQLite moves a row to another page, it
+//! sometimes leaves a copy in the old page's unused space. A VACUUM removes those once the group is
+//! idle, unless the file is too large to be rewritten unnoticed.
+
+use std::time::{Duration, Instant};
+
+use rusqlite::{Connection, params};
+use sealpost_protocol::message_id::MessageId;
+
+use super::apply::Applied;
+use super::offers::IS_OFFER;
+use super::{Store, search};
+use crate::core::conversation::ConversationEvent;
+use crate::core::error::StorageFault;
+use crate::db::{Queries as _, fault, integer, number};
+
+/// How many messages are cleared in one transaction.
+const CLEARED_AT_ONCE: i64 = 200;
+
+/// How many messages expire in one transaction. Their ids are random, so small transactions would
+/// rewrite the same index pages again and again.
+const EXPIRED_AT_ONCE: i64 = 4_000;
+
+/// The size of the bodies that expire in one transaction, all of which is zeroed through the WAL.
+const EXPIRED_BYTES_AT_ONCE: u64 = 8 << 20;
+
+/// SQLite's default page cache, and the one that holds all pages that an expiry changes, in KiB.
+const CACHE_KIB: i64 = 2_000;
+const EXPIRY_CACHE_KIB: i64 = 16_000;
+
+/// The largest file that is vacuumed, not counting free pages. The WAL grows to this size.
+const VACUUM_BYTES_MAX: i64 = 32 << 20;
+
+/// The shortest time between two VACUUMs.
+const VACUUM_INTERVAL: Duration = Duration::from_secs(600);
+
+/// Deletes a message. It leaves a tombstone, so that no copy and no repeated send revives it.
+///
+/// The tombstone of a passed-on message that has expired by `now_ms` names nobody. The admitter
+/// chose that expiry, and must not be able to suppress the author's own copy with it.
+pub(super) fn delete(
+    connection: &Connection,
+    position: u64,
+    now_ms: Option<u64>,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let key = [integer(position)];
+    let sql = format!(
+        "SELECT id, {IS_OFFER}, (passed_on_by IS NOT NULL AND expires_at_ms <= ?2) IS TRUE
+         FROM message WHERE position = ?1"
+    );
+    let values = params![integer(position), now_ms.map(integer)];
+    let Some((id, had_files, is_anonymous)) =
+        connection.first(&sql, values, |row| row.try_into())?
+    else {
+        return Ok(());
+    };
+    let tombstone = if is_anonymous {
+        "INSERT OR IGNORE INTO deleted (author, app_id)
+         SELECT '', substr(id, 1, 16) FROM message WHERE position = ?1"
+    } else {
+        "INSERT OR IGNORE INTO deleted (author, app_id, own_id)
+         SELECT author, app_id, iif(own, id, NULL) FROM message
+         WHERE position = ?1 AND app_id IS NOT NULL"
+    };
+    for sql in [
+        tombstone,
+        "UPDATE counted SET position = NULL, body = NULL WHERE position = ?1",
+        "DELETE FROM search WHERE rowid = ?1",
+        "DELETE FROM message WHERE position = ?1",
+    ] {
+        connection.write(sql, key)?;
+    }
+    connection.write(
+        "UPDATE device SET wants_vacuum = 1 WHERE NOT wants_vacuum",
+        [],
+    )?;
+    let id = MessageId::from_bytes(id);
+    applied.stored.retain(|(_, stored)| *stored != position);
+    applied.changed.push(id);
+    applied.events.push(ConversationEvent::Deleted {
+        position,
+        id,
+        had_files,
+    });
+    applied.has_erased = true;
+    Ok(())
+}
+
+impl Store {
+    /// When the next message expires.
+    pub(crate) fn next_expiry_ms(&self) -> Result<Option<u64>, StorageFault> {
+        let sql = "SELECT min(expires_at_ms) FROM message WHERE expires_at_ms IS NOT NULL";
+        let found: Option<i64> = self.connection.value(sql, [])?;
+        found.map(number).transpose()
+    }
+
+    /// The next positions of messages that have expired.
+    pub(crate) fn expired(&self, now_ms: u64) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position, length(body) FROM message WHERE expires_at_ms <= ?1 LIMIT ?2";
+        let values = params![integer(now_ms), EXPIRED_AT_ONCE];
+        let rows = self.connection.all(sql, values, |row| {
+            let (position, bytes) = row.try_into().map_err(fault)?;
+            Ok((number(position)?, number(bytes)?))
+        })?;
+        let mut room = EXPIRED_BYTES_AT_ONCE;
+        let fitting = rows.into_iter().map_while(|(position, bytes)| {
+            let has_room = room > 0;
+            room = room.saturating_sub(bytes);
+            has_room.then_some(position)
+        });
+        Ok(fitting.collect())
+    }
+
+    /// Enlarges the page cache for an expiry, or gives that memory back. A page that leaves the
+    /// cache within a transaction has to be encrypted and decrypted again.
+    pub(crate) fn set_expiry_cache(&self, is_on: bool) {
+        let kib = if is_on { EXPIRY_CACHE_KIB } else { CACHE_KIB };
+        // Either size works.
+        let _ = self.connection.pragma_update(None, "cache_size", -kib);
+    }
+
+    /// The next positions of messages up to `last`.
+    pub(crate) fn positions_through(&self, last: u64) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position FROM message WHERE position <= ?1 ORDER BY position LIMIT ?2";
+        let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
+        self.connection
+            .all(sql, params![integer(last), CLEARED_AT_ONCE], read)
+    }
+
+    /// Begins to clear the history, and returns the last position that is to go.
+    pub(crate) fn begin_clearing(&self, now_ms: u64) -> Result<u64, StorageFault> {
+        let transaction = self.connection.unchecked_transaction().map_err(fault)?;
+        // Erasing the index entry by entry would take far longer.
+        search::empty(&transaction)?;
+        transaction.write("DELETE FROM early_action WHERE NOT is_deletion", [])?;
+        transaction.write("DELETE FROM history_offer WHERE NOT own", [])?;
+        transaction.write("UPDATE device SET cleared_ms = ?1", [integer(now_ms)])?;
+        let last = transaction.value("SELECT coalesce(max(position), 0) FROM message", [])?;
+        transaction.commit().map_err(fault)?;
+        number(last)
+    }
+
+    /// When the history was last cleared; 0 if it never was.
+    pub(crate) fn cleared_ms(&self) -> Result<u64, StorageFault> {
+        number(self.connection.value("SELECT cleared_ms FROM device", [])?)
+    }
+
+    /// Vacuums the file if a deletion asks for that. Returns when to call it again, if it is too soon.
+    pub(crate) fn vacuum(&mut self, now: Instant) -> Result<Option<Instant>, StorageFault> {
+        let sql = "SELECT wants_vacuum AND (page_count - freelist_count) * page_size <= ?1
+                   FROM device, pragma_page_count, pragma_freelist_count, pragma_page_size";
+        if !self.connection.value(sql, [VACUUM_BYTES_MAX])? {
+            return Ok(None);
+        }
+        if self.next_vacuum.is_some_and(|next| now < next) {
+            return Ok(self.next_vacuum);
+        }
+        self.next_vacuum = now.checked_add(VACUUM_INTERVAL);
+        let sql = "VACUUM; UPDATE device SET wants_vacuum = 0";
+        self.connection.execute_batch(sql).map_err(fault)?;
+        Ok(None)
+    }
+}
+
+#[cfg(test)]
+mod tests;

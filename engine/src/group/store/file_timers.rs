@@ -1,0 +1,55 @@
+//! The timer of a message with files waits for their transfer, which deleting it would cancel.
+//!
+//! Such a message is stored with the longest wait added to its lifetime. So the wait ends even if
+//! nothing ever starts the timer.
+
+use rusqlite::params;
+use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::limit::{TRANSFER_LIFE_MS, TRANSFER_LIFE_MS_MAX};
+use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::transfer::FileOffer;
+
+use super::Store;
+use super::apply::Applied;
+use crate::core::error::StorageFault;
+use crate::core::message::NewMessage;
+use crate::db::{Queries as _, integer};
+
+/// The seconds for which a message is kept at most, if it states a lifetime.
+pub(super) fn kept_seconds(message: &NewMessage, attributes: &Attributes) -> Option<i64> {
+    let lifetime_s = u64::from(attributes.lifetime_s?);
+    let offered_ms = FileOffer::of_body(&message.body).map_or(0, |offer| {
+        offer.expires_at_ms.saturating_sub(message.stored_at_ms)
+    });
+    let wait_ms = match message.own {
+        true if message.recipients.is_empty() => 0,
+        true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
+        // The sender chooses when its offer expires.
+        false => offered_ms.min(TRANSFER_LIFE_MS),
+    };
+    Some(integer(lifetime_s + wait_ms / 1_000))
+}
+
+impl Store {
+    /// Starts the timer of a message whose transfer has ended, unless it has none or that runs. The
+    /// timer of an unlisted message keeps waiting for its listing, but no longer for the transfer.
+    pub(crate) fn start_timer(&self, position: u64, now_ms: u64) -> Result<Applied, StorageFault> {
+        let sql = "SELECT body FROM message WHERE position = ?1";
+        let body: Option<Vec<u8>> = self.connection.optional(sql, [integer(position)])?;
+        let mut applied = Applied::default();
+        if let Some(seconds) = body.and_then(|body| Attributes::of_body(&body).lifetime_s) {
+            self.connection.write(
+                "UPDATE message SET unlisted_lifetime_ms = 1000 * ?2
+                 WHERE position = ?1 AND unlisted_lifetime_ms > 1000 * ?2",
+                params![integer(position), seconds],
+            )?;
+            let sql = "UPDATE message SET expires_at_ms = ?2 + 1000 * ?3
+                WHERE position = ?1 AND expires_at_ms > ?2 + 1000 * ?3
+                    AND unlisted_lifetime_ms IS NULL RETURNING id";
+            let values = params![integer(position), integer(now_ms), seconds];
+            let id = self.connection.optional(sql, values)?;
+            applied.changed.extend(id.map(MessageId::from_bytes));
+        }
+        Ok(applied)
+    }
+}

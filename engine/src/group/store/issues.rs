@@ -1,0 +1,237 @@
+//! The list of delivery issues: kept until dismissed, told to a listener once.
+//!
+//! Anybody who knows a device's key can cause some issues, as fast as the relay lets blobs through.
+//! When the list is full, old rows of that kind are merged before any other row is dropped. A
+//! merged row has the number of blobs that it stands for in `detail`.
+
+use rusqlite::{Row, Transaction, params};
+use sealpost_protocol::message_id::MessageId;
+
+use super::Store;
+use crate::core::error::StorageFault;
+use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIssue};
+use crate::core::issue::DeliveryIssue;
+use crate::db::{Queries as _, fault, integer, number};
+
+/// How many rows are kept.
+const ISSUES_MAX: i64 = 10_000;
+
+/// How many rows are merged at once, so that few blobs of a flood pay for a scan.
+const MERGED_ROWS: i64 = 2_000;
+
+/// Held blobs are merged by version up to this one. Otherwise a flood with distinct versions
+/// would leave nothing to merge.
+const MERGED_VERSION_MAX: u32 = 255;
+
+/// Selects the issues that anybody can cause.
+const UNAUTHENTICATED: &str =
+    "(code GLOB 'unreadable.*' OR code IN ('unauthorized', 'heldForUpgrade'))";
+
+/// Selects the held blobs whose version is at most `?1`.
+const HELD: &str = "(code = 'heldForUpgrade' AND version <= ?1)";
+
+/// How many blobs the selected rows stand for.
+const BLOB_COUNT: &str = "sum(coalesce(CAST(detail AS INTEGER), 1))";
+
+/// Selects the rows that no listener was told. They are told in order, so this reads no others.
+const UNTOLD: &str =
+    "id > coalesce((SELECT id FROM delivery_issue WHERE told ORDER BY id DESC LIMIT 1), 0)";
+
+const COLUMNS: &str = "id, at_ms, code, message, version, detail";
+
+pub(super) fn add(
+    transaction: &Transaction<'_>,
+    at_ms: u64,
+    issue: &DeliveryIssue,
+) -> Result<(), StorageFault> {
+    transaction.run(
+        "INSERT INTO delivery_issue (at_ms, code, message, version, detail)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+        params![
+            integer(at_ms),
+            issue.code(),
+            issue.message().map(MessageId::as_bytes),
+            issue.version(),
+            issue.detail(),
+        ],
+    )?;
+    let excess = || -> Result<i64, StorageFault> {
+        transaction.value("SELECT count(*) - ?1 FROM delivery_issue", [ISSUES_MAX])
+    };
+    if excess()? <= 0 {
+        return Ok(());
+    }
+    merge_oldest(transaction)?;
+    match excess()? {
+        ..=0 => Ok(()),
+        rows => {
+            let sql = format!(
+                "DELETE FROM delivery_issue WHERE id IN
+                     (SELECT id FROM delivery_issue ORDER BY NOT {UNAUTHENTICATED}, id LIMIT ?1)"
+            );
+            transaction.write(&sql, [rows])
+        }
+    }
+}
+
+/// Merges the oldest unauthenticated issues into the newest row of each code and version.
+fn merge_oldest(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    let oldest = format!(
+        "SELECT id, code, detail, min(version, {MERGED_VERSION_MAX}) AS kind FROM delivery_issue
+         WHERE {UNAUTHENTICATED} ORDER BY id LIMIT {MERGED_ROWS}"
+    );
+    let kept: Vec<(i64, i64)> = transaction.tuples(&format!(
+        "SELECT max(id), {BLOB_COUNT} FROM ({oldest}) GROUP BY code, kind"
+    ))?;
+    let sql = format!(
+        "DELETE FROM delivery_issue WHERE id IN
+             (SELECT id FROM ({oldest}) EXCEPT SELECT max(id) FROM ({oldest}) GROUP BY code, kind)"
+    );
+    transaction.write(&sql, [])?;
+    for (id, count) in kept {
+        let sql = "UPDATE delivery_issue SET detail = ?2 WHERE id = ?1";
+        transaction.write(sql, params![id, count.to_string()])?;
+    }
+    Ok(())
+}
+
+impl Store {
+    /// Up to `limit` issues with an id below `before`, but a page at most, newest first.
+    pub(crate) fn issues(
+        &self,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, StorageFault> {
+        self.issues_where("TRUE", before, limit)
+    }
+
+    /// As [`Self::issues`], without those that anybody can cause.
+    pub(crate) fn individual_issues(
+        &self,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, StorageFault> {
+        self.issues_where(&format!("NOT {UNAUTHENTICATED}"), before, limit)
+    }
+
+    /// Counts the issues. Held blobs above `announced_version` are junk.
+    pub(crate) fn issue_summary(
+        &self,
+        announced_version: u32,
+    ) -> Result<IssueSummary, StorageFault> {
+        let repeated = |filter: &str| -> Result<_, StorageFault> {
+            // SQLite takes the plain columns from the row that has the maximum.
+            let sql = format!(
+                "SELECT max(id), at_ms, code, message, version, detail, {BLOB_COUNT}
+                 FROM delivery_issue WHERE {filter} HAVING count(*) > 0"
+            );
+            let mut found = self.connection.all(&sql, [announced_version], |row| {
+                Ok(RepeatedIssue {
+                    newest: read(row)?,
+                    count: number(row.get(6).map_err(fault)?)?,
+                })
+            })?;
+            Ok(found.pop())
+        };
+        let sql = format!("SELECT count(*) FROM delivery_issue WHERE NOT {UNAUTHENTICATED}");
+        Ok(IssueSummary {
+            junk: repeated(&format!("{UNAUTHENTICATED} AND NOT {HELD}"))?,
+            held: repeated(HELD)?,
+            individual: number(self.connection.value(&sql, [])?)?,
+            announced_version,
+        })
+    }
+
+    /// Takes the junk off the list. Returns whether there was any.
+    pub(crate) fn remove_junk(&self, announced_version: u32) -> Result<bool, StorageFault> {
+        let sql = format!("DELETE FROM delivery_issue WHERE {UNAUTHENTICATED} AND NOT {HELD}");
+        Ok(self.connection.run(&sql, [announced_version])? > 0)
+    }
+
+    /// As [`Self::remove_issue`]; a held blob of an announced version takes all others along.
+    pub(crate) fn remove_with_repeats(
+        &self,
+        id: u64,
+        announced_version: u32,
+    ) -> Result<bool, StorageFault> {
+        let sql = format!(
+            "DELETE FROM delivery_issue WHERE {HELD}
+                 AND ?2 IN (SELECT id FROM delivery_issue WHERE {HELD})"
+        );
+        let values = params![announced_version, integer(id)];
+        Ok(self.connection.run(&sql, values)? > 0 || self.remove_issue(id)?)
+    }
+
+    /// Takes the newest `count` issues `unauthorized` off the list.
+    pub(crate) fn remove_unauthorized(&self, count: u64) -> Result<(), StorageFault> {
+        let sql = "DELETE FROM delivery_issue WHERE id IN (SELECT id FROM delivery_issue
+                       WHERE code = 'unauthorized' ORDER BY id DESC LIMIT ?1)";
+        self.connection.write(sql, [integer(count)])
+    }
+
+    fn issues_where(
+        &self,
+        filter: &str,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, StorageFault> {
+        let limit = i64::try_from(limit.min(PAGE_ROWS_MAX)).unwrap_or(i64::MAX);
+        let sql = format!(
+            "SELECT {COLUMNS} FROM delivery_issue WHERE id < ?1 AND {filter}
+             ORDER BY id DESC LIMIT ?2"
+        );
+        self.connection
+            .all(&sql, [integer(before.unwrap_or(u64::MAX)), limit], read)
+    }
+
+    /// Up to a page of issues that no listener was told, oldest first.
+    pub(crate) fn unreported_issues(&self) -> Result<Vec<StoredIssue>, StorageFault> {
+        let sql = format!(
+            "SELECT {COLUMNS} FROM delivery_issue WHERE {UNTOLD} ORDER BY id LIMIT {PAGE_ROWS_MAX}"
+        );
+        self.connection.all(&sql, [], read)
+    }
+
+    /// Marks the issues up to `id` as told.
+    pub(crate) fn mark_reported(&self, id: u64) -> Result<(), StorageFault> {
+        let sql = format!("UPDATE delivery_issue SET told = 1 WHERE {UNTOLD} AND id <= ?1");
+        self.connection.write(&sql, [integer(id)])
+    }
+
+    /// How many issues there are.
+    pub(crate) fn issue_count(&self) -> Result<u64, StorageFault> {
+        let sql = "SELECT count(*) FROM delivery_issue";
+        number(self.connection.value(sql, [])?)
+    }
+
+    /// Takes an issue off the list. Returns whether it was there.
+    pub(crate) fn remove_issue(&self, id: u64) -> Result<bool, StorageFault> {
+        let sql = "DELETE FROM delivery_issue WHERE id = ?1";
+        self.connection
+            .run(sql, [integer(id)])
+            .map(|removed| removed > 0)
+    }
+
+    /// Takes all issues off the list.
+    pub(crate) fn remove_all_issues(&self) -> Result<(), StorageFault> {
+        let sql = "DELETE FROM delivery_issue";
+        self.connection.write(sql, [])
+    }
+}
+
+fn read(row: &Row<'_>) -> Result<StoredIssue, StorageFault> {
+    let code: String = row.get(2).map_err(fault)?;
+    let message: Option<[u8; 32]> = row.get(3).map_err(fault)?;
+    let version: Option<u32> = row.get(4).map_err(fault)?;
+    let detail: Option<String> = row.get(5).map_err(fault)?;
+    let message = message.map(MessageId::from_bytes);
+    let issue = DeliveryIssue::from_columns(&code, message, version, detail.as_deref());
+    Ok(StoredIssue {
+        id: number(row.get(0).map_err(fault)?)?,
+        at_ms: number(row.get(1).map_err(fault)?)?,
+        issue: issue.ok_or(StorageFault::Damaged)?,
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,158 @@
+//! The messages that offer files, and the offers of histories.
+
+use rusqlite::{Connection, Row, params};
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::transfer::FileOffer;
+
+use super::Store;
+use super::history::{COLUMNS, member};
+use crate::core::error::StorageFault;
+use crate::core::history::{PAGE_ROWS_MAX, StoredMessage};
+use crate::core::message::{AppMessageId, NewMessage};
+use crate::db::{Queries as _, fault, integer, number};
+
+/// The condition of the index `message_offers`, which a query must repeat to use it.
+pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
+
+/// How a member has gone from the group.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Departure {
+    /// It left, or was gone before this device knew of it.
+    Left,
+    /// Another member removed it.
+    Removed,
+}
+
+/// What identifies an offer, without its body.
+pub(crate) struct OfferRow {
+    pub(crate) position: u64,
+    pub(crate) is_own: bool,
+    pub(crate) is_history: bool,
+    pub(crate) has_timer: bool,
+    /// For an own history, its recipient.
+    pub(crate) author: MemberId,
+    /// Set if `author` is no longer a member.
+    pub(crate) departure: Option<Departure>,
+    pub(crate) app_id: AppMessageId,
+    pub(crate) stored_at_ms: u64,
+    /// Whether it came from this device's admitter, which can have forged it.
+    pub(crate) is_passed_on: bool,
+    /// Whether it has replaced a passed-on message that offered other files.
+    pub(crate) replaces_offer: bool,
+}
+
+/// Notes that `message` has replaced the passed-on message at `position`, which had `passed_on` as
+/// its body.
+pub(super) fn note_replaced(
+    connection: &Connection,
+    position: i64,
+    passed_on: &[u8],
+    message: &NewMessage,
+) -> Result<(), StorageFault> {
+    let (old, new) = (
+        FileOffer::of_body(passed_on),
+        FileOffer::of_body(&message.body),
+    );
+    if old.is_none() && new.is_none() {
+        return Ok(());
+    }
+    connection.write(
+        "UPDATE message SET replaces_offer = ?2 WHERE position = ?1",
+        params![position, old != new],
+    )?;
+    connection.write("UPDATE device SET cleanups_due = cleanups_due + 1", [])
+}
+
+impl Store {
+    /// A page of the offers from `position` on, oldest first. Some may turn out malformed.
+    pub(crate) fn offer_rows(
+        &self,
+        position: u64,
+        limit: usize,
+    ) -> Result<Vec<OfferRow>, StorageFault> {
+        let messages = self.unexpired()?;
+        let sql = format!(
+            "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
+                 replaces_offer, 0, expires_at_ms IS NOT NULL
+             FROM {messages} WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
+             UNION ALL
+             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0
+             FROM history_offer WHERE position >= ?1
+             ORDER BY position LIMIT ?2"
+        );
+        let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
+        self.connection
+            .all(&sql, params![integer(position), limit], |row| {
+                let mut row = read_row(row)?;
+                row.departure = self.departure(&row.author)?;
+                Ok(row)
+            })
+    }
+
+    pub(super) fn departure(&self, member: &MemberId) -> Result<Option<Departure>, StorageFault> {
+        let Some(key) = member.signing_key() else {
+            return Ok(None);
+        };
+        let sql = "SELECT EXISTS (SELECT 1 FROM membership_note
+                                  WHERE member = ?1 AND NOT is_added AND issuer IS NOT ?1)
+                   FROM membership_removal WHERE member = ?1";
+        let is_removed = self.connection.optional(sql, [key.as_bytes()])?;
+        Ok(is_removed.map(|is_removed| match is_removed {
+            true => Departure::Removed,
+            false => Departure::Left,
+        }))
+    }
+
+    /// The row of the offer at `position`, if that message is one.
+    pub(crate) fn offer_row(&self, position: u64) -> Result<Option<OfferRow>, StorageFault> {
+        let next = self.offer_rows(position, 1)?.pop();
+        Ok(next.filter(|row| row.position == position))
+    }
+
+    /// How many messages are offers. Some may turn out malformed.
+    pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
+        let messages = self.unexpired()?;
+        let sql = format!("SELECT count(*) FROM {messages} WHERE {IS_OFFER}");
+        number(self.connection.optional(&sql, [])?.unwrap_or(0))
+    }
+
+    /// The offer at `position`, if that message is one.
+    pub(crate) fn offer(&self, position: u64) -> Result<Option<FileOffer>, StorageFault> {
+        let messages = self.unexpired()?;
+        let sql = format!(
+            "SELECT body FROM {messages} WHERE {IS_OFFER} AND position = ?1
+             UNION ALL SELECT body FROM history_offer WHERE position = ?1"
+        );
+        let body: Option<Vec<u8>> = self.connection.optional(&sql, [integer(position)])?;
+        Ok(body.and_then(|body| FileOffer::of_body(&body)))
+    }
+
+    /// Up to `limit` offers before `position`, or the newest, newest first.
+    pub(crate) fn offers_before(
+        &self,
+        position: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredMessage>, StorageFault> {
+        let messages = self.unexpired()?;
+        let sql = format!(
+            "SELECT {COLUMNS} FROM {messages}
+             WHERE {IS_OFFER} AND position < ?1 ORDER BY position DESC LIMIT ?2"
+        );
+        self.page(&sql, position.map_or(i64::MAX, integer), limit)
+    }
+}
+
+fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
+    Ok(OfferRow {
+        position: number(row.get(0).map_err(fault)?)?,
+        is_own: row.get(1).map_err(fault)?,
+        author: member(row.get(2).map_err(fault)?)?,
+        departure: None,
+        app_id: row.get(3).map_err(fault)?,
+        stored_at_ms: number(row.get(4).map_err(fault)?)?,
+        is_passed_on: row.get(5).map_err(fault)?,
+        replaces_offer: row.get(6).map_err(fault)?,
+        is_history: row.get(7).map_err(fault)?,
+        has_timer: row.get(8).map_err(fault)?,
+    })
+}

@@ -1,0 +1,207 @@
+//! The tables `counted` and `peer`, the receipts in `delivery`, and the group's [`Options`].
+
+use std::collections::BTreeMap;
+
+use prost::Message as _;
+use rusqlite::{Connection, params};
+use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::key::{MemberId, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
+
+use super::Store;
+use super::apply::Applied;
+use super::history::member;
+use crate::core::conversation::{
+    Confirmation, Conversation, ConversationEvent, Options, Receipts, Resendable, counted,
+};
+use crate::core::error::StorageFault;
+use crate::core::receipts::Peer;
+use crate::core::timing::{READ_RECEIPT_MESSAGES_MAX, RESEND_HISTORY_MAX};
+use crate::db::{Queries as _, fault, integer, number};
+
+/// Records the counter of an own message, if it has one.
+pub(super) fn count_message(
+    connection: &Connection,
+    body: &[u8],
+    position: u64,
+) -> Result<(), StorageFault> {
+    count(connection, counted(body), Some(position), None)
+}
+
+/// Keeps an own action to be sent again. An edit replaces the earlier edits of its message.
+pub(super) fn count_action(
+    connection: &Connection,
+    body: &[u8],
+    edited: Option<u64>,
+) -> Result<(), StorageFault> {
+    connection.write(
+        "UPDATE counted SET position = NULL, body = NULL WHERE position = ?1 AND body IS NOT NULL",
+        [edited.map(integer)],
+    )?;
+    count(connection, counted(body), edited, Some(body))
+}
+
+fn count(
+    connection: &Connection,
+    counted: Option<(u64, u32)>,
+    position: Option<u64>,
+    body: Option<&[u8]>,
+) -> Result<(), StorageFault> {
+    let Some((counter, checksum)) = counted else {
+        return Ok(());
+    };
+    connection.write(
+        "INSERT OR REPLACE INTO counted (counter, checksum, position, body) VALUES (?1, ?2, ?3, ?4)",
+        params![integer(counter), checksum, position.map(integer), body],
+    )?;
+    connection.write(
+        "UPDATE counted SET position = NULL, body = NULL WHERE counter = ?1 AND body IS NOT NULL",
+        [integer(counter.saturating_sub(RESEND_HISTORY_MAX))],
+    )
+}
+
+pub(super) fn confirm(
+    connection: &Connection,
+    confirmation: &Confirmation,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let change = match confirmation.is_read {
+        false => "delivered_ms = ?4 WHERE delivered_ms IS NULL",
+        true => "read_ms = ?4 WHERE read_ms IS NULL AND delivered_ms IS NOT NULL",
+    };
+    let sql = format!(
+        "UPDATE delivery SET {change} AND member = ?1 AND position IN
+             (SELECT position FROM counted WHERE counter BETWEEN ?2 AND ?3 AND body IS NULL)
+         RETURNING position, (SELECT id FROM message WHERE message.position = delivery.position)"
+    );
+    let values = params![
+        confirmation.member.as_str(),
+        integer(*confirmation.counters.start()),
+        integer(*confirmation.counters.end()),
+        integer(confirmation.at_ms),
+    ];
+    let read = |row: &rusqlite::Row<'_>| row.try_into().map_err(fault);
+    for (position, id) in connection.all(&sql, values, read)? {
+        applied.changed.push(MessageId::from_bytes(id));
+        applied
+            .events
+            .push(ConversationEvent::Confirmed(number(position)?));
+    }
+    Ok(())
+}
+
+pub(super) fn save_peer(
+    connection: &Connection,
+    member: &SigningPublic,
+    peer: Option<&Peer>,
+) -> Result<(), StorageFault> {
+    match peer {
+        Some(peer) => connection.write(
+            "INSERT INTO peer (member, state) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET state = ?2",
+            params![member.as_bytes(), peer.encode_to_vec()],
+        ),
+        None => connection.write("DELETE FROM peer WHERE member = ?1", [member.as_bytes()]),
+    }
+}
+
+pub(super) fn save_options(connection: &Connection, options: &Options) -> Result<(), StorageFault> {
+    connection.write(
+        "UPDATE device SET receipts = ?1, lifetime_s = ?2, timer_version = ?3, history_from = ?4",
+        params![
+            options.receipts.code(),
+            options.lifetime_s,
+            integer(options.timer_version),
+            options.history_from.as_ref().map(SigningPublic::as_bytes),
+        ],
+    )
+}
+
+impl Store {
+    pub(super) fn conversation(&self) -> Result<Conversation, StorageFault> {
+        let sql = "SELECT receipts, lifetime_s, timer_version, history_from FROM device";
+        let (receipts, lifetime_s, version, history_from): (String, _, _, Option<_>) =
+            self.connection.tuple(sql, [])?;
+        let sql = "SELECT counter, checksum FROM counted ORDER BY counter DESC LIMIT 1";
+        let (counter, checksum) = self.connection.tuples(sql)?.pop().unwrap_or_default();
+        let peers = self.connection.tuples("SELECT member, state FROM peer")?;
+        // A state that can't be read starts anew, which at worst repeats some messages.
+        let peers = peers
+            .into_iter()
+            .filter_map(|(member, state): (_, Vec<u8>)| {
+                Some((
+                    SigningPublic::from_bytes(member),
+                    Peer::decode(&*state).ok()?,
+                ))
+            });
+        Ok(Conversation {
+            options: Options {
+                receipts: Receipts::from_code(&receipts).ok_or(StorageFault::Damaged)?,
+                lifetime_s,
+                timer_version: number(version)?,
+                history_from: history_from.map(SigningPublic::from_bytes),
+            },
+            last_counted: (number(counter)?, checksum),
+            peers: peers.collect(),
+        })
+    }
+
+    pub(super) fn checksum_of(&self, counter: u64) -> Result<Option<u32>, StorageFault> {
+        let sql = "SELECT checksum FROM counted WHERE counter = ?1";
+        self.connection.optional(sql, [integer(counter)])
+    }
+
+    pub(super) fn unconfirmed(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, StorageFault> {
+        // Both a message and its edit have a position.
+        let sql = "SELECT position FROM counted WHERE counter = ?1 AND position IS NOT NULL";
+        if let Some(position) = self.connection.optional(sql, [integer(counter)])?
+            && !self.may_be_sent(number(position)?, member)?
+        {
+            return Ok(None);
+        }
+        let sql = "SELECT NULL, body FROM counted WHERE counter = ?1 AND body IS NOT NULL
+                   UNION ALL
+                   SELECT position, message.body
+                   FROM counted JOIN message USING (position) JOIN delivery USING (position)
+                   WHERE counter = ?1 AND counted.body IS NULL
+                       AND member = ?2 AND state = 'onRelay' AND delivered_ms IS NULL";
+        self.connection
+            .first(sql, params![integer(counter), member.as_str()], |row| {
+                Ok(Resendable {
+                    position: row.get::<_, Option<i64>>(0)?.map(i64::unsigned_abs),
+                    body: row.get(1)?,
+                })
+            })
+    }
+
+    /// Each author's highest counter among the unread messages up to `position`. Empty unless this
+    /// device sends read receipts.
+    pub(crate) fn unread_counters(
+        &self,
+        position: u64,
+    ) -> Result<BTreeMap<SigningPublic, u64>, StorageFault> {
+        let sql = "SELECT author, body FROM message, device
+                   WHERE receipts = ?1 AND own = 0 AND passed_on_by IS NULL
+                       AND position > read_position AND position <= ?2
+                   ORDER BY position DESC LIMIT ?3";
+        let limit = integer(READ_RECEIPT_MESSAGES_MAX);
+        let mut counters = BTreeMap::new();
+        self.connection.all(
+            sql,
+            params![Receipts::Read.code(), integer(position), limit],
+            |row| {
+                let (author, body): (_, Vec<u8>) = row.try_into().map_err(fault)?;
+                let serial = Attributes::of_body(&body).serial;
+                if let Some((author, serial)) = member(author)?.signing_key().zip(serial) {
+                    let highest: &mut u64 = counters.entry(author).or_default();
+                    *highest = serial.counter.max(*highest);
+                }
+                Ok(())
+            },
+        )?;
+        Ok(counters)
+    }
+}

@@ -1,0 +1,62 @@
+//! Store Reset: empties a store that is too old for this version to read.
+//!
+//! A reset happens only after the file has opened under its key and shown a version below the
+//! oldest supported one. Everything is deleted, including the message history, which can't be read
+//! any more. The device gets a new identity, which must be in the key store before the reset.
+
+use std::path::Path;
+
+use rusqlite::Connection;
+
+use super::{Store, configure, connect, issues, schema};
+use crate::core::error::StorageFault;
+use crate::core::issue::DeliveryIssue;
+use crate::db::encrypted::is_outdated;
+use crate::db::{OpenFault, Queries, begin, fault};
+use crate::keys::IdentityId;
+
+impl Store {
+    /// Empties the store at `path` and makes it anew with `fresh` as the identity in use: all
+    /// in one transaction, and so that it is listed until somebody has seen it. Refuses one that isn't below `floor`.
+    pub(crate) fn reset(
+        floor: u32,
+        path: &Path,
+        key: &[u8; 32],
+        fresh: &IdentityId,
+        now_ms: u64,
+    ) -> Result<(), OpenFault> {
+        let mut connection = connect(path, key)?;
+        let found = schema::version(&connection)?;
+        if !is_outdated(found, floor) {
+            return Err(StorageFault::Unavailable.into());
+        }
+        tracing::warn!(found, floor, "a store is too old and starts afresh");
+        configure(&connection).map_err(fault)?;
+        connection
+            .pragma_update(None, "foreign_keys", "OFF")
+            .map_err(fault)?;
+        let transaction = begin(&mut connection)?;
+        while let Some(table) = next_table(&transaction)? {
+            transaction
+                .execute_batch(&format!("DROP TABLE \"{}\"", table.replace('"', "\"\"")))
+                .map_err(fault)?;
+        }
+        schema::make(&transaction, fresh)?;
+        // Nobody can say any more whether there was a group.
+        transaction.write("UPDATE device SET was_member = 1", [])?;
+        issues::add(&transaction, now_ms, &DeliveryIssue::StoreReset)?;
+        transaction.commit().map_err(fault)?;
+        Ok(())
+    }
+}
+
+/// A table that is left; those that own others go first.
+fn next_table(connection: &Connection) -> Result<Option<String>, StorageFault> {
+    connection.optional(
+        "SELECT name FROM pragma_table_list
+             WHERE schema = 'main' AND type IN ('table', 'virtual')
+                 AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
+             ORDER BY type = 'virtual' DESC LIMIT 1",
+        [],
+    )
+}

@@ -1,0 +1,140 @@
+//! The tables `pin` and `member_change`, and the group's access token.
+
+use rusqlite::{Row, Transaction, params};
+use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::manifest::Member;
+use sealpost_protocol::name::DeviceName;
+
+use super::Store;
+use super::membership::NOTES_MAX;
+use crate::core::error::StorageFault;
+use crate::core::history::PAGE_ROWS_MAX;
+use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
+use crate::db::{Queries as _, fault, integer, number};
+
+/// How many lines of history one member has, so that its renames can't push out those of others.
+const CHANGES_PER_MEMBER_MAX: i64 = 100;
+
+pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
+    let announced = pin.announcement.clone().map(|(sequence, stated)| {
+        let body = ControlMessage::Announcement(stated).encode_with_id([0; _]);
+        (body, integer(sequence))
+    });
+    let (announcement, sequence) = announced.unzip();
+    transaction.write(
+        "INSERT OR REPLACE INTO pin
+             (member, noise, name, listed_noise, listed_name, announcement, sequence, sent)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
+        params![
+            pin.member.keys.signing.as_bytes(),
+            pin.member.keys.noise.as_bytes(),
+            pin.member.name.as_str(),
+            pin.listed.keys.noise.as_bytes(),
+            pin.listed.name.as_str(),
+            announcement,
+            sequence,
+            pin.sent,
+        ],
+    )
+}
+
+pub(super) fn note(
+    transaction: &Transaction<'_>,
+    change: &MemberChange,
+) -> Result<(), StorageFault> {
+    transaction.run(
+        "INSERT INTO member_change (seen_ms, member, name, kind, other_name, number)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+        params![
+            integer(change.seen_ms),
+            change.member.as_bytes(),
+            change.name.as_str(),
+            change.kind.code(),
+            change.kind.other_name().map(DeviceName::as_str),
+            change.kind.number(),
+        ],
+    )?;
+    let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
+    transaction.write(
+        "DELETE FROM member_change WHERE id <= ?1 OR id IN
+             (SELECT id FROM member_change WHERE member = ?2 ORDER BY id DESC LIMIT -1 OFFSET ?3)",
+        params![oldest, change.member.as_bytes(), CHANGES_PER_MEMBER_MAX],
+    )
+}
+
+impl Store {
+    /// Reads the pins and the access token.
+    pub(crate) fn roster(&self) -> Result<Roster, StorageFault> {
+        let sql = "SELECT member, noise, name, listed_noise, listed_name, announcement, sequence,
+                       sent FROM pin";
+        let pins = self
+            .connection
+            .all(sql, [], |row| read_pin(row).map_err(fault))?;
+        let sql = "SELECT access_relay, access_token FROM device";
+        let (relay, token): (Option<_>, Option<_>) = self.connection.tuple(sql, [])?;
+        Ok(Roster {
+            pins: pins
+                .into_iter()
+                .map(|pin| (pin.member.keys.signing, pin))
+                .collect(),
+            access: relay
+                .map(NoisePublic::from_bytes)
+                .zip(token.map(AccessToken::from_bytes)),
+            conversation: self.conversation()?,
+        })
+    }
+
+    /// The newest `limit` lines of the history of pins, but a page at most, newest first.
+    pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
+        let sql = "SELECT seen_ms, member, name, kind, other_name, number FROM member_change
+                   ORDER BY id DESC LIMIT ?1";
+        let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
+        self.connection.all(sql, [limit], |row| {
+            let (seen_ms, member, name, code, other_name, count): (
+                _,
+                _,
+                String,
+                String,
+                Option<String>,
+                _,
+            ) = row.try_into().map_err(fault)?;
+            let member = SigningPublic::from_bytes(member);
+            let other_name = other_name.map(|name| DeviceName::clean(&name, &member));
+            let kind = MemberChangeKind::from_columns(&code, other_name, count);
+            Ok(MemberChange {
+                seen_ms: number(seen_ms)?,
+                member,
+                name: DeviceName::clean(&name, &member),
+                kind: kind.ok_or(StorageFault::Damaged)?,
+            })
+        })
+    }
+}
+
+fn read_pin(row: &Row<'_>) -> rusqlite::Result<Pin> {
+    let signing = SigningPublic::from_bytes(row.get(0)?);
+    let entry = |noise, name: String| Member {
+        keys: DeviceKeys {
+            noise: NoisePublic::from_bytes(noise),
+            signing,
+        },
+        name: DeviceName::clean(&name, &signing),
+    };
+    let body: Option<Vec<u8>> = row.get(5)?;
+    let sequence = row.get::<_, Option<i64>>(6)?.map(i64::unsigned_abs);
+    let stated = match body.as_deref().and_then(ControlMessage::decode) {
+        Some(ControlMessage::Announcement(stated)) => Some(stated),
+        _ => None,
+    };
+    Ok(Pin {
+        member: entry(row.get(1)?, row.get(2)?),
+        listed: entry(row.get(3)?, row.get(4)?),
+        announcement: sequence.zip(stated),
+        sent: row.get(7)?,
+    })
+}
+
+#[cfg(test)]
+mod tests;

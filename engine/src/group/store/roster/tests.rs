@@ -1,0 +1,83 @@
+use sealpost_protocol::control_message::MemberAnnouncement;
+
+use super::*;
+use crate::core::step::Change;
+use crate::group::store::tests::{Home, keys};
+
+fn name(text: &str) -> DeviceName {
+    DeviceName::of_phone(text).unwrap()
+}
+
+#[test]
+fn a_wipe_deletes_the_pins_and_keeps_their_history_and_the_access_token() {
+    let (home, relay, token) = (Home::new(), keys(1).noise, AccessToken::from_bytes([2; 32]));
+    let member = Member {
+        keys: keys(3),
+        name: name("Desktop"),
+    };
+    let mut stated = MemberAnnouncement::new(keys(4).noise, name("Laptop"));
+    stated.member_token = Some((relay, token.member_token(&relay, [])));
+    let pin = Pin {
+        listed: Member {
+            keys: DeviceKeys {
+                noise: keys(5).noise,
+                ..member.keys
+            },
+            name: name("Listed"),
+        },
+        member,
+        announcement: Some((7, stated)),
+        sent: Some([8; 32]),
+    };
+    let kinds = [
+        MemberChangeKind::Renamed(name("Old")),
+        MemberChangeKind::KeyChanged,
+        MemberChangeKind::NameIgnored(name("Other")),
+        MemberChangeKind::KeyIgnored,
+    ];
+    let lines = kinds.map(|kind| MemberChange {
+        seen_ms: 9,
+        member: keys(3).signing,
+        name: name("Desktop"),
+        kind,
+    });
+    let mut changes: Vec<_> = lines
+        .iter()
+        .rev()
+        .cloned()
+        .map(Change::MemberChangeNoted)
+        .collect();
+    changes.push(Change::PinSaved(Box::new(pin.clone())));
+    changes.push(Change::AccessTokenSaved((relay, token.clone())));
+    home.open().apply(&changes, None).unwrap();
+
+    let mut store = home.open();
+    assert_eq!(
+        store.roster().unwrap().pins,
+        [(keys(3).signing, pin)].into()
+    );
+    store.apply(&[Change::GroupWiped], None).unwrap();
+    let roster = store.roster().unwrap();
+    assert_eq!(
+        (roster.pins.len(), roster.access),
+        (0, Some((relay, token)))
+    );
+    assert_eq!(store.member_changes(10).unwrap(), lines);
+}
+
+#[test]
+fn one_members_changes_do_not_push_out_anothers() {
+    let line = |seed| MemberChange {
+        seen_ms: 9,
+        member: keys(seed).signing,
+        name: name("Desktop"),
+        kind: MemberChangeKind::KeyIgnored,
+    };
+    let lines = std::iter::once(line(1)).chain(std::iter::repeat_n(line(2), 150));
+    let changes: Vec<_> = lines.map(Change::MemberChangeNoted).collect();
+    let home = Home::new();
+    let mut store = home.open();
+    store.apply(&changes, None).unwrap();
+    let kept = store.member_changes(1_000).unwrap();
+    assert_eq!((kept.len(), kept.last()), (101, Some(&line(1))));
+}

@@ -1,0 +1,102 @@
+//! The table `transfer_request`: what the relay still has to be asked about transfers.
+//!
+//! A request outlives its message. It holds nothing that opens the transfer's contents.
+
+use rusqlite::params;
+use sealpost_protocol::key::SigningPublic;
+use sealpost_protocol::limit::{KEY_BYTES, TRANSFER_LIFE_MS_MAX};
+use sealpost_protocol::transfer::{ReleaseToken, TransferId, UploadSecret};
+
+use super::Store;
+use crate::core::error::StorageFault;
+use crate::db::{Queries as _, fault, integer, number};
+
+/// How many requests share a session and a commit.
+const REQUESTS_AT_ONCE: i64 = 32;
+
+/// A request that ends a transfer on the relay.
+pub(crate) enum TransferRequest {
+    /// Ends an own transfer for everybody.
+    Delete {
+        secret: UploadSecret,
+        sealed_bytes: u64,
+    },
+    /// Ends a transfer for one recipient.
+    Release { id: TransferId, token: ReleaseToken },
+}
+
+impl TransferRequest {
+    fn columns(&self) -> (&[u8; KEY_BYTES], TransferId, Option<i64>) {
+        match self {
+            Self::Delete {
+                secret,
+                sealed_bytes,
+            } => (secret.as_bytes(), secret.id(), Some(integer(*sealed_bytes))),
+            Self::Release { id, token } => (token.as_bytes(), *id, None),
+        }
+    }
+}
+
+impl Store {
+    /// Keeps requests for as long as a relay can keep a transfer. One that comes with a member is
+    /// due once that member is removed, and any other at once.
+    pub(crate) fn add_transfer_requests(
+        &self,
+        requests: &[(TransferRequest, Option<SigningPublic>)],
+        now_ms: u64,
+    ) -> Result<(), StorageFault> {
+        let transaction = self.connection.unchecked_transaction().map_err(fault)?;
+        let sql = "DELETE FROM transfer_request WHERE until_ms <= ?1";
+        transaction.write(sql, [integer(now_ms)])?;
+        let until_ms = integer(now_ms.saturating_add(TRANSFER_LIFE_MS_MAX));
+        for (request, member) in requests {
+            let (secret, id, sealed_bytes) = request.columns();
+            let member = member.as_ref().map(SigningPublic::as_bytes);
+            transaction.write(
+                "INSERT OR IGNORE INTO transfer_request
+                     (secret, transfer, sealed_bytes, member, until_ms)
+                 VALUES (?1, ?2, ?3,
+                     iif(?4 IN (SELECT member FROM membership_removal), NULL, ?4), ?5)",
+                params![secret, id.as_bytes(), sealed_bytes, member, until_ms],
+            )?;
+        }
+        transaction.commit().map_err(fault)
+    }
+
+    /// The next requests that are due, deletions first.
+    pub(crate) fn due_transfer_requests(
+        &self,
+        now_ms: u64,
+    ) -> Result<Vec<TransferRequest>, StorageFault> {
+        let sql = "SELECT secret, transfer, sealed_bytes FROM transfer_request
+                   WHERE member IS NULL AND until_ms > ?1
+                   ORDER BY sealed_bytes IS NULL, until_ms DESC LIMIT ?2";
+        self.connection
+            .all(sql, [integer(now_ms), REQUESTS_AT_ONCE], |row| {
+                let (secret, id, sealed_bytes) = row.try_into().map_err(fault)?;
+                Ok(match sealed_bytes {
+                    Some(bytes) => TransferRequest::Delete {
+                        secret: UploadSecret::from_bytes(secret),
+                        sealed_bytes: number(bytes)?,
+                    },
+                    None => TransferRequest::Release {
+                        id: TransferId::from_bytes(id),
+                        token: ReleaseToken::from_bytes(secret),
+                    },
+                })
+            })
+    }
+
+    /// Forgets requests that the relay has answered.
+    pub(crate) fn remove_transfer_requests(
+        &self,
+        requests: &[TransferRequest],
+    ) -> Result<(), StorageFault> {
+        let transaction = self.connection.unchecked_transaction().map_err(fault)?;
+        for request in requests {
+            let sql = "DELETE FROM transfer_request WHERE secret = ?1";
+            transaction.write(sql, [request.columns().0])?;
+        }
+        transaction.commit().map_err(fault)
+    }
+}

@@ -1,0 +1,38 @@
+//! The table `unread_from_phone`: what this device's phones wrote and nobody has read here.
+
+use rusqlite::Connection;
+use sealpost_protocol::app_message::AppMessage;
+
+use super::Store;
+use crate::core::error::StorageFault;
+use crate::core::history::UnreadFromPhones;
+use crate::db::{Queries as _, integer, number};
+
+/// Records the own message at `position` as unread, if it was written on a phone.
+pub(super) fn note(
+    connection: &Connection,
+    position: i64,
+    body: &[u8],
+) -> Result<(), StorageFault> {
+    if AppMessage::decode(body).is_ok_and(|message| message.via.is_some()) {
+        let sql = "INSERT OR IGNORE INTO unread_from_phone (position) VALUES (?1)";
+        connection.write(sql, [position])?;
+    }
+    Ok(())
+}
+
+impl Store {
+    pub(crate) fn unread_from_phones(&self) -> Result<UnreadFromPhones, StorageFault> {
+        let sql = "SELECT count(*), min(position) FROM unread_from_phone";
+        let (count, first): (i64, Option<i64>) = self.connection.tuple(sql, [])?;
+        Ok(UnreadFromPhones {
+            count: number(count)?,
+            first: first.map(number).transpose()?,
+        })
+    }
+
+    pub(crate) fn mark_read_from_phones(&self, position: u64) -> Result<(), StorageFault> {
+        let sql = "DELETE FROM unread_from_phone WHERE position <= ?1";
+        self.connection.write(sql, [integer(position)])
+    }
+}

@@ -1,0 +1,129 @@
+//! One request and its answer over HTTP/1.1.
+//!
+//! Owns the connections that stay open between requests. A request that fails on one of
+//! these is made once more on a new one: the other side may have closed it meanwhile, and
+//! every operation of the door is safe to repeat.
+//!
+//! The pool in `hyper-util` doesn't fit: it repeats only requests that were never written, and it
+//! can't time a request separately from its connection.
+
+use std::sync::Mutex;
+
+use bytes::Bytes;
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::Response;
+use hyper::client::conn::http1::{SendRequest, handshake};
+use hyper::header::{HOST, HeaderValue, USER_AGENT};
+use hyper_util::rt::TokioIo;
+use tokio::time::timeout;
+
+use super::timing::{ANSWER_BYTES_MAX, IDLE_CONNECTIONS_MAX, REQUEST_MAX};
+use super::{LinkFailure, web};
+use crate::core::relay_url::RelayUrl;
+use crate::net;
+use crate::os::mutex::lock;
+
+type Sender = SendRequest<Full<Bytes>>;
+
+/// A request with its whole body, so that it can be repeated.
+pub(crate) type Request = hyper::Request<Full<Bytes>>;
+
+/// The connections to one door.
+pub(crate) struct Connections {
+    pub(crate) url: RelayUrl,
+    idle: Mutex<Vec<Sender>>,
+}
+
+impl Connections {
+    pub(crate) fn new(url: RelayUrl) -> Self {
+        Self {
+            url,
+            idle: Mutex::default(),
+        }
+    }
+
+    /// Asks, within the time of a whole request.
+    pub(crate) async fn ask(&self, mut request: Request) -> Result<Response<Bytes>, LinkFailure> {
+        let product = HeaderValue::from_static(net::PRODUCT);
+        request.headers_mut().insert(USER_AGENT, product);
+        if let Some(sender) = self.take_idle() {
+            match timeout(REQUEST_MAX, self.exchange(sender, &request)).await {
+                Ok(Ok(reply)) => return Ok(reply),
+                Ok(Err(_)) => {}
+                Err(_) => {
+                    // Silence says nothing good of the others either.
+                    self.forget();
+                    return Err(LinkFailure::NoAnswer);
+                }
+            }
+        }
+        let sender = self.connect().await?;
+        timeout(REQUEST_MAX, self.exchange(sender, &request))
+            .await
+            .unwrap_or(Err(LinkFailure::NoAnswer))
+    }
+
+    /// Lets every idle connection go: the network has changed.
+    pub(crate) fn forget(&self) {
+        lock(&self.idle).clear();
+    }
+
+    fn take_idle(&self) -> Option<Sender> {
+        let mut idle = lock(&self.idle);
+        while let Some(sender) = idle.pop() {
+            if sender.is_ready() {
+                return Some(sender);
+            }
+        }
+        None
+    }
+
+    fn keep(&self, sender: Sender) {
+        let mut idle = lock(&self.idle);
+        if idle.len() < IDLE_CONNECTIONS_MAX && !sender.is_closed() {
+            idle.push(sender);
+        }
+    }
+
+    async fn connect(&self) -> Result<Sender, LinkFailure> {
+        let raw = web::open(&self.url).await?;
+        let (sender, connection) = handshake(TokioIo::new(raw.stream))
+            .await
+            .map_err(|_| LinkFailure::Lost)?;
+        // It ends with the sender, or with the other side.
+        tokio::spawn(connection);
+        Ok(sender)
+    }
+
+    async fn exchange(
+        &self,
+        mut sender: Sender,
+        request: &Request,
+    ) -> Result<Response<Bytes>, LinkFailure> {
+        sender.ready().await.map_err(|_| LinkFailure::Lost)?;
+        let response = sender.send_request(request.clone()).await;
+        let (head, body) = response.map_err(|error| not_http(&error))?.into_parts();
+        let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await;
+        let body = body.map_err(|_| LinkFailure::Lost)?.to_bytes();
+        self.keep(sender);
+        net::note_response(&self.url, head.status, &head.headers, &body);
+        Ok(Response::from_parts(head, body))
+    }
+}
+
+/// Tells an answer that isn't HTTP from a connection that broke.
+fn not_http(error: &hyper::Error) -> LinkFailure {
+    if error.is_parse() {
+        LinkFailure::SomethingElse
+    } else {
+        LinkFailure::Lost
+    }
+}
+
+/// Makes one GET request for `path` below `url`.
+pub(crate) async fn get(url: &RelayUrl, path: &str) -> Result<Response<Bytes>, LinkFailure> {
+    let request = hyper::Request::get(format!("{}{path}", url.path()));
+    let request = request.header(HOST, url.authority()).body(Full::default());
+    let request = request.map_err(|_| LinkFailure::SomethingElse)?;
+    Connections::new(url.clone()).ask(request).await
+}

@@ -1,0 +1,315 @@
+//! One look at what is around this process, for everybody in it: the networks and the time.
+//!
+//! Owns the one thread that looks, for as long as somebody wants to know, and what it remembers
+//! from one look to the next. Whoever watches is woken only when something is different: an idle
+//! program with many groups looks as often as one with a single group. What follows from a change
+//! is decided in [`crate::core::uplink`].
+//!
+//! Never does: tell what the networks are to anybody, or log an address.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use sealpost_protocol::interface::{DEFAULT_ROUTE_PROBES, InterfaceFact};
+use tokio::sync::watch;
+
+use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
+use crate::os::clock::Clock;
+use crate::os::mutex::lock;
+
+/// How often it is looked.
+const LOOK_EVERY: Duration = Duration::from_secs(3);
+
+/// The first look only records the state, so it leaves the processor to a program that is starting.
+const FIRST_LOOK_AFTER: Duration = Duration::from_millis(20);
+
+/// A time of day that moves by this much more or less than the process means that the
+/// computer slept or its clock was set.
+const JUMP_MIN: Duration = Duration::from_secs(20);
+
+/// The same for whoever waits for a time: it looks at its own clock then.
+const STEP_MIN: Duration = Duration::from_secs(1);
+
+/// A look that comes so much too late means that this process stood still.
+const STILL_MIN: Duration = Duration::from_secs(20);
+
+/// A change of network or clock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Notice {
+    /// What follows for connections.
+    pub(crate) network: Option<NetworkChange>,
+}
+
+/// Somebody who is told, until this is dropped.
+pub(crate) struct Watching(u64);
+
+/// Tells `notify` from now on, from the thread that looks: whenever the network changed, or
+/// `clock` did something else than go on.
+pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'static) -> Watching {
+    let mut state = state();
+    let number = state.count;
+    state.count = state.count.saturating_add(1);
+    let jumps = ClockJumps::of(STEP_MIN, Instant::now(), clock.now_ms());
+    let notify = Box::new(notify);
+    let watcher = Watcher {
+        clock,
+        jumps,
+        notify,
+    };
+    state.watchers.insert(number, watcher);
+    start(&mut state);
+    Watching(number)
+}
+
+/// Changes for as long as a connection may have to take another route now.
+pub(crate) fn route_changes() -> watch::Receiver<u64> {
+    let route_changes = ROUTE_CHANGES.subscribe();
+    start(&mut state());
+    route_changes
+}
+
+impl Drop for Watching {
+    fn drop(&mut self) {
+        state().watchers.remove(&self.0);
+    }
+}
+
+struct Watcher {
+    clock: Arc<dyn Clock>,
+    jumps: ClockJumps,
+    notify: Box<dyn Fn(Notice) + Send>,
+}
+
+#[derive(Default)]
+struct State {
+    watchers: BTreeMap<u64, Watcher>,
+    count: u64,
+    is_looking: bool,
+}
+
+static STATE: LazyLock<Mutex<State>> = LazyLock::new(Mutex::default);
+static ROUTE_CHANGES: LazyLock<watch::Sender<u64>> = LazyLock::new(|| watch::channel(0).0);
+
+fn state() -> MutexGuard<'static, State> {
+    lock(&STATE)
+}
+
+/// Starts the thread, unless it is there.
+fn start(state: &mut State) {
+    if !state.is_looking {
+        let thread = thread::Builder::new().name("sealpost-around".to_owned());
+        // Without a thread nothing is noticed by it; every session still ends by its silence.
+        state.is_looking = thread.spawn(run).is_ok();
+    }
+}
+
+/// Looks until nobody wants to know.
+fn run() {
+    thread::sleep(FIRST_LOOK_AFTER);
+    let began = Instant::now();
+    let first = look();
+    let mut uplinks = Uplinks::new(first.uplinks);
+    let mut route_changes = RouteChanges::new(first.routes);
+    let mut looked = began;
+    loop {
+        thread::sleep(LOOK_EVERY);
+        let now = Instant::now();
+        if now.saturating_duration_since(looked) >= LOOK_EVERY + STILL_MIN {
+            tracing::debug!("the process stood still");
+            uplinks.handle_stillness();
+        }
+        looked = now;
+        let seen = look();
+        let at = now.saturating_duration_since(began).as_millis();
+        let network = uplinks.handle_look(seen.uplinks, u64::try_from(at).unwrap_or(u64::MAX));
+        if let Some(change) = network {
+            tracing::debug!(?change, "the network changed");
+        }
+        if route_changes.handle_look(seen.routes) {
+            ROUTE_CHANGES.send_modify(|count| *count = count.wrapping_add(1));
+        }
+        let mut state = state();
+        if state.watchers.is_empty() && ROUTE_CHANGES.receiver_count() == 0 {
+            state.is_looking = false;
+            return;
+        }
+        state.notify(Notice { network }, now);
+    }
+}
+
+impl State {
+    fn notify(&mut self, notice: Notice, now: Instant) {
+        for watcher in self.watchers.values_mut() {
+            let has_stepped = watcher.jumps.has_jumped(now, watcher.clock.now_ms());
+            if notice.network.is_some() || has_stepped {
+                (watcher.notify)(notice);
+            }
+        }
+    }
+}
+
+struct Look {
+    /// The addresses of the networks that this computer is in, through a tunnel or a modem,
+    /// too. Bridges of containers and the like come and go without any connection being worse
+    /// for it.
+    uplinks: BTreeSet<Uplink>,
+    /// Everything that a connection may go by, with the route that leads elsewhere.
+    routes: BTreeSet<Uplink>,
+}
+
+fn look() -> Look {
+    let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
+    let up = interfaces.iter().filter(|one| one.is_oper_up());
+    let name = |one: &if_addrs::Interface| (one.name.clone(), one.ip());
+    let mut routes: BTreeSet<Uplink> = up.map(name).collect();
+    let elsewhere = DEFAULT_ROUTE_PROBES.into_iter().filter_map(source);
+    routes.extend(elsewhere.map(|source| (String::new(), source)));
+    let is_uplink = |one: &&if_addrs::Interface| fact(one).is_uplink();
+    let uplinks = interfaces.iter().filter(is_uplink).map(name).collect();
+    Look { uplinks, routes }
+}
+
+/// The address of this computer from which the system would go somewhere. Nothing is sent.
+pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
+    let any: SocketAddr = match to {
+        SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
+        SocketAddr::V6(_) => (Ipv6Addr::UNSPECIFIED, 0).into(),
+    };
+    let socket = UdpSocket::bind(any).ok()?;
+    socket.connect(to).ok()?;
+    socket.local_addr().ok().map(|from| from.ip())
+}
+
+/// An interface as the rules want it.
+pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
+    InterfaceFact {
+        name: &interface.name,
+        address: interface.ip(),
+        is_point_to_point: interface.is_p2p(),
+        is_up: interface.is_oper_up(),
+    }
+}
+
+/// Notices that the computer slept, or that its clock was set: the time of day went on, or
+/// back, and this process didn't.
+pub(crate) struct ClockJumps {
+    min: Duration,
+    seen: Instant,
+    seen_ms: u64,
+}
+
+impl ClockJumps {
+    pub(crate) const fn new(now: Instant, now_ms: u64) -> Self {
+        Self::of(JUMP_MIN, now, now_ms)
+    }
+
+    const fn of(min: Duration, now: Instant, now_ms: u64) -> Self {
+        Self {
+            min,
+            seen: now,
+            seen_ms: now_ms,
+        }
+    }
+
+    /// Whether it jumped since the last look.
+    pub(crate) fn has_jumped(&mut self, now: Instant, now_ms: u64) -> bool {
+        self.jumped_by(now, now_ms).is_some()
+    }
+
+    /// By how many milliseconds it jumped since the last look, if it did.
+    pub(crate) fn jumped_by(&mut self, now: Instant, now_ms: u64) -> Option<i64> {
+        let awake = now.saturating_duration_since(self.seen);
+        let awake_ms = u64::try_from(awake.as_millis()).unwrap_or(u64::MAX);
+        let expected_ms = self.seen_ms.saturating_add(awake_ms);
+        (self.seen, self.seen_ms) = (now, now_ms);
+        let has_jumped = Duration::from_millis(now_ms.abs_diff(expected_ms)) >= self.min;
+        has_jumped.then(|| signed(now_ms).saturating_sub(signed(expected_ms)))
+    }
+}
+
+fn signed(at_ms: u64) -> i64 {
+    i64::try_from(at_ms).unwrap_or(i64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::mpsc::{Receiver, channel};
+
+    use sealpost_testkit::wait::TIMEOUT;
+
+    use super::*;
+    use crate::os::clock::SteppedClock;
+
+    const NOW_MS: u64 = 1_700_000_000_000;
+
+    fn watched(clock: &Arc<SteppedClock>, now: Instant) -> (State, Receiver<Notice>) {
+        let (told, notices) = channel();
+        let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(clock);
+        let jumps = ClockJumps::of(STEP_MIN, now, clock.now_ms());
+        let notify = Box::new(move |notice| told.send(notice).unwrap());
+        let watchers = BTreeMap::from([(
+            0,
+            Watcher {
+                clock,
+                jumps,
+                notify,
+            },
+        )]);
+        let state = State {
+            watchers,
+            ..State::default()
+        };
+        (state, notices)
+    }
+
+    #[test]
+    fn nobody_is_woken_while_nothing_changes() {
+        let clock = Arc::new(SteppedClock::new(NOW_MS));
+        let mut now = Instant::now();
+        let (mut state, notices) = watched(&clock, now);
+        let look = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
+            *now += LOOK_EVERY;
+            clock.advance(clock_ms);
+            state.notify(notice, *now);
+        };
+        for drift_ms in [2_990, 3_000, 3_010].repeat(1_000) {
+            look(&mut state, drift_ms, Notice::default(), &mut now);
+        }
+        assert!(notices.try_recv().is_err(), "a clock drifts");
+        // Who waits for a time looks again, also where too little is missing for a sleep.
+        look(&mut state, 8_000, Notice::default(), &mut now);
+        assert_eq!(notices.try_iter().count(), 1);
+        clock.set(NOW_MS);
+        look(&mut state, 0, Notice::default(), &mut now);
+        assert_eq!(notices.try_iter().count(), 1);
+        let network = Some(NetworkChange::Renew);
+        look(&mut state, 3_000, Notice { network }, &mut now);
+        assert_eq!(notices.try_iter().collect::<Vec<_>>(), [Notice { network }]);
+    }
+
+    #[test]
+    fn one_thread_looks_for_everybody_and_a_stepped_clock_is_noticed() {
+        let clock = Arc::new(SteppedClock::new(NOW_MS));
+        let (told, notices) = channel();
+        let watching: Vec<Watching> = (0..3)
+            .map(|number| {
+                let told = told.clone();
+                let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(&clock);
+                watch(clock, move |_| told.send(number).unwrap())
+            })
+            .collect();
+        clock.advance(60_000);
+        let mut seen: Vec<i32> = (0..3)
+            .map(|_| notices.recv_timeout(TIMEOUT).unwrap())
+            .collect();
+        seen.sort_unstable();
+        assert_eq!(seen, [0, 1, 2]);
+        drop(watching);
+        drop(told);
+        // Nothing holds the other ends any more.
+        assert!(notices.iter().count() < 1_000);
+    }
+}

@@ -1,0 +1,204 @@
+//! Asks a relay whether it is the one that an address names, before anything is stored.
+//!
+//! Starts the handshake of a Receive Session with a key made for the moment and ends it as
+//! soon as the relay has shown its own key, so the relay learns nothing about this device. A
+//! Push Session shows it no key in any case.
+//! Never decides what follows: an unreachable relay is no reason not to queue a request.
+
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::version::Dialect;
+use tokio::time::timeout;
+
+use super::dial::Dialler;
+use super::session::SessionFault;
+use super::session::dialect::in_either_dialect;
+use super::session::fallback::{Port, has_fallback};
+use super::session::handshake::{HandshakeFault, open_push, probe};
+use super::timing::{Timing, probe_timeout};
+use crate::core::relay_url::{RelayUrl, RelayUrlError};
+use crate::core::status::{ConnectFailure, Connection};
+use crate::net;
+
+/// How the relay at `address` answers: [`Connection::Connected`] when it is the right one.
+/// Takes a few seconds at most.
+///
+/// Asks at the port for receiving only: as much as somebody needs to know who waits for it.
+pub async fn probe_relay(address: &RelayAddress) -> Connection {
+    within(async { ask_receive(address).await.map_err(fault) }).await
+}
+
+/// The URL of a relay's web port, for a process that has had no session with the relay.
+///
+/// # Errors
+///
+/// The relay's host can't be part of a URL.
+pub async fn probe_web_url(address: &RelayAddress) -> Result<RelayUrl, RelayUrlError> {
+    if has_fallback(address) {
+        // It records which transport gets through.
+        probe_relay(address).await;
+    }
+    net::web_url(address)
+}
+
+/// Like [`probe_relay`], for an address that is remembered without anybody having read it: the
+/// right relay has to answer at both of its ports. One that closes without a byte may be full,
+/// and is told as [`ConnectFailure::Unavailable`].
+pub(crate) async fn probe_endpoints(address: &RelayAddress) -> Connection {
+    within(async {
+        ask_receive(address).await.map_err(HandshakeFault::fault)?;
+        ask_push(address).await.map_err(HandshakeFault::fault)
+    })
+    .await
+}
+
+async fn within(asking: impl Future<Output = Result<(), SessionFault>>) -> Connection {
+    match timeout(probe_timeout(), asking).await {
+        Ok(Ok(())) => Connection::Connected,
+        Ok(Err(fault)) => fault.connection(),
+        Err(_) => failed(ConnectFailure::NoAnswer),
+    }
+}
+
+async fn ask_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
+    let timing = &Timing::default();
+    let ask = |peer| {
+        let handshake = move |reader, writer| probe(timing, peer, reader, writer);
+        Dialler::Network.open(timing, (address, Port::Receive), handshake)
+    };
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+        .await
+        .map(drop)
+}
+
+async fn ask_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
+    let timing = &Timing::default();
+    let ask = |peer| {
+        let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
+        Dialler::Network.open(timing, (address, Port::Push), handshake)
+    };
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+        .await
+        .map(drop)
+}
+
+fn fault(fault: HandshakeFault) -> SessionFault {
+    match fault {
+        // Who asks is about to trust what is there: nothing shows that it is a relay.
+        HandshakeFault::Silent => ConnectFailure::SomethingElse.into(),
+        HandshakeFault::Known(fault) => fault,
+    }
+}
+
+const fn failed(failure: ConnectFailure) -> Connection {
+    Connection::Disconnected(Some(failure))
+}
+
+#[cfg(test)]
+mod tests {
+    use rand_core::OsRng;
+    use sealpost_protocol::channel::{
+        ExpectPushHello, ExpectReceiveHello, PUSH_HELLO_BYTES, RECEIVE_HELLO_BYTES,
+    };
+    use sealpost_protocol::key::NoiseSecret;
+    use sealpost_protocol::version::PREFIX_BYTES;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    /// Answers one connection: its greeting with what `answer` makes of it.
+    async fn serve(answer: impl FnOnce(Vec<u8>) -> Vec<u8> + Send + 'static) -> u16 {
+        serve_after(RECEIVE_HELLO_BYTES, answer).await
+    }
+
+    async fn serve_after(
+        bytes: usize,
+        answer: impl FnOnce(Vec<u8>) -> Vec<u8> + Send + 'static,
+    ) -> u16 {
+        let listener = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
+        let port = listener.local_addr().unwrap().port();
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let mut hello = vec![0; PREFIX_BYTES + 2 + bytes];
+            stream.read_exact(&mut hello).await.unwrap();
+            stream.write_all(&answer(hello)).await.unwrap();
+        });
+        port
+    }
+
+    fn relay_answer(secret: NoiseSecret) -> impl FnOnce(Vec<u8>) -> Vec<u8> {
+        move |hello| {
+            let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
+            let expected = ExpectReceiveHello::new(&secret, &mut OsRng).unwrap();
+            expected.handle_hello(hello).unwrap().1
+        }
+    }
+
+    fn address(secret: &NoiseSecret, port: u16) -> RelayAddress {
+        RelayAddress::new(secret.public(), "127.0.0.1", port, port).unwrap()
+    }
+
+    #[tokio::test]
+    async fn the_right_relay_is_told_from_every_other_answer() {
+        let secret = NoiseSecret::from_bytes([7; 32]);
+        let port = serve(relay_answer(secret.clone())).await;
+        assert_eq!(
+            probe_relay(&address(&secret, port)).await,
+            Connection::Connected
+        );
+
+        let port = serve(relay_answer(NoiseSecret::from_bytes([8; 32]))).await;
+        let connection = probe_relay(&address(&secret, port)).await;
+        assert_eq!(connection, failed(ConnectFailure::WrongKey));
+
+        let port = serve(|_| b"HTTP/1.1 400 Bad Request\r\n\r\n".to_vec()).await;
+        let connection = probe_relay(&address(&secret, port)).await;
+        assert_eq!(connection, failed(ConnectFailure::SomethingElse));
+
+        let port = serve(|_| Vec::new()).await;
+        let connection = probe_relay(&address(&secret, port)).await;
+        assert_eq!(connection, failed(ConnectFailure::SomethingElse));
+    }
+
+    #[tokio::test]
+    async fn the_right_relay_at_one_port_only_is_not_proven_at_both() {
+        let secret = NoiseSecret::from_bytes([7; 32]);
+        let pushed = |secret: NoiseSecret| {
+            move |hello: Vec<u8>| {
+                let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
+                let expected = ExpectPushHello::new(&secret, &mut OsRng).unwrap();
+                expected.handle_hello(hello).unwrap().1
+            }
+        };
+        let receive = serve(relay_answer(secret.clone())).await;
+        let push = serve_after(PUSH_HELLO_BYTES, pushed(secret.clone())).await;
+        let both = RelayAddress::new(secret.public(), "127.0.0.1", receive, push).unwrap();
+        assert_eq!(probe_endpoints(&both).await, Connection::Connected);
+        let receive = serve(relay_answer(secret.clone())).await;
+        let other = serve(relay_answer(secret.clone())).await;
+        let one = RelayAddress::new(secret.public(), "127.0.0.1", receive, other).unwrap();
+        assert_ne!(probe_endpoints(&one).await, Connection::Connected);
+    }
+
+    #[tokio::test]
+    async fn a_port_that_closes_without_a_byte_may_be_that_of_a_relay_that_is_full() {
+        let secret = NoiseSecret::from_bytes([7; 32]);
+        let receive = serve(relay_answer(secret.clone())).await;
+        let push = serve_after(PUSH_HELLO_BYTES, |_| Vec::new()).await;
+        for (receive, push) in [(serve(|_| Vec::new()).await, 1), (receive, push)] {
+            let full = RelayAddress::new(secret.public(), "127.0.0.1", receive, push).unwrap();
+            let answer = probe_endpoints(&full).await;
+            assert_eq!(answer, failed(ConnectFailure::Unavailable));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_port_where_nothing_listens_is_refused() {
+        let listener = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
+        let port = listener.local_addr().unwrap().port();
+        drop(listener);
+        let secret = NoiseSecret::from_bytes([7; 32]);
+        let connection = probe_relay(&address(&secret, port)).await;
+        assert_eq!(connection, failed(ConnectFailure::Refused));
+    }
+}

@@ -1,0 +1,272 @@
+//! Keeps the relay up to date with the group's [`AccessPlan`], and repeats refused pushes with a
+//! delivery token.
+//!
+//! One task does both, so a newcomer's key is registered before its admission is pushed again.
+//! Every repeated push gets exactly one outcome.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use rand_core::OsRng;
+use sealpost_protocol::access::{DeliveryToken, InboxProof, MemberToken};
+use sealpost_protocol::extension::{Rejection, Request};
+use sealpost_protocol::frame::Refusal;
+use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::time::{Instant, sleep_until};
+
+use super::backoff::{Backoff, Failures};
+use super::extension::ExtensionSession;
+use super::{Report, Reporter, Route, SessionFault};
+use crate::core::relay_access::AccessPlan;
+use crate::core::status::ConnectFailure;
+use crate::core::step::{Push, PushOutcome};
+use crate::net::dial::Dialler;
+use crate::net::timing::Timing;
+
+/// How often a registration is renewed, so that it doesn't expire under a long Receive Session.
+const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
+
+/// The sending end of a channel. Dropping it wakes whoever waits for a registration.
+pub(crate) type Waiter = Box<dyn Send + Sync>;
+
+/// What the [`Registrar`] is given.
+pub(crate) enum Job {
+    /// The relay or the plan has changed.
+    Aim(Box<(Route, AccessPlan)>),
+    /// Send the plan. The waiter, if any, is dropped after the first attempt.
+    Register(Option<Waiter>),
+    /// Repeat a push that was refused with a temporary code.
+    Repeat(Push, Refusal),
+}
+
+/// See the module.
+pub(crate) struct Registrar {
+    report: Reporter,
+    dialler: Dialler,
+    timing: Timing,
+    backoff: Backoff,
+    target: Option<Box<(Route, AccessPlan)>>,
+    session: Option<ExtensionSession>,
+    /// Whether the relay refused an extension session since it was last asked to register.
+    is_unsupported: bool,
+    is_registered: bool,
+    /// When to send the plan.
+    register_at: Option<Instant>,
+    /// The member token that the relay accepted.
+    member_token: Option<MemberToken>,
+    repeats: VecDeque<(Push, Refusal)>,
+    waiters: Vec<Waiter>,
+}
+
+impl Registrar {
+    pub(crate) fn new(report: Reporter, dialler: Dialler, timing: Timing) -> Self {
+        Self {
+            report,
+            dialler,
+            timing,
+            backoff: Backoff::new(timing, Failures::default()),
+            target: None,
+            session: None,
+            is_unsupported: false,
+            is_registered: false,
+            register_at: None,
+            member_token: None,
+            repeats: VecDeque::new(),
+            waiters: Vec::new(),
+        }
+    }
+
+    /// Runs until the actor is gone.
+    pub(crate) async fn run(mut self, mut jobs: UnboundedReceiver<Job>) {
+        loop {
+            let linger = Instant::now() + self.timing.push_linger;
+            let linger = self.session.as_ref().map(|_| linger);
+            let wake_at = linger.into_iter().chain(self.register_at).min();
+            tokio::select! {
+                job = jobs.recv() => match job {
+                    Some(job) => self.accept(job),
+                    None => return,
+                },
+                () = sleep_until(wake_at.unwrap_or_else(Instant::now)), if wake_at.is_some() => {
+                    self.session = None;
+                }
+            }
+            while let Ok(job) = jobs.try_recv() {
+                self.accept(job);
+            }
+            let is_due = self
+                .register_at
+                .take_if(|at| *at <= Instant::now())
+                .is_some();
+            self.is_registered &= !is_due;
+            if is_due || !self.repeats.is_empty() {
+                self.attempt().await;
+            }
+        }
+    }
+
+    fn accept(&mut self, job: Job) {
+        match job {
+            Job::Aim(target) => {
+                let relay = &target.0.relay;
+                if self
+                    .target
+                    .as_ref()
+                    .is_none_or(|last| last.0.relay != *relay)
+                {
+                    (self.session, self.member_token) = (None, None);
+                    self.is_unsupported = false;
+                }
+                self.target = Some(target);
+                self.is_registered = false;
+            }
+            Job::Register(waiter) => {
+                self.is_unsupported = false;
+                self.register_at = Some(Instant::now());
+                self.waiters.extend(waiter);
+            }
+            Job::Repeat(push, refusal) => self.repeats.push_back((push, refusal)),
+        }
+    }
+
+    async fn attempt(&mut self) {
+        if let Some(target) = self.target.take() {
+            if let Err(fault) = self.converse(&target.0, &target.1).await {
+                tracing::debug!(?fault, "the extension session failed");
+                self.retry_later();
+            }
+            self.target = Some(target);
+        }
+        self.waiters.clear();
+        for (push, refusal) in self.repeats.drain(..) {
+            (self.report)(Report::Pushed(push.id, PushOutcome::Refused(refusal)));
+        }
+    }
+
+    fn retry_later(&mut self) {
+        self.is_registered = false;
+        let delay = self
+            .backoff
+            .delay(ConnectFailure::SomethingElse.into(), &mut OsRng);
+        self.register_at = Some(Instant::now() + delay);
+    }
+
+    /// Leaves in `repeats` the pushes that got no answer.
+    async fn converse(&mut self, route: &Route, plan: &AccessPlan) -> Result<(), SessionFault> {
+        if self.is_unsupported || (plan.is_empty() && self.repeats.is_empty()) {
+            return Ok(());
+        }
+        let young = self
+            .session
+            .take()
+            .filter(|open| open.age() < self.timing.push_start);
+        let session = match young {
+            Some(session) => Some(session),
+            None => ExtensionSession::open(&self.dialler, &self.timing, &route.relay).await?,
+        };
+        let Some(mut session) = session else {
+            self.is_unsupported = true;
+            (self.report)(Report::Registration(None));
+            return Ok(());
+        };
+        // Only this refusal can mean an unregistered key. Other pushes shouldn't wait.
+        let is_unavailable = |(_, refusal): &(Push, Refusal)| *refusal == Refusal::Unavailable;
+        if !self.repeats.iter().any(is_unavailable) {
+            self.repeat(&mut session, route).await?;
+        }
+        if !self.is_registered {
+            self.register(&mut session, route, plan).await?;
+        }
+        self.repeat(&mut session, route).await?;
+        self.session = Some(session);
+        Ok(())
+    }
+
+    async fn repeat(
+        &mut self,
+        session: &mut ExtensionSession,
+        route: &Route,
+    ) -> Result<(), SessionFault> {
+        while let Some((push, _)) = self.repeats.front() {
+            let relay = route.relay.public_key();
+            let request = Request::Push {
+                recipient: push.recipient,
+                envelope: push.envelope.clone(),
+                delivery_token: DeliveryToken::to_recipient(&route.device, &push.recipient, relay),
+                member_token: self.member_token.clone(),
+            };
+            let rejection = session.command(&request).await?;
+            (self.report)(match rejection {
+                Some(rejection) => Report::Rejected(push.id, rejection),
+                None => Report::Pushed(push.id, PushOutcome::Stored),
+            });
+            // The token may have been revoked since the relay accepted it.
+            if matches!(
+                rejection,
+                Some(Rejection::TokenUnknown | Rejection::NotRegistered)
+            ) {
+                self.is_registered = false;
+            }
+            self.repeats.pop_front();
+        }
+        Ok(())
+    }
+
+    async fn register(
+        &mut self,
+        session: &mut ExtensionSession,
+        route: &Route,
+        plan: &AccessPlan,
+    ) -> Result<(), SessionFault> {
+        let group = self.register_group(session, plan).await?;
+        let (device, relay) = (&route.device, route.relay.public_key());
+        let proof = InboxProof::new(device, relay, session.handshake_hash());
+        let request = Request::SetDeliveryTokens {
+            inbox: device.public(),
+            proof: proof.ok_or(ConnectFailure::WrongKey)?,
+            tokens: plan.delivery_tokens(device),
+        };
+        let inbox = session.command(&request).await?;
+        let rejection = match (group, inbox) {
+            (Some(Rejection::DeviceQuota), _)
+            | (Some(Rejection::TokenUnknown), Some(Rejection::NotRegistered)) => group,
+            (_, Some(Rejection::NotRegistered)) if !plan.is_joining() => inbox,
+            // An unknown member token is harmless while the key is registered: a new one follows
+            // each removal.
+            _ => None,
+        };
+        (self.report)(Report::Registration(rejection));
+        // A joiner's admission changes the plan, so it needs no retry.
+        let is_inbox_rejected = inbox.is_some() && !plan.is_joining();
+        if rejection.is_some() || is_inbox_rejected || group == Some(Rejection::Unavailable) {
+            self.retry_later();
+        } else {
+            self.is_registered = true;
+            self.backoff.reset();
+            self.register_at = Some(Instant::now() + RENEWAL_INTERVAL);
+        }
+        Ok(())
+    }
+
+    /// Tries each token. If none succeeds, returns the rejection of the first that the relay knows.
+    async fn register_group(
+        &mut self,
+        session: &mut ExtensionSession,
+        plan: &AccessPlan,
+    ) -> Result<Option<Rejection>, SessionFault> {
+        let mut outcome = None;
+        self.member_token = None;
+        for (request, member_token) in plan.registrations() {
+            let rejection = session.command(&request).await?;
+            if rejection.is_none() || self.member_token.is_none() {
+                let is_known = rejection != Some(Rejection::TokenUnknown);
+                self.member_token = is_known.then(|| member_token.clone());
+                outcome = rejection;
+            }
+            if rejection.is_none() {
+                break;
+            }
+        }
+        Ok(outcome)
+    }
+}
