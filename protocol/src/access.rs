@@ -1,4 +1,4 @@
-//! The secrets that devices show to a relay in an [extension session](crate::extension).
+//! The credentials that devices present to a relay in an [extension session](crate::extension).
 //!
 //! - An [`AccessToken`] comes from the relay's operator, and lets its holder register a group.
 //! - A [`MemberToken`] is derived from it for the other members, and can only add keys.
@@ -16,7 +16,6 @@ use crate::limit::{HASH_BYTES, KEY_BYTES};
 use crate::secret::secret_bytes;
 use crate::{base64url, label};
 
-/// The beginning of an access token's text.
 const TEXT_PREFIX: &str = "spa1_";
 
 /// Lets its holder use a private relay.
@@ -26,7 +25,7 @@ pub struct AccessToken([u8; KEY_BYTES]);
 secret_bytes!(AccessToken);
 
 impl AccessToken {
-    /// The token for the groups of whoever holds a relay's key. It needs no storage of its own.
+    /// Derives the relay owner's token from the relay's private key, so it needn't be stored.
     #[must_use]
     pub fn of_owner(relay: &NoiseSecret) -> Self {
         Self(derive(relay.as_bytes(), &[label::OWNER_TOKEN]))
@@ -47,20 +46,20 @@ impl AccessToken {
         Ok(Self(bytes))
     }
 
-    /// The token as people pass it on: `spa1_` and 43 characters.
+    /// Formats the token for sharing, as `spa1_` followed by 43 characters of base64url.
     #[must_use]
     pub fn to_text(&self) -> String {
         format!("{TEXT_PREFIX}{}", base64url::encode(&self.0))
     }
 
-    /// What a relay stores.
+    /// Returns the hash that a relay stores instead of the token itself.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
         TokenHash::of(&self.0)
     }
 
-    /// The token that `holder` gives to the members of its group. `removed` lists the keys that
-    /// the group has removed, in ascending order, so every removal yields a new token.
+    /// Derives the token that the device `holder` gives to its group's other members. `removed`
+    /// lists the removed members' keys in ascending order, so every removal yields a new token.
     #[must_use]
     pub fn member_token<'a>(
         &self,
@@ -73,11 +72,11 @@ impl AccessToken {
     }
 }
 
-/// Why a text holds no access token.
+/// The reason why [`AccessToken::parse`] failed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum AccessTokenError {
-    /// Nothing in it begins with `spa1_`.
+    /// The text doesn't contain the prefix `spa1_`.
     #[error("an access token begins with spa1_")]
     Missing,
     /// What follows `spa1_` has the wrong length or isn't base64url.
@@ -85,30 +84,30 @@ pub enum AccessTokenError {
     Damaged,
 }
 
-/// Lets a member add keys to its group's registration.
+/// Lets a group member register more device keys with a private relay.
 #[derive(Clone)]
 pub struct MemberToken([u8; KEY_BYTES]);
 
 secret_bytes!(MemberToken);
 
 impl MemberToken {
-    /// What a relay stores.
+    /// Returns the hash that a relay stores instead of the token itself.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
         TokenHash::of(&self.0)
     }
 }
 
-/// Lets one sender use the space that one recipient has reserved for it on one relay.
+/// Lets a sender use the inbox space that a recipient has reserved for it on one relay.
 ///
-/// Both devices derive it from their noise keys, so it never has to be sent to a flooded inbox.
+/// Both devices derive it by key agreement, so it never has to be sent to an inbox that is full.
 #[derive(Clone)]
 pub struct DeliveryToken([u8; KEY_BYTES]);
 
 secret_bytes!(DeliveryToken);
 
 impl DeliveryToken {
-    /// The token with which `sender` pushes to `recipient`; `None` for an unusable key.
+    /// Derives the token on the sender's side. Returns `None` if `recipient` is a low-order key.
     #[must_use]
     pub fn to_recipient(
         sender: &NoiseSecret,
@@ -119,7 +118,7 @@ impl DeliveryToken {
         Some(Self::derive(&shared, [relay, recipient, &sender.public()]))
     }
 
-    /// The same token, as the recipient computes it.
+    /// Derives the token on the recipient's side. Returns `None` if `sender` is a low-order key.
     #[must_use]
     pub fn from_sender(
         recipient: &NoiseSecret,
@@ -130,7 +129,7 @@ impl DeliveryToken {
         Some(Self::derive(&shared, [relay, &recipient.public(), sender]))
     }
 
-    /// What a relay stores.
+    /// Returns the hash that a relay stores instead of the token itself.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
         TokenHash::of(&self.0)
@@ -156,14 +155,14 @@ impl TokenHash {
     }
 }
 
-/// Shows a relay that the client of one session holds an inbox's secret key.
+/// Proves to a relay that a client holds an inbox's private key. It is valid for one session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct InboxProof([u8; HASH_BYTES]);
 
 opaque_bytes!(InboxProof, HASH_BYTES);
 
 impl InboxProof {
-    /// The proof for the session with `handshake_hash`; `None` for an unusable relay key.
+    /// Creates the proof for the session with `handshake_hash`, unless `relay` is a low-order key.
     #[must_use]
     pub fn new(
         inbox: &NoiseSecret,
@@ -174,7 +173,7 @@ impl InboxProof {
         Some(Self::derive(&shared, &inbox.public(), handshake_hash))
     }
 
-    /// Whether the holder of `inbox` made it for the session with `handshake_hash`.
+    /// Returns whether the owner of `inbox` made this proof for the session with `handshake_hash`.
     #[must_use]
     pub fn is_valid(
         &self,

@@ -1,11 +1,11 @@
-//! The Relay Address: key, host and both ports of a relay.
+//! Relay addresses, which consist of a public key, a host, a receive port and a push port.
 //!
-//! Owns its grammar (`docs/wire/address.md`). It never resolves a host and is never printed by
-//! accident: only [`RelayAddress::to_text`] returns the text, and `Debug` prints a fixed word.
+//! This module parses and formats addresses (`docs/wire/address.md`), but never resolves a host.
+//! `Debug` output is redacted, so only [`RelayAddress::to_text`] reveals an address.
 //!
-//! Invariants: the key isn't of low order; the host is a DNS name in lower case and without a dot
-//! at its end, an IPv4 or an IPv6 address in its usual form, without brackets; one of a single
-//! link (`fe80::1%eth0`) may name the interface on which it counts; neither port is zero.
+//! In a valid address, the key isn't a low-order point and neither port is zero. The host is a
+//! lower-case DNS name without a trailing dot, or a canonical IP address without brackets. A
+//! link-local IPv6 address may have a zone id, as in `fe80::1%eth0`.
 
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 

@@ -1,11 +1,10 @@
-//! What a relay says of itself on the local network: a DNS-SD service (RFC 6763).
+//! The DNS-SD service (RFC 6763) with which a relay advertises itself on the local network.
 //!
-//! Owns the service's name and its TXT record. The receive port is that of the SRV record, and
-//! the addresses are those of the A and AAAA records; both come from whoever looked them up. An
-//! announcement proves nothing: anybody on the network can make one. Whoever uses it has the
-//! relay prove its key.
+//! This module defines the service name and the TXT record. The caller supplies the receive port
+//! from the SRV record, and the addresses from the A and AAAA records. Anyone on the network can
+//! forge an announcement, so the caller must verify the relay's key with a handshake.
 //!
-//! Invariants: no port is zero; the key isn't of low order; the name is cleaned.
+//! A valid announcement has non-zero ports, a sanitised name and a key that isn't of low order.
 
 use thiserror::Error;
 

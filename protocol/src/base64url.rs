@@ -1,4 +1,4 @@
-//! Base64url without padding, strict: one text for each value and no other text accepted.
+//! Base64url without padding. Decoding accepts only the canonical encoding of a value.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

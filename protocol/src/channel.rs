@@ -1,16 +1,14 @@
-//! The Noise channel between a device and a relay, without any input or output of its own.
+//! A sans-I/O implementation of the Noise channel between a device and a relay.
 //!
-//! Owns both handshakes, the encryption of frames and the splitting of a byte stream into Noise
-//! messages (`docs/wire/transport.md`). It opens no socket, reads no clock and draws no randomness
-//! of its own: it takes received bytes and returns bytes to write.
+//! This module implements both handshakes, frame encryption and length-prefixed framing
+//! (`docs/wire/transport.md`). The caller passes in received bytes and writes the returned ones.
 //!
-//! A Receive Session is `Noise_XX`: [`receive_start`] and [`ExpectReceiveReply`] on the
-//! device, [`ExpectReceiveHello`] and [`ExpectReceiveFinish`] on the relay. A Push Session is
-//! `Noise_NK`: [`push_start`] and [`ExpectPushReply`], [`ExpectPushHello`]. Each state is
-//! consumed by the one message it expects.
+//! A device reads its inbox in a Receive Session (`Noise_XX`), using [`receive_start`] and
+//! [`ExpectReceiveReply`]; the relay uses [`ExpectReceiveHello`] and [`ExpectReceiveFinish`]. A
+//! device sends in a Push Session (`Noise_NK`), using [`push_start`] and [`ExpectPushReply`]; the
+//! relay uses [`ExpectPushHello`]. Handling a handshake message consumes the state.
 //!
-//! Bytes in are one Noise message without its length; bytes out carry it and are written as
-//! they are.
+//! Each input is one Noise message without its length prefix. Outputs include the prefix.
 //!
 //! # Examples
 //!
@@ -49,11 +47,9 @@
 //!
 //! Invariants:
 //!
-//! - an impostor never learns a device's key: the relay's key is compared before the device's
-//!   is sent;
-//! - a [`Sealer`] is the only one to seal in its direction, and whoever has it writes what it
-//!   gives in that order;
-//! - a channel that failed stays failed.
+//! - A device verifies the relay's key before sending its own, so an impostor never learns it.
+//! - Each direction has exactly one [`Sealer`], whose output must be written in order.
+//! - Once a message fails to decrypt, all later messages are rejected.
 
 mod handshake;
 mod noise;

@@ -1,11 +1,10 @@
-//! The Envelope: one signed message, sealed for one recipient.
+//! The envelope: one message, signed by its author and encrypted ("sealed") for one recipient.
 //!
-//! Owns the outer protobuf, the sealed layout, the signature and Addressed Encryption
-//! (`docs/wire/envelope.md`). It doesn't decide whether an author may send something, or whether a
-//! message is too old or was seen before.
+//! This module implements the outer protobuf message, the plaintext layout, the signature and the
+//! encryption (`docs/wire/envelope.md`). The engine checks membership, age and duplicates.
 //!
-//! Invariants of an [`OpenedEnvelope`]: it was addressed to the key it was opened with, its
-//! author signed every field of it for that recipient, and its numbers fit a database.
+//! An [`OpenedEnvelope`] was addressed to the key that opened it, and its author signed every field
+//! for that recipient. Its sequence number and timestamp fit in an `i64`, so SQLite can store them.
 
 mod sealed;
 mod wire;
@@ -29,25 +28,26 @@ use crate::message_id::MessageId;
 
 pub use wire::{EnvelopeError, Received, SealedEnvelope};
 
-/// Version, ephemeral key and recipient key: what every step of sealing is bound to.
+/// The size of the context (version, ephemeral key and recipient key), which is an input to the key
+/// derivation, the associated data and the signature.
 const CONTEXT_BYTES: usize = 2 + 2 * KEY_BYTES;
 
-/// What kind of message an Envelope carries. Values are never reused.
+/// The kind of message that an envelope carries. Tag values are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum MessageTag {
-    /// A request to be admitted.
+    /// A device's request to join a group.
     Pair = 1,
-    /// What an app sends.
+    /// An application message, such as a text or a file offer.
     Sync = 2,
-    /// The group is destroyed.
+    /// A notice that the group has been destroyed. It has no body.
     Revoke = 3,
-    /// A list of members.
+    /// The group's signed member list.
     GroupManifest = 4,
 }
 
 impl MessageTag {
-    /// The kind with this number.
+    /// Returns the tag with this wire value, or `None` if the value is unknown.
     #[must_use]
     pub const fn from_number(number: u8) -> Option<Self> {
         match number {
@@ -59,27 +59,27 @@ impl MessageTag {
         }
     }
 
-    /// The number on the wire.
+    /// Returns the tag's wire value.
     #[must_use]
     pub const fn number(self) -> u8 {
         self as u8
     }
 }
 
-/// What is to be sealed.
+/// The input to [`seal`]: a plaintext message with its author and recipient.
 #[derive(Clone, Copy)]
 pub struct Sealing<'a> {
-    /// Who signs.
+    /// The author's private key, which signs the message.
     pub author: &'a SigningSecret,
-    /// For whom it is.
+    /// The recipient's public key, to which the message is encrypted.
     pub recipient: &'a NoisePublic,
-    /// The author's number for the message, the same in the copies for all recipients.
+    /// The author's sequence number for this message. It is the same in every recipient's copy.
     pub sequence: u64,
-    /// When it was sent, in Unix milliseconds.
+    /// The time of sending by the author's clock, in Unix milliseconds.
     pub timestamp_ms: u64,
-    /// What it is.
+    /// The kind of message, which determines the format of `body`.
     pub tag: MessageTag,
-    /// Its content.
+    /// The plaintext message body.
     pub body: &'a [u8],
 }
 
@@ -91,11 +91,11 @@ impl fmt::Debug for Sealing<'_> {
     }
 }
 
-/// Seals one message for one recipient, under a fresh ephemeral key.
+/// Signs a message and encrypts it with a fresh ephemeral key. Returns the encoded envelope.
 ///
 /// # Errors
 ///
-/// The caller asks for something that no receiver would accept.
+/// Fails if a field exceeds its limit, or if the recipient's key is a low-order point.
 pub fn seal(
     sealing: &Sealing<'_>,
     rng: &mut (impl RngCore + CryptoRng),
@@ -152,32 +152,32 @@ impl Sealing<'_> {
 /// Why a message can't be sealed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum SealError {
-    /// The body is above its limit.
+    /// The body exceeds the size limit for its kind of message.
     #[error("a body of {bytes} bytes is too large")]
     BodyTooLarge {
-        /// The bytes of the body.
+        /// The length of the body in bytes.
         bytes: usize,
     },
-    /// A Revoke says everything by being one.
+    /// A `Revoke` message must have an empty body.
     #[error("a revoke can't have a body")]
     RevokeWithBody,
-    /// The sequence is used up.
+    /// The sequence number exceeds [`SEQUENCE_MAX`].
     #[error("the sequence is above its limit")]
     Sequence,
-    /// The timestamp is above its limit.
+    /// The timestamp exceeds [`SEQUENCE_MAX`], the largest integer that SQLite can store.
     #[error("the timestamp is above its limit")]
     Timestamp,
-    /// The recipient's key gives no secrecy.
+    /// The recipient's key is a low-order point, so anyone could compute the shared secret.
     #[error("the recipient's key is unusable")]
     WeakRecipient,
 }
 
 impl SealedEnvelope {
-    /// Opens the Envelope and verifies its signature.
+    /// Decrypts the envelope with the recipient's private key and verifies the author's signature.
     ///
     /// # Errors
     ///
-    /// Every one of them means that the Envelope is malformed; the case is for counting only.
+    /// Callers should treat every error as a malformed envelope. The variant is only diagnostic.
     pub fn open(&self, secret: &NoiseSecret) -> Result<OpenedEnvelope, OpenError> {
         if self.recipient != secret.public() {
             return Err(OpenError::OtherRecipient);
@@ -200,18 +200,18 @@ impl SealedEnvelope {
     }
 }
 
-/// A message that was decrypted and whose signature fits.
+/// A decrypted message whose signature has been verified.
 #[derive(Clone, PartialEq, Eq)]
 pub struct OpenedEnvelope {
-    /// Who signed it.
+    /// The public key of the device that signed the message.
     pub author: SigningPublic,
-    /// The author's number for it.
+    /// The author's sequence number for this message. It is the same in every recipient's copy.
     pub sequence: u64,
-    /// When the author says it was sent, in Unix milliseconds.
+    /// The time of sending by the author's clock, in Unix milliseconds.
     pub timestamp_ms: u64,
-    /// What it is.
+    /// The kind of message, which determines the format of `body`.
     pub tag: MessageTag,
-    /// Its content.
+    /// The plaintext message body.
     pub body: Vec<u8>,
 }
 
@@ -225,54 +225,54 @@ impl OpenedEnvelope {
 
 redacted_debug!(OpenedEnvelope { tag });
 
-/// Why an Envelope of the current version can't be opened.
+/// The reason why [`SealedEnvelope::open`] rejected an envelope.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum OpenError {
-    /// It is addressed to another key.
+    /// The envelope is addressed to a different key.
     #[error("an envelope is addressed to another device")]
     OtherRecipient,
-    /// Its ephemeral key gives no secrecy.
+    /// The ephemeral key is a low-order point, so anyone could compute the shared secret.
     #[error("an envelope carries an unusable key")]
     WeakEphemeral,
-    /// The ciphertext doesn't fit key and associated data.
+    /// The ciphertext failed authentication.
     #[error("an envelope can't be decrypted")]
     Decryption,
-    /// The fields don't fill the plaintext exactly.
+    /// The plaintext is truncated or has trailing bytes.
     #[error("a sealed message of {bytes} bytes doesn't add up")]
     Layout {
-        /// The bytes of the plaintext.
+        /// The length of the plaintext in bytes.
         bytes: usize,
     },
-    /// More parents than allowed.
+    /// The message lists too many parent hashes, a field that is reserved for future versions.
     #[error("a sealed message names {parents} parents")]
     Parents {
-        /// The parents named.
+        /// The declared number of parent hashes.
         parents: u8,
     },
-    /// The signature isn't the author's.
+    /// The signature doesn't verify under the author's key.
     #[error("a sealed message isn't signed by its author")]
     Signature,
-    /// The sequence is above its limit.
+    /// The sequence number exceeds [`SEQUENCE_MAX`].
     #[error("a sealed message has a sequence above the limit")]
     Sequence,
-    /// The timestamp is above its limit.
+    /// The timestamp exceeds [`SEQUENCE_MAX`], the largest integer that SQLite can store.
     #[error("a sealed message has a timestamp above the limit")]
     Timestamp,
-    /// A kind of message that doesn't exist.
+    /// The tag is not a known [`MessageTag`].
     #[error("message tag {tag} is unknown")]
     UnknownTag {
-        /// The tag.
+        /// The received tag value.
         tag: u8,
     },
-    /// A body that this kind of message can't have.
+    /// The body exceeds the size limit for its kind of message.
     #[error("a message can't have a body of {bytes} bytes")]
     Body {
-        /// The bytes of the body.
+        /// The length of the body in bytes.
         bytes: usize,
     },
 }
 
-/// The longest body of each kind. What isn't an app's is limited by the frame alone.
+/// Returns the body size limit for `tag`. Join requests and manifests only need to fit in a frame.
 const fn body_bytes_max(tag: MessageTag) -> usize {
     match tag {
         MessageTag::Sync => BODY_BYTES_MAX,
@@ -299,20 +299,19 @@ fn aad(context: &[u8; CONTEXT_BYTES]) -> Vec<u8> {
     [label::ENVELOPE_AAD, context].concat()
 }
 
-/// The key of one Envelope.
 fn derive_key(
     shared: &[u8; KEY_BYTES],
     context: &[u8; CONTEXT_BYTES],
 ) -> Zeroizing<[u8; KEY_BYTES]> {
     let mut key = Zeroizing::new([0; KEY_BYTES]);
     let info: [&[u8]; 2] = [label::ADDRESSED_ENCRYPTION, context];
-    // Expanding fails only above 255 hashes of output; this is one.
+    // HKDF expansion only fails for outputs longer than 255 hash blocks, and the key is one block.
     let expanded = Hkdf::<Sha256>::new(None, shared).expand_multi_info(&info, key.as_mut_slice());
     debug_assert!(expanded.is_ok(), "one hash of output");
     key
 }
 
-/// The cipher of one Envelope. Its key is used once, so the nonce is zero.
+/// Creates the cipher for one envelope. Its key is used only once, so a zero nonce is safe.
 fn cipher(shared: &[u8; KEY_BYTES], context: &[u8; CONTEXT_BYTES]) -> ChaCha20Poly1305 {
     ChaCha20Poly1305::new(Key::from_slice(derive_key(shared, context).as_slice()))
 }

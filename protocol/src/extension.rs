@@ -1,4 +1,4 @@
-//! The messages of an extension session: what a Sealpost relay offers beyond TrueSeal's frames.
+//! Extension sessions, which add access control and file storage to the TrueSeal relay protocol.
 //!
 //! The session starts with [`Prefix::Extension`](crate::version::Prefix::Extension) on the push
 //! port and uses the handshake of a Push Session. Each Noise message holds one [`Request`] or one
@@ -13,7 +13,7 @@ use crate::frame::Refusal;
 use crate::key::NoisePublic;
 use crate::transfer::{PayloadKey, ReleaseToken, TransferId, UploadSecret};
 
-/// What a device asks of a relay.
+/// A request from a device to a relay in an extension session.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Request {
@@ -22,82 +22,82 @@ pub enum Request {
         /// A token to check. The request is rejected if the relay doesn't know it.
         token: Option<AccessToken>,
     },
-    /// Registers a group's keys, retires those that are no longer listed, and replaces the
-    /// group's member token.
+    /// Registers a group's device keys with a private relay, retires the keys that are no longer
+    /// listed, and replaces the group's member token.
     SetGroup {
-        /// The token that the keys count against.
+        /// The access token whose device quota the keys count against.
         token: AccessToken,
         /// The key of the device that holds the token. It identifies the group.
         holder: NoisePublic,
-        /// The token with which the other members add keys.
+        /// The hash of the token that the other members present in [`Request::AddKeys`].
         member_token: TokenHash,
         /// The keys of the other members.
         keys: Vec<NoisePublic>,
     },
     /// Registers more keys for a group.
     AddKeys {
-        /// Identifies the group.
+        /// The member token, which identifies the group and authorises the request.
         token: MemberToken,
         /// The keys, which may be registered already.
         keys: Vec<NoisePublic>,
     },
-    /// Replaces the delivery tokens of an inbox.
+    /// Replaces an inbox's delivery tokens, each of which reserves inbox space for one sender.
     SetDeliveryTokens {
-        /// The inbox.
+        /// The public key that identifies the inbox.
         inbox: NoisePublic,
-        /// Shows that the request comes from the inbox's owner.
+        /// The proof that the client holds the inbox's private key.
         proof: InboxProof,
-        /// One for each sender.
+        /// The hash of each sender's delivery token.
         tokens: Vec<TokenHash>,
     },
-    /// Repeats a push that was refused with a temporary code.
+    /// Retries a push that the relay refused temporarily, this time with the sender's tokens.
     Push {
-        /// The inbox.
+        /// The recipient's public key, which identifies its inbox.
         recipient: NoisePublic,
-        /// The envelope.
+        /// The encoded envelope.
         envelope: Vec<u8>,
-        /// Selects the sender's reserved space.
+        /// The token for the inbox space that the recipient has reserved for this sender.
         delivery_token: Option<DeliveryToken>,
-        /// Registers an unknown recipient as a guest of the sender's group.
+        /// The token with which a private relay registers an unknown recipient as a group's guest.
         member_token: Option<MemberToken>,
     },
     /// Creates a [transfer](crate::transfer), or continues its upload. The answer is
     /// [`Response::Stored`].
     Upload {
-        /// Names the transfer, and shows that it is the client's.
+        /// The secret that identifies the transfer and proves that the client is its sender.
         secret: UploadSecret,
-        /// The size of all its chunks.
+        /// The total size of the encrypted chunks.
         sealed_bytes: u64,
         /// The hashes of the recipients' release tokens.
         recipients: Vec<TokenHash>,
-        /// A registered key and its proof. Only a private relay gets them.
+        /// The sender's registered key and its proof of possession, sent only to a private relay.
         sender: Option<(NoisePublic, InboxProof)>,
     },
-    /// The next chunk of this session's upload, whose payload follows. It has no answer of its
-    /// own: the relay sends [`Response::Stored`] whenever more chunks are durable.
+    /// Uploads the next chunk, whose bytes follow this message. There is no direct response.
+    /// Instead, the relay sends [`Response::Stored`] whenever more chunks have become durable.
     PutChunk {
-        /// The chunk's place.
+        /// The chunk's zero-based index in the transfer.
         index: u32,
-        /// Decrypts the payload.
+        /// The one-time transport key for the chunk bytes that follow this message.
         key: PayloadKey,
     },
-    /// Asks for a chunk, and waits for it if it is still to come.
+    /// Downloads a chunk. If it hasn't been uploaded yet, the relay waits for it.
     GetChunk {
-        /// The transfer.
+        /// The id of the transfer.
         id: TransferId,
-        /// The chunk's place.
+        /// The chunk's zero-based index in the transfer.
         index: u32,
     },
-    /// Says that one recipient no longer needs a transfer.
+    /// Reports that a recipient no longer needs a transfer. The relay deletes it once none does.
     Release {
-        /// The transfer.
+        /// The id of the transfer.
         id: TransferId,
-        /// Identifies the recipient.
+        /// The token that identifies and authenticates the recipient.
         token: ReleaseToken,
     },
     /// Deletes a transfer for all recipients.
     Delete {
-        /// Names the transfer, and shows that it is the client's.
+        /// The secret that identifies the transfer and proves that the client is its sender.
         secret: UploadSecret,
     },
 }
@@ -108,25 +108,25 @@ redacted_debug!(Request);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Response {
-    /// The request's effect is on disk.
+    /// The request succeeded and its changes are durable.
     Done,
     /// The answer to [`Request::Info`].
     Info(RelayInfo),
     /// The request failed.
     Rejected(Rejection),
-    /// How far this session's upload is.
+    /// Reports the progress of this session's upload.
     Stored {
-        /// The number of leading chunks that are on disk.
+        /// The number of chunks that the relay has stored durably, counted from the first.
         chunks: u32,
     },
-    /// The answer to [`Request::GetChunk`], whose payload follows.
+    /// The response to [`Request::GetChunk`]. The chunk's bytes follow this message.
     Chunk {
-        /// Decrypts the payload.
+        /// The one-time transport key for the chunk bytes that follow this message.
         key: PayloadKey,
-        /// The size of the chunk. The payload is longer by its tag.
+        /// The size of the chunk, excluding the tag that transport encryption appends.
         bytes: u32,
     },
-    /// The requested chunk hasn't been uploaded yet. The answer is still to come.
+    /// The requested chunk hasn't been uploaded yet. Another response will follow.
     Pending,
 }
 
@@ -134,19 +134,19 @@ pub enum Response {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RelayInfo {
-    /// A set of bits, such as [`Self::REGISTRATION`]. Unknown bits are ignored.
+    /// The relay's feature flags, such as [`Self::REGISTRATION`]. Unknown bits are ignored.
     pub features: u64,
-    /// The largest envelope that it stores.
+    /// The size of the largest envelope that the relay accepts.
     pub envelope_bytes_max: u32,
-    /// Whether it keeps inboxes only for registered keys.
+    /// Whether the relay provides inboxes only for registered keys.
     pub is_private: bool,
-    /// Whether it has reached a limit on its whole store or its disk.
+    /// Whether the relay has reached its total storage limit or is short of disk space.
     pub is_full: bool,
     /// How many inboxes have reached their limit.
     pub full_inboxes: u64,
-    /// The largest transfer that it stores, in sealed bytes.
+    /// The encrypted size of the largest file transfer that the relay accepts.
     pub transfer_bytes_max: u64,
-    /// How long it keeps a transfer.
+    /// How long the relay stores a file transfer, in seconds.
     pub transfer_lifetime_s: u32,
 }
 
@@ -172,7 +172,7 @@ pub enum Rejection {
     /// The envelope or transfer is above the relay's size limit.
     #[error("the envelope is too large")]
     TooLarge = 3,
-    /// The relay can't serve the request now. An unknown number is read as this.
+    /// The relay is temporarily unavailable. Unknown codes also decode to this variant.
     #[error("the relay is unavailable")]
     Unavailable = 4,
     /// The inbox has reached its limit.
@@ -181,7 +181,7 @@ pub enum Rejection {
     /// The inbox receives too many pushes.
     #[error("the inbox is rate limited")]
     RateLimited = 6,
-    /// The relay has reached a limit on its whole store or its disk.
+    /// The relay has reached its total storage limit or is short of disk space.
     #[error("the relay is full")]
     RelayFull = 7,
     /// The relay is private and the key isn't registered.
@@ -190,10 +190,10 @@ pub enum Rejection {
     /// The token never existed, or was revoked or replaced.
     #[error("the token is unknown")]
     TokenUnknown = 9,
-    /// The access token has as many devices as it may.
+    /// The access token has reached its limit of registered devices.
     #[error("the token's device quota is used up")]
     DeviceQuota = 10,
-    /// The inboxes of the access token hold as many bytes as they may.
+    /// The inboxes registered with the access token have reached their storage quota.
     #[error("the token's storage quota is used up")]
     ByteQuota = 11,
     /// The relay's operator hasn't allowed files.
@@ -211,7 +211,7 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// Every rejection.
+    /// All variants, in the order of their wire codes.
     pub const ALL: [Self; 15] = [
         Self::Malformed,
         Self::Unsupported,
@@ -230,7 +230,7 @@ impl Rejection {
         Self::TransferReleased,
     ];
 
-    /// The nearest code of a Push Session.
+    /// Returns the closest [`Refusal`], for use in a Push Session, which has fewer error codes.
     #[must_use]
     pub const fn refusal(self) -> Refusal {
         match self {

@@ -1,9 +1,7 @@
-//! Takes fields of fixed and stated length from the front of received bytes.
+//! A cursor that reads big-endian integers and byte strings from untrusted input.
 //!
-//! Every step answers `None` when too few bytes are left, so a decoder built on it can't read
-//! out of bounds and never has to slice.
+//! Every read returns `None` if too few bytes remain, so decoders need no bounds checks.
 
-/// Received bytes of which the front has been read.
 #[derive(Clone, Copy)]
 pub(crate) struct FieldReader<'a> {
     rest: &'a [u8],
@@ -38,7 +36,6 @@ impl<'a> FieldReader<'a> {
         self.array().map(u64::from_be_bytes)
     }
 
-    /// Everything that wasn't read yet.
     pub(crate) fn rest(self) -> &'a [u8] {
         self.rest
     }

@@ -1,10 +1,9 @@
-//! Frames: what a device and a relay say to each other inside a session.
+//! Frames: the messages that a device and a relay exchange inside a Noise session.
 //!
-//! Owns the only registry of frame types and refusal codes, and their encoding
-//! (`docs/wire/transport.md`). Each end of a session checks for itself which frame may come when
-//! and from whom.
+//! This module defines all frame types and refusal codes, and their encoding
+//! (`docs/wire/transport.md`). Each peer checks for itself which frames are allowed in which state.
 //!
-//! Invariant: one frame fills one Noise message exactly.
+//! Every Noise message contains exactly one frame.
 
 use core::fmt;
 
@@ -24,44 +23,44 @@ const DELIVER_ACK: u8 = 0x06;
 
 const BLOB_ID_BYTES: usize = 8;
 
-/// One frame. `Debug` prints its type and, of a refusal, the code.
+/// A message between a device and a relay. `Debug` prints only its type and any refusal code.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Frame<'a> {
-    /// Device to relay: store this Envelope for that Inbox.
+    /// Asks the relay to store an envelope in the recipient's inbox.
     Push {
-        /// The Inbox.
+        /// The recipient's public key, which identifies its inbox.
         recipient: NoisePublic,
-        /// The Envelope, which a relay never decodes.
+        /// The encoded envelope, which the relay treats as opaque bytes.
         envelope: &'a [u8],
     },
-    /// Relay to device: a waiting Blob.
+    /// Delivers a blob (a stored envelope) from the relay to its recipient.
     Deliver {
-        /// The relay's own number for the Blob, to be echoed.
+        /// The relay's id for the blob, which the device echoes in [`Frame::DeliverAck`].
         blob_id: u64,
-        /// The Envelope.
+        /// The encoded envelope.
         envelope: &'a [u8],
     },
-    /// Device to relay, and the relay's echo: the session lives.
+    /// A keep-alive, which the device sends and the relay echoes.
     Heartbeat,
-    /// Relay to device: the Push is stored durably.
+    /// Confirms to the device that the relay has stored the pushed envelope durably.
     Ack,
-    /// The last frame is refused.
+    /// Reports that the previous frame was refused, and why.
     Error(Refusal),
-    /// Device to relay: the Blob is dealt with and may be deleted.
+    /// Confirms to the relay that the device has processed a blob, so the relay may delete it.
     DeliverAck {
-        /// The number from the Deliver.
+        /// The id from the corresponding [`Frame::Deliver`].
         blob_id: u64,
     },
 }
 
 impl<'a> Frame<'a> {
-    /// The frame as bytes, before encryption.
+    /// Encodes the frame as plaintext bytes, using Sealpost's refusal codes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         self.encode_in(Dialect::Sealpost)
     }
 
-    /// The frame as bytes, with the refusal codes of `dialect`.
+    /// Encodes the frame, using the refusal codes of `dialect` (Sealpost or TrueSeal).
     #[must_use]
     pub fn encode_in(&self, dialect: Dialect) -> Vec<u8> {
         match self {
@@ -79,11 +78,11 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// Reads the frame that fills a decrypted Noise message.
+    /// Decodes a frame from a whole decrypted Noise message.
     ///
     /// # Errors
     ///
-    /// The frame is malformed; the session goes on.
+    /// Fails if the frame is malformed. The session remains usable.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, FrameError> {
         let mut fields = FieldReader::new(bytes);
         let (Some(tag), Some(declared)) = (fields.u8(), fields.u32()) else {
@@ -154,44 +153,42 @@ fn encode(tag: u8, head: &[u8], envelope: &[u8]) -> Vec<u8> {
     let body_bytes = head.len().saturating_add(envelope.len());
     let mut bytes = Vec::with_capacity(FRAME_HEADER_BYTES.saturating_add(body_bytes));
     bytes.push(tag);
-    // A body too long for its length field is too long for a Noise message as well, and
-    // sealing refuses it.
+    // Saturating is safe: such a body can't fit in a Noise message, so the `Sealer` rejects it.
     bytes.extend_from_slice(&u32::try_from(body_bytes).unwrap_or(u32::MAX).to_be_bytes());
     bytes.extend_from_slice(head);
     bytes.extend_from_slice(envelope);
     bytes
 }
 
-/// Why a decrypted message isn't a frame. A relay answers each of them with
-/// [`Refusal::Malformed`].
+/// The reason why a frame couldn't be decoded. A relay replies with [`Refusal::Malformed`].
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum FrameError {
-    /// Shorter than type and length.
+    /// The input is shorter than the frame header.
     #[error("a frame of {bytes} bytes is too short")]
     TooShort {
-        /// The bytes that there are.
+        /// The actual length in bytes.
         bytes: usize,
     },
-    /// The length field doesn't say what follows.
+    /// The length in the header doesn't match the length of the body.
     #[error("a frame announces {declared} bytes and brings {bytes}")]
     Length {
-        /// The length that the frame announces.
+        /// The body length declared in the header.
         declared: u32,
-        /// The bytes that follow.
+        /// The actual body length.
         bytes: usize,
     },
-    /// A type that isn't in the registry.
+    /// The frame type is unknown.
     #[error("frame type {tag} is unknown")]
     UnknownTag {
-        /// The type.
+        /// The frame's type byte.
         tag: u8,
     },
-    /// A body of a length that this type can't have.
+    /// The body's length is invalid for this frame type.
     #[error("a frame of type {tag} can't have a body of {bytes} bytes")]
     Body {
-        /// The type.
+        /// The frame's type byte.
         tag: u8,
-        /// The bytes of the body.
+        /// The length of the body in bytes.
         bytes: usize,
     },
 }
@@ -200,23 +197,23 @@ pub enum FrameError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Refusal {
-    /// The Envelope is above the relay's size limit.
+    /// The envelope exceeds the relay's size limit.
     TooLarge = 0x01,
-    /// The frame can't be understood or isn't allowed here.
+    /// The frame can't be decoded or isn't allowed in this session.
     Malformed = 0x02,
-    /// The Inbox is over its quota.
+    /// The recipient's inbox is over its quota.
     InboxFull = 0x11,
-    /// The Inbox receives too much at once.
+    /// Pushes to the recipient's inbox exceed the rate limit.
     RateLimited = 0x12,
-    /// The relay can't serve this now.
+    /// The relay is temporarily unable to handle the request.
     Unavailable = 0x13,
-    /// The relay failed; also what an unknown code is read as.
+    /// The relay had an internal error. Unknown codes also decode to this variant.
     InternalError = 0x14,
 }
 
 impl Refusal {
-    /// Reads the body of an Error frame of either dialect. What can't be understood must not
-    /// destroy anything, so it counts as temporary.
+    /// Decodes the body of an `Error` frame, accepting both Sealpost's and TrueSeal's codes. An
+    /// unknown code counts as temporary, so that it never makes the sender discard a message.
     #[must_use]
     pub fn from_body(body: &[u8]) -> Self {
         match body {
@@ -229,14 +226,14 @@ impl Refusal {
         }
     }
 
-    /// The byte on the wire.
+    /// Returns the refusal's wire code in the Sealpost dialect.
     #[must_use]
     pub const fn code(self) -> u8 {
         self as u8
     }
 
-    /// The byte on a connection of `dialect`. A TrueSeal client treats any code without bit 7 as
-    /// permanent, and deletes the message.
+    /// Returns the refusal's wire code in `dialect`. Temporary refusals need bit 7 set for a
+    /// TrueSeal client, which otherwise treats them as permanent and deletes the message.
     #[must_use]
     pub const fn code_in(self, dialect: Dialect) -> u8 {
         match (dialect, self) {
@@ -248,7 +245,7 @@ impl Refusal {
         }
     }
 
-    /// Whether trying again is pointless.
+    /// Returns whether the refusal is permanent, in which case the sender shouldn't retry.
     #[must_use]
     pub const fn is_permanent(self) -> bool {
         self.code() < 0x10

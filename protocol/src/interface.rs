@@ -1,14 +1,12 @@
-//! Which addresses of a computer other devices of its network can reach, and which of them say
-//! that it is in a network.
+//! Classifies this computer's network interfaces, which the caller supplies as a list.
 //!
-//! Owns the one rule by which a relay is announced, and by which its address is printed, drawn
-//! and put into invitations; and the one by which a network came or went. It is given the list
-//! of interfaces and reads none itself.
+//! The result determines which addresses a relay announces, displays and puts into invitations, and
+//! when the computer counts as having joined or left a network.
 //!
-//! Interfaces of containers, virtual machines, tunnels and private networks are left out, and
-//! so are point-to-point ones: an invitation that names one of them works nowhere else, and an
-//! announcement there tells people who aren't on this network. A user may choose a tunnel. And a tunnel or a modem may be
-//! the only way to a relay, so it counts as a network that this computer is in.
+//! Container, virtual machine, tunnel, VPN and point-to-point interfaces are not advertised.
+//! Devices on the local network can't reach them, and an announcement there would reach outsiders.
+//! The user may still choose a tunnel explicitly. Tunnels and modems do count as network
+//! connections, because one may be the only route to a relay.
 
 use core::cmp::Reverse;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};

@@ -1,12 +1,11 @@
-//! The invitation: a Relay Address and a pairing token in one link.
+//! Invitations: a relay address and a pairing token, joined by `#` into one link.
 //!
-//! Owns the link's grammar (`docs/wire/address.md`) and the repair of links that mail programs or
-//! people have mangled. It never connects anywhere: the user confirms the relay first.
+//! This module parses and formats links (`docs/wire/address.md`). It never opens a connection,
+//! because the user must confirm the relay first.
 //!
-//! A link is the address, a hash sign and the token. What is mended: white space, quotes,
-//! angle brackets and invisible format characters around it, line breaks inside it with the
-//! white space beside them, an upper case scheme, and one slash after host and port. Everything
-//! else is refused with the part named.
+//! The parser tolerates common damage from mail programs and copying: surrounding white space,
+//! quotes, angle brackets and invisible characters, wrapped lines, an upper-case scheme, and a
+//! slash after the host and port. Any other defect returns an error that names the invalid part.
 
 mod extraction;
 

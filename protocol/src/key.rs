@@ -1,10 +1,7 @@
-//! Device and relay keys: X25519 for Noise and Addressed Encryption, Ed25519 for signatures.
+//! Device and relay keys: X25519 for Noise and envelope encryption, Ed25519 for signatures.
 //!
-//! Owns the four key types and the pairs made of them. It never derives one key from another and
-//! never prints one.
-//!
-//! Invariants: a secret is wiped when dropped; `Debug` prints a fixed word; comparing secrets
-//! takes constant time.
+//! A device's two private keys are generated independently. Private keys are zeroized on drop and
+//! compared in constant time. The `Debug` output of every key is redacted.
 
 use ed25519_dalek::{Signer as _, SigningKey, VerifyingKey};
 use rand_core::{CryptoRng, RngCore};
@@ -15,8 +12,8 @@ use crate::base64url;
 use crate::limit::{KEY_BYTES, SIGNATURE_BYTES};
 use crate::secret::secret_bytes;
 
-/// The u-coordinates of the points of small order, the top bit cleared: with any private key
-/// they give a secret that everybody knows.
+/// The u-coordinates of Curve25519's low-order points, with the top bit cleared. Key agreement with
+/// one of them yields an all-zero shared secret, whatever the private key.
 const LOW_ORDER_POINTS: [[u8; KEY_BYTES]; 7] = [
     [0; KEY_BYTES],
     single(1, 0x00, 0x00),
@@ -42,7 +39,6 @@ const fn single(first: u8, middle: u8, last: u8) -> [u8; KEY_BYTES] {
     bytes
 }
 
-/// Implements what both public key types share.
 macro_rules! public_key {
     ($name:ident) => {
         opaque_bytes!($name, KEY_BYTES);
@@ -68,7 +64,7 @@ impl NoiseSecret {
         NoisePublic(PublicKey::from(&StaticSecret::from(self.0)).to_bytes())
     }
 
-    /// The secret shared with the holder of `theirs`, or `None` where everybody knows it.
+    /// Computes the X25519 shared secret. Returns `None` if `theirs` is a low-order point.
     pub(crate) fn agree(&self, theirs: &NoisePublic) -> Option<Zeroizing<[u8; KEY_BYTES]>> {
         let shared = StaticSecret::from(self.0).diffie_hellman(&PublicKey::from(theirs.0));
         shared
@@ -77,14 +73,14 @@ impl NoiseSecret {
     }
 }
 
-/// An X25519 public key: an Inbox on a relay, or a relay itself.
+/// An X25519 public key. It identifies either a relay or a device's inbox on a relay.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NoisePublic([u8; KEY_BYTES]);
 
 public_key!(NoisePublic);
 
 impl NoisePublic {
-    /// Whether this is one of the few keys that give no secrecy with any private key.
+    /// Returns whether this is a low-order point, for which every shared secret is all zeros.
     #[must_use]
     pub fn is_low_order(&self) -> bool {
         let mut masked = self.0;
@@ -109,7 +105,7 @@ impl SigningSecret {
         self.signer().public()
     }
 
-    /// Ready to sign: what costs as much as a signature is done once.
+    /// Expands the seed for signing. This costs as much as a signature, so reuse the result.
     pub(crate) fn signer(&self) -> Signer {
         Signer(SigningKey::from_bytes(&self.0))
     }
@@ -119,7 +115,7 @@ impl SigningSecret {
     }
 }
 
-/// A signing secret with its public key; it wipes itself when dropped.
+/// An Ed25519 private key with its precomputed public key. It is zeroized on drop.
 pub(crate) struct Signer(SigningKey);
 
 impl Signer {
@@ -132,7 +128,7 @@ impl Signer {
     }
 }
 
-/// An Ed25519 public key: who signed, and the source of a member's id.
+/// An Ed25519 public key. It verifies a device's signatures and identifies it as a group member.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SigningPublic([u8; KEY_BYTES]);
 
@@ -145,21 +141,21 @@ impl SigningPublic {
         MemberId(base64url::encode(&self.0))
     }
 
-    /// Whether this isn't a usable key: no point of the curve, or one of small order, under
-    /// which signatures can be made without a secret.
+    /// Returns whether the key must be rejected: it isn't the canonical encoding of a curve point,
+    /// or it has low order, which would let anyone forge signatures.
     #[must_use]
     pub fn is_weak(&self) -> bool {
         self.verifying_key().is_none_or(|key| key.is_weak())
     }
 
-    /// Verifies strictly: canonical point and scalar, no key of small order.
+    /// Verifies `signature` over `input`, rejecting non-canonical encodings and low-order keys.
     pub(crate) fn is_signed(&self, input: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
         let signature = ed25519_dalek::Signature::from_bytes(signature);
         self.verifying_key()
             .is_some_and(|key| key.verify_strict(input, &signature).is_ok())
     }
 
-    /// The point, if these 32 bytes are the one way to write it.
+    /// Parses the key. Returns `None` unless the bytes are the canonical encoding of a point.
     fn verifying_key(&self) -> Option<VerifyingKey> {
         let key = VerifyingKey::from_bytes(&self.0).ok()?;
         (key.to_edwards().compress().to_bytes() == self.0).then_some(key)
@@ -168,12 +164,12 @@ impl SigningPublic {
 
 /// The id of a member: the signing key as 43 characters of base64url.
 ///
-/// Opaque to the app. `Debug` prints a fixed word.
+/// Applications should treat it as opaque. Its `Debug` output is redacted.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MemberId(String);
 
 impl MemberId {
-    /// Reads an id that [`MemberId::as_str`] gave; any other text is refused.
+    /// Parses the output of [`MemberId::as_str`]. Returns `None` for any other string.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         base64url::decode::<KEY_BYTES>(text).map(|_| Self(text.to_owned()))
@@ -197,14 +193,14 @@ redacted_debug!(MemberId);
 /// Both private keys of a device.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeviceSecrets {
-    /// For Receive Sessions and for opening Envelopes.
+    /// The key that authenticates the device to its relay and decrypts envelopes.
     pub noise: NoiseSecret,
-    /// For signing Envelopes and manifests.
+    /// The key that signs envelopes and manifests.
     pub signing: SigningSecret,
 }
 
 impl DeviceSecrets {
-    /// Draws two unrelated secrets.
+    /// Generates two independent random keys.
     #[must_use]
     pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
         Self {
@@ -226,20 +222,20 @@ impl DeviceSecrets {
 /// Both public keys of a device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct DeviceKeys {
-    /// The device's Inbox and the target of Addressed Encryption.
+    /// The key to which envelopes are encrypted. It also identifies the device's inbox.
     pub noise: NoisePublic,
-    /// The key that the device signs with.
+    /// The key that verifies the device's signatures.
     pub signing: SigningPublic,
 }
 
 impl DeviceKeys {
-    /// Whether one of the two isn't a usable key.
+    /// Returns whether either key is invalid or has low order.
     #[must_use]
     pub fn are_weak(&self) -> bool {
         self.noise.is_low_order() || self.signing.is_weak()
     }
 
-    /// Noise key, then signing key.
+    /// Concatenates the Noise key and the signing key, in that order.
     pub(crate) fn to_bytes(self) -> [u8; 2 * KEY_BYTES] {
         let mut bytes = [0; 2 * KEY_BYTES];
         let (noise, signing) = bytes.split_at_mut(KEY_BYTES);
@@ -318,7 +314,7 @@ mod tests {
         identity[0] = 1;
         assert!(SigningPublic::from_bytes(identity).is_weak());
         assert!(!SigningSecret::from_bytes([0x22; 32]).public().is_weak());
-        // y = p + 3: a point of large order, written in another way than its own.
+        // y = p + 3 is a non-canonical encoding of a point of large order.
         let mut other_form = [0xff; 32];
         other_form[0] = 0xf0;
         other_form[31] = 0x7f;

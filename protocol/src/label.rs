@@ -1,4 +1,4 @@
-//! Every domain-separation label, each in this one place.
+//! All domain-separation labels of the protocol.
 //!
 //! A label precedes whatever is hashed, signed, keyed or authenticated, so that bytes made for one
 //! purpose never verify for another. Each ends in a zero byte that its text can't contain, which
@@ -6,110 +6,111 @@
 //! which Magic Wormhole defines. A label is never reused or changed; a new meaning gets a new text.
 //! The pages in `docs/wire/` show where each is used.
 
-/// In front of what an Envelope's signature covers.
+/// Prefixes the input to an envelope's signature.
 pub const ENVELOPE_SIGNATURE: &[u8] = b"trueseal-sync envelope signature v1\0";
 
-/// The HKDF info of Addressed Encryption.
+/// Prefixes the HKDF info that derives an envelope's encryption key.
 pub const ADDRESSED_ENCRYPTION: &[u8] = b"trueseal-sync addressed encryption v1\0";
 
-/// The associated data of an Envelope's ciphertext.
+/// Prefixes the associated data of an envelope's ciphertext.
 pub const ENVELOPE_AAD: &[u8] = b"trueseal-sync envelope aad v1\0";
 
-/// In front of author and sequence in a Message ID.
+/// Prefixes the author's key and the sequence number, which are hashed into a message id.
 pub const MESSAGE_ID: &[u8] = b"trueseal-message-id-v1\0";
 
-/// In front of what a pairing token's check covers.
+/// Prefixes the input to a pairing token's checksum.
 pub const PAIRING_TOKEN: &[u8] = b"trueseal-sync pairing token v1\0";
 
-/// In front of what the proof in a `Pair` covers.
+/// Prefixes the input to the proof that a joining device knows the pairing token.
 pub const PAIR_PROOF: &[u8] = b"trueseal-sync pair proof v1\0";
 
-/// The Argon2id password of the pairing words.
+/// Prefixes the Argon2id password that derives the words which users compare while pairing.
 pub const PAIRING_WORDS: &[u8] = b"trueseal-sync pairing words v1\0";
 
-/// In front of the secret in the Argon2id salt of the pairing words.
+/// Prefixes the pairing secret when the Argon2id salt for the pairing words is computed.
 pub const PAIRING_SALT: &[u8] = b"trueseal-sync pairing salt v1\0";
 
-/// In front of the pairing secret in the hash that names a refused invitation.
+/// Prefixes the pairing secret in the hash that identifies the invitation in a join refusal.
 pub const JOIN_REFUSAL: &[u8] = b"sealpost join refusal v1\0";
 
-/// In front of an author and an app id in the Message ID of a passed-on message.
+/// Prefixes the author's key and the app message id in the hash that derives the id of a message
+/// imported from another member's history.
 pub const PASSED_ON_ID: &[u8] = b"sealpost passed-on message id v1\0";
 
-/// In front of a mailbox and a nonce in the id of a message that is written on a phone.
+/// Prefixes the mailbox id and nonce that are hashed into the id of a message written on a phone.
 pub const PHONE_MESSAGE_ID: &[u8] = b"sealpost phone message id v1\0";
 
-/// In front of a token in the hash that a relay stores.
+/// Prefixes a token in the hash that a relay stores instead of the token.
 pub const TOKEN_HASH: &[u8] = b"sealpost token hash v1\0";
 
-/// In front of what a member token is derived from.
+/// Prefixes the HMAC input that derives a member token from an access token.
 pub const MEMBER_TOKEN: &[u8] = b"sealpost member token v1\0";
 
-/// In front of the three keys that a delivery token is derived from.
+/// Prefixes the relay's, recipient's and sender's keys in the HMAC that derives a delivery token.
 pub const DELIVERY_TOKEN: &[u8] = b"sealpost delivery token v1\0";
 
-/// In front of what the proof of an inbox key covers.
+/// Prefixes the input to the HMAC that proves possession of an inbox's private key.
 pub const INBOX_PROOF: &[u8] = b"sealpost inbox proof v1\0";
 
-/// What the access token of an embedded relay's owner is derived from.
+/// The HMAC input that derives the owner's access token from an embedded relay's private key.
 pub const OWNER_TOKEN: &[u8] = b"sealpost owner token v1\0";
 
-/// In front of both members' keys in a compare code.
+/// Prefixes two members' keys in the code that their users compare to verify each other.
 pub const COMPARE_CODE: &[u8] = b"trueseal-sync compare code v1\0";
 
-/// In front of what a manifest's signature covers.
+/// Prefixes the input to a manifest's signature.
 pub const MANIFEST_SIGNATURE: &[u8] = b"trueseal-sync manifest signature v1\0";
 
-/// In front of the signing input in a manifest's hash.
+/// Prefixes the input to a manifest's hash.
 pub const MANIFEST_HASH: &[u8] = b"trueseal-sync manifest hash v1\0";
 
-/// The salt under which everything of a link is derived: the protocol's name.
+/// The HKDF salt for a link's key derivations, which is the name of the link protocol.
 pub const LINK_SALT: &[u8] = b"paired-mailbox/1";
 
-/// The HKDF info of a link's mailbox id, in front of the link's id.
+/// Prefixes the link id in the HKDF info that derives the link's mailbox id.
 pub const LINK_MAILBOX_ID: &[u8] = b"mailbox-id\0";
 
-/// The HKDF info of a link's token, in front of the link's id.
+/// Prefixes the link id in the HKDF info that derives the token for the link's mailbox.
 pub const LINK_TOKEN: &[u8] = b"token\0";
 
-/// The HKDF info of the key of what A writes, in front of the link's id.
+/// Prefixes the link id in the HKDF info that derives the key for messages from device A to B.
 pub const LINK_KEY_A_TO_B: &[u8] = b"key a2b\0";
 
-/// The HKDF info of the key of what B writes, in front of the link's id.
+/// Prefixes the link id in the HKDF info that derives the key for messages from device B to A.
 pub const LINK_KEY_B_TO_A: &[u8] = b"key b2a\0";
 
-/// In front of the associated data of a link's envelope.
+/// Prefixes the associated data of a link's envelope.
 pub const LINK_ENVELOPE: &[u8] = b"paired-mailbox/1 envelope\0";
 
-/// In front of the public key in a joiner's commitment.
+/// Prefixes the joining device's public key in the commitment that it sends while pairing a link.
 pub const LINK_COMMITMENT: &[u8] = b"paired-mailbox/1 commit\0";
 
-/// In front of a rotation's transcript.
+/// Prefixes the transcript of the key exchange that rotates a link's key.
 pub const LINK_ROTATION: &[u8] = b"paired-mailbox/1 rotate\0";
 
-/// The HKDF info of the key after a rotation, in front of the transcript.
+/// Prefixes the transcript in the HKDF info that derives a link's new key in a key rotation.
 pub const LINK_ROTATED_KEY: &[u8] = b"link-key\0";
 
-/// The HKDF info of the id after a rotation, in front of the transcript.
+/// Prefixes the transcript in the HKDF info that derives a link's new id in a key rotation.
 pub const LINK_ROTATED_ID: &[u8] = b"link-id\0";
 
-/// The HKDF info of the six digits, in front of the transcript.
+/// Prefixes the transcript in the HKDF info that derives the six digits which users compare.
 pub const LINK_DIGITS: &[u8] = b"sas\0";
 
-/// The HKDF info of the key that confirms a `welcome`, in front of the transcript.
+/// Prefixes the transcript in the HKDF info for the key that authenticates a `welcome` message.
 pub const LINK_CONFIRMATION_KEY: &[u8] = b"confirm\0";
 
-/// In front of what a `welcome`'s confirmation covers.
+/// Prefixes the input to the key confirmation in a link pairing's `welcome` message.
 pub const LINK_WELCOME: &[u8] = b"paired-mailbox/1 welcome\0";
 
-/// In front of side and phase in the HKDF info of a message's key: as every magic-wormhole
-/// client has it, and so without a zero byte.
+/// Prefixes the side and phase in the HKDF info that derives a wormhole message's key. Magic
+/// Wormhole defines this label, so it has no trailing zero byte.
 pub const WORMHOLE_PHASE: &[u8] = b"wormhole:phase:";
 
-/// The HKDF info of a lasting wormhole's mailbox.
+/// The HKDF info that derives the mailbox id of a lasting (persistent) wormhole.
 pub const WORMHOLE_MAILBOX: &[u8] = b"sealpost wormhole mailbox v1\0";
 
-/// The HKDF info of a lasting wormhole's seed, from the key of the wormhole it begins with.
+/// The HKDF info that derives a lasting (persistent) wormhole's seed from the initial wormhole key.
 pub const WORMHOLE_SEED: &[u8] = b"sealpost wormhole seed v1\0";
 
 /// Derives an upload secret from a transfer's seed.
@@ -124,16 +125,16 @@ pub const TRANSFER_SIGNER: &[u8] = b"sealpost transfer signing key v1\0";
 /// Derives a transfer's id from its upload secret.
 pub const TRANSFER_ID: &[u8] = b"sealpost transfer id v1\0";
 
-/// In front of the transfer and the recipient in a release token.
+/// Prefixes the transfer id and the recipient's key in the HMAC that derives a release token.
 pub const TRANSFER_RELEASE: &[u8] = b"sealpost transfer release token v1\0";
 
-/// In front of the content key, in the key of a device's own records of a transfer.
+/// Prefixes the content key in the hash that derives the key for a transfer's local records.
 pub const TRANSFER_RECORD: &[u8] = b"sealpost transfer record v1\0";
 
-/// In front of the salt in a chunk's key.
+/// Prefixes a chunk's salt in the HMAC that derives the chunk's encryption key.
 pub const CHUNK_KEY: &[u8] = b"sealpost transfer chunk key v1\0";
 
-/// In front of what a chunk's signature covers.
+/// Prefixes the input to a chunk's signature.
 pub const CHUNK_SIGNATURE: &[u8] = b"sealpost transfer chunk signature v1\0";
 
 #[cfg(test)]

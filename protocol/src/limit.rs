@@ -1,7 +1,7 @@
-//! Every number of the protocol, each in this one place.
+//! The protocol's versions, default ports, size limits and timeouts.
 //!
-//! Owns the constants that more than one program has to agree on. Settings that concern one side
-//! only are defined there: quotas in the relay, retry and timer values in the engine.
+//! These are the constants that more than one program has to agree on. Settings that affect only
+//! one side are defined there: quotas in the relay, and retry delays and timers in the engine.
 
 /// The version of the Device-to-Relay protocol that this build speaks.
 pub const TRANSPORT_VERSION: u16 = 1;
@@ -18,41 +18,40 @@ pub const PUSH_PORT: u16 = 7701;
 /// The port of a relay's health endpoint.
 pub const HEALTH_PORT: u16 = 7702;
 
-/// The port of a relay's web door.
+/// The default port of a relay's HTTP and WebSocket endpoints.
 pub const WEB_PORT: u16 = 7703;
 
-/// The path of the web port that carries what the receive port does, inside a WebSocket.
+/// The URL path on the web port that tunnels a Receive Session over a WebSocket.
 pub const RECEIVE_SESSION_PATH: &str = "/v1/sessions/receive";
 
-/// The same for the push port.
+/// The URL path on the web port that tunnels a Push Session over a WebSocket.
 pub const PUSH_SESSION_PATH: &str = "/v1/sessions/push";
 
-/// The largest message of a WebSocket that carries a byte stream.
+/// The maximum size of a WebSocket message when the WebSocket tunnels a byte stream.
 pub const STREAM_MESSAGE_BYTES_MAX: usize = 65_536;
 
-/// The longest body of one message: the Protocol Size Limit.
+/// The maximum size of a message body, also called the Protocol Size Limit.
 pub const BODY_BYTES_MAX: usize = 61_440;
 
-/// The lowest body limit that an operator may set; it keeps every manifest deliverable.
+/// The lowest body size limit that a relay's operator may set. The largest manifest still fits.
 pub const BODY_BYTES_LIMIT_MIN: usize = 8_192;
 
-/// The longest Noise message, set by its two-byte length.
+/// The maximum size of a Noise message, which follows from its two-byte length prefix.
 pub const NOISE_MESSAGE_BYTES_MAX: usize = 65_535;
 
-/// The authentication tag at the end of every encrypted Noise message and of every Envelope's
-/// ciphertext.
+/// The size of the authentication tag that ends every Noise and envelope ciphertext.
 pub const TAG_BYTES: usize = 16;
 
-/// The type and length in front of every frame body.
+/// The size of a frame's header: one type byte and a four-byte length.
 pub const FRAME_HEADER_BYTES: usize = 5;
 
-/// The longest frame: a Noise message without its tag.
+/// The maximum size of a frame, which must fit in a Noise message with the authentication tag.
 pub const FRAME_BYTES_MAX: usize = NOISE_MESSAGE_BYTES_MAX - TAG_BYTES;
 
-/// The longest Envelope that fits a Push frame.
+/// The maximum size of an encoded envelope, which must fit in a `Push` frame.
 pub const ENVELOPE_BYTES_MAX: usize = FRAME_BYTES_MAX - FRAME_HEADER_BYTES - KEY_BYTES;
 
-/// What an Envelope may be longer than its body: 208 bytes, and eight parents of 32 bytes.
+/// The maximum size that an envelope adds to its body: 208 bytes, plus up to eight parent hashes.
 pub const ENVELOPE_OVERHEAD_BYTES_MAX: usize = 208 + PARENTS_MAX * HASH_BYTES;
 
 /// Bytes of a public key, a private key or a seed.
@@ -64,47 +63,48 @@ pub const HASH_BYTES: usize = 32;
 /// Bytes of an Ed25519 signature.
 pub const SIGNATURE_BYTES: usize = 64;
 
-/// The most parent hashes that a received Envelope may carry. None is ever sent.
+/// The maximum number of parent hashes in an envelope. The field is reserved and always sent empty.
 pub const PARENTS_MAX: usize = 8;
 
-/// The most members of one group, the own device included.
+/// The maximum number of members in a group, including this device.
 pub const GROUP_MEMBERS_MAX: usize = 32;
 
-/// The most keys or delivery tokens in one extension request. Concurrent admissions can take a
-/// group above [`GROUP_MEMBERS_MAX`] for a while.
+/// The maximum number of keys or delivery tokens in an extension request. It leaves headroom
+/// because devices that join concurrently can briefly take a group above [`GROUP_MEMBERS_MAX`].
 pub const EXTENSION_KEYS_MAX: usize = 2 * GROUP_MEMBERS_MAX;
 
 /// The longest device name, in bytes of UTF-8.
 pub const NAME_BYTES_MAX: usize = 64;
 
-/// The most combining marks in a row that a name keeps.
+/// The maximum number of consecutive Unicode combining marks in a sanitised name.
 pub const NAME_MARKS_MAX: usize = 4;
 
-/// The longest TXT record of an announced relay that is looked at.
+/// The maximum size of the TXT record in a relay's mDNS announcement.
 pub const ANNOUNCEMENT_BYTES_MAX: usize = 1_024;
 
-/// The highest sequence and the highest timestamp: the largest integer a database column holds.
+/// The maximum sequence number and timestamp, which is the largest integer that SQLite can store.
 pub const SEQUENCE_MAX: u64 = i64::MAX.unsigned_abs();
 
-/// The highest manifest version; one number space with sequences, for the same reason.
+/// The maximum manifest version, which is the largest integer that SQLite can store.
 pub const MANIFEST_VERSION_MAX: u64 = SEQUENCE_MAX;
 
-/// The most Blobs of a newer End-to-End Version that a device leaves on its relay.
+/// The maximum number of envelopes with a newer protocol version that a device leaves on its relay,
+/// to be read after an upgrade.
 pub const HELD_BLOBS_MAX: usize = 100;
 
-/// How often a message handler is tried, the first time included.
+/// The maximum number of times that the handler is called for a message, including the first call.
 pub const HANDLER_ATTEMPTS_MAX: u32 = 5;
 
-/// The most malformed frames in one session before it is closed.
+/// The number of malformed frames after which a relay closes the session.
 pub const MALFORMED_FRAMES_MAX: u32 = 16;
 
-/// Random bytes that identify one application message.
+/// The size of an application message's random id.
 pub const APP_MESSAGE_ID_BYTES: usize = 16;
 
-/// The most phones that a member lists in its device info.
+/// The maximum number of paired phones that a member lists in its `DeviceInfo` message.
 pub const DEVICE_INFO_PHONES_MAX: usize = 32;
 
-/// The longest text of one application message: the body without its id and its headers.
+/// The maximum size of a message's text: the body limit minus the id and the protobuf headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 
 /// The longest reaction. The longest emoji of Unicode 16 has 35 bytes.
@@ -116,13 +116,13 @@ pub const LIFETIME_S_MIN: u32 = 5;
 /// The longest lifetime of a disappearing message, in seconds.
 pub const LIFETIME_S_MAX: u32 = 365 * 24 * 60 * 60;
 
-/// How many ranges a receipt names.
+/// The maximum number of message ranges that one receipt acknowledges.
 pub const RECEIPT_RANGES_MAX: usize = 128;
 
-/// How many messages one history notice lists.
+/// The maximum number of messages that one `HistoryNotice` lists.
 pub const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;
 
-/// How many messages are passed on to a new device.
+/// The maximum number of earlier messages that are shared with a newly admitted device.
 pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
 
 /// The version of a link's envelopes that this build writes and reads.
@@ -131,103 +131,103 @@ pub const LINK_ENVELOPE_VERSION: u8 = 1;
 /// Bytes of a link's id, of a mailbox's id and of a payload's id.
 pub const LINK_ID_BYTES: usize = 16;
 
-/// Envelopes that a relay keeps in one direction of a mailbox.
+/// The number of envelopes that a relay stores for each direction of a link's mailbox.
 pub const LINK_SLOTS: usize = 64;
 
-/// The most envelopes in one page.
+/// The maximum number of envelopes that a relay returns for one read of a link's mailbox.
 pub const LINK_PAGE_ENVELOPES_MAX: usize = 16;
 
 /// A link's payload is padded to a multiple of this.
 pub const LINK_PADDING_BYTES: usize = 256;
 
-/// The shortest envelope of a link: one padding unit and 50 bytes around it.
+/// The minimum size of a link envelope: one padding block, plus 50 bytes of header and tag.
 pub const LINK_ENVELOPE_BYTES_MIN: usize = LINK_PADDING_BYTES + 50;
 
-/// The longest envelope of a link that a relay takes.
+/// The maximum size of a link envelope that a relay accepts.
 pub const LINK_ENVELOPE_BYTES_MAX: usize = 65_536;
 
-/// The longest payload of an envelope: 255 padding units without the byte that ends it.
+/// The maximum size of a link payload: 255 padding blocks, minus the byte that marks its end.
 pub const LINK_PAYLOAD_BYTES_MAX: usize = 255 * LINK_PADDING_BYTES - 1;
 
-/// The longest header of a payload.
+/// The maximum size of the JSON header in a link payload.
 pub const LINK_HEADER_BYTES_MAX: usize = 2_048;
 
-/// The longest body of a payload that the Link takes; leaves room for any header.
+/// The maximum size of the body in a link payload. It leaves room for the largest header.
 pub const LINK_BODY_BYTES_MAX: usize = BODY_BYTES_MAX;
 
-/// The longest collapse key.
+/// The maximum size of a collapse key. A state update replaces an unsent one with the same key.
 pub const LINK_COLLAPSE_BYTES_MAX: usize = 128;
 
-/// The highest sequence of a link: what JavaScript counts exactly.
+/// The maximum sequence number of a link, which is JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub const LINK_SEQUENCE_MAX: u64 = (1 << 53) - 1;
 
-/// A relay that reports a last sequence above this is misbehaving.
+/// The highest value that a device accepts when a relay reports a mailbox's last sequence number.
 pub const LINK_LAST_MAX: u64 = 1 << 52;
 
-/// How far a sequence may lie above the last one of its direction.
+/// The largest step between consecutive sequence numbers that a relay accepts in a link's mailbox.
 pub const LINK_JUMP_MAX: u64 = 1 << 24;
 
 /// The longest name in a pairing code, in characters.
 pub const LINK_CODE_NAME_CHARS_MAX: usize = 24;
 
-/// The longest frame to or from a mailbox server.
+/// The maximum size of a frame exchanged with a Magic Wormhole mailbox server.
 pub const WORMHOLE_FRAME_BYTES_MAX: usize = 4 << 20;
 
-/// The longest app id, side, phase, mailbox id or message id.
+/// The maximum size of Magic Wormhole's app id, side, phase, mailbox id and message id strings.
 pub const WORMHOLE_STRING_BYTES_MAX: usize = 256;
 
-/// The most digits of a nameplate.
+/// The maximum number of digits in a nameplate, the number at the start of a wormhole code.
 pub const WORMHOLE_NAMEPLATE_DIGITS_MAX: usize = 40;
 
-/// The highest number of a message: what JavaScript counts exactly.
+/// The maximum sequence number of a wormhole message: JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub const WORMHOLE_SEQNUM_MAX: u64 = (1 << 53) - 1;
 
-/// The random bytes in front of a sealed message.
+/// The size of the random nonce that precedes an encrypted wormhole message.
 pub const WORMHOLE_NONCE_BYTES: usize = 24;
 
-/// Words of a code that pairs two devices, and of one that hands a text over.
+/// The number of words in a wormhole code, whether it pairs two devices or transfers a text.
 pub const WORMHOLE_CODE_WORDS: usize = 3;
 
-/// A sealed chunk of a transfer. Only the last one is shorter.
+/// The size of an encrypted chunk of a file transfer. Only the last chunk may be shorter.
 pub const CHUNK_BYTES: usize = 1 << 20;
 
-/// The random salt in front of a chunk.
+/// The size of the random salt at the start of an encrypted chunk.
 pub const CHUNK_SALT_BYTES: usize = 16;
 
-/// What sealing adds to a chunk: salt, tag and signature.
+/// The size that encryption adds to a chunk: the salt, the authentication tag and the signature.
 pub const CHUNK_OVERHEAD_BYTES: usize = CHUNK_SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
 
-/// The part of a transfer's stream that one chunk carries.
+/// The number of plaintext bytes in a full chunk.
 pub const CHUNK_STREAM_BYTES: usize = CHUNK_BYTES - CHUNK_OVERHEAD_BYTES;
 
-/// How many chunks may be on their way and not yet durable. A crash repeats at most these.
+/// The maximum number of chunks sent but not yet durable. Only these are resent after a crash.
 pub const CHUNKS_IN_FLIGHT_MAX: u32 = 12;
 
-/// The contents of all files of one transfer.
+/// The maximum total size of the files in one transfer.
 pub const TRANSFER_BYTES_MAX: u64 = 64 << 30;
 
-/// The files and folders of one transfer.
+/// The maximum number of files and folders in one transfer.
 pub const TRANSFER_ENTRIES_MAX: usize = 100_000;
 
 /// How deeply the folders of a transfer may be nested.
 pub const TRANSFER_DEPTH_MAX: usize = 100;
 
-/// An encoded listing.
+/// The maximum encoded size of a transfer's list of files and folders.
 pub const LISTING_BYTES_MAX: usize = 16 << 20;
 
-/// A name in a listing: 255 characters of any size.
+/// The maximum size of a file name in a listing, enough for 255 four-byte UTF-8 characters.
 pub const ENTRY_NAME_BYTES_MAX: usize = 1_020;
 
-/// A file name that every common file system accepts.
+/// The maximum size of a saved file's name, chosen so that every common file system accepts it.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
 
-/// How many top-level items a file offer names.
+/// The maximum number of top-level files and folders that a file offer lists by name.
 pub const OFFER_ITEMS_MAX: usize = 64;
 
-/// The caption of a file offer.
+/// The maximum size of a file offer's caption.
 pub const CAPTION_BYTES_MAX: usize = 8 * 1024;
 
-/// The JPEG in a file offer.
+/// The maximum size of a file offer's JPEG thumbnail.
 pub const THUMBNAIL_BYTES_MAX: usize = 16 * 1024;
 
 const SECOND_MS: u64 = 1_000;
@@ -236,10 +236,10 @@ const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;
 /// How long a `Sync` message stays in the outbox before it counts as failed.
 pub const OUTBOX_LIFE_MS: u64 = 30 * DAY_MS;
 
-/// How old a message may be by the receiver's clock.
+/// The maximum age of a message that a recipient accepts, measured by the recipient's clock.
 pub const REPLAY_WINDOW_MS: u64 = 60 * DAY_MS;
 
-/// The longest, and the usual, time that a relay keeps a Blob.
+/// The default and maximum time for which a relay stores an undelivered envelope.
 pub const RELAY_LIFE_MS_MAX: u64 = 30 * DAY_MS;
 
 /// How long a relay keeps a transfer unless its operator chooses otherwise.
@@ -254,16 +254,16 @@ pub const HEARTBEAT_INTERVAL_MS: u64 = 25 * SECOND_MS;
 /// How long a Receive Session may be silent before either side closes it.
 pub const RECEIVE_IDLE_MS: u64 = 75 * SECOND_MS;
 
-/// The deadline for prefix and handshake on both ports.
+/// The timeout for the version prefix and the Noise handshake, on the push and receive ports.
 pub const HANDSHAKE_MS: u64 = 10 * SECOND_MS;
 
-/// The total life of a Push Session, from accept to close.
+/// The maximum duration of a Push Session, measured from accepting the connection.
 pub const PUSH_SESSION_MS: u64 = 30 * SECOND_MS;
 
-/// How long a mailbox lives after its latest stored envelope or claim.
+/// The time after which a link's mailbox expires. Storing an envelope or claiming it renews it.
 pub const LINK_MAILBOX_LIFE_MS: u64 = 30 * DAY_MS;
 
-/// How long a pairing code is valid, and a pairing may take.
+/// How long a link's pairing code is valid, which also limits the duration of the pairing.
 pub const LINK_PAIRING_MS: u64 = 5 * 60 * SECOND_MS;
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
-//! The identifier of one message of one author.
+//! Message ids, which are derived from the author's key and the message's sequence number.
 //!
-//! Owns its derivation and text form (`docs/wire/envelope.md`). Both inputs come from inside the
-//! ciphertext, so a relay can't choose them. Apps compare the text and never parse it.
+//! Both inputs are inside the ciphertext, so a relay can't choose them (`docs/wire/envelope.md`).
+//! Applications should treat the text form as opaque, and only compare it for equality.
 
 use sha2::{Digest as _, Sha256};
 
@@ -11,7 +11,7 @@ use crate::{base64url, label};
 
 const TEXT_PREFIX: &str = "tsm1_";
 
-/// Identifies one message; the same on every device. `Debug` prints a fixed word.
+/// A message's identifier, which is the same on every device. Its `Debug` output is redacted.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageId([u8; HASH_BYTES]);
 
@@ -32,7 +32,7 @@ impl MessageId {
         format!("{TEXT_PREFIX}{}", base64url::encode(&self.0))
     }
 
-    /// Reads a text that [`MessageId::to_text`] gave; any other is refused.
+    /// Parses the output of [`MessageId::to_text`]. Returns `None` for any other string.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         base64url::decode(text.strip_prefix(TEXT_PREFIX)?).map(Self)

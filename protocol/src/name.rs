@@ -1,12 +1,11 @@
 //! Device names that are safe to show.
 //!
-//! Owns the cleaning of untrusted names and the two-word name derived from a signing key. A name is
-//! only a label and proves nothing.
+//! This module sanitises untrusted names, and derives a two-word fallback name from a signing key.
+//! A name is only a label and doesn't authenticate a device.
 //!
-//! Invariants of a [`DeviceName`]: 1 to 64 bytes of UTF-8 in normal form C; no control,
-//! format, private or unassigned character and no invisible filler; no white space at an end
-//! and never two spaces in a row; at most four combining marks in a row and none in front;
-//! something to see.
+//! A [`DeviceName`] is 1 to 64 bytes of NFC-normalised UTF-8 with at least one visible character.
+//! It has no control, format, private-use, unassigned or filler characters, and no leading,
+//! trailing or repeated spaces. Combining marks never come first, and at most four are consecutive.
 
 mod words;
 

@@ -1,4 +1,4 @@
-//! What public keys, hashes and identifiers have in common.
+//! A macro for the methods shared by byte-array newtypes such as public keys, hashes and ids.
 
 /// Implements conversion from and to bytes, and a `Debug` that hides them, for a type
 /// `struct Name([u8; LENGTH])`.

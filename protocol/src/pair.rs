@@ -1,7 +1,7 @@
-//! The body of a `Pair` message: a joiner's keys and name, with proof that it saw the token.
+//! The body of a `Pair` message: a joining device's keys and name, and proof that it has the token.
 //!
-//! Owns the body's encoding and the proof (`docs/wire/pairing.md`). The caller checks that a
-//! pairing window is open and that the Envelope's author is the signing key in the body.
+//! See `docs/wire/pairing.md` for the encoding and the proof. The caller must check that pairing is
+//! open, and that the envelope was signed with the signing key in the body.
 
 use hmac::digest::generic_array::GenericArray;
 use hmac::{Hmac, Mac as _};

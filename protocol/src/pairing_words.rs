@@ -1,8 +1,8 @@
-//! The four words that both sides of a pairing compare, and the code that members compare.
+//! The four words that users compare while pairing, and the code that verifies a member later.
 //!
-//! Owns both derivations (`docs/wire/pairing.md`). The words protect against a man in the middle
-//! who has seen the token and substitutes their own keys. The derivation is deliberately slow,
-//! because such an attacker could otherwise try keys offline until the words match.
+//! `docs/wire/pairing.md` specifies both. The words protect against a man in the middle who has
+//! seen the token and substitutes their own keys. Their derivation is deliberately slow, because
+//! such an attacker could otherwise try keys offline until the words match.
 
 mod list;
 

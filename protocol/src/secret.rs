@@ -1,7 +1,6 @@
-//! What every secret of 32 bytes has in common: private keys and pairing secrets.
+//! A macro for the methods shared by 32-byte secrets, such as private keys and pairing secrets.
 //!
-//! Invariants: a secret is wiped when dropped, `Debug` prints its type's name and nothing else,
-//! comparing takes constant time.
+//! A secret is zeroized on drop and compared in constant time. `Debug` prints only its type name.
 
 /// Implements what every secret of 32 bytes shares, for a type `struct Name([u8; KEY_BYTES])`.
 macro_rules! secret_bytes {

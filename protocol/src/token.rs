@@ -1,11 +1,9 @@
-//! The pairing token: the admitter's keys and a single-use secret, carried out of band.
+//! The pairing token: the inviting device's keys and a single-use secret, shared out of band.
 //!
-//! Owns the token's text form (`docs/wire/pairing.md`) and the secret's type. A token names no
-//! relay (see [`crate::invitation`]) and has no expiry time: it is valid for as long as its pairing
-//! window is open.
+//! `docs/wire/pairing.md` specifies its text form. A token contains neither a relay address (see
+//! [`crate::invitation`]) nor an expiry time. It is valid until the inviting device closes pairing.
 //!
-//! Invariants: the keys of a token are usable ones; the secret is wiped when dropped; neither
-//! type prints anything of itself.
+//! A token never contains weak keys. Its secret is zeroized on drop and redacted in `Debug` output.
 
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;

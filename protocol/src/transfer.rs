@@ -1,8 +1,8 @@
 //! File transfers (`docs/wire/files.md`).
 //!
-//! A transfer is one stream: a [`Listing`], the files' contents end to end, and padding. The
-//! stream is cut into chunks, which are sealed one by one and stored on a relay once for all
-//! recipients. A [`FileOffer`] gives the members what they need to fetch and open them.
+//! A transfer is one byte stream: a [`Listing`], the concatenated file contents, and padding. The
+//! stream is split into chunks, which are sealed (encrypted and signed) individually and stored on
+//! a relay once for all recipients. A [`FileOffer`] gives the members the transfer's id and keys.
 
 mod chunk;
 mod file_name;

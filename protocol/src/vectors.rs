@@ -1,5 +1,4 @@
-//! For tests: the golden vectors of `tests/vectors/trueseal.json`, and what is made of their
-//! inputs.
+//! Loads the test vectors in `tests/vectors/trueseal.json`, and builds fixtures from their inputs.
 
 use rand_core::{CryptoRng, RngCore};
 use serde_json::Value;

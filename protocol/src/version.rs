@@ -1,7 +1,7 @@
-//! The version prefix in front of every handshake, and a relay's answer to one it can't serve.
+//! The version prefix that precedes every handshake, and a relay's "unsupported version" reply.
 //!
-//! Owns those bytes (`docs/wire/transport.md`). The reply isn't authenticated and anyone on the
-//! path can forge it, so it may only affect what is shown and how often the device retries.
+//! See `docs/wire/transport.md`. The reply isn't authenticated and anyone on the network path can
+//! forge it, so it may only affect the displayed status and how often the device retries.
 
 use thiserror::Error;
 

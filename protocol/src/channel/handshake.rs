@@ -1,4 +1,4 @@
-//! Both handshakes, each state its own type.
+//! The Noise handshakes of push and receive sessions, with one type for each state.
 
 use rand_core::{CryptoRng, RngCore};
 use snow::HandshakeState;
@@ -11,15 +11,15 @@ use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{KEY_BYTES, NOISE_MESSAGE_BYTES_MAX};
 use crate::version::{PREFIX, Prefix};
 
-/// The first message of a Push Session.
+/// The size of the first handshake message of a Push Session, sent by the device.
 pub const PUSH_HELLO_BYTES: usize = 48;
-/// The second message of a Push Session.
+/// The size of the second handshake message of a Push Session, sent by the relay.
 pub const PUSH_REPLY_BYTES: usize = 48;
-/// The first message of a Receive Session.
+/// The size of the first handshake message of a Receive Session, sent by the device.
 pub const RECEIVE_HELLO_BYTES: usize = 32;
-/// The second message of a Receive Session.
+/// The size of the second handshake message of a Receive Session, sent by the relay.
 pub const RECEIVE_REPLY_BYTES: usize = 96;
-/// The third message of a Receive Session.
+/// The size of the third handshake message of a Receive Session, sent by the device.
 pub const RECEIVE_FINISH_BYTES: usize = 64;
 
 const HANDSHAKE_BYTES_MAX: usize = RECEIVE_REPLY_BYTES;
@@ -28,24 +28,24 @@ const LENGTH_BYTES: usize = 2;
 /// Why a handshake failed. The connection is closed in every case.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum HandshakeError {
-    /// The peer isn't the relay whose key the address names.
+    /// The peer's static key differs from the key in the relay's address.
     #[error("the relay has another key")]
     WrongRelayKey,
-    /// A message has another length than this one always has.
+    /// A handshake message doesn't have the fixed length that this step requires.
     #[error("a handshake message has {bytes} bytes, not {expected}")]
     Length {
-        /// The bytes that it has.
+        /// The actual length in bytes.
         bytes: usize,
-        /// The bytes that it must have.
+        /// The expected length in bytes.
         expected: usize,
     },
-    /// A message can't be decrypted: another key, another version or another protocol.
+    /// A message failed to decrypt, so the peer uses a different key, version or protocol.
     #[error("a handshake message can't be decrypted")]
     Decryption,
-    /// A key gives no security.
+    /// A public key is a low-order point, so anyone could compute the shared secret.
     #[error("a handshake uses an unusable key")]
     WeakKey,
-    /// The Noise state refuses what always works.
+    /// The Noise library returned an unexpected error, which indicates a bug.
     #[error("the handshake state is wrong")]
     State,
 }
@@ -62,11 +62,11 @@ impl From<snow::Error> for HandshakeError {
     }
 }
 
-/// Starts a Push Session: the version prefix and the first message, for one write.
+/// Starts a Push Session. The returned bytes are the version prefix and first handshake message.
 ///
 /// # Errors
 ///
-/// The relay's key is unusable.
+/// Fails if the relay's key is a low-order point.
 pub fn push_start(
     relay: &NoisePublic,
     rng: &mut (impl RngCore + CryptoRng),
@@ -75,12 +75,11 @@ pub fn push_start(
     Ok((expect, [&PREFIX, hello.as_slice()].concat()))
 }
 
-/// Starts a Push Session or an extension session: the first message, to be written after
-/// `prefix`.
+/// Starts a push or extension session. The caller writes `prefix`, then the returned bytes.
 ///
 /// # Errors
 ///
-/// The relay's key is unusable.
+/// Fails if the relay's key is a low-order point.
 pub fn push_start_with(
     prefix: Prefix,
     relay: &NoisePublic,
@@ -102,22 +101,22 @@ pub struct ExpectPushReply {
 }
 
 impl ExpectPushReply {
-    /// Finishes the handshake.
+    /// Processes the relay's reply and completes the handshake.
     ///
     /// # Errors
     ///
-    /// The answer isn't that of the relay whose key was given.
+    /// Fails if the reply is malformed or doesn't come from the expected relay.
     pub fn handle_reply(mut self, message: &[u8]) -> Result<Channel, HandshakeError> {
         read(&mut self.state, message, PUSH_REPLY_BYTES)?;
         Channel::new(self.state, self.prefix)
     }
 }
 
-/// Starts a Receive Session: the version prefix and the first message, for one write.
+/// Starts a Receive Session. The returned bytes are the version prefix and first handshake message.
 ///
 /// # Errors
 ///
-/// The relay's key is unusable.
+/// Fails if the relay's key is a low-order point.
 pub fn receive_start(
     device: &NoiseSecret,
     relay: &NoisePublic,
@@ -127,11 +126,11 @@ pub fn receive_start(
     Ok((expect, [&PREFIX, hello.as_slice()].concat()))
 }
 
-/// Starts a Receive Session: the first message, to be written after `prefix`.
+/// Starts a Receive Session. The caller writes `prefix`, then the returned handshake message.
 ///
 /// # Errors
 ///
-/// The relay's key is unusable.
+/// Fails if the relay's key is a low-order point.
 pub fn receive_start_with(
     prefix: Prefix,
     device: &NoiseSecret,
@@ -162,11 +161,12 @@ pub struct ExpectReceiveReply {
 }
 
 impl ExpectReceiveReply {
-    /// Compares the relay's key and only then makes the message that shows the device's.
+    /// Verifies the relay's key, then returns the channel and the final handshake message. That
+    /// message reveals the device's key, so it is never produced for the wrong relay.
     ///
     /// # Errors
     ///
-    /// The answer isn't that of the relay whose key was given.
+    /// Fails if the reply is malformed or doesn't come from the expected relay.
     pub fn handle_reply(mut self, message: &[u8]) -> Result<(Channel, Vec<u8>), HandshakeError> {
         read(&mut self.state, message, RECEIVE_REPLY_BYTES)?;
         let theirs = remote_key(&self.state)?;
@@ -186,11 +186,11 @@ pub struct ExpectPushHello {
 }
 
 impl ExpectPushHello {
-    /// Waits for a device.
+    /// Creates the relay's handshake state for a device that has sent Sealpost's version prefix.
     ///
     /// # Errors
     ///
-    /// None that can occur; the Noise state says so at run time only.
+    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
     pub fn new(
         relay: &NoiseSecret,
         rng: &mut (impl RngCore + CryptoRng),
@@ -198,11 +198,11 @@ impl ExpectPushHello {
         Self::with_prefix(Prefix::SEALPOST, relay, rng)
     }
 
-    /// Waits for a device that has sent `prefix`.
+    /// Creates the relay's handshake state for a device that has sent the version prefix `prefix`.
     ///
     /// # Errors
     ///
-    /// As [`Self::new`].
+    /// See [`Self::new`].
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
@@ -214,11 +214,11 @@ impl ExpectPushHello {
         Ok(Self { state, prefix })
     }
 
-    /// Answers the first message and finishes the handshake.
+    /// Processes the device's first message. Returns the established channel and the reply to send.
     ///
     /// # Errors
     ///
-    /// The device meant another relay, or isn't one.
+    /// Fails if the message is malformed or was encrypted for a different relay key.
     pub fn handle_hello(mut self, message: &[u8]) -> Result<(Channel, Vec<u8>), HandshakeError> {
         read(&mut self.state, message, PUSH_HELLO_BYTES)?;
         let mut bytes = Vec::new();
@@ -234,11 +234,11 @@ pub struct ExpectReceiveHello {
 }
 
 impl ExpectReceiveHello {
-    /// Waits for a device.
+    /// Creates the relay's handshake state for a device that has sent Sealpost's version prefix.
     ///
     /// # Errors
     ///
-    /// None that can occur; the Noise state says so at run time only.
+    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
     pub fn new(
         relay: &NoiseSecret,
         rng: &mut (impl RngCore + CryptoRng),
@@ -246,11 +246,11 @@ impl ExpectReceiveHello {
         Self::with_prefix(Prefix::SEALPOST, relay, rng)
     }
 
-    /// Waits for a device that has sent `prefix`.
+    /// Creates the relay's handshake state for a device that has sent the version prefix `prefix`.
     ///
     /// # Errors
     ///
-    /// As [`Self::new`].
+    /// See [`Self::new`].
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
@@ -262,11 +262,11 @@ impl ExpectReceiveHello {
         Ok(Self { state, prefix })
     }
 
-    /// Answers the first message.
+    /// Processes the device's first message. Returns the next state and the reply to send.
     ///
     /// # Errors
     ///
-    /// The message isn't one.
+    /// Fails if the message has the wrong length or contains a low-order key.
     pub fn handle_hello(
         mut self,
         message: &[u8],
@@ -279,18 +279,18 @@ impl ExpectReceiveHello {
     }
 }
 
-/// A relay in a Receive Session, waiting to learn which device it is.
+/// A relay in a Receive Session, waiting for the final message, which identifies the device.
 pub struct ExpectReceiveFinish {
     state: HandshakeState,
     prefix: Prefix,
 }
 
 impl ExpectReceiveFinish {
-    /// Finishes the handshake; the key is the device's Inbox.
+    /// Completes the handshake. Returns the channel and the device's key, which names its inbox.
     ///
     /// # Errors
     ///
-    /// The device doesn't hold the key that it shows, or the key is unusable.
+    /// Fails if the device can't prove possession of its key, or the key is a low-order point.
     pub fn handle_finish(
         mut self,
         message: &[u8],
@@ -316,7 +316,7 @@ fn check_key(key: &NoisePublic) -> Result<(), HandshakeError> {
     }
 }
 
-/// Reads a message of a length that is known beforehand. Its payload is then empty.
+/// Processes a handshake message of exactly `expected` bytes, which leaves no room for a payload.
 fn read(state: &mut HandshakeState, message: &[u8], expected: usize) -> Result<(), HandshakeError> {
     if message.len() != expected {
         return Err(HandshakeError::Length {
@@ -329,7 +329,7 @@ fn read(state: &mut HandshakeState, message: &[u8], expected: usize) -> Result<(
     Ok(())
 }
 
-/// Appends the next message, its length in front.
+/// Appends the next handshake message to `out`, with its length prefix.
 fn write(state: &mut HandshakeState, out: &mut Vec<u8>) -> Result<(), HandshakeError> {
     let mut message = [0; HANDSHAKE_BYTES_MAX];
     let bytes = state.write_message(&[], &mut message)?;
@@ -339,7 +339,6 @@ fn write(state: &mut HandshakeState, out: &mut Vec<u8>) -> Result<(), HandshakeE
     Ok(())
 }
 
-/// The length in front of a Noise message.
 pub(super) fn length_prefix(bytes: usize) -> Option<[u8; LENGTH_BYTES]> {
     debug_assert!(
         bytes <= NOISE_MESSAGE_BYTES_MAX,

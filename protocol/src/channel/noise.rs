@@ -1,17 +1,14 @@
-//! What `snow` is given: the protocol names, the prologue, and primitives that take randomness
-//! from outside and wipe their keys.
+//! Configures `snow` with primitives that use the caller's RNG and zeroize their keys.
 //!
-//! X25519 and ChaCha20-Poly1305 are those of AWS-LC, because a relay spends most of a short
-//! session in the former; what AWS-LC allocates for a key it wipes before it frees it. BLAKE2s
-//! is the one that comes with `snow`. Nothing here draws randomness through AWS-LC.
+//! X25519 and ChaCha20-Poly1305 come from AWS-LC, because X25519 dominates a relay's CPU time in
+//! short sessions. AWS-LC zeroizes keys before freeing them, and its RNG is never used here.
+//! BLAKE2s is `snow`'s default implementation.
 //!
-//! Not wiped: what `snow` keeps beside the primitives during a handshake and drops as it is. That
-//! is the chaining key, of which both transport keys are made, the handshake hash, and copies on
-//! the stack of agreed secrets and of cipher keys. The long-lived and the ephemeral secret and the
-//! keys of a running session are wiped.
+//! The static, ephemeral and transport keys are zeroized, but `snow`'s own handshake state is not.
+//! That state includes the chaining key (from which both transport keys are derived), the handshake
+//! hash, and stack copies of shared secrets and cipher keys.
 //!
-//! Invariant: a side of a handshake draws its ephemeral key before it starts, and there is
-//! nothing else it could draw.
+//! A handshake's only randomness is its ephemeral key, which is generated before it starts.
 
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, PrivateKey, UnparsedPublicKey};
@@ -65,8 +62,7 @@ impl CryptoResolver for Resolver {
     }
 }
 
-/// Gives its bytes once. A side of a handshake needs one ephemeral key, and a second one must
-/// not be the same.
+/// An RNG that yields the pregenerated ephemeral key once and then fails, to prevent key reuse.
 struct DrawnBytes {
     bytes: Option<Zeroizing<[u8; KEY_BYTES]>>,
 }
@@ -82,14 +78,14 @@ impl Random for DrawnBytes {
     }
 }
 
-/// X25519 that holds its key for one handshake and refuses to agree on nothing.
+/// X25519 for one handshake. It rejects low-order public keys.
 struct X25519 {
-    /// None until a key is set or drawn.
+    /// This is `None` until a private key is set or generated.
     pair: Option<KeyPair>,
     public: NoisePublic,
 }
 
-/// A secret as bytes, which wipe themselves, and as the key made of them.
+/// One private key in two forms: raw bytes for `snow`, and parsed for AWS-LC.
 struct KeyPair {
     secret: NoiseSecret,
     private: PrivateKey,
@@ -127,8 +123,8 @@ impl Dh for X25519 {
     }
 
     fn set(&mut self, privkey: &[u8]) {
-        // Only whole keys are ever handed in. What isn't one can't be refused here; without a
-        // key every agreement fails, while a made-up one would be known to everybody.
+        // This method can't return an error, so a key of the wrong length leaves the key unset and
+        // every later `dh` call fails. Falling back to a default key would be insecure.
         self.pair = None;
         if let Some(secret) = privkey.first_chunk::<KEY_BYTES>()
             && privkey.len() == KEY_BYTES
@@ -154,7 +150,7 @@ impl Dh for X25519 {
             .map_or(&[], |pair| pair.secret.as_bytes())
     }
 
-    /// Fails where the shared secret would be zero.
+    /// Fails if the shared secret would be all zeros, which happens for a low-order `pubkey`.
     fn dh(&self, pubkey: &[u8], out: &mut [u8]) -> Result<(), snow::Error> {
         let theirs = pubkey.first_chunk::<KEY_BYTES>().ok_or(snow::Error::Dh)?;
         let pair = self.pair.as_ref().ok_or(snow::Error::Dh)?;
@@ -172,9 +168,9 @@ impl Dh for X25519 {
 
 /// ChaCha20-Poly1305 with the nonce of Noise: four zero bytes and a little-endian counter.
 ///
-/// It keeps the key's 32 bytes. The state that AWS-LC makes of them is twenty times as large
-/// and made anew for each message, in a tenth of the time that the shortest message takes: a
-/// relay holds thousands of sessions in which nothing moves.
+/// Only the 32-byte key is stored, because a relay holds thousands of idle sessions and AWS-LC's
+/// cipher state is twenty times larger. Rebuilding that state for every message takes about a tenth
+/// of the time needed for the shortest message.
 struct ChaChaPoly {
     key: Zeroizing<[u8; KEY_BYTES]>,
 }
@@ -200,7 +196,7 @@ impl Cipher for ChaChaPoly {
         *self.key = *key;
     }
 
-    /// Writes nothing where the room isn't enough; the caller has made sure that it is.
+    /// Returns 0 without writing if `out` is too small. The caller ensures that it is large enough.
     fn encrypt(&self, nonce: u64, authtext: &[u8], plaintext: &[u8], out: &mut [u8]) -> usize {
         let Some((text, rest)) = out.split_at_mut_checked(plaintext.len()) else {
             return 0;
@@ -266,7 +262,7 @@ mod tests {
 
     use super::*;
 
-    /// Points of small order and others that not every implementation reads alike.
+    /// Low-order and non-canonical points, which X25519 implementations may treat differently.
     const EDGES: [[u8; KEY_BYTES]; 4] = [
         [0; KEY_BYTES],
         edge(1, 0, 0),
@@ -286,7 +282,7 @@ mod tests {
     }
 
     proptest! {
-        /// What AWS-LC says of a key or an agreement, `curve25519-dalek` says too.
+        /// AWS-LC and `curve25519-dalek` compute the same public keys and shared secrets.
         #[test]
         fn two_implementations_agree(secret in any::<[u8; KEY_BYTES]>(), theirs in point()) {
             let secret = NoiseSecret::from_bytes(secret);

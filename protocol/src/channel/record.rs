@@ -1,34 +1,33 @@
-//! Cuts a byte stream into Noise messages by their two-byte lengths.
+//! Splits a byte stream into Noise messages, each of which has a two-byte length prefix.
 //!
-//! Invariant: it never holds more than what was pushed into it and not yet taken out; a
-//! caller that takes out all messages after each read holds less than one message more.
+//! If the caller drains all complete messages after each read, at most a partial one is buffered.
 
 use bytes::{Buf as _, BytesMut};
 use thiserror::Error;
 
-/// Bytes that arrived and aren't taken out yet.
+/// Buffers received bytes until they form a complete Noise message.
 #[derive(Default)]
 pub struct RecordBuffer {
     bytes: BytesMut,
 }
 
 impl RecordBuffer {
-    /// An empty buffer.
+    /// Creates an empty buffer.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds what was read.
+    /// Appends bytes that were read from the connection.
     pub fn push(&mut self, bytes: &[u8]) {
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// Takes out the next message, without its length; `None` until all of it has arrived.
+    /// Removes and returns the next message without its prefix, or `None` if it is incomplete.
     ///
     /// # Errors
     ///
-    /// A length of zero, which no message has. Nothing can be taken out after that.
+    /// Fails if the length prefix is zero. Every later call then fails too.
     pub fn next_record(&mut self) -> Result<Option<Vec<u8>>, RecordError> {
         let Some(length) = self.next_length()? else {
             return Ok(None);
@@ -40,11 +39,11 @@ impl RecordBuffer {
         Ok(Some(self.bytes.split_to(length).to_vec()))
     }
 
-    /// Takes out a message whose length is known beforehand, as in a handshake.
+    /// Like [`Self::next_record`], for a message of known length such as a handshake message.
     ///
     /// # Errors
     ///
-    /// Another length, as soon as it is seen and before the message is waited for.
+    /// Fails as soon as the length prefix differs from `expected`, without waiting for the rest.
     pub fn next_record_of(&mut self, expected: usize) -> Result<Option<Vec<u8>>, RecordError> {
         match self.next_length()? {
             Some(bytes) if bytes != expected => Err(RecordError::Length { bytes, expected }),
@@ -52,8 +51,8 @@ impl RecordBuffer {
         }
     }
 
-    /// Moves bytes that aren't a message, such as a chunk's payload, to the front of `target`.
-    /// Returns how many there were.
+    /// Moves buffered bytes into `target` and returns their number. This is for data that follows a
+    /// Noise message without a length prefix, such as a file chunk.
     pub fn take_into(&mut self, target: &mut [u8]) -> usize {
         let count = target.len().min(self.bytes.len());
         self.bytes
@@ -61,7 +60,7 @@ impl RecordBuffer {
         count
     }
 
-    /// Whether nothing is left.
+    /// Returns whether the buffer is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.bytes.is_empty()
@@ -88,18 +87,18 @@ impl core::fmt::Debug for RecordBuffer {
     }
 }
 
-/// Why a stream can't be cut. The connection is closed.
+/// An invalid length prefix. The caller must close the connection.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum RecordError {
-    /// A length of zero.
+    /// The length prefix is zero.
     #[error("a message of no bytes")]
     Empty,
-    /// A length that can't occur at this place.
+    /// The length prefix differs from the length that the caller expected.
     #[error("a message of {bytes} bytes, not {expected}")]
     Length {
-        /// The length announced.
+        /// The length declared in the prefix.
         bytes: usize,
-        /// The length expected.
+        /// The expected length in bytes.
         expected: usize,
     },
 }

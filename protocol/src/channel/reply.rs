@@ -1,4 +1,4 @@
-//! The first bytes that a client reads: a handshake, or that its version isn't spoken.
+//! Classifies a relay's first bytes as a handshake reply or an "unsupported version" line.
 //!
 //! Every handshake reply starts with a zero byte, the high byte of its length; the other reply
 //! starts with a letter. See `docs/wire/transport.md`.
@@ -7,22 +7,22 @@ use thiserror::Error;
 
 use crate::version::{UNSUPPORTED_BYTES_MAX, Unsupported};
 
-/// What the first bytes are.
+/// The kind of reply that a relay sent to the first handshake message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// It can't be told yet; read on and ask again with everything.
+    /// More bytes are needed. Read more, then call [`parse`] again with all bytes received so far.
     Incomplete,
-    /// A handshake: everything goes into a record buffer.
+    /// The bytes start a handshake reply, and should all be pushed into a `RecordBuffer`.
     Handshake,
-    /// The relay doesn't speak this version.
+    /// The relay doesn't support the requested protocol version.
     Unsupported(Unsupported),
 }
 
-/// Tells what the bytes are that have arrived so far.
+/// Classifies the bytes that have been received from the relay so far.
 ///
 /// # Errors
 ///
-/// They are neither; the handshake failed.
+/// Fails if the connection closed without a reply, or if the reply is in an unknown protocol.
 pub fn parse(bytes: &[u8], is_end_of_stream: bool) -> Result<Reply, ReplyError> {
     match bytes.first() {
         None if is_end_of_stream => Err(ReplyError::Closed),
@@ -33,7 +33,7 @@ pub fn parse(bytes: &[u8], is_end_of_stream: bool) -> Result<Reply, ReplyError> 
     }
 }
 
-/// Reads to the line feed or the end, at most 64 bytes.
+/// Parses an `unsupported MIN..MAX` line, which ends at a line feed or at the end of the stream.
 fn parse_unsupported(bytes: &[u8], is_end_of_stream: bool) -> Result<Reply, ReplyError> {
     let line = bytes
         .split_inclusive(|byte| *byte == b'\n')
@@ -51,13 +51,13 @@ fn parse_unsupported(bytes: &[u8], is_end_of_stream: bool) -> Result<Reply, Repl
         .ok_or(ReplyError::Foreign)
 }
 
-/// Why there is no handshake.
+/// The reason why the peer's first bytes are not a valid [`Reply`].
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum ReplyError {
-    /// The connection ended without a byte.
+    /// The connection closed before any byte arrived.
     #[error("the connection ended before an answer")]
     Closed,
-    /// Neither a handshake nor an answer about versions.
+    /// The bytes belong to an unknown protocol, so the peer is probably not a relay.
     #[error("the answer isn't a relay's")]
     Foreign,
 }

@@ -1,4 +1,4 @@
-//! The handshake vectors byte for byte, and what a hostile peer or path can do.
+//! Tests of the handshake's test vectors and of its resistance to tampering.
 
 use super::*;
 use crate::frame::Frame;
@@ -21,7 +21,7 @@ fn device() -> NoiseSecret {
     vectors::device("b").noise
 }
 
-/// Takes the length from the front of what a handshake wrote.
+/// Strips the length prefix from a handshake message.
 fn message(written: &[u8]) -> Vec<u8> {
     let mut buffer = RecordBuffer::new();
     buffer.push(written);
@@ -30,7 +30,7 @@ fn message(written: &[u8]) -> Vec<u8> {
     message
 }
 
-/// The same, of a client's first write, which starts with the prefix.
+/// Strips the version prefix and the length prefix from a client's first write.
 fn hello(written: &[u8]) -> Vec<u8> {
     message(written.strip_prefix(&PREFIX).unwrap())
 }
@@ -108,7 +108,7 @@ fn an_impostor_is_refused_before_it_learns_the_device() {
     let (client, written) = receive_start_b();
     let impostor = vectors::noise_secret(NK_RELAY);
     let (_, reply) = receive_reply(&impostor, &hello(&written));
-    // The error is all there is: no third message was made.
+    // No third message is produced, so the device's key is never sent.
     let refused = client.handle_reply(&message(&reply)).err();
     assert_eq!(refused, Some(HandshakeError::WrongRelayKey));
 
@@ -182,7 +182,7 @@ fn unusable_keys_are_refused() {
 
 #[test]
 fn a_peer_cannot_force_a_shared_secret_of_nothing() {
-    // An ephemeral key of low order, where the rest of the message would fit.
+    // The message has the right length, but its ephemeral key is a low-order point.
     let server = ExpectReceiveHello::new(&relay(), &mut Given::new(XX_RELAY)).unwrap();
     assert_eq!(
         server.handle_hello(&[0; 32]).err(),
@@ -197,7 +197,7 @@ fn a_peer_cannot_force_a_shared_secret_of_nothing() {
 
 #[test]
 fn the_prefix_is_part_of_the_handshake() {
-    // A relay that was made to see another version: its prologue differs.
+    // If the version prefix is altered in transit, the relay uses a different prologue.
     let builder = snow::Builder::new(noise::PUSH_PATTERN.parse().unwrap());
     let relay_secret = relay();
     let mut server = builder
@@ -253,7 +253,7 @@ fn the_longest_frame_fits_and_one_byte_more_does_not() {
             bytes: FRAME_BYTES_MAX + 1
         })
     );
-    // Nothing was sealed, so the next one is still the first.
+    // The rejected frame didn't consume a nonce, so the next frame still decrypts.
     let record = sealer.seal(&longest).unwrap();
     assert_eq!(record.len(), 2 + NOISE_MESSAGE_BYTES_MAX);
     assert_eq!(
@@ -296,7 +296,7 @@ fn a_channel_that_failed_stays_failed() {
             Err(ChannelError::Length { bytes })
         );
     }
-    // A tag and nothing else is a message, though not a frame.
+    // A message that consists only of an authentication tag passes the length check.
     let mut opener = push_channels().1.split().1;
     assert_eq!(opener.open(&[0; 16]), Err(ChannelError::Decryption));
 }

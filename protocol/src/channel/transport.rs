@@ -1,4 +1,4 @@
-//! Frames in and out of a finished channel, one cipher for each direction.
+//! Encrypts and decrypts frames after the handshake, with one cipher for each direction.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::frame::Frame;
 use crate::limit::{FRAME_BYTES_MAX, HASH_BYTES, NOISE_MESSAGE_BYTES_MAX, TAG_BYTES};
 use crate::version::{Dialect, Prefix};
 
-/// A finished handshake.
+/// An established Noise channel. Call [`Self::split`] to send and receive frames.
 pub struct Channel {
     transport: StatelessTransportState,
     handshake_hash: [u8; HASH_BYTES],
@@ -60,8 +60,7 @@ impl Channel {
     }
 }
 
-/// Seals frames, with the refusal codes of the connection's dialect. What it gives is written in
-/// the order it was given.
+/// The sending half of a [`Channel`]. Nonces are implicit, so its output must be written in order.
 pub struct Sealer {
     transport: Arc<StatelessTransportState>,
     nonce: u64,
@@ -69,23 +68,22 @@ pub struct Sealer {
 }
 
 impl Sealer {
-    /// Seals one frame: a Noise message with its length, ready to be written.
+    /// Encrypts a frame and returns it as a length-prefixed Noise message.
     ///
     /// # Errors
     ///
-    /// The frame is longer than a Noise message, and nothing was sealed; or the channel is
-    /// used up.
+    /// Fails if the frame is too long, which leaves the sealer usable, or if no nonces are left.
     pub fn seal(&mut self, frame: &Frame<'_>) -> Result<Vec<u8>, ChannelError> {
         let mut record = Vec::new();
         self.seal_into(frame, &mut record)?;
         Ok(record)
     }
 
-    /// Seals one frame and appends it to others, so that several go out in one write.
+    /// Encrypts a frame and appends it to `records`, so that several frames can share one write.
     ///
     /// # Errors
     ///
-    /// As [`Self::seal`]; `records` is then as it was.
+    /// See [`Self::seal`]. On failure, `records` is unchanged.
     pub fn seal_into(
         &mut self,
         frame: &Frame<'_>,
@@ -126,19 +124,19 @@ impl Sealer {
     }
 }
 
-/// Opens what arrives, in the order it arrives.
+/// The receiving half of a [`Channel`]. Messages must be decrypted in the order of arrival.
 pub struct Opener {
     transport: Arc<StatelessTransportState>,
-    /// None once something didn't fit: a stream that lost a byte can't be found again.
+    /// The next nonce, or `None` after any error, because the stream can't be resynchronised.
     nonce: Option<u64>,
 }
 
 impl Opener {
-    /// Opens one Noise message, given without its length; the frame is to be decoded.
+    /// Decrypts a Noise message, given without its length prefix, and returns the encoded frame.
     ///
     /// # Errors
     ///
-    /// The message isn't the peer's next one. The channel is of no more use.
+    /// Fails unless this is the peer's next message, unmodified. Every later call then fails too.
     pub fn open(&mut self, message: &[u8]) -> Result<Vec<u8>, ChannelError> {
         let nonce = self.nonce.take().ok_or(ChannelError::Closed)?;
         let plain_bytes = message.len().checked_sub(TAG_BYTES);
@@ -168,22 +166,22 @@ pub enum ChannelError {
     /// The frame doesn't fit a Noise message.
     #[error("a frame of {bytes} bytes doesn't fit a message")]
     FrameTooLong {
-        /// The bytes of the frame.
+        /// The length of the encoded frame in bytes.
         bytes: usize,
     },
-    /// The direction has no numbers left.
+    /// The sender has run out of nonces.
     #[error("the channel is used up")]
     Exhausted,
-    /// A message too short or too long to be one.
+    /// The message is shorter than an authentication tag or longer than Noise allows.
     #[error("a message can't have {bytes} bytes")]
     Length {
-        /// The bytes that it has.
+        /// The actual length in bytes.
         bytes: usize,
     },
-    /// The message was changed, repeated or left out.
+    /// Authentication failed, because a message was modified, replayed or skipped.
     #[error("a message can't be decrypted")]
     Decryption,
-    /// An earlier message failed.
+    /// The channel is unusable because an earlier message was invalid.
     #[error("the channel has failed before")]
     Closed,
 }

@@ -1,4 +1,4 @@
-//! The sealed plaintext. Its layout is fixed, so the signed bytes are exactly the sent ones.
+//! An envelope's plaintext. The layout is fixed, so the signature covers exactly the bytes sent.
 
 use zeroize::Zeroizing;
 
@@ -8,10 +8,10 @@ use crate::key::SigningPublic;
 use crate::label;
 use crate::limit::{HASH_BYTES, PARENTS_MAX, SEQUENCE_MAX, SIGNATURE_BYTES};
 
-/// Everything but the body, with no parents.
+/// The size of a plaintext with an empty body and no parent hashes.
 const OVERHEAD_BYTES: usize = 118;
 
-/// The plaintext of a message, signature included.
+/// Encodes a message's fields and appends the author's signature.
 pub(super) fn encode(sealing: &Sealing<'_>, context: &[u8; CONTEXT_BYTES]) -> Zeroizing<Vec<u8>> {
     let body_bytes = u32::try_from(sealing.body.len()).unwrap_or(u32::MAX);
     let capacity = OVERHEAD_BYTES.saturating_add(sealing.body.len());
@@ -47,7 +47,7 @@ pub(super) fn decode(
     if usize::from(parents) > PARENTS_MAX {
         return Err(OpenError::Parents { parents });
     }
-    // Parents are kept for later versions; today they mean nothing.
+    // Skip the parent hashes, which are reserved for future versions.
     fields
         .bytes(usize::from(parents).saturating_mul(HASH_BYTES))
         .ok_or(layout)?;

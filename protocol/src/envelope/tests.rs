@@ -1,4 +1,4 @@
-//! The vectors, the limits on both sides, and what an attacker can do to an Envelope.
+//! Tests of the envelope's test vectors, size limits and resistance to tampering.
 
 use std::collections::BTreeSet;
 
@@ -116,7 +116,7 @@ fn what_no_receiver_accepts_is_not_sealed() {
         seal_from_a(MessageTag::Revoke, b"x"),
         Err(SealError::RevokeWithBody)
     );
-    // Everything around the body of a message without parents, for a body of this length.
+    // An envelope without parent hashes adds 208 bytes to a body of this size.
     let fits = ENVELOPE_BYTES_MAX - 208;
     assert_eq!(
         seal_from_a(MessageTag::Pair, &vec![0; fits]).unwrap().len(),
@@ -161,7 +161,7 @@ fn what_no_receiver_accepts_is_not_sealed() {
     );
 }
 
-/// Seals a plaintext that the sealing function would never make, properly signed.
+/// Signs and encrypts arbitrary bytes, bypassing the checks in `seal`.
 fn crafted(signed: &[u8]) -> Vec<u8> {
     let ephemeral = vectors::noise_secret(EPHEMERAL);
     let recipient = vectors::device("b").keys().noise;
@@ -242,7 +242,7 @@ fn an_envelope_for_another_device_is_not_opened() {
     let envelope = current(&vectors::bytes("/envelope/envelope"));
     let a = vectors::device("a").noise;
     assert_eq!(envelope.open(&a), Err(OpenError::OtherRecipient));
-    // Addressed anew to A by whoever holds the relay: the ciphertext is bound to B.
+    // A relay that readdresses the envelope to A gains nothing: the ciphertext is bound to B.
     let readdressed = SealedEnvelope {
         recipient: a.public(),
         ..envelope.clone()
@@ -353,7 +353,7 @@ fn versions_are_told_apart_before_anything_else() {
         Received::decode(&version(1)),
         Err(EnvelopeError::KeyLength { bytes: 0 })
     );
-    // Field 3 as a number: another version's business, but not version 1.
+    // A newer version may encode field 3 as a varint, but in version 1 that is malformed.
     let recipient_as_number = [0x18, 0x05];
     let newer = [recipient_as_number.as_slice(), &version(9)].concat();
     assert_eq!(Received::decode(&newer), Ok(Received::Newer { version: 9 }));

@@ -1,4 +1,4 @@
-//! The outer Envelope: what a relay could read, were it to look.
+//! The outer protobuf message of an envelope, which is the only part that a relay could read.
 
 use prost::Message as _;
 use thiserror::Error;
@@ -6,29 +6,28 @@ use thiserror::Error;
 use crate::key::NoisePublic;
 use crate::limit::{END_TO_END_VERSION, KEY_BYTES};
 
-/// What arrived, told apart by its End-to-End Version before anything else of it is read.
+/// A received envelope, classified by its end-to-end protocol version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Received {
-    /// The version spoken here.
+    /// The envelope has the version that this build supports.
     Current(SealedEnvelope),
-    /// A newer version: it stays on the relay until this device is upgraded.
+    /// The envelope has a newer version. It stays on the relay until this device is upgraded.
     Newer {
         /// The version, at most `u32::MAX`. It isn't authenticated.
         version: u32,
     },
-    /// An older version: its sender has to be upgraded.
+    /// The envelope has an obsolete version, so its sender needs to upgrade.
     Older,
 }
 
 impl Received {
-    /// Reads an Envelope.
+    /// Decodes the outer envelope without decrypting it.
     ///
     /// # Errors
     ///
-    /// The bytes aren't an Envelope; all cases count as malformed.
+    /// Fails if the bytes are not a well-formed envelope.
     pub fn decode(bytes: &[u8]) -> Result<Self, EnvelopeError> {
-        // First only the version, with every other field skipped: another version may well
-        // have given them another type.
+        // Decode the version alone first, because other versions may use different field types.
         let version = WireVersion::decode(bytes)
             .map_err(|_| EnvelopeError::Protobuf)?
             .version;
@@ -49,7 +48,7 @@ impl Received {
     }
 }
 
-/// An Envelope of the current version, not yet opened.
+/// An envelope of the current version that has not been decrypted or verified yet.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SealedEnvelope {
     pub(super) recipient: NoisePublic,
@@ -58,7 +57,7 @@ pub struct SealedEnvelope {
 }
 
 impl SealedEnvelope {
-    /// The key that it says it is addressed to; opening checks it.
+    /// Returns the recipient's key, which is unauthenticated until [`Self::open`] succeeds.
     #[must_use]
     pub fn recipient(&self) -> &NoisePublic {
         &self.recipient
@@ -67,16 +66,16 @@ impl SealedEnvelope {
 
 redacted_debug!(SealedEnvelope);
 
-/// Why bytes aren't an Envelope.
+/// The reason why bytes couldn't be decoded as an envelope.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum EnvelopeError {
-    /// Not protobuf.
+    /// The input is not valid protobuf.
     #[error("an envelope isn't valid protobuf")]
     Protobuf,
-    /// A key has another length.
+    /// A key is not 32 bytes long.
     #[error("an envelope carries a key of {bytes} bytes")]
     KeyLength {
-        /// The bytes that it has.
+        /// The actual length in bytes.
         bytes: usize,
     },
 }
@@ -95,8 +94,7 @@ pub(super) fn encode(
     .encode_to_vec()
 }
 
-/// Numbers 1, 2, 4, 5 and 6 belonged to an earlier format and stay unused: its Envelopes read
-/// as version 0.
+/// Fields 1, 2, 4, 5 and 6 are reserved for an obsolete format, which decodes as version 0.
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireEnvelope {
     #[prost(bytes = "vec", tag = "3")]
@@ -109,10 +107,10 @@ struct WireEnvelope {
     ciphertext: Vec<u8>,
 }
 
-/// The one field that every version has in the same place.
+/// Decodes only the version field, which has the same field number in every envelope version.
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireVersion {
-    /// Read in full: protobuf would cut a `uint32` down to its low bits.
+    /// This is a `uint64` because a `uint32` would silently truncate an oversized version.
     #[prost(uint64, tag = "7")]
     version: u64,
 }

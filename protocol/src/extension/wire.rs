@@ -79,11 +79,11 @@ impl Request {
         WireRequest { kind: Some(kind) }.encode_to_vec()
     }
 
-    /// Reads the request that fills a decrypted Noise message.
+    /// Decodes a request from a whole decrypted Noise message.
     ///
     /// # Errors
     ///
-    /// The rejection to answer with: malformed or unsupported.
+    /// Returns the rejection that the relay should send: `Malformed` or `Unsupported`.
     pub fn decode(bytes: &[u8]) -> Result<Self, Rejection> {
         let wire = WireRequest::decode(bytes).map_err(|_| Rejection::Malformed)?;
         Ok(match wire.kind.ok_or(Rejection::Unsupported)? {
@@ -163,7 +163,7 @@ impl Response {
         WireResponse { outcome }.encode_to_vec()
     }
 
-    /// Reads the response that fills a decrypted Noise message; `None` if it is malformed.
+    /// Decodes a response from a whole decrypted Noise message. Returns `None` if it is malformed.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         Some(match WireResponse::decode(bytes).ok()?.outcome? {
@@ -207,7 +207,8 @@ fn optional_bytes(field: Option<&Field>) -> Vec<u8> {
     field.map(|bytes| bytes.to_vec()).unwrap_or_default()
 }
 
-/// Lists are concatenated, so that decoding one allocates no more than its length.
+/// Splits a list of concatenated 32-byte values. Lists aren't repeated protobuf fields, so that
+/// decoding one never allocates more memory than the input's length.
 fn list<T>(bytes: &[u8], wrap: fn(Field) -> T) -> Result<Vec<T>, Rejection> {
     match bytes.as_chunks() {
         (fields, []) if fields.len() <= EXTENSION_KEYS_MAX => {
@@ -330,7 +331,7 @@ impl WireUpload {
     }
 }
 
-/// A key or id with a chunk's index or size.
+/// The shared encoding of `PutChunk` (key, index), `GetChunk` (id, index) and `Chunk` (key, size).
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireNumbered {
     #[prost(bytes = "vec", tag = "1")]

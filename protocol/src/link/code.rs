@@ -1,16 +1,15 @@
 //! The pairing code: a URL that a phone's camera opens, with everything secret in its fragment.
 //!
-//! Owns the URL's format (`docs/wire/link.md`). It never decides whether a code is still valid:
-//! device A, which shows the code, ends it by erasing the mailbox. The time in the code is only for
-//! a countdown; no clock is trusted.
+//! This module defines the URL's format (`docs/wire/link.md`) and doesn't check expiry. Device A,
+//! which shows the code, invalidates it by erasing the mailbox. The timestamp in the code only
+//! drives a countdown, so no clock has to be trusted.
 //!
 //! ```text
 //! http://192.168.1.20:48787/p#v=1&i=<22>&k=<43>&x=<unix seconds>&n=<name>
 //! ```
 //!
-//! Invariants: nothing secret stands before the `#`, which browsers keep to themselves; a code
-//! never prints itself. Fields that aren't known are passed over, in any order; of a field that
-//! stands twice the code is refused.
+//! Browsers don't send the fragment to the server, and a code's `Debug` output is redacted. Fields
+//! may appear in any order. Unknown fields are ignored, and duplicate fields are rejected.
 
 use core::fmt::Write as _;
 

@@ -1,7 +1,7 @@
-//! One sealed envelope: what a relay stores in a slot.
+//! A link's encrypted envelope, which a relay stores in one slot of a mailbox.
 //!
-//! Owns the layout (`docs/wire/link.md`) and the order of the checks in [`open`]. It has no state:
-//! the next sequence and the last accepted one are arguments.
+//! This module defines the layout (`docs/wire/link.md`) and the order of the checks in [`open`]. It
+//! is stateless: the caller passes in the next and the last accepted sequence numbers.
 //!
 //! ```text
 //!  0  u8   version = 1
@@ -11,9 +11,9 @@
 //! 34  ..   XChaCha20-Poly1305 of the padded payload, then the tag
 //! ```
 //!
-//! Invariants: the associated data binds version, mailbox, direction and sequence, so an
-//! envelope can't be moved; the length says nothing but a multiple of 256; nonces need no
-//! counter, so no copy and no restored backup ever repeats one.
+//! The associated data binds the version, mailbox, direction and sequence number, so an envelope
+//! can't be replayed elsewhere. Padding hides the payload's length to a multiple of 256 bytes.
+//! Nonces are random, so a copied or restored device never reuses one.
 
 use core::fmt;
 

@@ -1,10 +1,9 @@
-//! What a desktop and a phone say to each other inside a link: the bodies of `msg` and `state`.
+//! The JSON bodies of the `msg` and `state` messages between a desktop and a linked phone.
 //!
-//! Owns the JSON of both sides, `ui/phone/src/feed.ts` mirrors it. Types and fields that aren't
-//! known are passed over on both sides. Nothing here is trusted because it arrived: texts are
-//! shown as text, names cleaned, sizes checked by whoever acts on them.
+//! `ui/phone/src/feed.ts` mirrors these types, and both sides ignore unknown types and fields. The
+//! contents are untrusted: the receiver must show texts literally, sanitise names and check sizes.
 //!
-//! A group is named by its local namespace on the desktop; that name means nothing anywhere else.
+//! A group is identified by its namespace on the desktop, which other members don't share.
 
 use serde::{Deserialize, Serialize};
 

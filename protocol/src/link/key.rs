@@ -1,10 +1,8 @@
-//! What two linked devices share, and everything that follows from it.
+//! The secret key and id that two linked devices share, and the values derived from them.
 //!
-//! Owns the link's key and id, and the derivation of the mailbox id, the token and the two envelope
-//! keys (`docs/wire/link.md`). Nothing derived needs to be stored.
-//!
-//! Invariants: secrets are wiped when dropped; nothing of this module prints itself; separate
-//! keys per direction, so that an envelope that the relay reflects doesn't open.
+//! The mailbox id, the token and the two envelope keys are derived (`docs/wire/link.md`), so they
+//! don't need to be stored. Each direction has its own key, so an envelope that the relay reflects
+//! to its sender fails to decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
 
 use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};

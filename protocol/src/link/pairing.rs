@@ -1,9 +1,8 @@
-//! The bodies of the four messages of a pairing, as JSON.
+//! The JSON bodies of the four messages that pair two devices into a link (`docs/wire/link.md`).
 //!
-//! Owns their fields (`docs/wire/link.md`) and the validation of each single message; the engine
-//! checks their order. Keys, commitments and ids are base64url without padding, and unknown fields
-//! are ignored. Names are returned as received: clean one with [`crate::name::clean`] before
-//! showing it.
+//! This module validates each message on its own, and the engine checks their order. Keys,
+//! commitments and ids are base64url without padding, and unknown fields are ignored. Names are
+//! returned as received, so sanitise them with [`crate::name::clean`] before showing them.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
-//! What is inside an envelope: a small header that the Link reads, and a body for the app.
+//! The plaintext of a link envelope: a header for the link layer and a body for the application.
 //!
-//! Owns the layout, `u16be header length ‖ header, JSON ‖ body` (`docs/wire/link.md`). It never
-//! inspects a body. Unknown header fields are ignored. An unknown kind is [`Kind::Unknown`]: it is
-//! accepted and has no effect.
+//! The layout is `u16be header length ‖ JSON header ‖ body` (`docs/wire/link.md`). The body is
+//! opaque to this module, and unknown header fields are ignored. A payload of an unknown kind
+//! decodes as [`Kind::Unknown`], which is accepted and has no effect.
 
 use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};

@@ -1,14 +1,14 @@
-//! From the scanned key to one that no picture of the code gives away.
+//! Replaces the key from a scanned QR code, so that a photo of the code can't decrypt the link.
 //!
-//! Owns the commitment, the key exchange, the six digits, the new key and id, and the proof in a
-//! `welcome` (`docs/wire/link.md`). Every pairing rotates the key. The engine checks the order of
-//! the messages.
+//! Every pairing rotates the key. This module computes the commitment, the key exchange, the six
+//! digits that users compare, the new key and id, and the proof in a `welcome` message
+//! (`docs/wire/link.md`). The engine checks the order of the messages.
 //!
-//! Why a commitment: whoever photographed the code can stand between the two devices, and
-//! could otherwise search for a key that makes both screens show the same six digits.
+//! An attacker who photographed the code could act as a man in the middle. The commitment stops
+//! them from searching for a key that makes both screens show the same six digits.
 //!
-//! Invariants: an exchange that everybody could compute gives nothing; secrets are wiped; the
-//! old key alone, or the exchange alone, gives neither the new key nor the digits.
+//! Low-order public keys are rejected and secrets are zeroized. Computing the new key or the digits
+//! requires both the old key and the secret from the key exchange.
 
 use hkdf::Hkdf;
 use hmac::{Hmac, Mac as _};

@@ -1,4 +1,4 @@
-//! The vectors, the largest manifest, and each invariant broken once.
+//! Tests of the manifest's test vectors, maximum size and validation.
 
 use super::*;
 use crate::envelope::{MessageTag, Sealing, seal};
@@ -56,7 +56,7 @@ fn members_are_found_by_their_signing_key() {
     assert_eq!(first().group_id(), group());
 }
 
-/// As many members as wanted, with names of the greatest length.
+/// Creates `count` members whose names have the maximum length.
 fn many(count: usize) -> Vec<Member> {
     (0..count)
         .map(|index| {
@@ -134,7 +134,7 @@ fn what_breaks_an_invariant_is_not_made() {
     assert_eq!(new(1, vec![a, b]), Some(ManifestError::WeakKey));
 }
 
-/// A member with keys of its own can sign anything; it is not decoded all the same.
+/// A malicious member can sign anything, so a valid signature must not bypass validation.
 #[test]
 fn what_breaks_an_invariant_never_decodes_however_well_it_is_signed() {
     let decoded = |version, members| {
@@ -163,7 +163,7 @@ fn what_breaks_an_invariant_never_decodes_however_well_it_is_signed() {
     }
 }
 
-/// The first manifest's fields, changed before they are encoded.
+/// Applies `change` to the first manifest's wire fields and decodes the result.
 fn changed(change: impl FnOnce(&mut WireManifest)) -> Result<SignedManifest, ManifestError> {
     let mut wire = WireManifest::decode(first().encode().as_slice()).unwrap();
     change(&mut wire);

@@ -1,4 +1,4 @@
-//! The words of derived device names. Changing one changes names that people know.
+//! The word lists for generated device names. Changing a word would rename existing devices.
 
 use crate::word_list::lines;
 

@@ -1,8 +1,8 @@
-//! The one list of the pairing words, the same in every language of the interface.
+//! The list of pairing words, which is the same in every interface language.
 //!
-//! Everyday English words of three to eight letters, in alphabetical order. The first four
-//! letters tell any two apart, words that sound alike are kept to one, and unkind ones are left
-//! out. Both devices must have the same list: a word is never changed, moved or replaced.
+//! It holds common English words of three to eight letters in alphabetical order, without
+//! homophones or offensive words. The first four letters of each word are unique. Both devices must
+//! use the same list, so a word must never be changed, moved or replaced.
 
 use crate::word_list::lines;
 

@@ -1,8 +1,8 @@
-//! Sealing and opening the chunks of a transfer.
+//! Encrypts, signs, verifies and decrypts the chunks of a file transfer.
 //!
-//! A sealed chunk is a salt, the ciphertext, its tag and a signature. The salt gives every sealing
-//! its own key, so sealing a chunk again after a crash never reuses a nonce. Every recipient has
-//! the content key, so only the signature shows that a chunk comes from the sender.
+//! A sealed chunk is a salt, the ciphertext, its tag and a signature. Each random salt yields a new
+//! key, so encrypting a chunk again after a crash never reuses a key and nonce. Every recipient has
+//! the content key, so only the signature proves that a chunk comes from the sender.
 
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::digest::{SHA256, digest};
@@ -19,7 +19,7 @@ use crate::limit::{
     CHUNK_SALT_BYTES, LISTING_BYTES_MAX, SIGNATURE_BYTES, TAG_BYTES, TRANSFER_BYTES_MAX,
 };
 
-/// What a recipient needs to fetch and open a transfer. Its sizes are within the limits.
+/// The id, keys and validated sizes that a recipient needs to download and decrypt a transfer.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TransferAccess {
     pub(super) id: TransferId,
@@ -32,7 +32,7 @@ pub struct TransferAccess {
 redacted_debug!(TransferAccess);
 
 impl TransferAccess {
-    /// The access to the transfer of `seed`; `None` if a size is outside its limit.
+    /// Derives the id and keys from the sender's `seed`. Returns `None` if a size is out of range.
     #[must_use]
     pub fn new(seed: &TransferSeed, listing_bytes: u64, content_bytes: u64) -> Option<Self> {
         let access = Self {
@@ -58,13 +58,13 @@ impl TransferAccess {
         &self.id
     }
 
-    /// The key of the contents.
+    /// Returns the key from which each chunk's encryption key is derived.
     #[must_use]
     pub const fn key(&self) -> &ContentKey {
         &self.key
     }
 
-    /// The key that signs the chunks.
+    /// Returns the public key that verifies the chunks' signatures.
     #[must_use]
     pub const fn signer(&self) -> &SigningPublic {
         &self.signer
@@ -88,23 +88,23 @@ impl TransferAccess {
         Layout::of_stream(self.listing_bytes.saturating_add(self.content_bytes))
     }
 
-    /// What the chunk at `index` carries.
+    /// Returns the byte ranges of the listing and of the file contents that chunk `index` holds.
     #[must_use]
     pub fn parts(&self, index: u32) -> ChunkParts {
         ChunkParts::of(index, self.listing_bytes, self.content_bytes)
     }
 
-    /// The chunk that carries the byte at `offset` of the contents.
+    /// Returns the index of the chunk that holds byte `offset` of the concatenated file contents.
     #[must_use]
     pub fn chunk_of(&self, offset: u64) -> u32 {
         ChunkParts::index_at(self.listing_bytes.saturating_add(offset))
     }
 
-    /// Checks that the sender sealed `chunk` for this place, without decrypting it.
+    /// Verifies that the sender signed `chunk` as chunk number `index`, without decrypting it.
     ///
     /// # Errors
     ///
-    /// It is damaged, forged, or belongs to another place or transfer.
+    /// Fails if the chunk is corrupt or forged, or belongs to another index or transfer.
     pub fn verify(&self, index: u32, chunk: &[u8]) -> Result<(), ChunkError> {
         if self.layout().chunk_bytes(index) != Some(chunk.len()) {
             return Err(ChunkError);
@@ -115,12 +115,11 @@ impl TransferAccess {
         is_signed.then_some(()).ok_or(ChunkError)
     }
 
-    /// Verifies `chunk` and decrypts it in place. Returns its part of the listing and its part of
-    /// the contents.
+    /// Verifies `chunk`, decrypts it in place, and returns its listing bytes and its file bytes.
     ///
     /// # Errors
     ///
-    /// As [`Self::verify`], or it can't be decrypted.
+    /// Fails if [`Self::verify`] or decryption fails.
     pub fn open<'a>(
         &self,
         index: u32,
@@ -152,7 +151,7 @@ impl TransferAccess {
     }
 }
 
-/// Seals the chunks of one transfer.
+/// Encrypts and signs the chunks of one transfer.
 pub struct ChunkSealer {
     pub(super) access: TransferAccess,
     signer: Signer,
@@ -162,8 +161,7 @@ pub struct ChunkSealer {
 redacted_debug!(ChunkSealer);
 
 impl ChunkSealer {
-    /// A sealer for the stream that starts with the encoded `listing`; `None` if a size is
-    /// outside its limit.
+    /// Creates a sealer from an encoded `listing`. Returns `None` if a size is out of range.
     #[must_use]
     pub fn new(seed: &TransferSeed, listing: Vec<u8>, content_bytes: u64) -> Option<Self> {
         Some(Self {
@@ -173,18 +171,18 @@ impl ChunkSealer {
         })
     }
 
-    /// What the recipients need.
+    /// Returns the id, keys and sizes that the recipients need to download the transfer.
     #[must_use]
     pub const fn access(&self) -> &TransferAccess {
         &self.access
     }
 
-    /// Replaces `chunk` with the sealed chunk at `index`. `read` fills a slice with the contents
-    /// from an offset on.
+    /// Encrypts and signs chunk number `index`, overwriting the buffer `chunk`. The callback
+    /// `read(offset, buffer)` must fill its buffer from the concatenated file contents.
     ///
     /// # Errors
     ///
-    /// That of `read`, or `index` is beyond the last chunk.
+    /// Fails if `read` fails or `index` is past the last chunk.
     pub fn seal<E: From<ChunkError>>(
         &self,
         index: u32,
@@ -216,7 +214,7 @@ impl ChunkSealer {
     }
 }
 
-/// A chunk is damaged or forged, or belongs to another place or transfer.
+/// A chunk is corrupt or forged, or belongs to another index or transfer.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[error("a chunk is not the sender's")]
 pub struct ChunkError;
@@ -227,7 +225,7 @@ impl From<Unspecified> for ChunkError {
     }
 }
 
-/// The nonce for a key that seals one message.
+/// Returns an all-zero nonce, which is safe only for a key that encrypts a single message.
 pub(super) fn zero_nonce() -> Nonce {
     Nonce::assume_unique_for_key([0; NONCE_LEN])
 }

@@ -6,19 +6,19 @@ use unicode_properties::{GeneralCategory, UnicodeGeneralCategory as _};
 use crate::limit::FILE_NAME_BYTES_MAX;
 use crate::name::is_filler;
 
-/// Stands for a character that a file system forbids, and for a name of which nothing is left.
+/// Replaces each character that a file system forbids, and prefixes empty or reserved names.
 const REPLACEMENT: char = '_';
 
-/// A longer run of spaces could push the extension out of view.
+/// The maximum number of consecutive spaces. More could push the file extension out of view.
 const SPACES_MAX: usize = 2;
 
-/// A longer ending isn't kept as an extension when a name is shortened.
+/// The longest suffix that is preserved as the file extension when a name is truncated.
 const EXTENSION_BYTES_MAX: usize = 32;
 
-/// Turns any text into one component of a path that Linux, macOS and Windows accept, and that
-/// hides nothing from its reader. Ordinary names stay as they are, in normal form C.
+/// Sanitises an untrusted name into one path component that Linux, macOS and Windows accept, with
+/// no invisible characters that could disguise it. Ordinary names are only normalised to NFC.
 ///
-/// The rule is the same on every system, because a disk may be any system's.
+/// The rules are the same on every platform, because a mounted disk may use any file system.
 #[must_use]
 pub fn safe_name(raw: &str) -> String {
     let name = fitted(&visible(raw));
@@ -28,8 +28,8 @@ pub fn safe_name(raw: &str) -> String {
     name
 }
 
-/// Like [`safe_name`], for an item that is saved straight into a folder of the user's. It is
-/// never hidden, because a shell or Git would run what `.bash_profile` or `.git` contains there.
+/// Like [`safe_name`], for a top-level item that is saved directly into the user's folder. The
+/// result is never a dotfile, because a shell or Git would run code from `.bash_profile` or `.git`.
 #[must_use]
 pub fn safe_item_name(raw: &str) -> String {
     let name = safe_name(raw);
@@ -60,7 +60,8 @@ fn visible(raw: &str) -> String {
 }
 
 fn kept_char(c: char, previous: Option<char>) -> Option<char> {
-    // Persian and emoji need these. Between Latin letters they would only hide a difference.
+    // Keep zero-width joiners and selectors after non-ASCII characters, because Persian and emoji
+    // need them. Elsewhere they would only make different names look the same.
     if matches!(c, '\u{200c}' | '\u{200d}' | '\u{fe0f}') {
         let is_needed = previous.is_some_and(|p| p != c && !p.is_ascii() && !p.is_whitespace());
         return is_needed.then_some(c);
@@ -80,7 +81,7 @@ const fn is_reserved_as_invisible(c: char) -> bool {
     matches!(c, '\u{2065}' | '\u{fff0}'..='\u{fff8}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// Shortens a name in front of its extension, and removes what Windows drops from its end.
+/// Truncates a long name, keeping its extension. Trims trailing dots and spaces, as Windows does.
 fn fitted(name: &str) -> String {
     let is_dropped = |c: char| c == '.' || c.is_whitespace();
     let name = name.trim_start().trim_end_matches(is_dropped);
@@ -94,7 +95,7 @@ fn fitted(name: &str) -> String {
         .to_owned()
 }
 
-/// Whether Windows takes the name for a device, as it does with any extension.
+/// Returns whether this is a reserved Windows device name such as `NUL`, with any extension.
 fn is_device(name: &str) -> bool {
     let stem = name.split('.').next().unwrap_or_default();
     let stem = stem.trim_end().to_ascii_uppercase();

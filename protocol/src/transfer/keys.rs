@@ -6,7 +6,7 @@ use crate::label;
 use crate::limit::{HASH_BYTES, KEY_BYTES};
 use crate::secret::secret_bytes;
 
-/// Names a transfer on a relay. Whoever knows it can fetch the sealed chunks.
+/// Identifies a transfer on a relay. Anyone who knows the id can download the encrypted chunks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TransferId([u8; HASH_BYTES]);
 
@@ -19,7 +19,7 @@ pub struct TransferSeed([u8; KEY_BYTES]);
 secret_bytes!(TransferSeed);
 
 impl TransferSeed {
-    /// The secret that the sender shows to the relay.
+    /// Derives the secret that authorises the sender to upload and delete the transfer.
     #[must_use]
     pub fn upload_secret(&self) -> UploadSecret {
         UploadSecret(derive(&self.0, &[label::TRANSFER_UPLOAD]))
@@ -41,7 +41,7 @@ pub struct UploadSecret([u8; KEY_BYTES]);
 secret_bytes!(UploadSecret);
 
 impl UploadSecret {
-    /// The transfer's id. It can't be reversed, so nobody else can upload under it.
+    /// Derives the transfer's id. The derivation is one-way, so the id doesn't allow uploading.
     #[must_use]
     pub fn id(&self) -> TransferId {
         TransferId(derive(&self.0, &[label::TRANSFER_ID]))
@@ -56,15 +56,15 @@ secret_bytes!(ContentKey);
 
 /// Lets one recipient tell the relay that it no longer needs a transfer.
 ///
-/// Sender and recipient derive it from their noise keys, so one offer serves all recipients and
-/// none can release for another.
+/// The sender and the recipient derive it by key agreement. It therefore needn't be in the offer,
+/// which all recipients share, and no recipient can release the transfer on another's behalf.
 #[derive(Clone)]
 pub struct ReleaseToken([u8; KEY_BYTES]);
 
 secret_bytes!(ReleaseToken);
 
 impl ReleaseToken {
-    /// The token of `recipient`, as the sender computes it; `None` for an unusable key.
+    /// Derives the token on the sender's side. Returns `None` if `recipient` is a low-order key.
     #[must_use]
     pub fn for_recipient(
         sender: &NoiseSecret,
@@ -75,7 +75,7 @@ impl ReleaseToken {
         Some(Self::derive(&shared, id, recipient))
     }
 
-    /// The same token, as the recipient computes it.
+    /// Derives the token on the recipient's side. Returns `None` if `sender` is a low-order key.
     #[must_use]
     pub fn from_sender(
         recipient: &NoiseSecret,
@@ -86,7 +86,7 @@ impl ReleaseToken {
         Some(Self::derive(&shared, id, &recipient.public()))
     }
 
-    /// What a relay stores.
+    /// Returns the hash that a relay stores instead of the token itself.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
         TokenHash::of(&self.0)

@@ -10,10 +10,10 @@ const CHUNK: u64 = CHUNK_BYTES as u64;
 const CHUNK_STREAM: u64 = CHUNK_STREAM_BYTES as u64;
 const OVERHEAD: u64 = CHUNK_OVERHEAD_BYTES as u64;
 
-/// Every stream is padded to a multiple of at least this.
+/// The smallest block size to which a transfer is padded to hide its exact length.
 const PADDING_STEP_MIN: u64 = 4096;
 
-/// A padded length keeps this many bits after its highest one, which adds 3.2 % at most.
+/// Padding rounds a length up to this many bits after its leading bit, which adds at most 3.2 %.
 const PADDING_BITS: u32 = 5;
 
 /// The sizes of a transfer's sealed chunks. It is all that a relay learns about the contents.
@@ -23,10 +23,10 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// The largest transfer.
+    /// The layout of the largest allowed transfer.
     pub const MAX: Self = Self::of_stream(TRANSFER_BYTES_MAX + LISTING_BYTES_MAX as u64);
 
-    /// Returns `None` for a size above [`Self::MAX`], or one whose last chunk would be empty.
+    /// Creates a layout, unless the size exceeds [`Self::MAX`] or the last chunk would be empty.
     #[must_use]
     pub fn new(sealed_bytes: u64) -> Option<Self> {
         let last = sealed_bytes.checked_sub(1)? % CHUNK;
@@ -61,13 +61,13 @@ impl Layout {
         u32::try_from(self.sealed_bytes.div_ceil(CHUNK)).unwrap_or(u32::MAX)
     }
 
-    /// Where a sealed chunk starts when all are stored end to end.
+    /// Returns the byte offset of chunk `index` within the concatenated encrypted chunks.
     #[must_use]
     pub fn offset(index: u32) -> u64 {
         u64::from(index).saturating_mul(CHUNK)
     }
 
-    /// The size of a sealed chunk; `None` beyond the last.
+    /// Returns the encrypted size of chunk `index`, or `None` if there is no such chunk.
     #[must_use]
     pub fn chunk_bytes(self, index: u32) -> Option<usize> {
         let rest = self.sealed_bytes.saturating_sub(Self::offset(index));
@@ -77,13 +77,13 @@ impl Layout {
     }
 }
 
-/// What one chunk carries, in this order. The rest of it is padding.
+/// The byte ranges in one chunk's plaintext: first listing bytes, then file bytes, then padding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ChunkParts {
-    /// Its part of the encoded listing.
+    /// The range of the encoded listing that the chunk holds.
     pub listing: Range<u64>,
-    /// Its part of the files' contents.
+    /// The range of the concatenated file contents that the chunk holds.
     pub content: Range<u64>,
 }
 

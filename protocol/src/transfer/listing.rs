@@ -1,7 +1,7 @@
-//! The files and folders of a transfer, in the order of their contents.
+//! The list of a transfer's files and folders, in the order in which the files are concatenated.
 //!
-//! An entry names its folder by index, so a listing has no paths that could lead elsewhere. Its
-//! names are the sender's: show and save them only through [`safe_name`](super::safe_name).
+//! An entry refers to its parent folder by index, so a listing contains no paths. The names are
+//! untrusted, so pass them through [`safe_name`](super::safe_name) before showing or saving them.
 
 use thiserror::Error;
 
@@ -11,7 +11,7 @@ use crate::limit::{
     TRANSFER_ENTRIES_MAX,
 };
 
-/// An encoded entry without its name: parent, size, time and the name's length.
+/// The size of an entry's fixed fields: parent index, file size, modification time and name length.
 const ENTRY_HEADER_BYTES: usize = 4 + 8 + 8 + 2;
 const NO_PARENT: u32 = u32::MAX;
 const FOLDER: u64 = u64::MAX;
@@ -19,19 +19,19 @@ const FOLDER: u64 = u64::MAX;
 /// A file or a folder.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// The index of the folder that holds it, which comes earlier; `None` at the top level.
+    /// The index of the parent folder's entry, which must come earlier, or `None` at the top level.
     pub parent: Option<u32>,
-    /// One component of a path. Untrusted.
+    /// The name of the file or folder, without its path. It is untrusted and not yet sanitised.
     pub name: String,
     /// The size of a file; `None` for a folder.
     pub size: Option<u64>,
-    /// When it was last changed, in seconds since 1970; 0 if that is unknown.
+    /// The modification time in Unix seconds, or 0 if it is unknown.
     pub modified_s: u64,
 }
 
 redacted_debug!(Entry);
 
-/// Entries that form a tree within the limits of a transfer.
+/// A validated tree of files and folders that is within the limits of a transfer.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Listing {
     entries: Vec<Entry>,
@@ -40,11 +40,11 @@ pub struct Listing {
 
 redacted_debug!(Listing);
 
-/// Why entries aren't a listing.
+/// The reason why a listing is invalid.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ListingError {
-    /// There is no entry, a name is empty or too long, or a parent is no earlier folder.
+    /// The listing is empty, a name is empty or too long, or a parent is not an earlier folder.
     #[error("the listing is malformed")]
     Malformed,
     /// There are too many entries, or their names are too long in total.
@@ -59,11 +59,11 @@ pub enum ListingError {
 }
 
 impl Listing {
-    /// Checks `entries`.
+    /// Validates `entries` and creates a listing from them.
     ///
     /// # Errors
     ///
-    /// They are no tree, or exceed a limit.
+    /// Fails if the entries don't form a tree, or exceed a limit.
     pub fn new(entries: Vec<Entry>) -> Result<Self, ListingError> {
         if entries.is_empty() {
             return Err(ListingError::Malformed);
@@ -71,7 +71,7 @@ impl Listing {
         if entries.len() > TRANSFER_ENTRIES_MAX || encoded_bytes(&entries) > LISTING_BYTES_MAX {
             return Err(ListingError::TooManyEntries);
         }
-        // The depth of each folder's entries; `None` for a file.
+        // For each entry so far, this holds the depth of its children, or `None` if it is a file.
         let mut depths: Vec<Option<usize>> = Vec::with_capacity(entries.len());
         let mut content_bytes: u64 = 0;
         for entry in &entries {
@@ -96,7 +96,7 @@ impl Listing {
         })
     }
 
-    /// The entries. The contents of the files follow each other in this order.
+    /// Returns the entries, in the order in which the files' contents are concatenated.
     #[must_use]
     pub fn entries(&self) -> &[Entry] {
         &self.entries
@@ -108,7 +108,7 @@ impl Listing {
         self.content_bytes
     }
 
-    /// The listing as it starts a transfer's stream.
+    /// Encodes the listing, which forms the start of a transfer's byte stream.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(encoded_bytes(&self.entries));
@@ -123,11 +123,11 @@ impl Listing {
         bytes
     }
 
-    /// Reads a listing that fills `bytes`.
+    /// Decodes a listing from the whole of `bytes`.
     ///
     /// # Errors
     ///
-    /// As [`Self::new`].
+    /// Fails if the bytes are malformed or [`Self::new`] rejects the entries.
     pub fn decode(bytes: &[u8]) -> Result<Self, ListingError> {
         let mut reader = FieldReader::new(bytes);
         let mut entries = Vec::new();

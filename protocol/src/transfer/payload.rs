@@ -1,7 +1,7 @@
 //! The transport encryption of a chunk between a device and a relay.
 //!
-//! A chunk doesn't fit a Noise message, so it follows one, encrypted under a key that this message
-//! carries. An observer then can't match a download with an upload by its bytes, or change what
+//! A chunk is too large for a Noise message, so it is sent after one that carries its one-time key.
+//! This second layer stops an eavesdropper from matching a download to an upload, or altering what
 //! the relay stores. AES-GCM is used because processors run it several times faster than ChaCha20.
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, UnboundKey};
@@ -11,7 +11,7 @@ use super::ChunkError;
 use super::chunk::zero_nonce;
 use crate::limit::{KEY_BYTES, TAG_BYTES};
 
-/// The key of one payload.
+/// The one-time key that encrypts a chunk in transit between a device and a relay.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct PayloadKey([u8; KEY_BYTES]);
 
@@ -22,14 +22,14 @@ impl PayloadKey {
     ///
     /// # Errors
     ///
-    /// The cipher refuses the input, which it does for no chunk.
+    /// Fails only if the input exceeds AES-GCM's size limit, which no valid chunk does.
     pub fn seal(
         chunk: &mut Vec<u8>,
         rng: &mut (impl RngCore + CryptoRng),
     ) -> Result<Self, ChunkError> {
         let mut key = Self([0; KEY_BYTES]);
         rng.fill_bytes(&mut key.0);
-        // Growing by itself, the vector would double.
+        // Without this, appending the tag would double the vector's capacity.
         chunk.reserve_exact(TAG_BYTES);
         let cipher = key.cipher()?;
         cipher.seal_in_place_append_tag(zero_nonce(), Aad::empty(), chunk)?;
@@ -40,7 +40,7 @@ impl PayloadKey {
     ///
     /// # Errors
     ///
-    /// It was changed on the way.
+    /// Fails if the payload was modified in transit.
     pub fn open(&self, payload: &mut Vec<u8>) -> Result<(), ChunkError> {
         let cipher = self.cipher()?;
         let chunk = cipher.open_in_place(zero_nonce(), Aad::empty(), payload)?;

@@ -1,4 +1,4 @@
-//! What a wormhole is for: the app id that both sides have to name.
+//! Magic Wormhole app ids, which identify a wormhole's purpose and must match on both sides.
 
 /// The use of a wormhole. Its id goes into the key exchange, so that a code for one use opens
 /// nothing for another.

@@ -1,6 +1,4 @@
-//! What stands inside messages: the key exchange, the versions, and texts handed over.
-//!
-//! Owns their JSON. Fields that aren't known are passed over.
+//! The JSON bodies of wormhole key exchange, version and text messages. Unknown fields are ignored.
 
 use core::fmt;
 

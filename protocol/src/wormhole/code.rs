@@ -1,11 +1,10 @@
 //! The codes of wormholes: a nameplate and words, such as `7-velvet-cottage-abbey`.
 //!
-//! Owns how a code is made, how any client's code is read, and how a code of this program's
-//! own words is read as people type it: with blanks for hyphens, capital letters, words begun
-//! and not finished, and words one letter off. A code never prints itself.
+//! This module generates codes and parses those of any Magic Wormhole client. For codes from
+//! Sealpost's word list, it also tolerates spaces instead of hyphens, capital letters, abbreviated
+//! words and one-letter typos. A code's `Debug` output is redacted.
 //!
-//! Invariant: what two devices put into the key exchange is the same text, letter for letter,
-//! once it is normalised (NFC).
+//! Codes are normalised to NFC, because the key exchange needs identical bytes on both devices.
 
 mod near;
 #[cfg(test)]

@@ -1,7 +1,6 @@
-//! The frames between a client and a mailbox server, from the client's side.
+//! The JSON frames that a client sends to and receives from a Magic Wormhole mailbox server.
 //!
-//! Owns their JSON: what a client sends, and what it reads of a server's answers. Keys and
-//! types that aren't known are passed over. A body travels as hex.
+//! Unknown keys and frame types are ignored. Message bodies are hex-encoded.
 
 use core::fmt;
 use std::collections::BTreeMap;

@@ -1,11 +1,10 @@
-//! The keys of a wormhole: the exchange by a code, what follows from it, and sealed bodies.
+//! Wormhole cryptography: the code-based key exchange, key derivation and message encryption.
 //!
-//! Owns SPAKE2 over Ed25519 in its symmetric form, HKDF-SHA256 and XSalsa20-Poly1305, as every
-//! magic-wormhole client has them. The exchange keeps no state but the random bytes that it
-//! began with, so that it goes on after a restart: from the same bytes comes the same message.
+//! Like every Magic Wormhole client, it uses symmetric SPAKE2 over Ed25519, HKDF-SHA256 and
+//! XSalsa20-Poly1305. An exchange is determined by its random seed, so it can resume after a
+//! restart and send the same message again.
 //!
-//! Invariants: one attempt at the code per exchange, because the peer's message is finished
-//! with once; keys are wiped when dropped.
+//! An exchange finishes only once, so it allows one guess at the code. Keys are zeroized on drop.
 
 use crypto_secretbox::aead::{Aead as _, KeyInit as _};
 use crypto_secretbox::{Key, Nonce, XSalsa20Poly1305};

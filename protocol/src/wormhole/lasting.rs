@@ -1,7 +1,6 @@
-//! What the two sides of a lasting wormhole say to each other.
+//! The messages of a lasting wormhole, which is one that is kept for later messages.
 //!
-//! Owns one byte of kind in front of each plaintext. A kind that isn't known is passed over, so
-//! that a newer build may say more.
+//! Each plaintext starts with a type byte. Unknown types are ignored, for forward compatibility.
 
 use core::fmt;
 

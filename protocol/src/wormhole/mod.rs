@@ -1,10 +1,9 @@
-//! The client's side of a magic-wormhole mailbox: its frames, codes and keys.
+//! The client side of the Magic Wormhole mailbox protocol: its frames, codes and keys.
 //!
-//! Owns the bytes exchanged between this program, the mailbox server and the peer
-//! (`docs/wire/wormhole.md`). What is done with them, and when, is decided elsewhere.
+//! This module defines the bytes exchanged with the mailbox server and the peer
+//! (`docs/wire/wormhole.md`). The state machines that use them are in the engine.
 //!
-//! Invariants: a code, a key, a side and a text never print themselves; no input from outside
-//! makes anything here panic.
+//! `Debug` output redacts codes, keys, side ids and texts. Untrusted input never causes a panic.
 
 pub mod application;
 pub mod body;

@@ -1,4 +1,4 @@
-//! What a message of a mailbox is.
+//! The phase of a wormhole message, which identifies its role in the protocol.
 
 use core::fmt;
 

@@ -1,4 +1,4 @@
-//! Which of the two sides of a mailbox wrote a message.
+//! The side id, which identifies which of a mailbox's two clients wrote a message.
 
 use rand_core::{CryptoRng, RngCore};
 

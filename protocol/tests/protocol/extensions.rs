@@ -1,4 +1,4 @@
-//! Dialects, announcements, and fields that must not cost a message its text.
+//! Tests of dialects and announcements, and that extra fields never hide a message's text.
 
 use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng as _;

@@ -1,8 +1,7 @@
-//! Whatever bytes or text arrive, every decoder answers with a value or a typed error.
+//! Checks that every decoder returns a value or a typed error for any input, and never panics.
 //!
-//! Three kinds of input: arbitrary bytes, valid encodings with a few bytes changed, cut or
-//! repeated, and arbitrary text made of the characters that matter. What a decoder accepts is
-//! encoded again, so that accepted nonsense would show as well.
+//! The inputs are arbitrary bytes, mutated valid encodings, and text built from characters that are
+//! significant to the parsers. Accepted input is encoded again, to detect wrongly accepted values.
 
 use proptest::collection::vec;
 use proptest::prelude::*;

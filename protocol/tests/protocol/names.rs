@@ -1,5 +1,4 @@
-//! Names from outside, over the whole of Unicode: what is kept, what goes, and what two names
-//! have to differ in.
+//! Tests name sanitising and name comparison across the whole of Unicode.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What is encoded here is read back as it was.
+//! Checks that decoding an encoded value returns the original.
 
 use proptest::collection::vec;
 use proptest::prelude::*;

@@ -1,4 +1,4 @@
-//! The fields that were added to the desktop's bodies after release 0.1, whose page ignores them.
+//! Fields added to desktop-to-phone messages after release 0.1, whose phone page ignores them.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
-//! Which word of the list was meant by what was typed.
+//! Corrects a mistyped word of a wormhole code to the nearest word in the list.
 //!
-//! Owns how far two words are apart: letters wrong, missing, added or swapped. Decides nothing
-//! where more than one word comes into question.
+//! The edit distance counts substituted, missing, added and transposed letters. Input that could
+//! match more than one word is not corrected.
 
 use super::words::WORDS;
 

@@ -1,11 +1,10 @@
-//! The words of typed codes, made to be said over the phone and typed by somebody else.
+//! The word list for wormhole codes, chosen so that a code can be dictated over the phone.
 //!
-//! A selection of the pairing words: of four letters or more, no two that one wrong, missing,
-//! added or swapped letter turns into each other, none that a second one does where the first
-//! letter is the same, and no two with the same consonants in the same order once those are
-//! taken together that are hard to tell apart by ear (b and p, d and t, f and v, m and n, c and
-//! k, s and z). The first four letters tell any two apart. Both devices must have the
-//! same list: a word is never changed, moved or replaced.
+//! It is a subset of the pairing words. Each word has at least four letters, and its first four are
+//! unique. Any two words are more than one edit apart, or more than two if they start with the same
+//! letter. No two have the same sequence of consonants, counting similar sounds as equal (b and p,
+//! d and t, f and v, m and n, c and k, s and z). Both devices must use the same list, so a word
+//! must never be changed, moved or replaced.
 
 use crate::word_list::lines;
 

@@ -1,4 +1,4 @@
-//! Tests of the keys, beside what the Python client computes.
+//! Checks the wormhole keys against values computed by the Python client.
 //!
 //! `tests/vectors/wormhole.json` was made with `magic-wormhole` 0.24.0 from PyPI, installed into
 //! a virtual environment: `SPAKE2_Symmetric(code, idSymmetric=appid, entropy_f=...)` with the

@@ -1,4 +1,4 @@
-//! The bodies against `vectors.json`, which the phone page's tests read too.
+//! Checks the message bodies against `vectors.json`, which the phone page's tests also read.
 
 use serde_json::Value;
 
