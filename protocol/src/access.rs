@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn access_token_is_found_as_people_paste_it() {
+    fn access_token_is_extracted_from_pasted_text() {
         let token = AccessToken::from_bytes([0xfb; KEY_BYTES]);
         let text = token.to_text();
         for pasted in [
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_text_is_refused_with_its_cause() {
+    fn parse_distinguishes_missing_from_damaged_tokens() {
         let text = AccessToken::from_bytes([1; KEY_BYTES]).to_text();
         let short = text.split_at(text.len() - 1).0;
         for damaged in [short, &format!("{text}A"), "spa1_"] {
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn delivery_token_is_shared_by_one_direction_on_one_relay() {
+    fn delivery_token_is_bound_to_direction_and_relay() {
         let (anna, ben, relay) = (secret(1), secret(2), secret(3).public());
         let token = DeliveryToken::to_recipient(&anna, &ben.public(), &relay);
         assert!(token.is_some());

@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn each_frame_has_its_bytes() {
+    fn each_frame_matches_its_test_vector() {
         for (frame, bytes) in table() {
             assert_eq!(frame.encode(), bytes);
             assert_eq!(Frame::decode(&bytes), Ok(frame));
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn neither_envelopes_nor_numbers_are_printed() {
+    fn debug_output_omits_envelopes_and_blob_ids() {
         let printed: Vec<_> = table()
             .iter()
             .map(|(frame, _)| format!("{frame:?}"))
@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn a_length_must_fit_exactly() {
+    fn truncated_or_extended_frames_are_rejected() {
         for (_, bytes) in table() {
             for cut in 0..bytes.len() {
                 assert!(Frame::decode(bytes.get(..cut).unwrap()).is_err());
@@ -382,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_that_is_not_understood_is_temporary() {
+    fn unknown_refusal_codes_are_temporary() {
         for body in [&[][..], &[0x00], &[0x03], &[0x10], &[0x15], &[0x01, 0x01]] {
             assert_eq!(Refusal::from_body(body), Refusal::InternalError);
         }

@@ -16,7 +16,7 @@ use crate::secret::secret_bytes;
 /// one of them yields an all-zero shared secret, whatever the private key.
 const LOW_ORDER_POINTS: [[u8; KEY_BYTES]; 7] = [
     [0; KEY_BYTES],
-    single(1, 0x00, 0x00),
+    point_bytes(1, 0x00, 0x00),
     [
         0xe0, 0xeb, 0x7a, 0x7c, 0x3b, 0x41, 0xb8, 0xae, 0x16, 0x56, 0xe3, 0xfa, 0xf1, 0x9f, 0xc4,
         0x6a, 0xda, 0x09, 0x8d, 0xeb, 0x9c, 0x32, 0xb1, 0xfd, 0x86, 0x62, 0x05, 0x16, 0x5f, 0x49,
@@ -27,12 +27,12 @@ const LOW_ORDER_POINTS: [[u8; KEY_BYTES]; 7] = [
         0x5b, 0x04, 0x44, 0x5c, 0xc4, 0x58, 0x1c, 0x8e, 0x86, 0xd8, 0x22, 0x4e, 0xdd, 0xd0, 0x9f,
         0x11, 0x57,
     ],
-    single(0xec, 0xff, 0x7f),
-    single(0xed, 0xff, 0x7f),
-    single(0xee, 0xff, 0x7f),
+    point_bytes(0xec, 0xff, 0x7f),
+    point_bytes(0xed, 0xff, 0x7f),
+    point_bytes(0xee, 0xff, 0x7f),
 ];
 
-const fn single(first: u8, middle: u8, last: u8) -> [u8; KEY_BYTES] {
+const fn point_bytes(first: u8, middle: u8, last: u8) -> [u8; KEY_BYTES] {
     let mut bytes = [middle; KEY_BYTES];
     bytes[0] = first;
     bytes[KEY_BYTES - 1] = last;
@@ -253,7 +253,7 @@ mod tests {
     use crate::vectors;
 
     #[test]
-    fn low_order_points_agree_to_nothing() {
+    fn key_agreement_rejects_low_order_points() {
         for mut point in LOW_ORDER_POINTS {
             for top_bit in [0x00, 0x80] {
                 point[31] = (point[31] & 0x7f) | top_bit;
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn public_keys_follow_from_the_secrets() {
+    fn derived_public_keys_match_the_test_vectors() {
         for which in ["a", "b"] {
             let keys = vectors::device(which).keys();
             let noise = vectors::bytes(&format!("/keys/{which}_noise_public"));
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_id_has_one_text() {
+    fn member_id_parses_only_its_canonical_text() {
         let id = vectors::device("a").keys().signing.member_id();
         assert_eq!(id.as_str(), vectors::text("/keys/a_member_id"));
         assert_eq!(id.signing_key(), Some(vectors::device("a").keys().signing));
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn debug_prints_fixed_words() {
+    fn debug_output_redacts_keys() {
         let secrets = vectors::device("a");
         assert_eq!(
             format!(
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn a_small_signing_key_is_weak() {
+    fn low_order_and_non_canonical_signing_keys_are_weak() {
         assert!(SigningPublic::from_bytes([0; 32]).is_weak());
         let mut identity = [0; 32];
         identity[0] = 1;
@@ -324,7 +324,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn only_low_order_keys_agree_to_nothing(bytes: [u8; 32], secret: [u8; 32]) {
+        fn key_agreement_fails_only_for_low_order_keys(bytes: [u8; 32], secret: [u8; 32]) {
             let public = NoisePublic::from_bytes(bytes);
             let agreed = NoiseSecret::from_bytes(secret).agree(&public);
             prop_assert_eq!(agreed.is_none(), public.is_low_order());

@@ -47,7 +47,7 @@ mod tests {
     use crate::vectors;
 
     #[test]
-    fn the_published_example_is_met() {
+    fn message_id_matches_the_test_vector() {
         let author = SigningPublic::from_bytes(vectors::array("/inputs/message_id_example/author"));
         let id = MessageId::derive(&author, 7);
         assert_eq!(
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_refused() {
+    fn malformed_message_ids_are_rejected() {
         for text in [
             "",
             "tsm1_",

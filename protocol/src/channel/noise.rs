@@ -45,7 +45,7 @@ struct Resolver {
 impl CryptoResolver for Resolver {
     fn resolve_rng(&self) -> Option<Box<dyn Random>> {
         let bytes = Some(self.ephemeral.clone());
-        Some(Box::new(DrawnBytes { bytes }))
+        Some(Box::new(OneShotRng { bytes }))
     }
 
     fn resolve_dh(&self, choice: &DHChoice) -> Option<Box<dyn Dh>> {
@@ -63,11 +63,11 @@ impl CryptoResolver for Resolver {
 }
 
 /// An RNG that yields the pregenerated ephemeral key once and then fails, to prevent key reuse.
-struct DrawnBytes {
+struct OneShotRng {
     bytes: Option<Zeroizing<[u8; KEY_BYTES]>>,
 }
 
-impl Random for DrawnBytes {
+impl Random for OneShotRng {
     fn try_fill_bytes(&mut self, dest: &mut [u8]) -> Result<(), snow::Error> {
         let bytes = self.bytes.take().ok_or(snow::Error::Rng)?;
         if dest.len() != bytes.len() {
@@ -284,7 +284,7 @@ mod tests {
     proptest! {
         /// AWS-LC and `curve25519-dalek` compute the same public keys and shared secrets.
         #[test]
-        fn two_implementations_agree(secret in any::<[u8; KEY_BYTES]>(), theirs in point()) {
+        fn aws_lc_x25519_matches_dalek(secret in any::<[u8; KEY_BYTES]>(), theirs in point()) {
             let secret = NoiseSecret::from_bytes(secret);
             let mut dh = X25519::new();
             dh.set(secret.as_bytes());
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_agreed_without_a_whole_key() {
+    fn key_agreement_fails_without_a_32_byte_private_key() {
         let theirs = NoiseSecret::from_bytes([9; KEY_BYTES]).public();
         let mut out = [0; KEY_BYTES];
         let mut dh = X25519::new();

@@ -52,7 +52,7 @@ fn receive_reply(relay: &NoiseSecret, hello: &[u8]) -> (ExpectReceiveFinish, Vec
 }
 
 #[test]
-fn the_push_vector_is_met() {
+fn push_handshake_matches_the_test_vector() {
     let (client, written) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
     assert_eq!(
         written.first_chunk(),
@@ -78,7 +78,7 @@ fn the_push_vector_is_met() {
 }
 
 #[test]
-fn the_receive_vector_is_met() {
+fn receive_handshake_matches_the_test_vector() {
     let (client, written) = receive_start_b();
     assert_eq!(written.first_chunk(), Some(&PREFIX));
     assert_eq!(hello(&written), vectors::bytes("/noise_xx/message_1"));
@@ -121,7 +121,7 @@ fn an_impostor_is_refused_before_it_learns_the_device() {
 }
 
 #[test]
-fn a_changed_handshake_fails_at_every_byte() {
+fn modifying_any_byte_of_reply_or_finish_fails_the_handshake() {
     let (_, written) = receive_start_b();
     let (_, reply) = receive_reply(&relay(), &hello(&written));
     let reply = message(&reply);
@@ -145,7 +145,7 @@ fn a_changed_handshake_fails_at_every_byte() {
 }
 
 #[test]
-fn a_message_of_another_length_is_refused() {
+fn handshake_message_of_wrong_length_is_rejected() {
     for bytes in [
         0,
         1,
@@ -172,7 +172,7 @@ fn a_message_of_another_length_is_refused() {
 }
 
 #[test]
-fn unusable_keys_are_refused() {
+fn low_order_relay_key_is_rejected() {
     let weak = NoisePublic::from_bytes([0; 32]);
     let refused = push_start(&weak, &mut Given::new(NK_CLIENT)).err();
     assert_eq!(refused, Some(HandshakeError::WeakKey));
@@ -181,7 +181,7 @@ fn unusable_keys_are_refused() {
 }
 
 #[test]
-fn a_peer_cannot_force_a_shared_secret_of_nothing() {
+fn low_order_ephemeral_key_is_rejected() {
     // The message has the right length, but its ephemeral key is a low-order point.
     let server = ExpectReceiveHello::new(&relay(), &mut Given::new(XX_RELAY)).unwrap();
     assert_eq!(
@@ -196,7 +196,7 @@ fn a_peer_cannot_force_a_shared_secret_of_nothing() {
 }
 
 #[test]
-fn the_prefix_is_part_of_the_handshake() {
+fn altered_version_prefix_fails_the_handshake() {
     // If the version prefix is altered in transit, the relay uses a different prologue.
     let builder = snow::Builder::new(noise::PUSH_PATTERN.parse().unwrap());
     let relay_secret = relay();
@@ -302,7 +302,7 @@ fn a_channel_that_failed_stays_failed() {
 }
 
 #[test]
-fn a_stream_is_cut_wherever_it_breaks() {
+fn messages_are_reassembled_from_single_byte_reads() {
     let (client, server) = push_channels();
     let (mut sealer, mut opener) = (client.split().0, server.split().1);
     let mut stream = sealer.seal(&Frame::Heartbeat).unwrap();
@@ -320,7 +320,7 @@ fn a_stream_is_cut_wherever_it_breaks() {
 }
 
 #[test]
-fn impossible_lengths_are_seen_at_once() {
+fn invalid_length_prefix_fails_before_the_message_arrives() {
     let mut buffer = RecordBuffer::new();
     buffer.push(&[0]);
     assert_eq!(buffer.next_record(), Ok(None));
@@ -339,7 +339,7 @@ fn impossible_lengths_are_seen_at_once() {
 }
 
 #[test]
-fn a_reply_is_told_apart_by_its_first_byte() {
+fn reply_is_classified_by_its_first_byte() {
     use crate::version::Unsupported;
     let parse = reply::parse;
     assert_eq!(parse(b"", false), Ok(Reply::Incomplete));
@@ -359,7 +359,7 @@ fn a_reply_is_told_apart_by_its_first_byte() {
 }
 
 #[test]
-fn nothing_of_a_state_is_printed() {
+fn debug_output_redacts_handshake_and_channel_state() {
     let (client, written) = receive_start_b();
     let (server, _) = receive_reply(&relay(), &hello(&written));
     let (channel, _) = push_channels();

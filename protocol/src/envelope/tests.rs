@@ -35,7 +35,7 @@ fn current(envelope: &[u8]) -> SealedEnvelope {
 }
 
 #[test]
-fn the_vector_is_met_step_by_step() {
+fn each_sealing_step_matches_the_test_vector() {
     let ephemeral = vectors::noise_secret(EPHEMERAL);
     let recipient = vectors::device("b").keys().noise;
     assert_eq!(
@@ -73,7 +73,7 @@ fn the_vector_is_met_step_by_step() {
 }
 
 #[test]
-fn the_vector_opens() {
+fn test_vector_decrypts_to_its_message() {
     let opened = open_as_b(&vectors::bytes("/envelope/envelope")).unwrap();
     assert_eq!(opened.author, vectors::device("a").keys().signing);
     assert_eq!(opened.sequence, 7);
@@ -111,7 +111,7 @@ fn the_longest_body_has_the_published_sizes() {
 }
 
 #[test]
-fn what_no_receiver_accepts_is_not_sealed() {
+fn seal_rejects_invalid_fields_and_weak_recipients() {
     assert_eq!(
         seal_from_a(MessageTag::Revoke, b"x"),
         Err(SealError::RevokeWithBody)
@@ -194,7 +194,7 @@ fn signed_part(sequence: u64, timestamp_ms: u64, parents: u8, tag: u8, body: &[u
 }
 
 #[test]
-fn signed_nonsense_is_refused_with_its_reason() {
+fn signed_but_invalid_plaintext_returns_a_specific_error() {
     let open = |signed: &[u8]| open_as_b(&crafted(signed));
     let eight = u8::try_from(PARENTS_MAX).unwrap();
     assert_eq!(
@@ -300,7 +300,7 @@ fn two_copies_share_the_version_and_the_recipient_and_nothing_else() {
 }
 
 #[test]
-fn a_recipient_cannot_pass_a_message_on_as_the_author() {
+fn message_reencrypted_for_a_third_party_fails_verification() {
     // B opens A's message and seals the signed bytes again for A's other friend.
     let plaintext = vectors::bytes("/envelope/sealed_plaintext");
     let ephemeral = vectors::noise_secret("/inputs/nk_client_ephemeral_private");
@@ -328,7 +328,7 @@ fn a_signature_under_a_weak_key_is_refused() {
 }
 
 #[test]
-fn versions_are_told_apart_before_anything_else() {
+fn version_is_checked_before_other_fields() {
     let version = |number: u64| {
         let mut bytes = vec![0x38];
         prost::encoding::encode_varint(number, &mut bytes);
@@ -363,7 +363,7 @@ fn versions_are_told_apart_before_anything_else() {
 }
 
 #[test]
-fn unknown_fields_are_passed_over_and_the_last_value_counts() {
+fn unknown_fields_are_ignored_and_the_last_duplicate_wins() {
     let envelope = vectors::bytes("/envelope/envelope");
     // Field 2 with three bytes, field 6 with a number, then an earlier wrong recipient.
     let prefix = [
@@ -375,7 +375,7 @@ fn unknown_fields_are_passed_over_and_the_last_value_counts() {
 }
 
 #[test]
-fn nothing_of_a_message_is_printed() {
+fn debug_output_redacts_the_message() {
     let envelope = vectors::bytes("/envelope/envelope");
     let opened = open_as_b(&envelope).unwrap();
     assert_eq!(format!("{opened:?}"), "OpenedEnvelope { tag: Sync, .. }");

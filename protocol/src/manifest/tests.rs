@@ -23,7 +23,7 @@ fn second() -> SignedManifest {
 }
 
 #[test]
-fn both_vectors_are_met() {
+fn manifests_match_the_test_vectors() {
     for (manifest, place) in [(first(), "/manifest_1"), (second(), "/manifest_2")] {
         let vector = |field: &str| vectors::bytes(&format!("{place}/{field}"));
         let input = manifest
@@ -105,7 +105,7 @@ fn the_largest_manifest_has_the_published_size() {
 }
 
 #[test]
-fn what_breaks_an_invariant_is_not_made() {
+fn new_rejects_invalid_versions_and_member_lists() {
     let new = |version, members| Manifest::new(group(), version, None, members).err();
     assert_eq!(
         new(1, vec![]),
@@ -136,7 +136,7 @@ fn what_breaks_an_invariant_is_not_made() {
 
 /// A malicious member can sign anything, so a valid signature must not bypass validation.
 #[test]
-fn what_breaks_an_invariant_never_decodes_however_well_it_is_signed() {
+fn decode_rejects_an_invalid_manifest_with_a_valid_signature() {
     let decoded = |version, members| {
         let manifest = Manifest {
             group_id: group(),
@@ -171,7 +171,7 @@ fn changed(change: impl FnOnce(&mut WireManifest)) -> Result<SignedManifest, Man
 }
 
 #[test]
-fn what_breaks_the_shape_is_refused() {
+fn decode_rejects_malformed_fields() {
     let error = |change: fn(&mut WireManifest)| changed(change).err();
     let length = |bytes, expected| Some(ManifestError::FieldLength { bytes, expected });
     assert_eq!(
@@ -257,7 +257,7 @@ fn a_name_is_cleaned_for_showing_and_kept_for_hash_and_signature() {
 }
 
 #[test]
-fn signing_again_makes_no_different_manifest() {
+fn signing_again_changes_the_hash_only_for_another_issuer() {
     let again = first()
         .0
         .manifest
@@ -273,7 +273,7 @@ fn signing_again_makes_no_different_manifest() {
 }
 
 #[test]
-fn nothing_of_a_manifest_is_printed() {
+fn debug_output_redacts_the_manifest() {
     let printed = format!("{:?} {:?} {:?}", first(), first().hash(), group());
     assert_eq!(
         printed,

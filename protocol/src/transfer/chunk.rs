@@ -131,7 +131,7 @@ impl TransferAccess {
             .split_last_chunk_mut::<SIGNATURE_BYTES>()
             .ok_or(ChunkError)?;
         let cipher = self.cipher(salt)?;
-        let plain = cipher.open_in_place(zero_nonce(), self.place(index), sealed)?;
+        let plain = cipher.open_in_place(zero_nonce(), self.associated_data(index), sealed)?;
         let (listing, content) = split_parts(plain, &self.parts(index)).ok_or(ChunkError)?;
         Ok((listing, content))
     }
@@ -141,13 +141,13 @@ impl TransferAccess {
         UnboundKey::new(&CHACHA20_POLY1305, key.as_slice()).map(LessSafeKey::new)
     }
 
-    fn place(&self, index: u32) -> Aad<Vec<u8>> {
+    fn associated_data(&self, index: u32) -> Aad<Vec<u8>> {
         Aad::from([self.id.as_bytes().as_slice(), &index.to_be_bytes()].concat())
     }
 
     fn signature_input(&self, index: u32, signed: &[u8]) -> Vec<u8> {
-        let (place, hash) = (self.place(index), digest(&SHA256, signed));
-        [label::CHUNK_SIGNATURE, place.as_ref(), hash.as_ref()].concat()
+        let (aad, hash) = (self.associated_data(index), digest(&SHA256, signed));
+        [label::CHUNK_SIGNATURE, aad.as_ref(), hash.as_ref()].concat()
     }
 }
 
@@ -205,10 +205,10 @@ impl ChunkSealer {
         plain.get_mut(used..).unwrap_or_default().fill(0);
 
         rng.fill_bytes(salt);
-        let made = access.cipher(salt).and_then(|cipher| {
-            cipher.seal_in_place_separate_tag(zero_nonce(), access.place(index), plain)
+        let computed_tag = access.cipher(salt).and_then(|cipher| {
+            cipher.seal_in_place_separate_tag(zero_nonce(), access.associated_data(index), plain)
         });
-        tag.copy_from_slice(made.map_err(ChunkError::from)?.as_ref());
+        tag.copy_from_slice(computed_tag.map_err(ChunkError::from)?.as_ref());
         *signature = self.signer.sign(&access.signature_input(index, signed));
         Ok(())
     }

@@ -21,9 +21,9 @@ const EXTENSION_BYTES_MAX: usize = 32;
 /// The rules are the same on every platform, because a mounted disk may use any file system.
 #[must_use]
 pub fn safe_name(raw: &str) -> String {
-    let name = fitted(&visible(raw));
-    if name.is_empty() || is_device(&name) {
-        return fitted(&format!("{REPLACEMENT}{name}"));
+    let name = truncate_and_trim(&sanitise_chars(raw));
+    if name.is_empty() || is_windows_device(&name) {
+        return truncate_and_trim(&format!("{REPLACEMENT}{name}"));
     }
     name
 }
@@ -39,7 +39,7 @@ pub fn safe_item_name(raw: &str) -> String {
     name
 }
 
-fn visible(raw: &str) -> String {
+fn sanitise_chars(raw: &str) -> String {
     let mut name = String::new();
     let mut spaces: usize = 0;
     for c in raw.nfc() {
@@ -82,7 +82,7 @@ const fn is_reserved_as_invisible(c: char) -> bool {
 }
 
 /// Truncates a long name, keeping its extension. Trims trailing dots and spaces, as Windows does.
-fn fitted(name: &str) -> String {
+fn truncate_and_trim(name: &str) -> String {
     let is_dropped = |c: char| c == '.' || c.is_whitespace();
     let name = name.trim_start().trim_end_matches(is_dropped);
     let dot = name.rfind('.');
@@ -96,7 +96,7 @@ fn fitted(name: &str) -> String {
 }
 
 /// Returns whether this is a reserved Windows device name such as `NUL`, with any extension.
-fn is_device(name: &str) -> bool {
+fn is_windows_device(name: &str) -> bool {
     let stem = name.split('.').next().unwrap_or_default();
     let stem = stem.trim_end().to_ascii_uppercase();
     let port = stem.strip_prefix("COM").or(stem.strip_prefix("LPT"));

@@ -47,7 +47,7 @@ fn seal(sealer: &ChunkSealer, index: u32, content: &[u8], rng: &mut ChaCha20Rng)
 }
 
 #[test]
-fn a_stream_comes_back_whatever_its_parts_do_at_a_chunk_boundary() {
+fn listing_and_contents_round_trip_across_chunk_boundaries() {
     let one = CHUNK_STREAM_BYTES;
     for (listing_bytes, content_bytes) in [
         (1, 0),
@@ -113,7 +113,7 @@ fn sealing_a_chunk_again_uses_another_key() {
 }
 
 #[test]
-fn a_payload_opens_only_unchanged() {
+fn modified_payload_fails_to_decrypt() {
     let mut payload = b"chunk".to_vec();
     let key = PayloadKey::seal(&mut payload, &mut rng()).unwrap();
     assert_eq!(payload.len(), 5 + TAG_BYTES);
@@ -144,7 +144,7 @@ fn each_recipient_has_its_own_release_token() {
 }
 
 #[test]
-fn sizes_that_no_sender_produces_have_no_layout() {
+fn impossible_transfer_sizes_are_rejected() {
     let (chunk, max) = (CHUNK_BYTES as u64, Layout::MAX.sealed_bytes());
     for bytes in [0, 96, chunk + 1, chunk + 96, max + 1, u64::MAX] {
         assert_eq!(Layout::new(bytes), None, "{bytes}");

@@ -49,7 +49,7 @@ proptest! {
     #![proptest_config(seeded())]
 
     #[test]
-    fn any_text_becomes_one_component_that_stays_the_same(
+    fn safe_name_returns_one_path_component_and_is_idempotent(
         raw in "(con|[ .a/\\\\:\u{200d}\u{200c}\u{202e}\u{301}\u{a0}é\n]|\\PC){0,12}(a{240})?[ .a\u{301}]{0,40}",
     ) {
         let name = safe_name(&raw);

@@ -17,7 +17,7 @@ fn album() -> Vec<Entry> {
 }
 
 #[test]
-fn an_offer_is_a_text_to_a_device_without_files() {
+fn offer_falls_back_to_text_without_file_support() {
     let (mut offer, listing) = offer_of(album()).unwrap();
     offer.caption = "From May".into();
     let body = offer.to_body([3; 16], DeviceName::of_phone("Pixel"));
@@ -48,7 +48,7 @@ fn the_largest_offer_fits_a_message() {
 }
 
 #[test]
-fn a_listing_with_other_names_or_sizes_is_not_the_offered_one() {
+fn offer_does_not_match_a_listing_with_other_names_or_sizes() {
     let (offer, listing) = offer_of(album()).unwrap();
     assert!(offer.describes(&listing));
     let changes: [fn(&mut Vec<Entry>); 4] = [
