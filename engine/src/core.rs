@@ -37,6 +37,7 @@ pub mod conversation;
 pub mod device;
 pub mod diagnosis;
 pub(crate) mod dialling;
+pub(crate) mod edit;
 pub mod error;
 pub mod event;
 pub mod finding;

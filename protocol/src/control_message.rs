@@ -11,6 +11,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::access::MemberToken;
 use crate::address::RelayAddress;
+use crate::body::{Body, BodyKind};
 use crate::interface::is_public;
 use crate::key::NoisePublic;
 use crate::label;
@@ -42,12 +43,14 @@ impl ControlMessage {
     /// Decodes a `Sync` body. Returns `None` for any other kind of message.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        let wire = WireMessage::decode(bytes).ok()?;
-        let is_hidden = wire.text.is_none() && wire.group_name.as_deref() == Some("");
-        if wire.id.len() != APP_MESSAGE_ID_BYTES || !is_hidden {
-            return None;
+        match Body::decode(bytes).kind {
+            BodyKind::Control(message) => Some(message),
+            _ => None,
         }
-        match wire.kind? {
+    }
+
+    pub(crate) fn read_field(bytes: &[u8]) -> Option<Self> {
+        match WireMessage::decode(bytes).ok()?.kind? {
             WireKind::JoinRefusal(refusal) => Some(Self::JoinRefusal(JoinRefusal {
                 reason: RefusalReason::from_number(refusal.reason),
                 invitation: refusal.invitation.try_into().ok()?,

@@ -16,6 +16,7 @@ use sha2::{Digest as _, Sha256};
 pub use self::action::{Action, is_emoji, with_text};
 pub use self::history_notice::HistoryNotice;
 pub use self::receipt::{CounterRange, Receipt, ReceiptMessage, ReceiptRequest};
+use crate::body::Body;
 use crate::key::SigningPublic;
 use crate::limit::{APP_MESSAGE_ID_BYTES, LIFETIME_S_MAX, LIFETIME_S_MIN, SEQUENCE_MAX};
 
@@ -129,26 +130,12 @@ pub fn hidden_body(id: AppMessageId, fields: &[u8]) -> Vec<u8> {
 /// Whether `body` has an id, an empty group name and no text.
 #[must_use]
 pub fn is_hidden(body: &[u8]) -> bool {
-    WireKind::decode(body).is_ok_and(|wire| {
-        wire.id.len() == APP_MESSAGE_ID_BYTES
-            && wire.text.is_none()
-            && wire.group_name.is_some_and(|name| name.is_empty())
-    })
+    Body::decode(body).kind.is_hidden()
 }
 
 /// 0 means none. Other values are clamped to the limits.
 fn lifetime(seconds: u32) -> Option<u32> {
     (seconds > 0).then(|| seconds.clamp(LIFETIME_S_MIN, LIFETIME_S_MAX))
-}
-
-#[derive(Clone, PartialEq, prost::Message)]
-struct WireKind {
-    #[prost(bytes = "vec", tag = "1")]
-    id: Vec<u8>,
-    #[prost(bytes = "vec", optional, tag = "2")]
-    text: Option<Vec<u8>>,
-    #[prost(bytes = "vec", optional, tag = "3")]
-    group_name: Option<Vec<u8>>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

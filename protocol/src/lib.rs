@@ -71,6 +71,7 @@ pub mod access;
 pub mod address;
 pub mod announcement;
 pub mod app_message;
+pub mod body;
 pub mod channel;
 pub mod control_message;
 pub mod conversation;

@@ -21,4 +21,4 @@ pub use offer::{FileOffer, OfferItem, Thumbnail};
 pub use payload::PayloadKey;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use sealpost_protocol::app_message::AppMessage;
-use sealpost_protocol::conversation::{Attributes, checksum};
+use sealpost_protocol::body::Body;
+use sealpost_protocol::conversation::checksum;
 use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -145,14 +145,12 @@ pub(crate) struct PassedMessages(pub(super) BTreeMap<SigningPublic, Vec<(AppMess
 impl PassedMessages {
     /// Adds a message by its author's Member ID and its body.
     pub(crate) fn add(&mut self, author: &str, body: &[u8]) {
+        let body = Body::decode(body);
         if let Some(author) = MemberId::parse(author).and_then(|id| id.signing_key())
-            && let Ok(message) = AppMessage::decode(body)
+            && let Some(id) = body.id
         {
-            let version = Attributes::of_body(body).version;
-            self.0
-                .entry(author)
-                .or_default()
-                .push((message.id, version));
+            let messages = self.0.entry(author).or_default();
+            messages.push((id, body.attributes.version));
         }
     }
 }
@@ -219,14 +217,6 @@ pub enum ConversationError {
 
 /// The counter and checksum of a message that carries a serial.
 pub(crate) fn counted(body: &[u8]) -> Option<(u64, u32)> {
-    let serial = Attributes::of_body(body).serial?;
-    Some((serial.counter, checksum(&AppMessage::decode(body).ok()?.id)))
-}
-
-/// Whether two bodies with the same id can be the same message: equal, or one of them edited.
-pub(super) fn is_same_message(one: &[u8], other: &[u8]) -> bool {
-    one == other
-        || [one, other]
-            .iter()
-            .any(|body| Attributes::of_body(body).version > 0)
+    let body = Body::decode(body);
+    Some((body.attributes.serial?.counter, checksum(&body.id?)))
 }

@@ -6,10 +6,10 @@
 use std::ops::Range;
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::transfer::FileOffer;
 
 use crate::core::issue::{DeliveryIssue, SendFailure};
 use crate::core::message::{AppMessageId, DeliveryState};
@@ -131,16 +131,17 @@ pub enum Content {
 }
 
 impl Content {
-    /// Reads the body of a message. A file offer reads as its [summary](FileOffer::summary).
+    /// Reads the body of a message. A file offer reads as its names, sizes and caption.
     #[must_use]
     pub fn of(body: &[u8]) -> Self {
-        Self::of_decoded(body, AppMessage::decode(body).ok())
+        Self::of_kind(Body::decode(body).kind)
     }
 
-    pub(crate) fn of_decoded(body: &[u8], message: Option<AppMessage>) -> Self {
-        match FileOffer::of_body(body) {
-            Some(offer) => Self::Text(offer.summary()),
-            None => message.map_or(Self::Unknown, Self::from),
+    pub(crate) fn of_kind(kind: BodyKind) -> Self {
+        match kind {
+            BodyKind::Text(text) => Self::Text(text),
+            BodyKind::Files(offer) => Self::Text(offer.summary()),
+            _ => Self::Unknown,
         }
     }
 

@@ -9,9 +9,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use sealpost_protocol::conversation::{
-    Action, Attributes, CounterRange, HistoryNotice, Receipt, ReceiptRequest, Serial,
-};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::{Action, CounterRange, Receipt, ReceiptRequest, Serial};
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
@@ -283,20 +282,17 @@ impl Outgoing {
     /// Whether the member, whose key is `member`, may be resent the message with this counter and
     /// body. The store checks that it is in the audience of a text.
     pub(super) fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
-        if matches!(Action::of_body(body), Some(Action::Delete { .. })) {
-            return true;
+        let body = Body::decode(body);
+        match body.kind {
+            BodyKind::Action(Action::Delete { .. }) => true,
+            BodyKind::HistoryNotice(notice) => notice.author == *member,
+            _ if counter <= self.unreceipted => false,
+            _ if body.attributes.history_messages.is_some() => counter == self.history,
+            _ => {
+                let missing = self.missing.get(&counter);
+                self.was_member_at(counter) || missing.is_some_and(|missing| missing.is_for_history)
+            }
         }
-        if let Some(notice) = HistoryNotice::of_body(body) {
-            return notice.author == *member;
-        }
-        if counter <= self.unreceipted {
-            return false;
-        }
-        if Attributes::of_body(body).history_messages.is_some() {
-            return counter == self.history;
-        }
-        let missing = self.missing.get(&counter);
-        self.was_member_at(counter) || missing.is_some_and(|missing| missing.is_for_history)
     }
 
     /// A lost message was queued under `sequence`, or with `None`, can't be sent again.

@@ -12,6 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::Action;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
@@ -290,7 +291,7 @@ impl Rows {
         if action.is_own {
             self.count(None, &action.body);
         }
-        if let Some(Action::Delete { id }) = Action::of_body(&action.body) {
+        if let BodyKind::Action(Action::Delete { id }) = Body::decode(&action.body).kind {
             let author = &action.member.id;
             let is_it = |row: &NewMessage| row.author == *author && row.app_id == Some(id);
             if let Some((&position, _)) = self.rows.iter().find(|(_, row)| is_it(row)) {
@@ -426,8 +427,8 @@ impl Lookup for Rows {
                 Some(DeliveryState::OnRelay { .. })
             ) && !self.delivered.contains(&key)
         };
-        let is_meant = |message: &Resendable| match Action::of_body(&message.body) {
-            Some(Action::Edit { id, .. }) => self.rows.iter().any(|(position, row)| {
+        let is_meant = |message: &Resendable| match Body::decode(&message.body).kind {
+            BodyKind::Action(Action::Edit { id, .. }) => self.rows.iter().any(|(position, row)| {
                 row.app_id == Some(id) && self.deliveries.contains_key(&(*position, member.clone()))
             }),
             _ => true,

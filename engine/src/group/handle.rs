@@ -249,7 +249,8 @@ impl Engine {
         self.actor.listen_to_issues(listener)
     }
 
-    /// Queues a message to every other member; it is in the outbox on return.
+    /// Queues raw bytes for every other member, without a request for receipts. They are on disk on
+    /// return. This is for a program with its own format; send a text with [`Self::write_text`].
     ///
     /// # Errors
     ///

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use prost::Message as _;
 use rand_core::OsRng;
-use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::body::Body;
 use sealpost_protocol::transfer::ChunkSealer;
 
 use super::TransferError;
@@ -102,7 +102,7 @@ fn locate(bytes: &[u8], offset: u64) -> (Vec<Located>, u64) {
     let (mut found, mut rest, mut end) = (Vec::new(), bytes, offset);
     while let Ok(part) = MessagePart::decode_length_delimited(&mut rest) {
         end = offset + (bytes.len() - rest.len()) as u64;
-        let Ok(AppMessage { id, .. }) = AppMessage::decode(&part.body) else {
+        let Some(id) = Body::decode(&part.body).id else {
             continue;
         };
         let start = end - part.encoded_len() as u64;

@@ -4,11 +4,11 @@ use prost::Message as _;
 use unicode_properties::UnicodeEmoji as _;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{AppMessageId, Attributes, MessageRef, WireRef, hidden_body, is_hidden, lifetime};
+use super::{AppMessageId, MessageRef, WireRef, hidden_body, lifetime};
 use crate::app_message::{AppMessage, AppMessageKind};
+use crate::body::{Body, BodyKind};
 use crate::key::SigningPublic;
 use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
-use crate::transfer::FileOffer;
 
 /// A change to the conversation. An edit and a deletion name no author, so they can only reach a
 /// message of their sender.
@@ -44,7 +44,7 @@ pub enum Action {
 redacted_debug!(Action);
 
 impl Action {
-    /// The app message that carries the action, without [`Attributes`].
+    /// The app message that carries the action, without attributes.
     #[must_use]
     pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
         let kind = match self.clone() {
@@ -65,8 +65,14 @@ impl Action {
     /// The action in an app message; `None` if it has none, or a malformed one.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
-        let kind = WireAction::decode(body).ok()?.kind;
-        Some(match kind.filter(|_| is_hidden(body))? {
+        match Body::decode(body).kind {
+            BodyKind::Action(action) => Some(action),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn read_field(body: &[u8]) -> Option<Self> {
+        Some(match WireAction::decode(body).ok()?.kind? {
             WireKind::Reaction(WireReaction { target, emoji }) => Self::React {
                 target: target?.decoded()?,
                 emoji: match emoji.is_empty() {
@@ -121,16 +127,14 @@ pub fn is_emoji(text: &str) -> bool {
 /// would exceed the size limit.
 #[must_use]
 pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
-    let mut message = AppMessage::decode(body).ok()?;
-    if !matches!(message.kind, AppMessageKind::Text(_)) || FileOffer::of_body(body).is_some() {
-        return None;
-    }
-    message.kind = AppMessageKind::Text(text.to_owned());
-    let attributes = Attributes {
-        version,
-        ..Attributes::of_body(body)
+    let mut body = Body::decode(body);
+    let message = AppMessage {
+        id: body.id.filter(|_| matches!(body.kind, BodyKind::Text(_)))?,
+        kind: AppMessageKind::Text(text.to_owned()),
+        via: body.via,
     };
-    Some(attributes.add_to(&message.encode())).filter(|body| body.len() <= BODY_BYTES_MAX)
+    body.attributes.version = version;
+    Some(body.attributes.add_to(&message.encode())).filter(|edited| edited.len() <= BODY_BYTES_MAX)
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

@@ -2,7 +2,8 @@
 
 use prost::Message as _;
 
-use super::{AppMessageId, hidden_body, is_hidden};
+use super::{AppMessageId, hidden_body};
+use crate::body::{Body, BodyKind};
 use crate::key::SigningPublic;
 use crate::limit::HISTORY_NOTICE_MESSAGES_MAX;
 
@@ -53,8 +54,15 @@ impl HistoryNotice {
     /// The notice in an app message; `None` if it has none, or one that is malformed or too long.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
+        match Body::decode(body).kind {
+            BodyKind::HistoryNotice(notice) => Some(notice),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn read_field(body: &[u8]) -> Option<Self> {
         let wire = WireBody::decode(body).ok()?.notice?;
-        if !is_hidden(body) || wire.messages.len() > HISTORY_NOTICE_MESSAGES_MAX {
+        if wire.messages.len() > HISTORY_NOTICE_MESSAGES_MAX {
             return None;
         }
         let entry = |entry: WireEntry| Some((entry.id.try_into().ok()?, entry.version));

@@ -2,7 +2,8 @@
 
 use prost::Message as _;
 
-use super::{AppMessageId, hidden_body, is_hidden};
+use super::{AppMessageId, hidden_body};
+use crate::body::{Body, BodyKind};
 use crate::limit::{RECEIPT_RANGES_MAX, SEQUENCE_MAX};
 
 /// A message between an author and one recipient about what has arrived.
@@ -71,6 +72,13 @@ impl ReceiptMessage {
     /// Reads an app message; `None` if it is something else, or exceeds a limit.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
+        match Body::decode(body).kind {
+            BodyKind::Receipt(message) => Some(message),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn read_field(body: &[u8]) -> Option<Self> {
         let message = WireBody::decode(body).ok()?.kind?;
         let is_range = |range: &CounterRange| {
             0 < range.first && range.first <= range.last && range.last <= SEQUENCE_MAX
@@ -81,7 +89,7 @@ impl ReceiptMessage {
             }
             Self::Request(_) => true,
         };
-        (is_valid && is_hidden(body)).then_some(message)
+        is_valid.then_some(message)
     }
 }
 

@@ -7,6 +7,7 @@ use prost::Message as _;
 
 use super::{ContentKey, Listing, TransferAccess, TransferId, safe_name};
 use crate::app_message::{AppMessage, AppMessageKind};
+use crate::body::Body;
 use crate::conversation::hidden_body;
 use crate::key::SigningPublic;
 use crate::limit::{
@@ -150,6 +151,10 @@ impl FileOffer {
     /// The offer in an app message; `None` if it has none, or a malformed one.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
+        Body::decode(body).kind.into_offer()
+    }
+
+    pub(crate) fn read_field(body: &[u8]) -> Option<Self> {
         if body.get(ID_FIELD_BYTES) != Some(&OFFER_KEY) {
             return None;
         }

@@ -10,7 +10,7 @@ use crate::limit::*;
 use crate::name::DeviceName;
 
 mod names;
-mod offers;
+pub(crate) mod offers;
 
 fn rng() -> ChaCha20Rng {
     ChaCha20Rng::seed_from_u64(1)

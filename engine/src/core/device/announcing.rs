@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::body::BodyKind;
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
@@ -91,24 +92,26 @@ impl Device {
     ///
     /// On a private relay, members can write to a newcomer while an admitter that couldn't
     /// register it still waits to retry. Their first message is an announcement.
-    pub(super) fn defers_sync(&mut self, opened: &OpenedEnvelope) -> bool {
+    pub(super) fn defers_sync(&mut self, author: SigningPublic, kind: &BodyKind) -> bool {
+        let is_announcement = matches!(kind, BodyKind::Control(ControlMessage::Announcement(_)));
         let is_deferred = self.phase == Phase::PendingJoin
             && self.roster.is_some()
             && self.deferred.len() < HELD_BLOBS_MAX
-            && (self.deferred.contains(&opened.author) || announcement(opened).is_some());
-        self.deferred.extend(is_deferred.then_some(opened.author));
+            && (self.deferred.contains(&author) || is_announcement);
+        self.deferred.extend(is_deferred.then_some(author));
         is_deferred
     }
 
-    /// Handles a `Sync` if it is an announcement, and returns whether it was one. One from a
-    /// device that isn't a member is dropped without an issue, because no message is lost.
-    pub(super) fn receive_announcement(&mut self, opened: &OpenedEnvelope, now_ms: u64) -> bool {
-        let Some(stated) = self.roster.as_ref().and_then(|_| announcement(opened)) else {
-            return false;
-        };
+    /// Pins the key and name that a member states about itself. Ignores any other device.
+    pub(super) fn receive_announcement(
+        &mut self,
+        opened: &OpenedEnvelope,
+        stated: MemberAnnouncement,
+        now_ms: u64,
+    ) {
         let (from, sequence) = (opened.author, opened.sequence);
         if self.phase != Phase::Member || self.member(&from).is_none() {
-            return true;
+            return;
         }
         // The announcement may switch receipts on.
         self.note_receipts_off(&from);
@@ -122,7 +125,6 @@ impl Device {
         if let Some(member) = self.member(&from).filter(|_| is_first) {
             self.send_timer(&[member.keys], now_ms);
         }
-        true
     }
 
     /// Queues this device's announcement for the members that don't have it.
@@ -173,12 +175,5 @@ impl Device {
         self.outbox.redirect(pinned, &mut self.step);
         self.follow_members();
         has_noted
-    }
-}
-
-fn announcement(opened: &OpenedEnvelope) -> Option<MemberAnnouncement> {
-    match ControlMessage::decode(&opened.body)? {
-        ControlMessage::Announcement(stated) => Some(stated),
-        _ => None,
     }
 }

@@ -4,14 +4,13 @@
 
 use std::collections::BTreeSet;
 
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{
-    Action, Attributes, HistoryNotice, MessageRef, Serial, is_emoji, is_hidden, with_text,
+    Action, Attributes, MessageRef, Serial, is_emoji, with_text,
 };
-use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::transfer::FileOffer;
 
 use super::Device;
 use super::naming::app_id;
@@ -103,14 +102,17 @@ impl Device {
         now_ms: u64,
     ) -> Result<(), ConversationError> {
         self.check_author(target)?;
-        with_text(body, "", 0).ok_or(ConversationError::NotText)?;
+        let stored = Body::decode(body);
+        if !matches!(stored.kind, BodyKind::Text(_)) {
+            return Err(ConversationError::NotText);
+        }
         let max = self.body_bytes_max;
         with_text(body, &text, self.next_sequence(now_ms)?)
             .filter(|edited| edited.len() <= max)
             .ok_or(EngineError::PayloadTooLarge { max })?;
         let id = target.id;
         let mut attributes = Attributes::default();
-        attributes.lifetime_s = Attributes::of_body(body).lifetime_s;
+        attributes.lifetime_s = stored.attributes.lifetime_s;
         let mut recipients = self.members();
         recipients.retain(|member| audience.contains(&member.keys.signing));
         Ok(self.act_for(&recipients, &Action::Edit { id, text }, attributes, now_ms)?)
@@ -218,44 +220,40 @@ impl Device {
     pub(super) fn receive_action(
         &mut self,
         from: &Member,
-        opened: &OpenedEnvelope,
+        bytes: &[u8],
+        body: &Body,
         now_ms: u64,
     ) -> bool {
-        let body = &opened.body;
-        if self.conversation().is_none() || !is_hidden(body) {
+        if self.conversation().is_none() || !body.kind.is_hidden() {
             return false;
         }
-        let attributes = Attributes::of_body(body);
         let hidden = Box::new(HiddenMessage {
             member: from.clone(),
             is_own: false,
-            body: body.clone(),
+            body: bytes.to_vec(),
             stored_at_ms: now_ms,
         });
-        match Action::of_body(body) {
-            Some(Action::SetTimer { lifetime_s }) => {
-                self.take_timer(from, (attributes.version, lifetime_s), now_ms);
+        match &body.kind {
+            BodyKind::Action(Action::SetTimer { lifetime_s }) => {
+                self.take_timer(from, (body.attributes.version, *lifetime_s), now_ms);
             }
-            Some(_) => self.step.changes.push(Change::ActionStored(hidden)),
-            None if attributes.history_messages.is_some() => {
+            BodyKind::Action(_) => self.step.changes.push(Change::ActionStored(hidden)),
+            kind if body.attributes.history_messages.is_some() => {
                 let is_admitter = self.options().history_from == Some(from.keys.signing);
-                if is_admitter && FileOffer::of_body(body).is_some() {
+                if is_admitter && matches!(kind, BodyKind::HistoryOffer(_)) {
                     self.change_options(|options| options.history_from = None);
                     self.step.changes.push(Change::HistoryOffered(hidden));
                 }
             }
-            None => match HistoryNotice::of_body(body) {
-                Some(notice) => self.take_notice(from.keys.signing, notice),
-                None => return false,
-            },
+            BodyKind::HistoryNotice(notice) => self.take_notice(from.keys.signing, notice.clone()),
+            _ => return false,
         }
         self.note_stored(&from.keys.signing, body, false, now_ms);
         true
     }
 
     /// Sends the timer to a member whose message shows that it has missed it.
-    pub(super) fn correct_timer(&mut self, from: DeviceKeys, body: &[u8], now_ms: u64) {
-        let attributes = Attributes::of_body(body);
+    pub(super) fn correct_timer(&mut self, from: DeviceKeys, attributes: &Attributes, now_ms: u64) {
         let differs =
             attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
         if differs && !self.outbox.has_copies_for(&from.noise) {

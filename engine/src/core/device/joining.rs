@@ -3,8 +3,7 @@
 //! See `docs/wire/pairing.md`.
 
 use rand_core::CryptoRngCore;
-use sealpost_protocol::control_message::{ControlMessage, RefusalReason};
-use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::control_message::{ControlMessage, JoinRefusal, RefusalReason};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest::{self, GroupId, SignedManifest};
 use sealpost_protocol::name::DeviceName;
@@ -287,22 +286,18 @@ impl Device {
         join.filter(|_| self.phase == Phase::PendingJoin)?.refusal
     }
 
-    /// Handles a `Sync` if it is a refusal from the device whose answer is awaited, and returns
-    /// whether it was one. A refusal of an earlier invitation changes nothing.
-    pub(super) fn receive_refusal(&mut self, opened: &OpenedEnvelope) -> bool {
+    /// Whether this device has asked `device` to admit it, and is waiting for the answer.
+    pub(super) fn awaits_answer_from(&self, device: SigningPublic) -> bool {
         let admitter = self.pairing.join_record().map(|join| join.admitter.signing);
-        if self.phase != Phase::PendingJoin || admitter != Some(opened.author) {
-            return false;
-        }
-        let Some(ControlMessage::JoinRefusal(refusal)) = ControlMessage::decode(&opened.body)
-        else {
-            return false;
-        };
-        if let Some(record) = self.pairing.handle_refusal(&refusal) {
+        self.phase == Phase::PendingJoin && admitter == Some(device)
+    }
+
+    /// Stops asking to join. A refusal of an earlier invitation changes nothing.
+    pub(super) fn receive_refusal(&mut self, refusal: &JoinRefusal) {
+        if let Some(record) = self.pairing.handle_refusal(refusal) {
             self.step.changes.push(Change::JoinSaved(record.clone()));
             self.outbox.withdraw_pair(&mut self.step);
         }
-        true
     }
 
     /// How far the own join has come.

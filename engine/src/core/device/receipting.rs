@@ -3,12 +3,9 @@
 use std::collections::BTreeMap;
 
 use rand_core::CryptoRngCore;
-use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::body::Body;
 use sealpost_protocol::control_message::Capabilities;
-use sealpost_protocol::conversation::{
-    Attributes, Receipt, ReceiptMessage, ReceiptRequest, checksum,
-};
-use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::conversation::{Receipt, ReceiptMessage, ReceiptRequest, checksum};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Device;
@@ -52,15 +49,15 @@ impl Device {
     pub(super) fn note_stored(
         &mut self,
         author: &SigningPublic,
-        body: &[u8],
+        body: &Body,
         is_unread: bool,
         now_ms: u64,
     ) {
-        if let Some(serial) = Attributes::of_body(body).serial
-            && let Ok(message) = AppMessage::decode(body)
+        if let Some(serial) = body.attributes.serial
+            && let Some(id) = &body.id
         {
             self.change_peer(author, |peer| {
-                let checksum = checksum(&message.id);
+                let checksum = checksum(id);
                 peer.incoming
                     .handle_message(serial, checksum, is_unread, now_ms);
                 peer.outgoing.handle_activity();
@@ -68,35 +65,29 @@ impl Device {
         }
     }
 
-    /// Handles a `Sync` if it is a receipt or a request, and returns whether it was. One from a
-    /// device that isn't a member is dropped without an issue, because no message is lost.
+    /// Handles a receipt or a request for one. If its sender isn't a member, it is dropped without
+    /// a delivery issue, because no message is lost.
     pub(super) fn receive_receipt(
         &mut self,
-        opened: &OpenedEnvelope,
+        from: &SigningPublic,
+        message: ReceiptMessage,
         now_ms: u64,
         lookup: &impl Lookup,
-    ) -> bool {
-        let message = self
-            .conversation()
-            .and_then(|_| ReceiptMessage::of_body(&opened.body));
-        let Some(message) = message else {
-            return false;
-        };
+    ) {
         match message {
             _ if self.phase != Phase::Member => {}
             ReceiptMessage::Receipt(receipt) => {
                 // If the store can't be read, the next request gets another receipt.
-                let _ = self.take_receipt(&opened.author, receipt, now_ms, lookup);
+                let _ = self.take_receipt(from, receipt, now_ms, lookup);
             }
             ReceiptMessage::Request(request) => {
-                self.change_peer(&opened.author, |peer| {
+                self.change_peer(from, |peer| {
                     peer.incoming.handle_request(request, now_ms);
                     peer.outgoing.handle_activity();
                 });
             }
             _ => {}
         }
-        true
     }
 
     fn take_receipt(

@@ -2,7 +2,8 @@
 //!
 //! The rules are in `docs/wire/delivery.md`.
 
-use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::manifest::SignedManifest;
@@ -11,7 +12,7 @@ use sealpost_protocol::pair::PairBody;
 use sha2::{Digest, Sha256};
 
 use super::Device;
-use crate::core::conversation::is_same_message;
+use crate::core::edit::is_same_message;
 use crate::core::event::Event;
 use crate::core::inbox::{self, Blob, BlobRef, Handled, Reading, acknowledge, reject};
 use crate::core::issue::{DeliveryIssue, Unreadable};
@@ -90,22 +91,24 @@ impl Device {
                 inbox::raise(issue, now_ms, &mut self.step);
             }
             None => {
-                self.note_stored(&message.from.keys.signing, &message.body, true, now_ms);
+                let body = Body::decode(&message.body);
+                self.note_stored(&message.from.keys.signing, &body, true, now_ms);
                 if self.phase == Phase::Member && self.member(&message.from.keys.signing).is_some()
                 {
-                    self.correct_timer(message.from.keys, &message.body, now_ms);
+                    self.correct_timer(message.from.keys, &body.attributes, now_ms);
                 }
-                self.store_message(NewMessage {
+                let row = NewMessage {
                     id: message.id,
                     own: false,
                     author: message.from.id,
                     author_name: message.from.name,
-                    app_id: None,
+                    app_id: body.id,
                     body: message.body,
                     sent_at_ms: message.sent_at_ms,
                     stored_at_ms: now_ms,
                     recipients: Vec::new(),
-                });
+                };
+                self.store_message(row, &body.kind);
                 if self.receives_for_sending() {
                     self.step.changes.push(Change::TimerDeferred(message.id));
                 }
@@ -123,34 +126,54 @@ impl Device {
         now_ms: u64,
         lookup: &impl Lookup,
     ) {
-        let id = opened.message_id();
         if opened.author == self.keys.signing {
             self.receive_own(at, &opened, now_ms);
             return;
         }
-        if self.defers_sync(&opened) {
+        let body = Body::decode(&opened.body);
+        if self.defers_sync(opened.author, &body.kind) {
             return;
         }
-        if self.receive_refusal(&opened)
-            || self.receive_announcement(&opened, now_ms)
-            || self.receive_receipt(&opened, now_ms, lookup)
-        {
-            acknowledge(at, &mut self.step);
-            return;
+        match body.kind {
+            BodyKind::Control(ControlMessage::JoinRefusal(refusal))
+                if self.awaits_answer_from(opened.author) =>
+            {
+                self.receive_refusal(&refusal);
+            }
+            BodyKind::Control(ControlMessage::Announcement(stated)) if self.roster.is_some() => {
+                self.receive_announcement(&opened, stated, now_ms);
+            }
+            BodyKind::Receipt(message) if self.roster.is_some() => {
+                self.receive_receipt(&opened.author, message, now_ms, lookup);
+            }
+            _ => return self.receive_content(at, opened, &body, now_ms, lookup),
         }
+        acknowledge(at, &mut self.step);
+    }
+
+    /// Applies an action, or passes a new message to the handler. Only members may send these.
+    fn receive_content(
+        &mut self,
+        at: BlobRef,
+        opened: OpenedEnvelope,
+        body: &Body,
+        now_ms: u64,
+        lookup: &impl Lookup,
+    ) {
+        let id = opened.message_id();
         let Some(from) = self.member(&opened.author) else {
             self.reject_outsider(at, &opened, now_ms);
             return;
         };
-        if self.phase != Phase::Member || self.receive_action(&from, &opened, now_ms) {
+        if self.phase != Phase::Member || self.receive_action(&from, &opened.body, body, now_ms) {
             acknowledge(at, &mut self.step);
             return;
         }
-        match self.meet(&id, &from.id, &opened, lookup) {
+        match self.meet(&id, &from.id, &opened, body, lookup) {
             Err(_) => self.inbox.restart_session(&mut self.step),
             Ok(Meeting::Again) => acknowledge(at, &mut self.step),
             Ok(Meeting::SameContent) => {
-                self.note_stored(&opened.author, &opened.body, false, now_ms);
+                self.note_stored(&opened.author, body, false, now_ms);
                 self.inbox
                     .record(id, opened.timestamp_ms, now_ms, &mut self.step);
                 acknowledge(at, &mut self.step);
@@ -205,6 +228,7 @@ impl Device {
         id: &MessageId,
         author: &MemberId,
         opened: &OpenedEnvelope,
+        body: &Body,
         lookup: &impl Lookup,
     ) -> Result<Meeting, LookupError> {
         if self.inbox.is_handled(id, lookup)? {
@@ -223,7 +247,7 @@ impl Device {
                 Meeting::Again
             });
         }
-        let Ok(AppMessage { id: app_id, .. }) = AppMessage::decode(&opened.body) else {
+        let Some(app_id) = body.id else {
             return Ok(Meeting::New);
         };
         let is_it = |row: &NewMessage| row.author == *author && row.app_id == Some(app_id);

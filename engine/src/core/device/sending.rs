@@ -4,7 +4,7 @@
 //! The rules are in `docs/wire/delivery.md`.
 
 use rand_core::CryptoRngCore;
-use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
@@ -91,17 +91,19 @@ impl Device {
     ) -> MessageId {
         let id = self.take_sequence(sequence);
         let me = self.me();
-        self.store_message(NewMessage {
+        let decoded = Body::decode(&body);
+        let row = NewMessage {
             id,
             own: true,
             author: me.id,
             author_name: me.name,
-            app_id: None,
+            app_id: decoded.id,
             body,
             sent_at_ms: now_ms,
             stored_at_ms: now_ms,
             recipients,
-        });
+        };
+        self.store_message(row, &decoded.kind);
         id
     }
 
@@ -155,25 +157,17 @@ impl Device {
     }
 
     /// Writes a row of the history, or takes the group's name from a body that holds one.
-    pub(super) fn store_message(&mut self, mut row: NewMessage) {
-        match AppMessage::decode(&row.body) {
-            Ok(AppMessage {
-                kind: AppMessageKind::GroupName { name, version },
-                ..
-            }) => {
-                // No row: what the group is called is no part of the conversation.
-                if !row.own {
-                    self.take_group_name(&name, version, row.stored_at_ms);
-                }
-                return;
+    pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {
+        match kind {
+            BodyKind::GroupName { name, version } if !row.own => {
+                self.take_group_name(name, *version, row.stored_at_ms);
             }
-            Ok(decoded) => row.app_id = Some(decoded.id),
-            // Kept as it is: a later version may be able to show it.
-            Err(_) => row.app_id = None,
+            kind if kind.is_shown() => {
+                self.step.effects.push(Effect::TellMessageStored(row.id));
+                self.step.changes.push(Change::MessageStored(row));
+            }
+            _ => {}
         }
-        let id = row.id;
-        self.step.changes.push(Change::MessageStored(row));
-        self.step.effects.push(Effect::TellMessageStored(id));
     }
 
     /// Queues a control message. Without sequence numbers left nothing can be sent.

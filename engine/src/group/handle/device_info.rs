@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::OsRng;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
@@ -42,7 +43,7 @@ impl Engine {
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn record_device_info(&self, message: Message) -> Result<bool, EngineError> {
         let Message { from, body, .. } = message;
-        let Some(ControlMessage::DeviceInfo(_)) = ControlMessage::decode(&body) else {
+        let BodyKind::Control(ControlMessage::DeviceInfo(_)) = Body::decode(&body).kind else {
             return Ok(false);
         };
         self.actor()

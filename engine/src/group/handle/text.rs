@@ -24,7 +24,8 @@ impl Engine {
         self.actor().view().is_group_of_one
     }
 
-    /// Queues a text; see [`Self::send`].
+    /// Queues a text without a request for receipts. Use [`Self::write_text`] instead: this text is
+    /// never confirmed, and isn't resent if the relay loses it.
     ///
     /// # Errors
     ///
@@ -33,8 +34,10 @@ impl Engine {
         self.send(body_of(text)).await
     }
 
-    /// Queues a text with a request for receipts and the group's timer, or keeps it in a group of
-    /// one. Durable on return.
+    /// Sends a text to the group. This is the method to use for texts.
+    ///
+    /// On return the text is on disk, and the engine pushes it whenever the relay is reachable. It
+    /// asks for receipts and follows the group's timer. A group of one only stores it.
     ///
     /// # Errors
     ///
@@ -46,8 +49,7 @@ impl Engine {
             .await
     }
 
-    /// Takes a text that was written on `phone`, as [`Self::write_text`] does, unless this
-    /// device has taken one of that id already; then it is that one's Message ID.
+    /// Shorthand for [`Self::write_once`] with a text that was written on `phone`.
     ///
     /// # Errors
     ///
@@ -66,8 +68,8 @@ impl Engine {
         .await
     }
 
-    /// Queues or keeps a message as [`Self::write_text`] does. Idempotent: if this device has
-    /// already written a message with the same id, returns that one's Message ID.
+    /// Like [`Self::write_text`], with an id that the caller chooses so that it can retry after a
+    /// crash. If this device has already written that id, returns the earlier Message ID.
     ///
     /// # Errors
     ///

@@ -4,8 +4,8 @@
 //! wins, then the greater text. An action whose target hasn't arrived is kept and applied later.
 
 use rusqlite::{Connection, params};
-use sealpost_protocol::app_message::AppMessage;
-use sealpost_protocol::conversation::{Action, Attributes, with_text};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::Action;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
@@ -14,8 +14,8 @@ use super::apply::Applied;
 use super::history::member;
 use super::{erasure, receipts, search};
 use crate::core::conversation::{ConversationEvent, HiddenMessage};
+use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::history::Content;
 use crate::core::message::AppMessageId;
 use crate::db::{Queries as _, fault, integer, number};
 
@@ -28,7 +28,7 @@ pub(super) const EARLY_BYTES_MAX: i64 = 1 << 20;
 struct Sent<'a> {
     sender: &'a MemberId,
     name: &'a str,
-    body: &'a [u8],
+    body: &'a Body,
 }
 
 /// The stored message that an action concerns.
@@ -43,8 +43,8 @@ pub(super) fn store(
     message: &HiddenMessage,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let (from, body) = (&message.member, message.body.as_slice());
-    let Some(action) = Action::of_body(body) else {
+    let (from, body) = (&message.member, &Body::decode(&message.body));
+    let BodyKind::Action(action) = &body.kind else {
         return Ok(());
     };
     let named = action.target(from.keys.signing);
@@ -57,7 +57,7 @@ pub(super) fn store(
         let edited = target
             .as_ref()
             .filter(|_| matches!(action, Action::Edit { .. }));
-        receipts::count_action(connection, body, edited.map(|target| target.position))?;
+        receipts::count_action(connection, &message.body, edited.map(|row| row.position))?;
     }
     match (target, named) {
         (Some(target), _) => {
@@ -65,11 +65,10 @@ pub(super) fn store(
             apply(connection, &Sent { sender, name, body }, &target, applied)
         }
         (None, Some((author, app_id))) => {
-            let is_deletion = matches!(action, Action::Delete { .. });
-            if is_deletion {
+            if matches!(action, Action::Delete { .. }) {
                 applied.has_erased |= forget_early(connection, &author, &app_id)?;
             }
-            keep_early(connection, message, &author, &app_id, is_deletion)
+            keep_early(connection, message, body, &author, &app_id)
         }
         (None, None) => Ok(()),
     }
@@ -92,7 +91,7 @@ pub(super) fn apply_early(
     }
     for (sender, name, body) in early {
         if let Some(target) = find(connection, author, app_id)? {
-            let (sender, name, body) = (&member(sender)?, &name, &body);
+            let (sender, name, body) = (&member(sender)?, &name, &Body::decode(&body));
             apply(connection, &Sent { sender, name, body }, &target, applied)?;
         }
     }
@@ -149,17 +148,22 @@ fn apply(
     target: &Target,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let (version, position) = (Attributes::of_body(sent.body).version, target.position);
-    let event = match Action::of_body(sent.body) {
-        Some(Action::React { emoji, .. }) => {
-            let (by, emoji) = ((sent.sender, sent.name), emoji.unwrap_or_default());
-            set_reaction(connection, position, by, version, &emoji)?
+    let (version, position) = (sent.body.attributes.version, target.position);
+    let event = match &sent.body.kind {
+        BodyKind::Action(Action::React { emoji, .. }) => {
+            let (by, emoji) = (
+                (sent.sender, sent.name),
+                emoji.as_deref().unwrap_or_default(),
+            );
+            set_reaction(connection, position, by, version, emoji)?
                 .then_some(ConversationEvent::Reacted(position))
         }
-        Some(Action::Edit { text, .. }) => {
-            edit(connection, target, &text, version)?.then_some(ConversationEvent::Edited(position))
+        BodyKind::Action(Action::Edit { text, .. }) => {
+            edit(connection, target, text, version)?.then_some(ConversationEvent::Edited(position))
         }
-        Some(Action::Delete { .. }) => return erasure::delete(connection, position, None, applied),
+        BodyKind::Action(Action::Delete { .. }) => {
+            return erasure::delete(connection, position, None, applied);
+        }
         _ => None,
     };
     if let Some(event) = event {
@@ -175,10 +179,7 @@ fn edit(
     text: &str,
     version: u64,
 ) -> Result<bool, StorageFault> {
-    let current = AppMessage::decode(&target.body).map_or(Content::Unknown, Content::from);
-    let current = (Attributes::of_body(&target.body).version, current.text());
-    let is_newer = version > 0 && (version, Some(text)) > current;
-    let Some(body) = with_text(&target.body, text, version).filter(|_| is_newer) else {
+    let Some(body) = edit::apply(&target.body, text, version) else {
         return Ok(false);
     };
     let sql = "UPDATE message SET body = ?2 WHERE position = ?1";
@@ -190,12 +191,12 @@ fn edit(
 fn keep_early(
     connection: &Connection,
     message: &HiddenMessage,
+    body: &Body,
     author: &MemberId,
     app_id: &AppMessageId,
-    is_deletion: bool,
 ) -> Result<(), StorageFault> {
     let sender = message.member.id.as_str();
-    let lifetime_s = Attributes::of_body(&message.body).lifetime_s;
+    let lifetime_s = body.attributes.lifetime_s;
     let kept_ms = lifetime_s
         .map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000)
         .min(2 * OUTBOX_LIFE_MS);
@@ -214,7 +215,7 @@ fn keep_early(
             message.member.name.as_str(),
             integer(message.stored_at_ms.saturating_add(kept_ms)),
             message.body,
-            is_deletion,
+            matches!(body.kind, BodyKind::Action(Action::Delete { .. })),
         ],
     )?;
     connection.write(

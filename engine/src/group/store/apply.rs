@@ -1,8 +1,8 @@
 //! Writes the changes of one step.
 
 use rusqlite::{Connection, Transaction, params};
+use sealpost_protocol::body::Body;
 use sealpost_protocol::control_message::RefusalReason;
-use sealpost_protocol::conversation::{Attributes, with_text};
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -12,8 +12,8 @@ use super::{
     wipe,
 };
 use crate::core::conversation::ConversationEvent;
+use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::history::Content;
 use crate::core::message::{DeliveryState, NewMessage};
 use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
 use crate::db::{Queries, begin, fault, integer, number};
@@ -268,7 +268,7 @@ fn store_message(
     message: &NewMessage,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let attributes = Attributes::of_body(&message.body);
+    let body = Body::decode(&message.body);
     // A message without a counter may be from release 0.1, which states no lifetime.
     let sql = "INSERT INTO message
                    (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
@@ -285,11 +285,11 @@ fn store_message(
         message.body,
         integer(message.sent_at_ms),
         integer(message.stored_at_ms),
-        kept_seconds(message, &attributes),
-        attributes.serial.is_none(),
+        kept_seconds(message, &body),
+        body.attributes.serial.is_none(),
     ];
     if transaction.run(sql, values)? == 0 {
-        return replace_passed_on(transaction, message, applied);
+        return replace_passed_on(transaction, message, &body, applied);
     }
     let position = transaction.last_insert_rowid();
     let sql = "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
@@ -302,7 +302,7 @@ fn store_message(
     applied.stored.push((message.id, number(position)?));
     match &message.app_id {
         Some(_) if message.own => {
-            super::unread_from_phone::note(transaction, position, &message.body)?;
+            super::unread_from_phone::note(transaction, position, &body)?;
             receipts::count_message(transaction, &message.body, number(position)?)
         }
         Some(app_id) => actions::apply_early(transaction, &message.author, app_id, applied),
@@ -310,26 +310,21 @@ fn store_message(
     }
 }
 
-/// Of the passed-on body, only the text of an edit that the author has sent meanwhile stays.
+/// Replaces the passed-on copy of a message, if there is one, with the copy from its author.
 fn replace_passed_on(
     transaction: &Transaction<'_>,
     message: &NewMessage,
+    body: &Body,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let sql = "SELECT position, body FROM message
                WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NOT NULL";
     let key = params![message.author.as_str(), message.app_id];
-    let Some((position, body)): Option<(i64, Vec<u8>)> =
+    let Some((position, passed_on)): Option<(i64, Vec<u8>)> =
         transaction.first(sql, key, |row| row.try_into())?
     else {
         return Ok(());
     };
-    let attributes = Attributes::of_body(&message.body);
-    let version = Attributes::of_body(&body).version;
-    let edited = Content::of(&body)
-        .text()
-        .filter(|_| version > attributes.version.max(1))
-        .and_then(|text| with_text(&message.body, text, version));
     transaction.write(
         "UPDATE OR IGNORE message SET id = ?2, author_name = ?3, body = ?4, sent_at_ms = ?5,
              stored_at_ms = ?6, passed_on_by = NULL,
@@ -339,14 +334,14 @@ fn replace_passed_on(
             position,
             message.id.as_bytes(),
             message.author_name.as_str(),
-            edited.as_ref().unwrap_or(&message.body),
+            edit::replace_passed_on(&passed_on, &message.body),
             integer(message.sent_at_ms),
             integer(message.stored_at_ms),
-            kept_seconds(message, &attributes),
-            attributes.serial.is_none(),
+            kept_seconds(message, body),
+            body.attributes.serial.is_none(),
         ],
     )?;
-    super::offers::note_replaced(transaction, position, &body, message)?;
+    super::offers::note_replaced(transaction, position, &passed_on, body)?;
     applied
         .events
         .push(ConversationEvent::PassedOn(number(position)?));

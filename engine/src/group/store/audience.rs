@@ -7,7 +7,8 @@
 use std::collections::BTreeSet;
 
 use rusqlite::{Connection, params};
-use sealpost_protocol::conversation::{Action, Attributes, HistoryNotice};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::{Action, HistoryNotice};
 use sealpost_protocol::key::{MemberId, SigningPublic};
 
 use super::Store;
@@ -64,7 +65,7 @@ fn vouch(
         return insert();
     };
     let mut up_to_date = audience(connection, position)?;
-    up_to_date.extend((version >= Attributes::of_body(&edit).version).then_some(*member));
+    up_to_date.extend((version >= Body::decode(&edit).attributes.version).then_some(*member));
     insert()?;
     audience(connection, position)?
         .difference(&up_to_date)
@@ -84,8 +85,8 @@ fn add_missed_deletions(
                    AND counter > (SELECT max(counter) FROM counted) - ?1";
     let deletions = connection.all(sql, [integer(RESEND_HISTORY_MAX)], |row| {
         let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
-        Ok(match Action::of_body(&body) {
-            Some(Action::Delete { id }) if gone.contains(&id) => Some(counter),
+        Ok(match Body::decode(&body).kind {
+            BodyKind::Action(Action::Delete { id }) if gone.contains(&id) => Some(counter),
             _ => None,
         })
     })?;

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use rusqlite::params;
-use sealpost_protocol::conversation::{Attributes, MessageRef};
+use sealpost_protocol::body::Body;
+use sealpost_protocol::conversation::MessageRef;
 
 use super::Store;
 use super::history::{COLUMNS, member, read_message};
@@ -28,7 +29,7 @@ impl Store {
             else {
                 continue;
             };
-            let attributes = Attributes::of_body(&body);
+            let attributes = Body::decode(&body).attributes;
             let details = Details {
                 is_reply: attributes.reply_to.is_some(),
                 quoted: attributes

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::params;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
@@ -28,7 +29,8 @@ impl Store {
         let mut infos = BTreeMap::new();
         for (member, body, sent_to) in rows {
             if let Some(member) = MemberId::parse(&member)
-                && let Some(ControlMessage::DeviceInfo(info)) = ControlMessage::decode(&body)
+                && let BodyKind::Control(ControlMessage::DeviceInfo(info)) =
+                    Body::decode(&body).kind
             {
                 let sent_to = sent_to.split(' ').filter_map(MemberId::parse).collect();
                 infos.insert(member, StoredDeviceInfo { info, sent_to });

@@ -4,10 +4,9 @@
 //! nothing ever starts the timer.
 
 use rusqlite::params;
-use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::limit::{TRANSFER_LIFE_MS, TRANSFER_LIFE_MS_MAX};
 use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::transfer::FileOffer;
 
 use super::Store;
 use super::apply::Applied;
@@ -16,11 +15,12 @@ use crate::core::message::NewMessage;
 use crate::db::{Queries as _, integer};
 
 /// The seconds for which a message is kept at most, if it states a lifetime.
-pub(super) fn kept_seconds(message: &NewMessage, attributes: &Attributes) -> Option<i64> {
-    let lifetime_s = u64::from(attributes.lifetime_s?);
-    let offered_ms = FileOffer::of_body(&message.body).map_or(0, |offer| {
-        offer.expires_at_ms.saturating_sub(message.stored_at_ms)
-    });
+pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
+    let lifetime_s = u64::from(body.attributes.lifetime_s?);
+    let offered_ms = match &body.kind {
+        BodyKind::Files(offer) => offer.expires_at_ms.saturating_sub(message.stored_at_ms),
+        _ => 0,
+    };
     let wait_ms = match message.own {
         true if message.recipients.is_empty() => 0,
         true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
@@ -37,7 +37,7 @@ impl Store {
         let sql = "SELECT body FROM message WHERE position = ?1";
         let body: Option<Vec<u8>> = self.connection.optional(sql, [integer(position)])?;
         let mut applied = Applied::default();
-        if let Some(seconds) = body.and_then(|body| Attributes::of_body(&body).lifetime_s) {
+        if let Some(seconds) = body.and_then(|body| Body::decode(&body).attributes.lifetime_s) {
             self.connection.write(
                 "UPDATE message SET unlisted_lifetime_ms = 1000 * ?2
                  WHERE position = ?1 AND unlisted_lifetime_ms > 1000 * ?2",

@@ -1,12 +1,13 @@
 //! The message history: pages of it, one message of it, and what of it was read.
 
 use rusqlite::{Row, params};
-use sealpost_protocol::app_message::AppMessage;
-use sealpost_protocol::conversation::{Action, Attributes};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::Action;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
+use crate::core::edit;
 use crate::core::error::StorageFault;
 use crate::core::history::{Content, DRAFT_BYTES_MAX, Delivery, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::issue::SendFailure;
@@ -105,7 +106,7 @@ impl Store {
         };
         let mut ids = vec![MessageId::from_bytes(id)];
         ids.extend(self.resent_ids(position)?);
-        if Attributes::of_body(&body).version > 0 {
+        if edit::is_edited(&body) {
             ids.extend(self.waiting_edits(position)?);
         }
         let deliveries = self.deliveries(position)?;
@@ -130,8 +131,9 @@ impl Store {
         let sql = "SELECT sequence, body FROM outbox_message WHERE instr(body, ?1)";
         let edits = self.connection.all(sql, [message.id], |row| {
             let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+            let kind = Body::decode(&body).kind;
             let is_edit =
-                matches!(Action::of_body(&body), Some(Action::Edit { id, .. }) if id == message.id);
+                matches!(kind, BodyKind::Action(Action::Edit { id, .. }) if id == message.id);
             Ok(is_edit.then_some(MessageId::derive(&message.author, number(sequence)?)))
         })?;
         Ok(edits.into_iter().flatten().collect())
@@ -220,17 +222,16 @@ impl Store {
 
 pub(super) fn read_message(row: &Row<'_>) -> Result<StoredMessage, StorageFault> {
     let body: Vec<u8> = row.get(5).map_err(fault)?;
-    let read = AppMessage::decode(&body).ok();
-    let via = read.as_ref().and_then(|message| message.via.as_ref());
+    let body = Body::decode(&body);
     Ok(StoredMessage {
         position: number(row.get(0).map_err(fault)?)?,
         id: MessageId::from_bytes(row.get(1).map_err(fault)?),
         own: row.get(2).map_err(fault)?,
         author: member(row.get(3).map_err(fault)?)?,
         author_name: row.get(4).map_err(fault)?,
-        app_id: read.as_ref().map(|message| message.id),
-        via: via.map(|phone| phone.as_str().to_owned()),
-        content: Content::of_decoded(&body, read),
+        app_id: body.id,
+        via: body.via.map(|phone| phone.as_str().to_owned()),
+        content: Content::of_kind(body.kind),
         sent_at_ms: number(row.get(6).map_err(fault)?)?,
         stored_at_ms: number(row.get(7).map_err(fault)?)?,
         deliveries: Vec::new(),

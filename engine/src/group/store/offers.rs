@@ -1,6 +1,7 @@
 //! The messages that offer files, and the offers of histories.
 
 use rusqlite::{Connection, Row, params};
+use sealpost_protocol::body::Body;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::FileOffer;
 
@@ -8,10 +9,11 @@ use super::Store;
 use super::history::{COLUMNS, member};
 use crate::core::error::StorageFault;
 use crate::core::history::{PAGE_ROWS_MAX, StoredMessage};
-use crate::core::message::{AppMessageId, NewMessage};
+use crate::core::message::AppMessageId;
 use crate::db::{Queries as _, fault, integer, number};
 
-/// The condition of the index `message_offers`, which a query must repeat to use it.
+/// The condition of the index `message_offers`, which a query must repeat to use it. It tests for
+/// the protobuf key of an offer's field, and only narrows the search: [`Body::decode`] decides.
 pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 
 /// How a member has gone from the group.
@@ -47,12 +49,10 @@ pub(super) fn note_replaced(
     connection: &Connection,
     position: i64,
     passed_on: &[u8],
-    message: &NewMessage,
+    message: &Body,
 ) -> Result<(), StorageFault> {
-    let (old, new) = (
-        FileOffer::of_body(passed_on),
-        FileOffer::of_body(&message.body),
-    );
+    let old = Body::decode(passed_on).kind.into_offer();
+    let new = message.kind.clone().into_offer();
     if old.is_none() && new.is_none() {
         return Ok(());
     }
@@ -124,7 +124,7 @@ impl Store {
              UNION ALL SELECT body FROM history_offer WHERE position = ?1"
         );
         let body: Option<Vec<u8>> = self.connection.optional(&sql, [integer(position)])?;
-        Ok(body.and_then(|body| FileOffer::of_body(&body)))
+        Ok(body.and_then(|body| Body::decode(&body).kind.into_offer()))
     }
 
     /// Up to `limit` offers before `position`, or the newest, newest first.

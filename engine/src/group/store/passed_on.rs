@@ -4,10 +4,10 @@
 //! real message has, and rank below every edit and reaction that a member sends.
 
 use rusqlite::{Connection, Row, params};
-use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
-use sealpost_protocol::conversation::{Attributes, is_emoji, with_text};
+use sealpost_protocol::body::Body;
+use sealpost_protocol::conversation::is_emoji;
 use sealpost_protocol::key::{MemberId, SigningPublic};
-use sealpost_protocol::limit::{BODY_BYTES_MAX, GROUP_MEMBERS_MAX, HISTORY_MESSAGES_MAX};
+use sealpost_protocol::limit::{GROUP_MEMBERS_MAX, HISTORY_MESSAGES_MAX};
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
@@ -17,6 +17,7 @@ use super::offers::Departure;
 use super::{Store, actions, receipts, roster, search};
 use crate::core::backup_record::MessagePart;
 use crate::core::conversation::{ConversationEvent, HiddenMessage};
+use crate::core::edit;
 use crate::core::error::StorageFault;
 use crate::core::roster::{MemberChange, MemberChangeKind};
 use crate::db::{Queries as _, fault, integer, number};
@@ -38,7 +39,7 @@ pub(super) fn store_offer(
     offer: &HiddenMessage,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let Ok(message) = AppMessage::decode(&offer.body) else {
+    let Some(app_id) = Body::decode(&offer.body).id else {
         return Ok(());
     };
     let reserved = if offer.is_own {
@@ -61,7 +62,7 @@ pub(super) fn store_offer(
             position,
             offer.is_own,
             offer.member.id.as_str(),
-            message.id,
+            app_id,
             offer.member.name.as_str(),
             integer(offer.stored_at_ms),
             offer.body,
@@ -72,7 +73,7 @@ pub(super) fn store_offer(
 }
 
 fn messages_in(body: &[u8]) -> u32 {
-    let messages = Attributes::of_body(body).history_messages;
+    let messages = Body::decode(body).attributes.history_messages;
     messages.unwrap_or(0).min(HISTORY_MESSAGES_MAX)
 }
 
@@ -180,8 +181,10 @@ fn add(
     (admitter, now_ms): (&DeviceName, u64),
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let (Some(author), Some((app_id, body))) = (MemberId::parse(&part.author), checked(&part.body))
-    else {
+    let (Some(author), Some((app_id, body))) = (
+        MemberId::parse(&part.author),
+        edit::accept_passed_on(&part.body),
+    ) else {
         return Ok(());
     };
     let id: [u8; 32] = Sha256::new()
@@ -214,20 +217,6 @@ fn add(
         actions::apply_early(connection, &author, &app_id, applied)?;
     }
     Ok(())
-}
-
-/// The id and the body of a message that can be shown, with the lowest version if it was edited.
-fn checked(body: &[u8]) -> Option<([u8; 16], Vec<u8>)> {
-    let message = AppMessage::decode(body)
-        .ok()
-        .filter(|_| body.len() <= BODY_BYTES_MAX)?;
-    let body = match &message.kind {
-        AppMessageKind::GroupName { .. } => return None,
-        _ if Attributes::of_body(body).version <= 1 => body.to_vec(),
-        AppMessageKind::Text(text) => with_text(body, text, 1)?,
-        _ => return None,
-    };
-    Some((message.id, body))
 }
 
 /// Adds the reactions of a passed-on or restored message.

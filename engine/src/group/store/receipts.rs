@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prost::Message as _;
 use rusqlite::{Connection, params};
-use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::body::Body;
 use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -194,7 +194,7 @@ impl Store {
             params![Receipts::Read.code(), integer(position), limit],
             |row| {
                 let (author, body): (_, Vec<u8>) = row.try_into().map_err(fault)?;
-                let serial = Attributes::of_body(&body).serial;
+                let serial = Body::decode(&body).attributes.serial;
                 if let Some((author, serial)) = member(author)?.signing_key().zip(serial) {
                     let highest: &mut u64 = counters.entry(author).or_default();
                     *highest = serial.counter.max(*highest);

@@ -2,6 +2,7 @@
 
 use rusqlite::{Row, Transaction, params};
 use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::Member;
@@ -124,8 +125,8 @@ fn read_pin(row: &Row<'_>) -> rusqlite::Result<Pin> {
     };
     let body: Option<Vec<u8>> = row.get(5)?;
     let sequence = row.get::<_, Option<i64>>(6)?.map(i64::unsigned_abs);
-    let stated = match body.as_deref().and_then(ControlMessage::decode) {
-        Some(ControlMessage::Announcement(stated)) => Some(stated),
+    let stated = match body.map(|body| Body::decode(&body).kind) {
+        Some(BodyKind::Control(ControlMessage::Announcement(stated))) => Some(stated),
         _ => None,
     };
     Ok(Pin {

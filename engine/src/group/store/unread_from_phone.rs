@@ -1,7 +1,7 @@
 //! The table `unread_from_phone`: what this device's phones wrote and nobody has read here.
 
 use rusqlite::Connection;
-use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::body::Body;
 
 use super::Store;
 use crate::core::error::StorageFault;
@@ -12,9 +12,9 @@ use crate::db::{Queries as _, integer, number};
 pub(super) fn note(
     connection: &Connection,
     position: i64,
-    body: &[u8],
+    body: &Body,
 ) -> Result<(), StorageFault> {
-    if AppMessage::decode(body).is_ok_and(|message| message.via.is_some()) {
+    if body.via.is_some() {
         let sql = "INSERT OR IGNORE INTO unread_from_phone (position) VALUES (?1)";
         connection.write(sql, [position])?;
     }

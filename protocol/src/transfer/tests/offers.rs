@@ -1,13 +1,13 @@
 use super::*;
 
-fn offer_of(entries: Vec<Entry>) -> Option<(FileOffer, Listing)> {
+pub(crate) fn offer_of(entries: Vec<Entry>) -> Option<(FileOffer, Listing)> {
     let listing = Listing::new(entries).ok()?;
     let listing_bytes = listing.encode().len() as u64;
     let access = TransferAccess::new(&seed(1), listing_bytes, listing.content_bytes())?;
     Some((FileOffer::new(access, &listing, 1_791_417_600_000), listing))
 }
 
-fn album() -> Vec<Entry> {
+pub(crate) fn album() -> Vec<Entry> {
     vec![
         entry(None, "Trip", None),
         entry(Some(0), "a.jpg", Some(1 << 20)),
