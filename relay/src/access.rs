@@ -1,9 +1,9 @@
-//! Who may have an inbox, as the endpoints see it.
+//! The endpoints' cached view of which keys may have an inbox.
 //!
-//! Devices change the access tables through extension sessions, and the operator or another relay
-//! from another process. Nothing polls while the relay is idle: a push or a session waits for the
-//! generation to be read again if the last reading is older than [`REFRESH_INTERVAL`]. A busy relay
-//! reads it ahead of that in the background, so that its pushes don't wait.
+//! Devices change the access tables through extension sessions, and so may other processes: the
+//! operator's commands or another relay. An idle relay doesn't poll for changes. Instead, a push or
+//! a session waits for a refresh if the cache is older than [`REFRESH_INTERVAL`]. A busy relay
+//! refreshes earlier, in the background, so that its pushes don't wait.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -21,42 +21,41 @@ use crate::mutex::lock;
 use crate::store::Registry;
 use crate::store::access_table::{REFRESH_INTERVAL, Registration};
 
-/// How long keys that have connected are collected for one commit, and how many at most.
+/// Keys that have connected are saved in batches, with this delay and this maximum size.
 const SEEN_DELAY: Duration = Duration::from_secs(1);
 const SEEN_AT_ONCE_MAX: usize = 4_096;
 
-/// When the generation was last read, and whether a background reading is under way.
+/// When the registry was last refreshed, and whether a background refresh is running.
 struct Freshness {
     read_at: Instant,
     is_reading: bool,
 }
 
-/// How much a relay knows of a key, which decides how its Receive Session is treated.
+/// A key's registration status, which decides whether its Receive Session can be evicted.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Standing {
-    /// It is registered under an access token.
+    /// The key is registered under an access token.
     Member,
-    /// It has delivery tokens on an open relay, which anybody can arrange.
+    /// The key has set delivery tokens on an open relay. Any device can, so this proves little.
     Known,
-    /// It may have an inbox, and nothing more is known.
+    /// The key may have an inbox, but has neither of the statuses above.
     Anonymous,
-    /// The relay is private and has no inbox for it.
+    /// The relay is private, and the key isn't registered.
     Stranger,
 }
 
-/// See the module.
 pub(crate) struct Access {
     store: Arc<dyn Registrations>,
     clock: Arc<dyn Clock>,
     freshness: Mutex<Freshness>,
-    /// Held while the generation is read, so that those who wait share one reading.
+    /// Held during a refresh, so that concurrent callers share a single read of the store.
     reading: tokio::sync::Mutex<()>,
     seen: Mutex<BTreeSet<NoisePublic>>,
     has_seen: Notify,
 }
 
 impl Access {
-    /// `store` has just read its registry.
+    /// Creates the cache, which starts out as fresh, so `store` must have just loaded its registry.
     pub(crate) fn new(store: Arc<dyn Registrations>, clock: Arc<dyn Clock>) -> Arc<Self> {
         Arc::new(Self {
             store,
@@ -82,7 +81,7 @@ impl Access {
         }
     }
 
-    /// A key that was known `before` stays so without another look at the store.
+    /// Returns the status of `device`. If `before` is `Known`, the store isn't queried again.
     pub(crate) async fn standing(&self, device: NoisePublic, before: Standing) -> Standing {
         let registry = self.registry();
         if registry.excludes(&device) {
@@ -98,7 +97,7 @@ impl Access {
         }
     }
 
-    /// Notices what another process has changed. If the store can't be read, the last state stays.
+    /// Reloads a stale registry to pick up other processes' changes. On failure the old one stays.
     pub(crate) async fn refresh(self: &Arc<Self>) {
         let (read_at, is_stale) = {
             let mut freshness = lock(&self.freshness);
@@ -112,12 +111,12 @@ impl Access {
         };
         if is_stale {
             let due = Instant::now().checked_sub(REFRESH_INTERVAL);
-            // Boxed, because every push awaits this and few get here.
+            // Every push awaits this function, so this rare path is boxed to keep its future small.
             Box::pin(self.read_after(due.unwrap_or(read_at))).await;
         }
     }
 
-    /// Reads the generation, unless that has been done after `moment`.
+    /// Refreshes the registry, unless another caller has already done so after `moment`.
     async fn read_after(&self, moment: Instant) {
         let _reading = self.reading.lock().await;
         if lock(&self.freshness).read_at <= moment {
@@ -129,7 +128,7 @@ impl Access {
         }
     }
 
-    /// Checks in memory, so that made-up tokens never queue ahead of a registration.
+    /// Checks an access token in memory, so that invalid tokens can't clog the store's queue.
     pub(crate) fn check_token(&self, token: TokenHash) -> Result<(), Rejection> {
         let is_known = self.registry().access_tokens.contains(&token);
         is_known.then_some(()).ok_or(Rejection::TokenUnknown)
@@ -154,8 +153,8 @@ impl Access {
         result
     }
 
-    /// Notes that a key with an inbox has connected. That renews its delivery tokens, and lets the
-    /// operator keep it when making the relay private.
+    /// Records that a device with an inbox has connected. This renews its delivery tokens, and lets
+    /// the operator keep the device when making the relay private.
     pub(crate) fn note_seen(&self, device: NoisePublic) {
         let mut seen = lock(&self.seen);
         if !self.registry().excludes(&device) && seen.len() < SEEN_AT_ONCE_MAX {
@@ -173,7 +172,7 @@ impl Access {
         }
     }
 
-    /// A key that can't be saved is noted again at its next connection.
+    /// Saves the recently connected keys. If that fails, each is recorded when it next connects.
     pub(crate) async fn save_seen(&self) {
         let keys = std::mem::take(&mut *lock(&self.seen));
         if let (false, Ok(now_ms)) = (keys.is_empty(), self.now_ms()) {

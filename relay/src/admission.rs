@@ -15,7 +15,7 @@ use crate::mutex::lock;
 use crate::shares::Shares;
 use crate::store::{BlobId, InboxStore, PutRoom, PutTicket, Registry};
 
-/// The checks in front of a store's inboxes.
+/// Checks registration, rate limits and quotas before it passes a push to the store.
 pub struct Admission {
     store: Arc<dyn InboxStore>,
     limits: StoreLimits,
@@ -26,21 +26,21 @@ pub struct Admission {
 
 redacted_debug!(Admission(..));
 
-/// One envelope for one inbox.
+/// A pushed envelope and its recipient, before any admission check.
 #[non_exhaustive]
 pub struct Submission {
-    /// The inbox.
+    /// The key of the device whose inbox receives the envelope.
     pub recipient: NoisePublic,
-    /// The envelope.
+    /// The encrypted message, which the relay treats as opaque bytes.
     pub envelope: Bytes,
-    /// Selects the sender's reserved share.
+    /// The sender's delivery token, which selects the inbox space reserved for that sender.
     pub token: Option<DeliveryToken>,
 }
 
 redacted_debug!(Submission(..));
 
 impl Submission {
-    /// A push with or without a delivery token.
+    /// Creates a push, with or without a delivery token.
     pub fn new(recipient: NoisePublic, envelope: Bytes, token: Option<DeliveryToken>) -> Self {
         Self {
             recipient,
@@ -51,7 +51,7 @@ impl Submission {
 }
 
 impl Admission {
-    /// The checks of an open relay. `limits` are those of `store`.
+    /// Creates the checks for an open relay. `limits` must be those that `store` was opened with.
     pub fn new(store: Arc<dyn InboxStore>, limits: StoreLimits, rate: PushRate) -> Self {
         Self {
             store,
@@ -62,12 +62,12 @@ impl Admission {
         }
     }
 
-    /// Queues a push: in the share of its token if that has room, or else within the limits that
-    /// all senders have in common.
+    /// Queues a push. If its delivery token has a reserved share with room, the push uses that
+    /// share. Otherwise it is subject to the rate limit and the quotas that apply to all senders.
     ///
     /// # Errors
     ///
-    /// The first limit that it exceeds.
+    /// Returns the rejection for the first check that fails.
     pub fn put(
         &self,
         push: Submission,
@@ -97,8 +97,8 @@ impl Admission {
         Ok(queued?)
     }
 
-    /// Deletes acknowledged blobs. The rate limit protects storage, so a device that keeps up
-    /// gets one push back for each.
+    /// Deletes acknowledged blobs. If the remaining backlog is short, each acknowledgement refunds
+    /// one push to the device's rate limit, because that limit exists only to protect storage.
     pub fn acknowledge(&self, device: NoisePublic, blobs: &[BlobId]) {
         self.store.delete_all(device, blobs);
         let backlog = self.store.usage(device);
@@ -111,8 +111,8 @@ impl Admission {
     ///
     /// # Errors
     ///
-    /// The key isn't registered, a guest asks for a new share, or the relay has no room for one.
-    /// The tokens that aren't listed are revoked all the same.
+    /// Fails if the key isn't registered, a guest asks for a new share, or the relay has no room
+    /// for one. The tokens that aren't listed are revoked even if a new one gets no share.
     pub fn set_delivery_tokens(
         &self,
         inbox: NoisePublic,
@@ -123,7 +123,7 @@ impl Admission {
         all_fit.then_some(()).ok_or(rejection)
     }
 
-    /// The tokens of an inbox that have a share.
+    /// Returns the delivery tokens for which `inbox` has reserved space.
     pub(crate) fn delivery_tokens(&self, inbox: &NoisePublic) -> Vec<TokenHash> {
         lock(&self.shares).tokens(inbox)
     }
@@ -146,7 +146,7 @@ impl Admission {
         *lock(&self.registry) = Arc::new(registry);
     }
 
-    /// Forgets the rates of recipients that have been silent.
+    /// Drops the rate limiter's entries for recipients without recent pushes.
     pub(crate) fn sweep(&self, now_ms: u64) {
         lock(&self.rates).sweep(now_ms);
     }

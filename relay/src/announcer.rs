@@ -1,12 +1,9 @@
-//! Tells the local network that a relay is here, by mDNS (RFC 6762, RFC 6763).
+//! Announces a relay on the local network by mDNS (RFC 6762, RFC 6763), and withdraws it again.
 //!
-//! Owns the one service of a relay, the interfaces on which it is announced, and its goodbye.
-//! The bytes are in [`sealpost_protocol::announcement`], the choice of interfaces in
-//! [`sealpost_protocol::interface`]. Never announced: anything on the loopback interface, on
-//! one of containers, virtual machines and tunnels, or of an address that the relay doesn't
-//! listen on. Interfaces that come and go are followed.
-//!
-//! Never logs an address or a name.
+//! [`sealpost_protocol::announcement`] defines the records, and [`sealpost_protocol::interface`]
+//! selects the interfaces, which are tracked as they come and go. Loopback, container, virtual
+//! machine and tunnel interfaces are skipped, as are addresses that the relay doesn't listen on. No
+//! address or name is ever logged.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};

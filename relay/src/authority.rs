@@ -1,8 +1,8 @@
-//! Host names as requests and settings give them.
+//! Parses `host[:port]` values from HTTP requests and from settings.
 
 use std::net::IpAddr;
 
-/// A host and perhaps a port, as in a `Host` header.
+/// A host with an optional port, as in a `Host` header.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Authority {
     pub(crate) host: String,
@@ -10,7 +10,7 @@ pub struct Authority {
 }
 
 impl Authority {
-    /// Reads a host with or without a port. IPv6 addresses stand in brackets.
+    /// Parses a host with an optional port. An IPv6 address must be in brackets.
     pub fn parse(text: &str) -> Option<Self> {
         let (host, port) = match text.strip_prefix('[') {
             Some(rest) => {
@@ -45,7 +45,7 @@ impl Authority {
         self.host.parse().ok()
     }
 
-    /// Whether both name the same, where `default` stands for a port that isn't there.
+    /// Returns whether host and port are equal, using `default` for a missing port.
     pub(crate) fn is_same(&self, other: &Self, default: u16) -> bool {
         let port = |authority: &Self| authority.port.unwrap_or(default);
         self.host == other.host && port(self) == port(other)

@@ -1,11 +1,11 @@
-//! What the endpoints need of a store, whether one process has it or several share it.
+//! The storage traits that the endpoints use, for both a single relay and a cluster.
 //!
-//! [`local`] implements these traits on SQLite, and `cluster` on PostgreSQL. Each has its own way of
-//! notifying sessions. The trait for files is [`Transfers`].
+//! [`local`] implements these traits on SQLite, and `cluster` on PostgreSQL. Each has its own way
+//! of notifying sessions. The trait for files is [`Transfers`].
 //!
 //! Invariants of every back end:
-//! - a change is answered after its commit, and an error leaves open whether it was committed;
-//! - the methods that return statistics never wait, and may be behind until
+//! - a change is confirmed only after its commit, but may have been committed despite an error;
+//! - the methods that return statistics never wait, and may be stale until
 //!   [`Inboxes::refresh_stats`].
 
 pub(crate) mod local;
@@ -37,7 +37,7 @@ use crate::store::{
 };
 use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
-/// An open store.
+/// An open store, with one trait object for each kind of data.
 pub(crate) struct Backend {
     pub(crate) inboxes: Arc<dyn Inboxes>,
     pub(crate) registrations: Arc<dyn Registrations>,
@@ -50,69 +50,69 @@ pub(crate) struct Backend {
     pub(crate) ended: CancellationToken,
 }
 
-/// The blobs that wait for devices, and the state of the store as a whole.
+/// Stores the blobs that wait for devices, and reports the health of the whole store.
 #[async_trait]
 pub(crate) trait Inboxes: Send + Sync {
-    /// Queues a push. Pushes are stored in the order of the calls. Either this or the ticket
-    /// reports the first limit that it exceeds.
+    /// Queues a push. Pushes are stored in call order. Depending on the back end, an exceeded limit
+    /// is reported either by this call or later through the ticket.
     fn put(&self, push: Submission, room: PutRoom, now_ms: u64) -> Result<PutTicket, Rejection>;
 
     /// Whether an inbox has reached its limit.
     async fn is_full(&self, inbox: NoisePublic) -> bool;
 
-    /// Opens an inbox for its device. `notifier` wakes when a read may have a new result.
+    /// Opens the inbox of `device`. `notifier` fires whenever the session should read it again.
     fn open(&self, device: NoisePublic, notifier: Arc<Notify>) -> Box<dyn OpenInbox>;
 
-    /// Deletes some of what has expired; true if there may be more.
+    /// Deletes one batch of expired blobs, and returns whether more may remain.
     async fn expire(&self, now_ms: u64) -> bool;
 
-    /// Forgets the push rates that this process keeps of silent recipients.
+    /// Drops this process's rate limiter entries for recipients without recent pushes.
     fn sweep(&self, _now_ms: u64) {}
 
     fn sums(&self) -> Sums;
 
-    /// When the first blob expires, in Unix milliseconds. It may be earlier than that.
+    /// Returns an estimate of when the next blob expires, in Unix milliseconds.
     fn first_expiry_ms(&self) -> Option<u64>;
 
-    /// May ask the file system.
+    /// Returns which storage limits are reached. This may block while it reads the free disk space.
     fn capacity(&self) -> Capacity;
 
-    /// Brings the statistics of all parts up to date, if that is possible.
+    /// Reloads the cached statistics of the whole back end. On failure, the old values remain.
     async fn refresh_stats(&self) {}
 
-    /// Shows that the store answers.
+    /// Checks that the store is responding, for the health endpoint.
     async fn check(&self) -> Result<(), StoreError>;
 
-    /// Why a cluster's database is unavailable at the moment.
+    /// Returns the current connection error if a cluster's database is unavailable.
     fn database_error(&self) -> Option<crate::DatabaseError> {
         None
     }
 
-    /// Writes what is queued and closes the whole store.
+    /// Commits the queued writes and closes the whole store.
     async fn close(&self) -> Result<(), StoreError>;
 }
 
-/// One device's inbox, for the length of a session. After an error, its ids mean nothing.
+/// A session's handle to a device's inbox. After an error, the blob ids it returned are invalid.
 #[async_trait]
 pub(crate) trait OpenInbox: Send + Sync {
-    /// The next blobs in arrival order. `after` is the end of the chunk before.
+    /// Reads the next blobs in arrival order. Pass the previous [`Chunk::through`] as `after`.
     async fn read(&self, after: BlobId, now_ms: u64) -> Result<Chunk, StoreError>;
 
-    /// Deletes blobs, so that no later session gets them. Other ids are ignored.
+    /// Deletes blobs, so that no later session gets them. Ids outside this inbox are ignored.
     async fn acknowledge(&self, blobs: Vec<BlobId>) -> Result<(), StoreError>;
 }
 
-/// Access tokens, registered keys and delivery tokens.
+/// Stores access tokens, registered keys and delivery tokens.
 #[async_trait]
 pub(crate) trait Registrations: Send + Sync {
-    /// The registry as of the last [`Self::refresh`], or later.
+    /// Returns the cached registry, which is at least as recent as the last [`Self::refresh`].
     fn registry(&self) -> Arc<Registry>;
 
-    /// Reads the registry if it has changed, and returns when that was tried. If the store can't be
-    /// read, the last state stays.
+    /// Reloads the registry if it has changed, and returns the time of the attempt. If the store
+    /// can't be read, the cached registry stays in use.
     async fn refresh(&self) -> Instant;
 
-    /// Returns whether all keys fit. The change is in force on every relay by then.
+    /// Applies `change` on every relay, and then returns whether all keys fit the device quota.
     async fn register(&self, change: Registration, now_ms: u64) -> Result<bool, AccessError>;
 
     /// Replaces the delivery tokens of an inbox. Those that aren't listed are revoked even if a new
@@ -133,10 +133,10 @@ pub(crate) trait Registrations: Send + Sync {
     async fn expire(&self, now_ms: u64);
 }
 
-/// A mailbox with its token, and one of its sides.
+/// Addresses one direction of a link mailbox, together with the token that grants access to it.
 pub(crate) type Place = (MailboxAccess, Direction);
 
-/// The mailboxes of links. The methods are those of [`MailboxStore`].
+/// Stores link mailboxes. See the methods of the same names in [`MailboxStore`].
 #[async_trait]
 pub(crate) trait Links: Send + Sync {
     async fn claim(
@@ -177,10 +177,10 @@ pub(crate) trait Links: Send + Sync {
 
     async fn erase(&self, access: MailboxAccess, now_ms: u64) -> Result<(), MailboxError>;
 
-    /// Removes every mailbox but these.
+    /// Removes every mailbox that isn't in `known`.
     async fn retain(&self, known: &[MailboxId], now_ms: u64) -> Result<(), MailboxError>;
 
-    /// `watches_max` limits the watches of this process.
+    /// Subscribes to changes in a mailbox. `watches_max` limits the watches of this process.
     async fn watch(
         &self,
         place: Place,
@@ -188,45 +188,45 @@ pub(crate) trait Links: Send + Sync {
         now_ms: u64,
     ) -> Result<Result<MailboxWatch, WatchRefusal>, StoreError>;
 
-    /// Whether a mailbox has expired, whoever asks; `None` if it isn't stored.
+    /// Returns whether a mailbox has expired, or `None` if it doesn't exist. No token is checked.
     async fn is_expired(&self, mailbox: MailboxId, now_ms: u64)
     -> Result<Option<bool>, StoreError>;
 
     async fn expire(&self, now_ms: u64);
 
-    /// What is stored, and how many watches this process has.
+    /// Returns the storage totals of all link mailboxes, and this process's number of watches.
     fn stats(&self) -> (MailboxSums, u64);
 
     fn end_watches(&self);
 
-    /// The store, if it can answer without waiting.
+    /// Returns the store for synchronous reads, if this back end keeps its index in memory.
     fn in_memory(&self) -> Option<&dyn MailboxStore> {
         None
     }
 }
 
-/// The nameplates and mailboxes of Magic Wormhole.
+/// Stores the nameplates and mailboxes of Magic Wormhole.
 #[async_trait]
 pub(crate) trait WormholeStore: Send + Sync {
-    /// A connection that has nothing open yet.
+    /// Creates the handle for a new connection, which has no mailbox open yet.
     fn connect(&self) -> Box<dyn WormholeClient>;
 
-    /// The first of a mailbox's messages whose arrival is in a range.
+    /// Reads the first batch of a mailbox's messages whose arrival numbers are in `range`.
     async fn replay(&self, mailbox: u64, range: (u64, u64)) -> Result<Replay, StoreError>;
 
-    /// Prunes some expired mailboxes; true if there may be more. The moments are when the endpoint
-    /// opened, and now.
+    /// Deletes one batch of expired mailboxes, and returns whether more may remain. `moments` holds
+    /// the time when the endpoint started and the current time, in Unix milliseconds.
     async fn prune(&self, rules: Rules, moments: (u64, u64)) -> Result<bool, StoreError>;
 
-    /// What is stored, and how many connections of this process have a mailbox open.
+    /// Returns the storage totals, and how many connections of this process have a mailbox open.
     fn stats(&self) -> (WormholeSums, u64);
 }
 
-/// One connection's part in a wormhole mailbox.
+/// One connection's handle to the wormhole store, which runs commands and queues incoming events.
 #[async_trait]
 pub(crate) trait WormholeClient: Send + Sync {
-    /// Runs a command under `rules` at a moment. What it and the commands before it send to this
-    /// connection is queued by the time of the answer.
+    /// Runs a command with the rules and the current time in `under`. When this returns, all events
+    /// that this command and earlier ones caused for this connection are queued.
     async fn ask(
         &mut self,
         who: (AppId, Side),
@@ -234,17 +234,17 @@ pub(crate) trait WormholeClient: Send + Sync {
         under: (Rules, u64),
     ) -> Result<Answer<Outcome>, StoreError>;
 
-    /// Queues what has been committed for it so far, as far as that is possible.
+    /// Makes a best effort to queue all events that have been committed for this connection.
     async fn catch_up(&mut self) {}
 
-    /// The next queued event.
+    /// Returns the next queued event, without waiting.
     fn try_next(&mut self) -> Option<Result<Live, Interruption>>;
 
     /// Waits for the next event. Cancel safe.
     async fn next(&mut self) -> Result<Live, Interruption>;
 }
 
-/// Why a connection would miss messages. It gets them when it opens its mailbox again.
+/// Why a connection's event stream broke. Reopening the mailbox replays the messages it missed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Interruption {
     QueueFull,

@@ -15,7 +15,7 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(60);
 /// The shortest time between two checks, however many pushes are refused.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Runs until it is dropped. `refused` is notified when a push finds no room.
+/// Logs changes of capacity until it is dropped. `refused` signals a push that found no room.
 pub(crate) async fn run(store: Arc<dyn Inboxes>, refused: &Notify) {
     let mut reported = Capacity::default();
     loop {
@@ -31,7 +31,7 @@ pub(crate) async fn run(store: Arc<dyn Inboxes>, refused: &Notify) {
     }
 }
 
-/// Asks on a blocking thread, because the file system may be slow. `None` if that thread fails.
+/// Reads the capacity on a blocking thread, as it queries the disk. Returns `None` on a panic.
 pub(crate) async fn capacity_of(store: &Arc<dyn Inboxes>) -> Option<Capacity> {
     let store = Arc::clone(store);
     let asking = tokio::task::spawn_blocking(move || store.capacity());

@@ -1,24 +1,23 @@
-//! The wall clock of the relay, as an argument.
+//! The relay's wall clock, behind a trait so that tests can control it.
 //!
-//! Owns: the one place where this crate reads the time of day. Lifetimes of blobs and token
-//! buckets are computed from it, so that tests can step it. Socket deadlines are not: they use
-//! the timer of the runtime and are configured short in tests.
+//! This is the only place where the crate reads the time of day. Blob lifetimes and token buckets
+//! use it. Socket timeouts use the runtime's timer instead, and tests configure short ones.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Tells the time in Unix milliseconds.
+/// A source of wall-clock time.
 pub trait Clock: Send + Sync + 'static {
     /// The present time in Unix milliseconds.
     fn now_ms(&self) -> u64;
 
-    /// Whether the time can be believed. A computer that has lost its clock starts decades
-    /// back, and what it stored then would all expire at once when the clock is set.
+    /// Returns whether the time is plausible. A computer that has lost its clock boots decades in
+    /// the past, and blobs stored at that time would all expire when the clock is corrected.
     fn is_set(&self) -> bool {
         true
     }
 }
 
-/// 2025 began here; no relay is older.
+/// The start of 2025. No relay ran before then, so an earlier time means that the clock is unset.
 const EARLIEST_MS: u64 = 1_735_689_600_000;
 
 /// The clock of the operating system.

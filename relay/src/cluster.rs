@@ -1,11 +1,11 @@
 //! Several relays on one PostgreSQL database (`docs/relay/cluster.md`).
 //!
-//! The relays share nothing but the database and an optional bucket, and none of them leads. Every
-//! limit on what is stored is checked inside the transaction, and a notification only says where to
-//! look again.
+//! The relays share nothing but the database and an optional bucket, and there is no leader. Every
+//! storage limit is checked inside the transaction, and a notification only prompts a relay to read
+//! the database again.
 //!
-//! [`Relay::start_in`](crate::Relay::start_in) is the only way from a relay to this module, so a
-//! program that doesn't call it links no PostgreSQL or S3 client.
+//! [`Relay::start_in`](crate::Relay::start_in) is the only entry point from a relay into this
+//! module, so a program that doesn't call it links no PostgreSQL or S3 client.
 
 mod connection;
 mod database;
@@ -61,7 +61,7 @@ redacted_debug!(Cluster(..));
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ClusterError {
-    /// For a reason that a single relay can have too.
+    /// A startup error that isn't specific to clusters, such as a port in use.
     #[error("{0}")]
     Start(#[from] StartError),
     /// The database can't be used.
@@ -77,7 +77,7 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Why the database or the bucket's settings can't be used. The bucket isn't contacted.
+    /// Fails if the database or the bucket's settings can't be used. The bucket isn't contacted.
     pub async fn connect(config: &ClusterConfig) -> Result<Self, ClusterError> {
         let (database, closing) = Database::connect(config).await?;
         Ok(Self {
@@ -91,16 +91,16 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// The database can't be read.
+    /// Fails if the database can't be read.
     pub async fn relay_key(&self) -> Result<Option<NoisePublic>, DatabaseError> {
         self.database.read(|sql| Ok(schema::relay_key(sql)?)).await
     }
 
-    /// Checks that the storage of file chunks answers.
+    /// Checks that the storage for file chunks is responding.
     ///
     /// # Errors
     ///
-    /// Why it doesn't. A relay serves messages all the same, and files once it does.
+    /// Fails if the bucket is unusable. A relay still serves messages, and files once it recovers.
     pub async fn check_chunks(&self) -> Result<(), BucketError> {
         self.chunks.check().await
     }
@@ -123,7 +123,7 @@ impl Cluster {
             transfers: ClusterTransfers::new(&database, self.chunks, Arc::clone(&files)),
             files,
             metrics: Arc::clone(&database.metrics),
-            // A database that is away may always come back.
+            // This is never cancelled, because an unavailable database may always recover.
             ended: CancellationToken::new(),
         })
     }

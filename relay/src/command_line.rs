@@ -1,5 +1,5 @@
-//! What `sealpost` and `sealpost-relay` share: argument parsing that never reports success by
-//! accident, shell completions, man pages, and text files as editors save them.
+//! Command-line code that `sealpost` and `sealpost-relay` share: argument parsing that never exits
+//! successfully by accident, shell completions, man pages, and decoding of text files.
 
 use std::ffi::OsString;
 use std::io::{self, Write as _};

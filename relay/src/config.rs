@@ -1,11 +1,8 @@
-//! How a relay is set up.
+//! The relay's [`Config`], with its defaults and upper bounds (`docs/relay/configuration.md`).
 //!
-//! Owns [`Config`], its defaults and its upper bounds (`docs/relay/configuration.md`). The file and
-//! the environment are read in [`settings`], durations in [`duration`]. This module opens no file
-//! or socket.
-//!
-//! Invariant: a lifetime or a body limit above the protocol's ceiling never starts a relay,
-//! wherever it came from.
+//! [`settings`] parses the file and the environment, and [`duration`] parses durations. This module
+//! opens no file or socket. A relay never starts with a lifetime or a body size limit above the
+//! protocol's maximum, whichever source set it.
 
 mod cluster;
 mod dsn;

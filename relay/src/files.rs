@@ -1,10 +1,9 @@
-//! File transfers: sealed chunks that wait for their recipients (`docs/wire/files.md`).
+//! File transfers, stored as encrypted chunks until recipients fetch them (`docs/wire/files.md`).
 //!
-//! [`ledger`] and [`record`] decide, and a back end's [`Transfers`] store. Nothing here uses the
-//! writer of messages, so those never queue behind files.
+//! [`ledger`] and [`record`] contain the rules, and each back end implements [`Transfers`] for
+//! storage. Files bypass the message writer, so messages never queue behind them.
 //!
-//! Invariant: a chunk is acknowledged or served only after it and the count that includes it are
-//! durable.
+//! A chunk is acknowledged or served only once both it and the updated chunk count are durable.
 
 mod buffers;
 mod chunk_store;
@@ -30,41 +29,41 @@ pub(crate) use self::local::LocalTransfers;
 use crate::clock::Clock;
 use crate::config::FilesConfig;
 
-/// The records and chunks of all transfers.
+/// Stores the metadata records and the chunks of all file transfers.
 #[async_trait]
 pub(crate) trait Transfers: Send + Sync {
     /// Creates a transfer or resumes it, if there is room for all of it. An earlier upload of the
     /// same transfer is revoked.
     async fn upload(&self, request: UploadRequest) -> Result<Box<dyn Upload>, Rejection>;
 
-    /// Fails unless the transfer is live.
+    /// Checks that the transfer exists and hasn't expired, been cancelled or been released.
     async fn find(&self, id: TransferId) -> Result<(), Rejection>;
 
-    /// Resolves when there is a record of the transfer.
+    /// Waits until a transfer with this id exists.
     async fn created(&self, id: TransferId);
 
-    /// Waits until a chunk is durable, and returns it as a payload with its key.
+    /// Waits until a chunk is durable, and returns it encrypted for the wire, with the key used.
     async fn read(&self, id: TransferId, index: u32) -> Result<(PayloadKey, Buffer), Rejection>;
 
-    /// Notes that a recipient is done. The last one ends the transfer.
+    /// Records that a recipient no longer needs the transfer. The last release deletes its chunks.
     async fn release(&self, id: TransferId, token: TokenHash) -> Result<(), Rejection>;
 
-    /// Ends the transfer for its sender.
+    /// Cancels the transfer at its sender's request, which deletes its chunks.
     async fn cancel(&self, id: TransferId) -> Result<(), Rejection>;
 
-    /// Removes what has expired or is abandoned. A failure leaves it for the next time.
+    /// Removes expired and abandoned transfers. Failed removals are retried by the next call.
     async fn expire(&self);
 
     /// Tests a remote storage, so that [`Self::fault`] is current on an idle relay too.
     async fn probe(&self) {}
 
-    /// What is wrong with the storage, as a clause that identifies nobody.
+    /// Describes the current storage problem, if any, in a phrase that identifies no device.
     fn fault(&self) -> Option<String>;
 
-    /// How many transfers are live, and what they count against the relay's quota.
+    /// Returns the number of live transfers, and the bytes they count against the relay's quota.
     fn usage(&self) -> (usize, u64);
 
-    /// Waits for the work in progress and refuses more.
+    /// Waits for the storage operations in progress, and refuses new ones.
     async fn close(&self) {}
 }
 
@@ -73,27 +72,27 @@ pub(crate) trait Transfers: Send + Sync {
 pub(crate) trait Upload: Send + Sync {
     fn layout(&self) -> Layout;
 
-    /// The count of durable chunks when it began.
+    /// Returns the index of the first chunk to upload. All earlier chunks were already durable.
     fn first(&self) -> u32;
 
-    /// Decrypts the payload of the next chunk and writes the chunk, which isn't durable before
-    /// [`Self::commit`].
+    /// Removes the transport encryption from the next chunk and writes the chunk. It isn't durable
+    /// until [`Self::commit`].
     async fn write(&self, index: u32, key: PayloadKey, chunk: Buffer) -> Result<(), Rejection>;
 
-    /// Makes the first `chunks` chunks durable, and then their count.
+    /// Makes the first `chunks` chunks durable, and then saves that count in the transfer's record.
     async fn commit(&self, chunks: u32) -> Result<(), Rejection>;
 
-    /// Resolves with the reason when this upload may not continue.
+    /// Resolves with the reason once this upload has been replaced or its transfer has ended.
     async fn revoked(&self) -> Rejection;
 }
 
-/// The file transfers of a relay, as totals. Those that only grow count from its start.
+/// Statistics on a relay's file transfers. The cumulative counters start at 0 with each run.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 #[non_exhaustive]
 pub struct FileStats {
     /// Transfers that are stored or being uploaded.
     pub transfers: u64,
-    /// What they count against the quota.
+    /// The bytes that those transfers count against the quota.
     pub bytes: u64,
     /// Open sessions that have uploaded or downloaded.
     pub sessions: u64,
@@ -120,7 +119,7 @@ pub(crate) struct Counters {
     failures: AtomicU64,
 }
 
-/// What the file sessions of one process share.
+/// The state that all file sessions of one process share.
 pub(crate) struct Files {
     pub(crate) config: FilesConfig,
     pub(crate) counters: Counters,
@@ -143,12 +142,11 @@ impl Files {
         self.buffers.take(length).await
     }
 
-    /// Whether a session would get a buffer without waiting.
     pub(crate) fn has_free_buffer(&self) -> bool {
         self.buffers.has_free()
     }
 
-    /// Counts a session for as long as the result lives.
+    /// Counts a file session as open until the returned guard is dropped.
     pub(crate) fn enter(&self) -> SessionGuard<'_> {
         self.counters.sessions.fetch_add(1, Ordering::Relaxed);
         SessionGuard(self)
@@ -163,7 +161,7 @@ impl Files {
             .fetch_add(lacks_space.into(), Ordering::Relaxed);
     }
 
-    /// Counts a storage error. Devices retry, so ever fewer of them are logged.
+    /// Counts a storage error. Devices retry, so only the 1st, 2nd, 4th, 8th and so on are logged.
     pub(crate) fn count_failure(&self, error: impl Display) -> Rejection {
         let count = self.counters.failures.fetch_add(1, Ordering::Relaxed) + 1;
         if count.is_power_of_two() {
@@ -172,7 +170,7 @@ impl Files {
         Rejection::Unavailable
     }
 
-    /// `usage` is that of [`Transfers::usage`].
+    /// Combines the counters with `usage`, the result of [`Transfers::usage`].
     pub(crate) fn stats(&self, usage: (usize, u64)) -> FileStats {
         let (counters, (transfers, bytes)) = (&self.counters, usage);
         FileStats {
@@ -188,7 +186,7 @@ impl Files {
     }
 }
 
-/// One counted session. The last one to end frees the spare buffers.
+/// Counts one open file session. Dropping the last guard frees the pool's unused buffers.
 pub(crate) struct SessionGuard<'a>(&'a Files);
 
 impl Drop for SessionGuard<'_> {

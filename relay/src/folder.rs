@@ -1,21 +1,18 @@
-//! Folders that hold the relay's files.
-//!
-//! Owns: which folder a file lies in, making folders and files that only their owner can read,
-//! and making the names in a folder durable.
+//! Creates files and folders that only their owner can read, and syncs directory entries.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The folder that `path` lies in. A bare file name lies in the current one, which the
-/// standard library calls an empty path and the system doesn't find.
+/// Returns the parent folder of `path`. For a bare file name this is `.`, because the OS rejects
+/// the empty path that [`Path::parent`] returns.
 pub(crate) fn folder_of(path: &Path) -> &Path {
     path.parent()
         .filter(|folder| !folder.as_os_str().is_empty())
         .unwrap_or(Path::new("."))
 }
 
-/// Makes a folder, and its parents, for its owner only; one that exists is left as it is.
+/// Creates a folder and its parents with owner-only access. An existing folder is left unchanged.
 pub(crate) fn create_private_folder(folder: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true);
@@ -24,21 +21,20 @@ pub(crate) fn create_private_folder(folder: &Path) -> io::Result<()> {
     builder.create(folder)
 }
 
-/// A file of the same folder, with a longer name.
+/// Returns `path` with `suffix` appended to its file name.
 pub(crate) fn beside(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(suffix);
     path.with_file_name(name)
 }
 
-/// Makes or opens a file that only its owner can read. SQLite gives its side files the same
-/// mode.
+/// Opens a file, or creates it with owner-only access. SQLite copies that mode to its side files.
 pub(crate) fn private_file(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     private(options.read(true).write(true).create(true).truncate(false)).open(path)
 }
 
-/// Makes a file that only its owner can read, and opens none that was there.
+/// Creates a file that only its owner can read, and fails if the file already exists.
 pub(crate) fn private_file_new(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     private(options.write(true).create_new(true)).open(path)
@@ -68,8 +64,7 @@ fn private(options: &mut OpenOptions) -> &mut OpenOptions {
     options
 }
 
-/// Makes the names that files of a folder were given last as durable as the files. Other systems
-/// than Unix have nothing to ask for it.
+/// Makes the creation and renaming of files in `folder` durable. Only Unix has a call for this.
 #[cfg(unix)]
 pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
     crate::fsync::folder(&File::open(folder)?)

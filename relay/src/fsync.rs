@@ -17,7 +17,7 @@ pub(crate) fn data(file: &File) -> io::Result<()> {
     or_plain(file.sync_data(), file)
 }
 
-/// Makes the names in a folder durable, unless its file system can't sync folders.
+/// Makes a folder's directory entries durable, unless its file system can't sync folders.
 #[cfg(unix)]
 pub(crate) fn folder(folder: &File) -> io::Result<()> {
     match all(folder) {
@@ -26,7 +26,8 @@ pub(crate) fn folder(folder: &File) -> io::Result<()> {
     }
 }
 
-/// No other error is retried: after a failed write, a second sync may wrongly succeed.
+/// Falls back to a plain `fsync` if the stronger sync is unsupported. No other error is retried,
+/// because a second sync may wrongly report success after a failed write.
 #[cfg(unix)]
 fn or_plain(result: io::Result<()>, file: &File) -> io::Result<()> {
     match result {
@@ -44,7 +45,7 @@ fn or_plain(result: io::Result<()>, _file: &File) -> io::Result<()> {
 #[cfg(unix)]
 fn is_unsupported(error: &io::Error) -> bool {
     use rustix::io::Errno;
-    // The first two differ on macOS.
+    // `NOTSUP` and `OPNOTSUPP` are different codes on macOS, so both are listed.
     let codes = [
         Errno::NOTSUP,
         Errno::OPNOTSUPP,

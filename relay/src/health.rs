@@ -1,12 +1,9 @@
-//! The health endpoint: whether this relay serves, which Transport Version it speaks, and what
-//! it has counted.
+//! The health endpoint, which reports the relay's status, Transport Version and metrics.
 //!
-//! Owns `/livez`, `/readyz` and `/healthz`, of which the last two respond only after a read from
-//! the store, and `/metrics` (`docs/relay/monitoring.md`). None reveals anything about a single
-//! device, inbox or connection.
-//!
-//! Invariant: no more connections than [`HealthLimits`] says, each with one deadline over
-//! everything that it asks, so that nobody keeps the relay from its file descriptors.
+//! It serves `/livez`, `/readyz`, `/healthz` and `/metrics` (`docs/relay/monitoring.md`). `/readyz`
+//! and `/healthz` check the store first. No response describes an individual device, inbox or
+//! connection. [`HealthLimits`] bounds the number and the lifetime of connections, so that clients
+//! can't exhaust the relay's file descriptors.
 
 mod metrics_page;
 

@@ -1,7 +1,7 @@
-//! Mailboxes of links, for endpoints and for the relay's own process.
+//! The handle through which endpoints and the embedding program access link mailboxes.
 //!
-//! Owns: the moment of each request, the bound on Envelopes that are queued for a commit, and
-//! who may make a mailbox. Works whether a web port is open or not.
+//! It timestamps each request, limits the envelopes that await a commit, and decides who may create
+//! a mailbox. It works even while no web port is open.
 
 use std::sync::Arc;
 

@@ -4,10 +4,10 @@
 //! replaced, and no key is printed or logged.
 //!
 //! Invariants:
-//! - the file appears complete or not at all, whenever the power fails, where the file system
-//!   has hard links; elsewhere half a file is refused as damaged;
-//! - of two relays that start at once on an empty folder, none replaces the key of the other;
-//! - no copy of a key lies beside it after a start.
+//! - on a file system with hard links, the file is created atomically, even if the power fails;
+//!   elsewhere a partial file is refused as damaged;
+//! - if two relays start at once in an empty folder, neither replaces the other's key;
+//! - no temporary copy of a key remains after startup.
 
 use std::ffi::OsStr;
 use std::fs::{self, File};

@@ -1,13 +1,14 @@
-//! The Sealpost relay: it stores blobs durably and forwards them, and never decrypts one.
+//! The Sealpost relay: a server that stores encrypted messages until their recipients fetch them. A
+//! stored message is a *blob*, and the blobs for one device are its *inbox*. The relay never
+//! decrypts a blob.
 //!
-//! The same code is the server program `sealpost-relay` and the relay inside the app. A
-//! [`Relay`] is started with a [`Config`], a key (see [`key_file`]) and a [`Clock`], and runs
-//! on the tokio runtime it was started on.
+//! This crate is both the server program `sealpost-relay` and the relay embedded in the app. A
+//! [`Relay`] is started with a [`Config`], a key (see [`key_file`]) and a [`Clock`], and runs on
+//! the tokio runtime that started it.
 //!
-//! Where to read on: `endpoints::native` for sessions, `endpoints::web` and `endpoints::link` for
-//! phones, [`mailbox`] for the rules of their mailboxes, `store` for what durable means, [`cluster`] for
-//! several relays on PostgreSQL, `files`
-//! for file transfers, `limits` and `admission` for who may use how much.
+//! A message enters through `endpoints::native`, is checked by `admission` against `limits`, and is
+//! committed by [`store`]. File transfers are in `files`. Phones use `endpoints::web` and
+//! `endpoints::link`, under the rules in [`mailbox`]. [`cluster`] runs relays on PostgreSQL.
 
 #[macro_use]
 mod redact;

@@ -1,9 +1,9 @@
-//! What one recipient, one device and the whole relay may use.
+//! The resource limits per recipient, per device and for the whole relay.
 //!
-//! Owns every number that limits use of the relay, and the token buckets ([`rates`]). It reads no
-//! clock, takes no lock, and keeps an address no longer than its bucket takes to fill. The native
-//! endpoint's limits are keyed on the recipient, the device key or a global count; only the web
-//! endpoint's are keyed on addresses.
+//! This module defines the limits and their token buckets ([`rates`]). It reads no clock and takes
+//! no lock. The native endpoint's limits are keyed on the recipient or the device key, or are
+//! global. Only the web endpoint's are keyed on IP addresses, which are kept until the bucket
+//! refills.
 
 mod rates;
 mod web;
@@ -21,34 +21,33 @@ pub use web::{MailboxLimits, WebLimits};
 pub(crate) use wormhole::{WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
 pub use wormhole::{WormholeLimits, WormholeRates, WormholeTimes};
 
-/// Watches of one direction of a mailbox; a later one takes the place of the oldest.
+/// The limit on watches of one direction of a link mailbox. A further watch evicts the oldest.
 pub(crate) const WATCHES_PER_DIRECTION_MAX: usize = 4;
 
-/// The shortest time between two frames of a watch that tell the same kind of thing.
+/// The minimum time between two notifications of the same kind to a client that watches a mailbox.
 pub(crate) const WATCH_FRAME_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Bytes of Envelopes that are read at a time for a page that is on its way. Whatever a
-/// connection asks and doesn't read, it holds little more than this.
+/// How many bytes of envelopes are loaded at a time while a page of a mailbox is streamed. This
+/// bounds the memory used by a client that requests a large page and doesn't read it.
 pub(crate) const PAGE_PIECE_BYTES_MAX: usize = 65_536;
 
-/// Bytes that a blob costs beside its Envelope, in the file, in the index and on its way
-/// there. Every bound in bytes charges them, or endless many empty Envelopes would cost nothing.
+/// The bytes that each blob is charged in addition to its envelope, for its row, index entry and
+/// queue entry. All byte limits include it, because empty envelopes would otherwise be free.
 pub const BLOB_OVERHEAD_BYTES: u64 = 256;
 
-/// What `blobs` Envelopes of `bytes` together are charged with.
+/// Returns the bytes that count against quotas for `blobs` envelopes with a total size of `bytes`.
 pub(crate) fn charged_bytes(blobs: u64, bytes: u64) -> u64 {
     blobs
         .saturating_mul(BLOB_OVERHEAD_BYTES)
         .saturating_add(bytes)
 }
 
-/// Whether `bytes` leave no room under `max` for a large envelope, or for a sixteenth of a small
-/// `max`.
 pub(crate) fn is_nearly(bytes: u64, max: u64) -> bool {
     bytes > nearly(max)
 }
 
-/// The most bytes that aren't [nearly](is_nearly) `max`.
+/// Returns the usage above which a limit of `max` bytes is reported as full. The margin below `max`
+/// is one envelope of maximum size, or a sixteenth of `max` if that is less.
 pub(crate) fn nearly(max: u64) -> u64 {
     max - charged_bytes(1, limit::ENVELOPE_BYTES_MAX as u64).min(max / 16)
 }
@@ -59,29 +58,29 @@ pub(crate) const SHARE_BYTES_MAX: u64 = 256 * 1_024;
 /// The fewest reserved shares that a relay has room for, however small its store is.
 pub(crate) const SHARES_MIN: u64 = 64;
 
-/// The most blobs and bytes in the inbox of a device that keeps up. Only its acknowledgements
-/// refill its push rate, so a flood never builds a longer backlog than this and one burst.
+/// A device is *keeping up* while its inbox is within these limits. Only then do its
+/// acknowledgements refill its push rate limit, so a flood can't use them to grow a long backlog.
 pub(crate) const KEEPING_UP_BLOBS_MAX: u64 = 256;
 pub(crate) const KEEPING_UP_BYTES_MAX: u64 = 1_024 * 1_024;
 
-/// The bytes in the inbox of a key that is only a guest of a group.
+/// The inbox size limit for a guest: a key that was removed from its group, or isn't listed yet.
 pub(crate) const GUEST_BYTES_MAX: u64 = 1_024 * 1_024;
 
-/// Receive Sessions of all unregistered keys on a private relay.
+/// The limit on Receive Sessions of all unregistered keys together, on a private relay.
 pub(crate) const STRANGER_SESSIONS_MAX: usize = 32;
 
-/// Bounds of inboxes and of the whole store. Where they bound bytes, a blob counts as its
-/// Envelope and [`BLOB_OVERHEAD_BYTES`].
+/// The limits for each inbox and for the whole store. In byte limits, a blob counts as the size of
+/// its envelope plus [`BLOB_OVERHEAD_BYTES`].
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct StoreLimits {
-    /// Blobs that may wait in one inbox.
+    /// The maximum number of blobs in one inbox.
     pub inbox_blobs_max: u64,
-    /// Bytes that may wait in one inbox.
+    /// The maximum number of bytes in one inbox.
     pub inbox_bytes_max: u64,
-    /// Inboxes that may hold blobs at the same time. A quarter more is kept for devices that
-    /// are connected, so that strangers who fill inboxes of nobody don't cut them off.
+    /// The maximum number of non-empty inboxes. The limit is 25% higher for a recipient that is
+    /// connected, so that a flood of pushes to made-up keys doesn't block its messages.
     pub inboxes_max: u64,
-    /// Bytes that may wait in all inboxes together. Connected devices may use a quarter more.
+    /// The maximum number of bytes in all inboxes. It is 25% higher for a connected recipient.
     pub total_bytes_max: u64,
     /// Bytes that must stay free on the disk.
     pub disk_free_bytes_min: u64,
@@ -99,20 +98,20 @@ impl Default for StoreLimits {
     }
 }
 
-/// What one inbox holds, puts in progress included.
+/// The current usage of one inbox, including puts that aren't committed yet.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 #[non_exhaustive]
 pub struct InboxUsage {
-    /// Blobs.
+    /// The number of blobs.
     pub blobs: u64,
-    /// Their bytes as the quotas count them.
+    /// The size of the blobs, including [`BLOB_OVERHEAD_BYTES`] for each.
     pub bytes: u64,
-    /// Whether its device is connected.
+    /// Whether the inbox's device is connected.
     pub is_watched: bool,
 }
 
 impl InboxUsage {
-    /// Whether this is the backlog of a device that keeps up.
+    /// Returns whether the backlog is so small that the device counts as keeping up.
     pub(crate) const fn is_short(self) -> bool {
         self.blobs <= KEEPING_UP_BLOBS_MAX && self.bytes <= KEEPING_UP_BYTES_MAX
     }
@@ -124,19 +123,19 @@ impl StoreLimits {
             && (usage.blobs >= self.inbox_blobs_max || is_nearly(usage.bytes, self.inbox_bytes_max))
     }
 
-    /// How many inboxes there may be for one more to be filled.
+    /// Returns the limit on non-empty inboxes, which is higher if the recipient is connected.
     pub(crate) fn inboxes_max_for(&self, is_watched: bool) -> u64 {
         with_share(self.inboxes_max, is_watched)
     }
 
-    /// How many bytes there may be with one more blob in an inbox.
+    /// Returns the limit on the store's bytes, which is higher if the recipient is connected.
     pub(crate) fn total_bytes_max_for(&self, is_watched: bool) -> u64 {
         with_share(self.total_bytes_max, is_watched)
     }
 }
 
-/// The share of connected devices is bounded too: whoever makes keys can also connect with
-/// them, once for each.
+/// Raises `max` by 25% for a connected recipient. Such recipients aren't exempt altogether, because
+/// an attacker who generates keys can also connect with each of them.
 fn with_share(max: u64, is_watched: bool) -> u64 {
     if is_watched {
         max.saturating_add(max.div_ceil(4))
@@ -145,22 +144,22 @@ fn with_share(max: u64, is_watched: bool) -> u64 {
     }
 }
 
-/// Bounds of connections and of what goes over them.
+/// The limits and timeouts for connections to the push and receive ports.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct SessionLimits {
-    /// The largest body of a message; the Envelope limit follows from it.
+    /// The maximum size of a message body, from which [`Self::envelope_bytes_max`] is derived.
     pub body_bytes_max: usize,
-    /// Concurrent connections per listener.
+    /// The maximum number of concurrent connections per listener.
     pub connections_max: usize,
-    /// Concurrent Receive Sessions per device key.
+    /// The maximum number of concurrent Receive Sessions per device key.
     pub receive_sessions_per_key_max: usize,
-    /// Pushes per recipient.
+    /// The rate limit on pushes to each recipient.
     pub push_rate: PushRate,
-    /// From accept to the end of the handshake.
+    /// The time allowed from accepting a connection to completing its handshake.
     pub handshake: Duration,
-    /// From accept to the end of a Push Session.
+    /// The maximum duration of a Push Session, measured from when its connection is accepted.
     pub push_session: Duration,
-    /// The longest silence of a device on a Receive Session.
+    /// How long a device may send nothing before its Receive Session is closed.
     pub receive_idle: Duration,
 }
 
@@ -181,12 +180,10 @@ impl Default for SessionLimits {
     }
 }
 
-/// Bounds of the health endpoint.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct HealthLimits {
-    /// Concurrent connections.
     pub(crate) connections_max: usize,
-    /// From accept to the end of a connection, however much it asks.
+    /// The maximum lifetime of a connection, regardless of how many requests it makes.
     pub(crate) deadline: Duration,
 }
 
@@ -200,7 +197,7 @@ impl Default for HealthLimits {
 }
 
 impl SessionLimits {
-    /// The largest Envelope that is stored.
+    /// Returns the size of the largest envelope that the relay accepts.
     pub fn envelope_bytes_max(&self) -> usize {
         self.body_bytes_max
             .saturating_add(limit::ENVELOPE_OVERHEAD_BYTES_MAX)
@@ -208,12 +205,12 @@ impl SessionLimits {
     }
 }
 
-/// How many pushes one recipient gets.
+/// The token bucket parameters that limit the pushes to one recipient.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct PushRate {
-    /// Lasting pushes per second.
+    /// The sustained rate, in pushes per second.
     pub per_second: u32,
-    /// Pushes at once after a silence.
+    /// The bucket's capacity: the number of pushes allowed at once after an idle period.
     pub burst: u32,
 }
 
@@ -227,27 +224,27 @@ impl PushRate {
     }
 }
 
-/// The token buckets of all recipients that are not full.
+/// A rate limiter for pushes, with one token bucket per recipient.
 #[derive(Debug)]
 pub struct PushRates(Rates<NoisePublic>);
 
 impl PushRates {
-    /// Full buckets for everybody.
+    /// Creates a rate limiter in which every recipient starts with a full bucket.
     pub fn new(rate: PushRate) -> Self {
         Self(Rates::new(rate.as_rate()))
     }
 
-    /// Takes one token of `recipient`; false if there is none.
+    /// Takes one token from the bucket of `recipient`. Returns `false` if the bucket is empty.
     pub fn take(&mut self, recipient: NoisePublic, now_ms: u64) -> bool {
         self.0.take(recipient, now_ms)
     }
 
-    /// Returns `count` tokens to `recipient`.
+    /// Adds `count` tokens to the bucket of `recipient`, up to its capacity.
     pub(crate) fn refill(&mut self, recipient: &NoisePublic, count: u64) {
         self.0.refill(recipient, count);
     }
 
-    /// Forgets every bucket that has filled up again.
+    /// Frees memory by removing full buckets, which behave the same as absent ones.
     pub(crate) fn sweep(&mut self, now_ms: u64) {
         self.0.sweep(now_ms);
     }
@@ -260,7 +257,6 @@ mod tests {
     use super::rates::SWEEP_FLOOR;
     use super::*;
 
-    /// Milliseconds of a second's tokens.
     const TOKEN: u64 = 1_000;
 
     const RATE: PushRate = PushRate {
@@ -346,7 +342,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever the clock does, no window lets more through than the burst and the inflow.
+        /// However the pushes are timed, no more pass than the burst plus the tokens refilled.
         #[test]
         fn no_history_passes_more_than_burst_and_inflow(
             steps in prop::collection::vec(0_u64..400, 1..400),

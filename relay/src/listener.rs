@@ -1,6 +1,4 @@
-//! Ports: opening them, and telling why one can't be opened.
-//!
-//! Owns: sockets that accept. Never does: keep or format the address of a peer.
+//! Binds TCP listeners and accepts connections. Peer addresses are never stored or logged here.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -11,8 +9,8 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::start_error::{Port, StartError};
 
-/// Connections that may wait to be accepted. The system cuts it to what it allows (4,096 on
-/// Linux); what finds no room tries again only after a second.
+/// The listen backlog, which the OS clamps to its own limit (4,096 on Linux). It is large because a
+/// client that finds the backlog full retries only after a second.
 const BACKLOG: i32 = 16_384;
 
 /// The pause after a failed accept, such as when no file descriptor is left.
@@ -21,13 +19,13 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 /// The shortest time between two warnings that accepting fails.
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Opens a port. The unspecified IPv6 address takes IPv4 connections too, and stands for the
-/// unspecified IPv4 address on a machine without IPv6.
+/// Binds a listener. The IPv6 wildcard `[::]` also accepts IPv4 connections, and falls back to
+/// `0.0.0.0` on a machine without IPv6.
 pub(crate) fn listen(port: Port, address: SocketAddr) -> Result<TcpListener, StartError> {
     bind(address).map_err(|error| start_error(port, address.port(), error.kind()))
 }
 
-/// As [`listen`], for a port that [`Port`] has no name for.
+/// Like [`listen`], but returns the plain I/O error, for ports that have no [`Port`] variant.
 pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
     if !cfg!(target_os = "linux") {
         let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
@@ -55,7 +53,7 @@ fn check_overlap(
     if address.port() == 0 {
         return Ok(());
     }
-    // The IPv6 wildcard takes both families.
+    // The IPv6 wildcard covers both IPv4 and IPv6 addresses.
     let covers =
         |wide: IpAddr, ip: IpAddr| wide.is_unspecified() && (wide.is_ipv6() || ip.is_ipv4());
     let wildcards = [Ipv4Addr::UNSPECIFIED.into(), Ipv6Addr::UNSPECIFIED.into()];
@@ -85,8 +83,8 @@ fn bound(address: SocketAddr) -> io::Result<Socket> {
     if is_everywhere(address) {
         socket.set_only_v6(false)?;
     }
-    // On Unix this only skips the wait after a restart; on Windows it would let another
-    // program take the port over.
+    // On Unix, `SO_REUSEADDR` only lets a restarted relay bind despite sockets in `TIME_WAIT`. On
+    // Windows, it would let another program take over the port.
     #[cfg(unix)]
     socket.set_reuse_address(true)?;
     socket.set_nonblocking(true)?;
@@ -105,7 +103,7 @@ fn is_without_ipv6(error: &io::Error) -> bool {
     ) || error.raw_os_error() == Some(ADDRESS_FAMILY_NOT_SUPPORTED)
 }
 
-/// Has no [`io::ErrorKind`] of its own.
+/// The OS error code `EAFNOSUPPORT`, which has no [`io::ErrorKind`].
 #[cfg(target_os = "linux")]
 const ADDRESS_FAMILY_NOT_SUPPORTED: i32 = 97;
 #[cfg(windows)]
@@ -122,7 +120,6 @@ fn start_error(port: Port, number: u16, kind: io::ErrorKind) -> StartError {
     }
 }
 
-/// The port a listener got.
 pub(crate) fn number_of(port: Port, listener: &TcpListener) -> Result<u16, StartError> {
     let address = listener.local_addr();
     address
@@ -133,7 +130,6 @@ pub(crate) fn number_of(port: Port, listener: &TcpListener) -> Result<u16, Start
         })
 }
 
-/// Accepts the connections of one port.
 pub(crate) struct Acceptor {
     listener: TcpListener,
     warned_at: Option<Instant>,
@@ -147,14 +143,13 @@ impl Acceptor {
         }
     }
 
-    /// The next connection, however many attempts fail before: a relay that is out of file
-    /// descriptors serves again as soon as one is free.
+    /// Accepts the next connection and discards the peer's address. Errors are retried forever, so
+    /// a relay that runs out of file descriptors recovers as soon as one is free.
     pub(crate) async fn accept(&mut self) -> TcpStream {
-        // The address of the peer ends here.
         self.accept_with_address().await.0
     }
 
-    /// The same, with the address of the peer: the web endpoint keeps rates on it, in memory.
+    /// Like [`Self::accept`], but also returns the peer's address, for per-address rate limits.
     pub(crate) async fn accept_with_address(&mut self) -> (TcpStream, IpAddr) {
         loop {
             match self.listener.accept().await {
@@ -171,7 +166,7 @@ impl Acceptor {
         }
     }
 
-    /// A relay at the edge of its file descriptors accepts one and fails at the next, for hours.
+    /// Throttles the warning, because near the file descriptor limit accepts may fail for hours.
     fn is_worth_a_warning(&mut self, now: Instant) -> bool {
         let is_recent = |at: Instant| now.saturating_duration_since(at) < WARNING_INTERVAL;
         if self.warned_at.is_some_and(is_recent) {

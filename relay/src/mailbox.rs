@@ -1,17 +1,17 @@
-//! The rules of paired-device mailboxes: what each request is answered and what it changes.
+//! The rules of link mailboxes, in which two paired devices exchange envelopes
+//! (`docs/wire/link.md`).
 //!
-//! Owns claiming, storing, paging, pruning, erasing and expiry (`docs/wire/link.md`), on values in
-//! memory. The database writer, the test store and the fault simulation run the same functions.
-//! They read no clock, never inspect an Envelope and write nothing; what has to be written is
-//! returned as [`Change`]s.
+//! Claiming, storing, paging, pruning, erasing and expiry are pure functions, which the database
+//! writer, the test store and the fault simulation share. They read no clock, never inspect an
+//! envelope, and return their writes as [`Change`]s.
 //!
 //! Invariants:
-//! - only a stored Envelope and a claim extend a mailbox's life, and nothing shortens it: a clock
-//!   that was set back must not end what was there before;
-//! - `last` of a direction never falls while its mailbox lives, whatever is pruned;
-//! - an expired mailbox is answered like one that never was, but where claims are closed: there
-//!   the first claim that finds it is told that it may come back. So reading removes none;
-//! - a mailbox answers nobody but the holder of its token.
+//! - only storing an envelope or claiming extends a mailbox's lifetime, and nothing shortens it,
+//!   not even a clock that is set back;
+//! - a direction's `last` sequence number never decreases, even when envelopes are pruned;
+//! - an expired mailbox is treated as missing, except that where claims are closed, the first claim
+//!   to find it learns that it may be recreated. Reads therefore never remove a mailbox;
+//! - only the holder of a mailbox's token can access it.
 
 mod direction;
 mod index;

@@ -1,7 +1,5 @@
-//! `sealpost-relay`: the relay as a program of its own.
-//!
-//! Owns: options, where files lie by default, and words for people. Everything a relay does
-//! is in the library.
+//! The `sealpost-relay` program. It contains the command-line options, the default paths and the
+//! messages for operators. The relay itself is in the library.
 
 mod program;
 

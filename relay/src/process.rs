@@ -1,4 +1,4 @@
-//! The start and end of a process that has opened a store: the relay's, the client's and the app's.
+//! Process startup and exit for the programs that open a store: the relay, the CLI and the app.
 //!
 //! SQLCipher and OpenSSL free their locks and heaps in exit handlers, while other threads are still
 //! running. A thread that is using a store at that moment crashes, and so does one that used a

@@ -1,8 +1,8 @@
-//! A relay inside a process: starting it, asking it, stopping it.
+//! [`Relay`], the handle that starts, queries and stops a relay.
 //!
-//! Owns the order of startup and shutdown. Startup opens the ports before the store, so that a port
-//! in use is reported before anything on disk is touched. Shutdown stops accepting connections,
-//! lets pushes in progress commit, cancels the remaining sessions and closes the store.
+//! Startup opens the ports before the store, so that a port in use is reported before anything on
+//! disk is touched. Shutdown stops accepting connections, lets pushes in progress commit, cancels
+//! the remaining sessions and closes the store.
 
 mod startup;
 mod upkeep;
@@ -36,7 +36,7 @@ use crate::mutex::lock;
 use crate::start_error::StartError;
 use crate::store::Capacity;
 
-/// A running relay. Dropping it ends it at once; [`Relay::stop`] ends it in order.
+/// A running relay. Dropping it aborts all sessions; [`Relay::stop`] shuts it down gracefully.
 pub struct Relay {
     public_key: NoisePublic,
     ports: Ports,
@@ -54,57 +54,57 @@ pub struct Relay {
     web_metrics: Arc<WebMetrics>,
     clock: Arc<dyn Clock>,
     stop: CancellationToken,
-    /// Cancelled when the store writes no more.
+    /// Cancelled when the store has permanently stopped accepting writes.
     ended: CancellationToken,
     tasks: Vec<JoinHandle<()>>,
 }
 
-/// The ports a relay got.
+/// The port numbers that a relay is bound to.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Ports {
-    /// Where Receive Sessions arrive.
+    /// The port for Receive Sessions, in which devices fetch their messages.
     pub receive: u16,
-    /// Where Push Sessions arrive.
+    /// The port for Push Sessions, in which devices send messages.
     pub push: u16,
-    /// Where `/healthz` and `/metrics` answer, if anywhere.
+    /// The port that serves `/healthz` and `/metrics`, if it is enabled.
     pub health: Option<u16>,
-    /// Where phones and browsers arrive, while that is open.
+    /// The HTTP or HTTPS port for phones and browsers, if it is open.
     pub web: Option<u16>,
 }
 
-/// What a relay holds and does, in numbers that name nobody.
+/// A snapshot of a relay's statistics. All values are totals, which identify no device.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct Numbers {
     /// Open connections on the receive and push ports.
     pub connections: u64,
-    /// Devices that are connected to receive, once per session.
+    /// Open Receive Sessions. A device may have several.
     pub receive_sessions: u64,
-    /// Blobs that wait.
+    /// Blobs that are waiting for delivery.
     pub blobs: u64,
-    /// Bytes of their Envelopes.
+    /// The total size of the waiting blobs' envelopes.
     pub bytes: u64,
-    /// Inboxes in which something waits.
+    /// Inboxes that hold at least one blob.
     pub inboxes: u64,
-    /// When the first of the inboxes' oldest blobs expires, in Unix milliseconds. When it
-    /// arrived isn't stored, and can't be told from this once the lifetime has been changed.
+    /// The earliest expiry among the oldest blob of each inbox, in Unix milliseconds. Arrival times
+    /// aren't stored, and can't be derived from this value if the configured lifetime has changed.
     pub first_expiry_ms: Option<u64>,
     /// Open connections on the web port.
     pub web_connections: u64,
-    /// Mailboxes of links.
+    /// Link mailboxes, each of which is shared by two paired devices.
     pub mailboxes: u64,
-    /// Envelopes that wait in them.
+    /// Envelopes stored in link mailboxes.
     pub mailbox_envelopes: u64,
-    /// Bytes of those.
+    /// The total size of the envelopes in link mailboxes.
     pub mailbox_bytes: u64,
-    /// Watches of them.
+    /// Active watches, which are subscriptions to the changes in a link mailbox.
     pub watches: u64,
     /// Wormhole mailboxes.
     pub wormhole_mailboxes: u64,
-    /// Messages that wait in them.
+    /// Messages stored in wormhole mailboxes.
     pub wormhole_messages: u64,
-    /// Bytes of those.
+    /// The total size of the messages in wormhole mailboxes.
     pub wormhole_bytes: u64,
-    /// Connections that have one of them open.
+    /// Connections that have a wormhole mailbox open.
     pub wormhole_openings: u64,
 }
 
@@ -113,7 +113,7 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Tells which port can't be opened, or why the store can't. Nothing is left running.
+    /// Fails on invalid settings, or if a port or the store won't open. Nothing is left running.
     pub async fn start(
         config: Config,
         key: NoiseSecret,
@@ -126,7 +126,7 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// As [`Self::start`].
+    /// Fails in the same cases as [`Self::start`].
     pub async fn start_with(
         config: Config,
         options: Options,
@@ -155,8 +155,8 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// As [`Self::start`], or why the database can't be used. The first relay of a cluster sets its
-    /// key, and one with another key is refused.
+    /// Fails like [`Self::start`], or if the database can't be used. The first relay of a cluster
+    /// sets the cluster's key, and a relay with another key is refused.
     pub async fn start_in(
         cluster: Cluster,
         config: Config,
@@ -182,14 +182,14 @@ impl Relay {
             .inspect_err(|error| tracing::error!(%error, "relay not started"))
     }
 
-    /// The ports it listens on.
+    /// Returns the ports that the relay is currently listening on.
     pub fn ports(&self) -> Ports {
         let web = self.web().as_ref().map(OpenEndpoint::port);
         Ports { web, ..self.ports }
     }
 
-    /// The mailboxes of links, for this process. They work while no web port is open, and
-    /// whatever comes from here counts as local.
+    /// Returns a handle for in-process access to the link mailboxes. It works even while the web
+    /// port is closed, and its requests are treated as coming from a local client.
     pub fn mailboxes(&self) -> Mailboxes {
         self.mailboxes.clone()
     }
@@ -199,16 +199,16 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Tells why it can't be opened, or that it is open.
+    /// Fails if the port can't be opened, or with [`StartError::WebOpen`] if it is already open.
     pub fn open_web(&self, config: WebConfig) -> Result<u16, StartError> {
         self.open_web_with_files(config, None)
     }
 
-    /// As [`Self::open_web`], and passes the chunk requests of phones to `files`.
+    /// Opens the web port like [`Self::open_web`], and passes phones' chunk requests to `files`.
     ///
     /// # Errors
     ///
-    /// As [`Self::open_web`].
+    /// Fails in the same cases as [`Self::open_web`].
     pub fn open_web_with_files(
         &self,
         config: WebConfig,
@@ -233,7 +233,7 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Why it can't be opened, or [`StartError::WebOpen`] if it is open already.
+    /// Fails if the port can't be opened, or with [`StartError::WebOpen`] if it is open already.
     pub fn open_wormhole_port(&self, config: WebConfig) -> Result<u16, StartError> {
         let opened = self.serve_web(config, WebPort::open_for_wormholes)?;
         let port = opened.port();
@@ -256,7 +256,7 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Why the port can't be opened.
+    /// Fails if the port can't be opened.
     pub fn open_transit(&self) -> io::Result<Option<u16>> {
         self.transit.open(&self.stop)
     }
@@ -278,8 +278,8 @@ impl Relay {
         OpenEndpoint::serve(port, endpoints, native, clock, metrics)
     }
 
-    /// Closes the web port; nothing happens if it isn't open. Requests in progress are
-    /// answered, watches are told that the relay goes away.
+    /// Closes the web port if it is open. Requests in progress are still answered, and clients that
+    /// watch a mailbox are notified that the relay is going away.
     pub async fn close_web(&self) {
         let open = self.web().take();
         if let Some(open) = open {
@@ -293,12 +293,12 @@ impl Relay {
         lock(&self.web)
     }
 
-    /// Announces the relay on the local network until [`Self::stop_announcing`] or the end, as
-    /// `name` where one is given. Announced already, it takes that name.
+    /// Announces the relay by mDNS, under `name` if one is given, until the relay stops or
+    /// [`Self::stop_announcing`] is called. If it is already announced, this updates the name.
     ///
     /// # Errors
     ///
-    /// Tells why it can't be announced; the relay runs on either way.
+    /// Fails if the announcement can't be published. The relay keeps running in that case.
     pub fn announce(&self, name: Option<&str>) -> Result<(), AnnounceError> {
         let announcement = Announcement::new(self.public_key, self.announced_ports(), name);
         let announcement = announcement.map_err(|_| AnnounceError::Refused)?;
@@ -313,7 +313,7 @@ impl Relay {
         }
     }
 
-    /// Takes the announcement back; nothing happens if there is none.
+    /// Withdraws the mDNS announcement, if there is one.
     pub async fn stop_announcing(&self) {
         let announcer = self.announcer().take();
         if let Some(announcer) = announcer {
@@ -339,7 +339,7 @@ impl Relay {
         async move { is_announced && announcer::resolves_here(&name).await }
     }
 
-    /// Brings the announcement up to date with the ports.
+    /// Updates the mDNS announcement after a web port has opened or closed.
     fn announce_ports(&self) {
         let ports = self.announced_ports();
         if let Some(announcer) = self.announcer().as_ref() {
@@ -353,8 +353,8 @@ impl Relay {
         }
     }
 
-    /// The web port is only announced where it speaks plain HTTP: a certificate is for a name.
-    /// The wormhole port comes first, because it stays open for as long as the relay runs.
+    /// Returns the ports for mDNS. A TLS port is left out, because its certificate is tied to a
+    /// host name. The wormhole port is preferred, because it stays open until the relay stops.
     fn announced_ports(&self) -> AnnouncedPorts {
         let web = self.web();
         let mut ports = self.wormhole_port.get().into_iter().chain(web.iter());
@@ -370,7 +370,7 @@ impl Relay {
         lock(&self.announcer)
     }
 
-    /// The key that devices know it by.
+    /// Returns the static Noise key with which devices authenticate this relay.
     pub fn public_key(&self) -> NoisePublic {
         self.public_key
     }
@@ -381,7 +381,7 @@ impl Relay {
         self.store.refresh_stats().await;
     }
 
-    /// What it holds at this moment.
+    /// Returns the current statistics on connections and stored data.
     pub fn numbers(&self) -> Numbers {
         let stats = self.store.sums();
         let (mailboxes, watches) = self.mailboxes.stats();
@@ -405,7 +405,7 @@ impl Relay {
         }
     }
 
-    /// The file transfers that it holds and has served.
+    /// Returns the current statistics on file transfers.
     pub fn file_stats(&self) -> FileStats {
         self.endpoint.file_stats()
     }
@@ -415,19 +415,19 @@ impl Relay {
         self.endpoint.file_quota()
     }
 
-    /// Which of its limits are reached. Asks the file system.
+    /// Returns which storage limits are reached. This may block while it reads the free disk space.
     pub fn capacity(&self) -> Capacity {
         self.store.capacity()
     }
 
-    /// Who may have an inbox.
+    /// Returns whether any device may have an inbox (open) or only registered ones (private).
     pub async fn access(&self) -> AccessMode {
         self.endpoint.access().refresh().await;
         self.endpoint.access().mode()
     }
 
-    /// Resolves when this relay can store nothing any more, for a reason that isn't a full disk
-    /// and doesn't pass. Whoever runs it should stop it then and start another.
+    /// Resolves when the store has permanently stopped accepting writes. A full disk doesn't count,
+    /// because it is recoverable. The caller should then stop this relay and start a new one.
     pub fn ended(&self) -> impl Future<Output = ()> + Send + 'static {
         self.ended.clone().cancelled_owned()
     }
@@ -436,16 +436,16 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Tells what is wrong with the host.
+    /// Fails if `host` isn't valid in a relay address.
     pub fn address(&self, host: &str) -> Result<RelayAddress, AddressError> {
         RelayAddress::new(self.public_key, host, self.ports.receive, self.ports.push)
     }
 
-    /// Stops: no new connections, then writes in progress are committed and answered, then
-    /// all sessions end, then the store is closed.
+    /// Shuts down gracefully: stops accepting connections, commits and answers the writes in
+    /// progress, ends all sessions, and then closes the store.
     pub async fn stop(mut self) {
         self.stop.cancel();
-        // First, so that nobody comes anew.
+        // Withdraw the announcement first, so that no new device discovers the relay.
         self.stop_announcing().await;
         self.mailboxes.end_watches();
         self.close_web().await;

@@ -1,12 +1,12 @@
-//! The space that inboxes reserve for their senders, one share for each delivery token.
+//! Reserved inbox space. Each delivery token gets a *share*, which only its holder can fill.
 //!
-//! A share is set aside when its token is registered, so nothing that happens later can take it
+//! A share is set aside when its token is registered, so a later flood of pushes can't take it
 //! away. It needs no rate limit: its space is freed only as fast as the recipient acknowledges.
 //!
 //! Invariant: all shares together hold at most a quarter of the store's byte limit, or
 //! [`SHARES_MIN`] shares. A revoked share counts until its last blob is gone, also against the
-//! [`EXTENSION_KEYS_MAX`] shares of its inbox. Which blobs are in
-//! a share isn't stored, so after a restart every share is empty.
+//! [`EXTENSION_KEYS_MAX`] shares of its inbox. Which blobs are in a share isn't stored, so after a
+//! restart every share is empty.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -18,7 +18,6 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::limits::{SHARE_BYTES_MAX, SHARES_MIN, StoreLimits};
 
-/// The shares of all inboxes.
 pub(crate) struct Shares {
     inboxes: BTreeMap<NoisePublic, Vec<(TokenHash, Arc<Share>)>>,
     /// Revoked shares that still hold blobs.
@@ -32,7 +31,7 @@ pub(crate) struct Shares {
 pub(crate) struct ShareLimits {
     pub(crate) count: u64,
     pub(crate) bytes_each: u64,
-    /// What a blob costs at least, so that a share holds no more blobs than an inbox.
+    /// The minimum bytes charged per blob, so that a share holds no more blobs than an inbox may.
     pub(crate) charge_min: u64,
 }
 
@@ -46,7 +45,7 @@ impl ShareLimits {
         }
     }
 
-    /// Whether an inbox may get one of `free` shares.
+    /// Returns whether an inbox with `allowance` may get a new share while `free` are unallocated.
     pub(crate) const fn allow(self, allowance: Allowance, free: u64) -> bool {
         match allowance {
             Allowance::All => free > 0,
@@ -56,14 +55,14 @@ impl ShareLimits {
     }
 }
 
-/// Which new shares an inbox may get.
+/// Whether an inbox may reserve new shares for its senders.
 #[derive(Clone, Copy)]
 pub(crate) enum Allowance {
-    /// Any that is free.
+    /// The inbox may take any free share.
     All,
-    /// Only while half of all shares stay free for registered keys.
+    /// The inbox may take a share only if half of all shares stay free for registered keys.
     Half,
-    /// None: it can only keep or revoke those that it has.
+    /// The inbox gets no new share, and can only keep or revoke its existing ones.
     Nothing,
 }
 

@@ -14,12 +14,11 @@ pub(crate) type Result<T, E = SqlError> = std::result::Result<T, E>;
 /// The values of a statement's parameters, from [`rusqlite::params`].
 pub(crate) type Values<'a> = &'a [&'a dyn ToSql];
 
-/// Why a statement failed.
 #[derive(Debug)]
 pub(crate) enum SqlError {
     Sqlite(rusqlite::Error),
     Postgres(DatabaseError),
-    /// A row that this release can't have written.
+    /// A row is missing, or has a value that this release can't have written.
     Damaged,
 }
 
@@ -50,7 +49,7 @@ pub(crate) trait Sql {
 }
 
 impl dyn Sql + '_ {
-    /// Every row of a query.
+    /// Runs a query, converts each row with `read` and collects the results.
     pub(crate) fn all<T, C: Default + Extend<T>>(
         &self,
         query: &str,
@@ -64,7 +63,7 @@ impl dyn Sql + '_ {
         Ok(all)
     }
 
-    /// The row of a query that has at most one.
+    /// Runs a query that returns at most one row, and converts that row with `read`.
     pub(crate) fn optional<T>(
         &self,
         query: &str,
@@ -78,7 +77,7 @@ impl dyn Sql + '_ {
         Ok(found)
     }
 
-    /// The value of a query that has one row and one column.
+    /// Runs a query that returns one row with one column, and returns that value.
     pub(crate) fn value<T: FromSql>(&self, query: &str, values: Values<'_>) -> Result<T> {
         let found = self.optional(query, values, |row| row.get(0))?;
         found.ok_or(SqlError::Damaged)
@@ -87,11 +86,10 @@ impl dyn Sql + '_ {
 
 /// The columns of a row, as a database returns them.
 pub(crate) trait Columns {
-    /// `None` past the last column.
+    /// Returns the value in column `index`, or `None` if there is no such column.
     fn column(&self, index: usize) -> Option<ValueRef<'_>>;
 }
 
-/// One row of a query.
 #[derive(Clone, Copy)]
 pub(crate) struct Row<'a>(pub(crate) &'a dyn Columns);
 
@@ -101,7 +99,7 @@ impl<'a> Row<'a> {
         T::column_result(value).map_err(|_| SqlError::Damaged)
     }
 
-    /// A number that isn't negative.
+    /// Reads an integer column, and treats a negative value as corruption.
     pub(crate) fn whole(self, index: usize) -> Result<u64> {
         u64::try_from(self.get::<i64>(index)?).map_err(|_| SqlError::Damaged)
     }
@@ -115,7 +113,7 @@ impl<'a> Row<'a> {
     }
 }
 
-/// A client's text. PostgreSQL stores it as bytes, because its own texts can't contain U+0000.
+/// A string from a client. PostgreSQL stores it as `bytea`, because `text` can't contain U+0000.
 pub(crate) struct Text(pub(crate) String);
 
 impl FromSql for Text {

@@ -1,4 +1,4 @@
-//! Why a relay doesn't start.
+//! The errors that prevent a relay from starting.
 
 use std::{fmt, io};
 

@@ -1,16 +1,14 @@
-//! The relay's store: inboxes of blobs that wait for their devices.
+//! The relay's store, which keeps blobs in inboxes until their devices fetch them.
 //!
-//! Owns: what an endpoint may ask of a store ([`InboxStore`], [`MailboxStore`]) and the two
-//! implementations, [`SqliteStore`] and, for tests and simulations, [`MemoryStore`]; both pass
-//! the suites in `conformance` and `mailbox_conformance`. Never does: look into an Envelope,
-//! know which device pushed, or remember a deleted blob.
+//! The interface is [`InboxStore`] and [`MailboxStore`]. [`SqliteStore`] implements it on disk and
+//! [`MemoryStore`] for tests and simulations, and both pass the same conformance suites. A store
+//! never inspects an envelope, doesn't know its sender, and keeps no record of a deleted blob.
 //!
 //! Invariants:
-//! - a put, of either kind, is answered only after the commit that contains it;
-//! - ids grow in arrival order and are never given twice, not even over restarts;
-//! - a blob is deleted only on behalf of the device whose inbox holds it, or when it expires;
-//! - no more than ids and sizes of waiting blobs are in memory, plus a bounded number of
-//!   fresh Envelopes for devices that are connected.
+//! - a put into an inbox or a mailbox is confirmed only after its commit;
+//! - blob ids increase in arrival order and are never reused, even across restarts;
+//! - a blob is deleted only on behalf of its recipient, or when it expires;
+//! - memory holds only blob metadata, and a bounded cache of envelopes for connected devices.
 
 pub(crate) mod access_table;
 mod backup;
@@ -84,15 +82,15 @@ pub use wormhole_table::WormholeSums;
 pub(crate) use wormholes::{Live, Visitor};
 pub use writer::WriterPace;
 
-/// What the native endpoint needs of a store. Every method may be called from any thread, and
-/// none of them waits for the disk but in the future that it returns.
+/// The storage interface for inboxes. Every method may be called from any thread. Methods don't
+/// block on reads or writes of the disk; they return a future or a ticket instead.
 pub trait InboxStore: Send + Sync + 'static {
-    /// Queues an Envelope for `recipient`. The ticket tells when it is durable; the room is
-    /// taken for as long as the store holds the Envelope in memory for it.
+    /// Queues an envelope for `recipient`, and returns a ticket that resolves once it is durable.
+    /// The store holds the memory reservation `room` until the commit has succeeded or failed.
     ///
     /// # Errors
     ///
-    /// Tells which bound leaves no room; nothing is queued then.
+    /// Fails if the inbox or the whole store is full. Nothing is queued in that case.
     fn put(
         &self,
         recipient: NoisePublic,
@@ -106,52 +104,51 @@ pub trait InboxStore: Send + Sync + 'static {
         self.delete_all(device, &[blob]);
     }
 
-    /// The same with several at once.
+    /// Deletes several blobs from the inbox of `device`. Ids outside that inbox are ignored.
     fn delete_all(&self, device: NoisePublic, blobs: &[BlobId]);
 
-    /// The next blobs of `device` after `after` in arrival order, a chunk of them. A notifier of
-    /// [`Self::watch`] wakes when there may be more than there were.
+    /// Reads the next batch of blobs for `device` with ids above `after`, in arrival order. Use
+    /// [`Self::watch`] to be notified when more arrive.
     fn read(&self, device: NoisePublic, after: BlobId, now_ms: u64) -> StoreFuture<'_, Chunk>;
 
     /// Wakes `notifier` on every insert into `device`'s inbox, for as long as the watch lives.
     fn watch(&self, device: NoisePublic, notifier: Arc<Notify>) -> InboxWatch;
 
-    /// Deletes a share of what has expired; true if there may be more.
+    /// Deletes one batch of expired blobs, and returns whether more may remain.
     fn expire(&self, now_ms: u64) -> bool;
 
-    /// What is stored, in numbers. Takes no time, however much that is.
+    /// Returns the store's statistics, in constant time.
     fn sums(&self) -> Sums;
 
-    /// What one inbox holds. A store that doesn't know reports an empty one.
+    /// Returns the usage of one inbox. The default implementation reports an empty inbox.
     fn usage(&self, _device: NoisePublic) -> InboxUsage {
         InboxUsage::default()
     }
 
-    /// Which limits are reached. May ask the file system. A store that doesn't know reports none.
+    /// Returns which limits are reached (by default, none). This may query the free disk space.
     fn capacity(&self) -> Capacity {
         Capacity::default()
     }
 
-    /// When the first of the inboxes' oldest blobs expires, in Unix milliseconds. Looks at
-    /// every inbox.
+    /// Returns the earliest expiry among the oldest blob of each inbox, in Unix milliseconds. This
+    /// scans all inboxes.
     fn first_expiry_ms(&self) -> Option<u64>;
 
-    /// Reads something small, to show that the store answers, and a blob that couldn't be read
-    /// before; tells whether it can write.
+    /// Runs a health check. It fails if a small test read fails, if the blob that last failed to
+    /// load is still unreadable, or if the writer has stopped.
     fn check(&self) -> StoreFuture<'_, ()>;
 
-    /// Writes what is queued and closes; later puts are answered with
-    /// [`StoreError::Closed`].
+    /// Commits the queued writes and closes the store. Later puts fail with [`StoreError::Closed`].
     fn close(&self) -> StoreFuture<'_, ()>;
 }
 
-/// What the endpoint of links needs of a store. Changes are answered after their commit; the rules
-/// are those of [`crate::mailbox`].
+/// The storage interface for link mailboxes, which follow the rules in [`crate::mailbox`]. A change
+/// is confirmed only after its commit.
 pub trait MailboxStore: Send + Sync + 'static {
-    /// What is known of all mailboxes without asking a disk.
+    /// Returns the in-memory index of all mailboxes.
     fn shared_mailboxes(&self) -> &SharedMailboxes;
 
-    /// Claims a mailbox.
+    /// Creates a mailbox if `making` allows that, or renews an existing one with the same token.
     fn claim(
         &self,
         access: MailboxAccess,
@@ -159,11 +156,11 @@ pub trait MailboxStore: Send + Sync + 'static {
         now_ms: u64,
     ) -> MailboxFuture<'_, Claimed>;
 
-    /// The state of a direction.
+    /// Returns the state of one direction of a mailbox.
     ///
     /// # Errors
     ///
-    /// There is no such mailbox, or it is another's.
+    /// Fails if the mailbox doesn't exist or the token doesn't match.
     fn head(
         &self,
         access: &MailboxAccess,
@@ -173,11 +170,11 @@ pub trait MailboxStore: Send + Sync + 'static {
         self.shared_mailboxes().head(access, direction, now_ms)
     }
 
-    /// What [`Self::page`] would answer, without the Envelopes.
+    /// Returns the metadata of the page that [`Self::page`] would return, without the envelopes.
     ///
     /// # Errors
     ///
-    /// There is no such mailbox, or it is another's.
+    /// Fails if the mailbox doesn't exist or the token doesn't match.
     fn page_index(
         &self,
         access: &MailboxAccess,
@@ -189,7 +186,7 @@ pub trait MailboxStore: Send + Sync + 'static {
         shared.page(access, direction, bounds, now_ms)
     }
 
-    /// At most so many of the Envelopes above `after`, ascending.
+    /// Reads envelopes in order. `bounds` is the sequence number to start after, and a count limit.
     fn page(
         &self,
         access: &MailboxAccess,
@@ -198,8 +195,8 @@ pub trait MailboxStore: Send + Sync + 'static {
         now_ms: u64,
     ) -> MailboxFuture<'_, Page>;
 
-    /// Stores an Envelope under a sequence. The room is taken for as long as the store holds
-    /// the Envelope in memory for it.
+    /// Stores an envelope under its sequence number. The store holds the memory reservation `room`
+    /// until the commit has succeeded or failed.
     fn store(
         &self,
         access: MailboxAccess,
@@ -209,7 +206,7 @@ pub trait MailboxStore: Send + Sync + 'static {
         now_ms: u64,
     ) -> MailboxFuture<'_, Stored>;
 
-    /// Frees the slots up to `through`.
+    /// Deletes the envelopes with sequence numbers up to and including `through`.
     fn prune(
         &self,
         access: MailboxAccess,
@@ -221,12 +218,12 @@ pub trait MailboxStore: Send + Sync + 'static {
     /// Removes a mailbox with everything in it.
     fn erase(&self, access: MailboxAccess, now_ms: u64) -> MailboxFuture<'_, ()>;
 
-    /// Tells what happens in a direction from now on; refuses more than `watches_max` watches
-    /// of the whole store.
+    /// Subscribes to future changes in one direction of a mailbox.
     ///
     /// # Errors
     ///
-    /// There is no such mailbox, it is another's, or there are too many watches.
+    /// Fails if the mailbox doesn't exist, the token doesn't match, or the whole store already has
+    /// `watches_max` watches.
     fn watch_direction(
         &self,
         access: &MailboxAccess,
@@ -238,81 +235,81 @@ pub trait MailboxStore: Send + Sync + 'static {
         shared.watch(access, direction, watches_max, now_ms)
     }
 
-    /// Whether there is such a mailbox, whoever asks.
+    /// Returns whether the mailbox exists and hasn't expired. No token is checked.
     fn holds(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
         self.shared_mailboxes().holds(mailbox, now_ms)
     }
 
-    /// Whether a mailbox is still there though its time is over.
+    /// Returns whether the mailbox has expired but hasn't been deleted yet.
     fn is_over(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
         self.shared_mailboxes().is_over(mailbox, now_ms)
     }
 
-    /// Removes a mailbox that is of no link any more, whoever owned it.
+    /// Removes a mailbox whose link no longer exists. No token is checked.
     fn forget(&self, mailbox: MailboxId, now_ms: u64) -> MailboxFuture<'_, ()>;
 
-    /// Every mailbox, expired or not.
+    /// Returns the ids of all mailboxes, including expired ones.
     fn mailbox_ids(&self) -> Vec<MailboxId> {
         self.shared_mailboxes().ids()
     }
 
-    /// Before a claim: mailboxes that are over and not swept yet take no place from one that
-    /// would be made.
+    /// Deletes expired mailboxes if the mailbox limit is reached. Call this before a claim, so that
+    /// they don't prevent a new mailbox from being created.
     fn make_place(&self, making: Making, now_ms: u64) {
         if matches!(making, Making::Below(max) if self.mailbox_sums().0.mailboxes >= max) {
             self.expire_mailboxes(now_ms);
         }
     }
 
-    /// Removes the mailboxes whose time is over.
+    /// Removes the expired mailboxes.
     fn expire_mailboxes(&self, now_ms: u64);
 
-    /// What is stored, and how many watches there are.
+    /// Returns the storage totals of all mailboxes, and the number of watches.
     fn mailbox_sums(&self) -> (MailboxSums, u64) {
         let shared = self.shared_mailboxes();
         (shared.stats(), shared.watches())
     }
 
-    /// Ends every watch, because the relay stops.
+    /// Ends every watch. The relay calls this when it shuts down.
     fn end_watches(&self) {
         self.shared_mailboxes().close();
     }
 }
 
-/// What a mailbox answers later.
+/// The boxed future that the methods of [`MailboxStore`] return.
 pub type MailboxFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, MailboxError>> + Send + 'a>>;
 
 /// Why a request to a mailbox fails.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum MailboxError {
-    /// The rules refuse it.
+    /// The rules in [`crate::mailbox`] refuse the request.
     #[error("{0}")]
     Refused(#[from] Refusal),
-    /// The store can't do it. It may be tried again.
+    /// The storage failed. The request may be retried.
     #[error("{0}")]
     Store(#[from] StoreError),
-    /// The relay doesn't know what time it is.
+    /// The system clock isn't set, so expiry times can't be computed.
     #[error("the system clock isn't set")]
     NoClock,
 }
 
-/// What a store answers later.
+/// The boxed future that the methods of [`InboxStore`] return.
 pub type StoreFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, StoreError>> + Send + 'a>>;
 
-/// Names one blob to the device that it waits for. Opaque on the wire.
+/// The id with which a recipient acknowledges a blob. Devices treat it as opaque.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub struct BlobId(u64);
 
 impl BlobId {
-    /// Before the first blob.
+    /// A cursor that precedes every blob, for reading an inbox from its start.
     pub const START: Self = Self(0);
 
-    /// The number that a device gave back.
+    /// Wraps an id that was received from a device.
     pub const fn from_u64(number: u64) -> Self {
         Self(number)
     }
 
-    /// The number that a device is told.
+    /// Returns the id as it is sent to a device.
     pub const fn as_u64(self) -> u64 {
         self.0
     }
@@ -323,33 +320,33 @@ redacted_debug!(BlobId(..));
 /// One stored Envelope.
 #[derive(Clone, Eq, PartialEq)]
 pub struct Blob {
-    /// Its name and its place in the order of arrival.
+    /// The blob's id. Ids increase in arrival order.
     pub id: BlobId,
-    /// What was put, byte for byte.
+    /// The envelope, exactly as it was pushed.
     pub envelope: Bytes,
 }
 
 redacted_debug!(Blob(..));
 
-/// Some blobs of an inbox, in arrival order.
+/// A batch of blobs from one inbox, in arrival order. It is unrelated to the chunks of a file.
 #[derive(Debug)]
 pub struct Chunk {
-    /// What was found, perhaps nothing.
+    /// The blobs that were read, which may be none.
     pub blobs: Vec<Blob>,
-    /// Everything up to here has been looked at: the last of `blobs`, or a later one that was
-    /// deleted meanwhile, or where the read started if nothing waits. What can't be read is
-    /// behind it, and fails the next read.
+    /// The cursor for the next read. It is the id of the last blob returned, or of a later one that
+    /// was deleted during the read, or the previous cursor if no blob is waiting. It never moves
+    /// past an unreadable blob, so the next read reports that error.
     pub through: BlobId,
 }
 
-/// Tells when a put is durable.
+/// A handle that resolves when a queued put has been committed or has failed.
 #[derive(Debug)]
 pub struct PutTicket(oneshot::Receiver<Result<(), PutFailure>>);
 
 /// Why a queued put isn't stored.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum PutFailure {
-    /// Only from a store that checks its limits inside the transaction.
+    /// A limit was exceeded. Only a store that checks limits inside the transaction reports this.
     Rejected(Rejection),
     Store(StoreError),
 }
@@ -375,12 +372,12 @@ impl PutTicket {
     ///
     /// # Errors
     ///
-    /// Tells why it isn't stored. It may be put again.
+    /// Fails if the commit failed or the store is closed. The put may be retried.
     pub async fn outcome(self) -> Result<(), StoreError> {
         self.result().await.map_err(PutFailure::as_store_error)
     }
 
-    /// The outcome if it is known by now.
+    /// Returns the outcome without waiting, or `None` if the commit is still pending.
     pub fn try_outcome(&mut self) -> Option<Result<(), StoreError>> {
         Some(self.try_result()?.map_err(PutFailure::as_store_error))
     }
@@ -398,18 +395,18 @@ impl PutTicket {
     }
 }
 
-/// A share of the memory that puts on their way to the disk may take. It goes with the put and
-/// not with whoever waits for the outcome: a session that doesn't read its answers keeps none,
-/// and one that has ended frees none before its Envelopes are gone.
+/// A reservation from the memory budget for uncommitted puts. The queued put owns it, not the
+/// session that awaits the result. It is therefore released exactly when the put completes, even if
+/// the session has already closed or doesn't read its answers.
 #[derive(Debug)]
 pub struct PutRoom {
     _memory: Option<OwnedSemaphorePermit>,
-    /// Space in a sender's reserved share. It replaces the quotas, and stays with the blob.
+    /// Space in the sender's reserved share, which bypasses the quotas. The stored blob keeps it.
     lease: Option<ShareLease>,
 }
 
 impl PutRoom {
-    /// Room that nobody counts.
+    /// Returns a reservation that counts against no memory budget.
     pub fn uncounted() -> Self {
         Self {
             _memory: None,
@@ -432,7 +429,7 @@ impl From<OwnedSemaphorePermit> for PutRoom {
     }
 }
 
-/// The store's end of a [`PutTicket`]. Dropping it unanswered counts as closed.
+/// The sending half of a [`PutTicket`]. If it is dropped, the ticket reports a closed store.
 #[derive(Debug)]
 pub(crate) struct PutAnswer {
     sender: oneshot::Sender<Result<(), PutFailure>>,
@@ -446,12 +443,12 @@ impl PutAnswer {
 
     pub(crate) fn finish(self, outcome: Result<(), PutFailure>) {
         drop(self.room);
-        // A session that has ended no longer listens, and its blob is stored all the same.
+        // Sending fails if the session has ended, which doesn't affect the stored blob.
         let _ = self.sender.send(outcome);
     }
 }
 
-/// Why a put isn't even queued.
+/// Why a put was refused before it was queued.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum PutRefusal {
     /// The inbox has no room.
@@ -469,7 +466,7 @@ impl From<PutRefusal> for Rejection {
     }
 }
 
-/// Why a store doesn't do what it is asked. Carries no path and no content.
+/// Why a store operation failed. It contains no path or message content, so it is safe to log.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum StoreError {
     /// The store is closed or closing.
@@ -478,13 +475,13 @@ pub enum StoreError {
     /// The disk has no room.
     #[error("the disk is full")]
     DiskFull,
-    /// Another program reads the database for so long that nothing more can be written.
+    /// The WAL has reached its size limit, because another process keeps a read transaction open.
     #[error("another program keeps the database open, and its write-ahead log is full")]
     LogFull,
     /// The disk or the database server can't be read or written.
     #[error("the disk or the database is not responding")]
     Io,
-    /// The database contradicts itself.
+    /// The database is corrupt or inconsistent.
     #[error("the database is damaged")]
     Damaged,
     /// Anything else that SQLite reports, with its extended code.
@@ -496,7 +493,7 @@ impl From<rusqlite::Error> for StoreError {
     fn from(error: rusqlite::Error) -> Self {
         use rusqlite::ErrorCode;
         let rusqlite::Error::SqliteFailure(failure, _) = error else {
-            // Everything else is about the shape of a row, so the rows aren't ours.
+            // The other errors mean a missing row or a wrong column type, so the data is corrupt.
             return Self::Damaged;
         };
         match failure.code {
@@ -528,18 +525,18 @@ impl From<SqlError> for StoreError {
     }
 }
 
-/// Bounds and lifetimes that a store is opened with.
+/// The limits and timings that a store is opened with.
 #[derive(Clone, Copy, Debug)]
 pub struct StoreSettings {
     /// How much may be stored.
     pub limits: crate::limits::StoreLimits,
-    /// How long a blob waits at most, in milliseconds.
+    /// How long an undelivered blob is kept, in milliseconds.
     pub life_ms: u64,
-    /// What the writer puts off.
+    /// How long the writer defers deletes and cleanup.
     pub pace: WriterPace,
 }
 
-/// A moment in whole Unix seconds, as stored.
+/// A Unix timestamp in whole seconds, which is how expiry times are stored.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct Seconds(pub(crate) u32);
 
@@ -548,7 +545,7 @@ impl Seconds {
         Self(u32::try_from(now_ms / 1_000).unwrap_or(u32::MAX))
     }
 
-    /// The end of a life that starts now, rounded so that no blob lives shorter than promised.
+    /// Returns the expiry time of a blob stored now, rounded up so that it never expires early.
     pub(crate) fn end_of_life(now_ms: u64, life_ms: u64) -> Self {
         let end_ms = now_ms.saturating_add(life_ms);
         Self(u32::try_from(end_ms.div_ceil(1_000)).unwrap_or(u32::MAX))

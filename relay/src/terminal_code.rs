@@ -1,7 +1,5 @@
-//! A QR code in a terminal: two modules per character, dark on light in every theme.
-//!
-//! The colours are set and not taken from the theme, because readers of QR codes don't read
-//! light on dark, and the quiet zone belongs to the code.
+//! Renders a QR code for a terminal, with two modules per character. It sets explicit colours,
+//! including for the quiet zone, because scanners may not read light modules on a dark theme.
 
 use std::fmt::Write as _;
 

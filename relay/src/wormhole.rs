@@ -1,19 +1,17 @@
-//! The rules of wormhole mailboxes: what each command is answered and what it changes.
+//! The rules of Magic Wormhole mailboxes (`docs/wire/wormhole.md`).
 //!
-//! Owns nameplates, two-sided mailboxes, acknowledgement, pruning and usage records
-//! (`docs/wire/wormhole.md`), on rows that a [`Shelf`] keeps, and which commands a connection may
-//! send when ([`Connection`]). The database writer runs these rules inside its transaction; the
-//! model test and the fuzz target run them on a [`MemoryShelf`]. They use no clock, socket or
-//! system randomness, and send nothing.
+//! They cover nameplates, two-sided mailboxes, acknowledgement, pruning and usage records, and run
+//! on a store transaction, which is the trait [`Shelf`]. [`Connection`] decides which commands a
+//! client may send when. The database writer runs the rules in its transaction; the model test and
+//! the fuzz target use a [`MemoryShelf`]. The rules use no clock, socket or system randomness.
+//!
+//! To *retire* a message is to delete it from the relay. Copies already in flight may still arrive.
 //!
 //! Invariants:
-//! - a mailbox has two sides at most; once a third has asked, nobody enters it any more;
-//! - a message is delivered to whoever opens the mailbox until it is retired, and a numbered
-//!   one that was retired is never stored again;
+//! - a mailbox has at most two sides, and once a third has tried to join, no side can open it;
+//! - a message is delivered to every client that opens the mailbox until the message is retired,
+//!   and a numbered message that was retired is never stored again;
 //! - the two forms of acknowledgement never touch each other's data.
-//!
-//! To retire a message is to let the relay forget it, not to recall it: copies may be on their
-//! way.
 
 mod ack;
 mod connection;

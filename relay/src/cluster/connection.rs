@@ -1,9 +1,9 @@
-//! The connections to one run of one primary server.
+//! The connections to a PostgreSQL primary, which are valid until it restarts or fails over.
 //!
 //! Invariants:
 //! - all connections of a [`Primary`] are to the same server process, and end together. Ids and
 //!   cursors that were read through one `Primary` are never used with another, because a promoted
-//!   standby may give the same ids again;
+//!   standby may reuse ids;
 //! - a commit whose wait for a synchronous standby was cancelled is never reported as a success;
 //! - durability is relaxed for single transactions only, never for a session.
 

@@ -1,4 +1,4 @@
-//! The database as the parts of a relay use it, through restarts and failovers.
+//! The relay's shared handle to PostgreSQL, which survives restarts and failovers of the server.
 //!
 //! A background task pings the primary. When that fails, it closes every connection, wakes every
 //! session so that it ends, and connects again. Until then, requests fail at once.
@@ -27,28 +27,27 @@ use crate::sql::SqlError;
 const PING_INTERVAL: Duration = Duration::from_secs(1);
 const RECONNECT_INTERVAL: Duration = Duration::from_millis(250);
 
-/// How late a session learns of a change whose notification was lost.
+/// How often the relay polls for changes whose notification was lost.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
 
-/// How often the same failure is logged.
+/// The minimum time between two log entries for the same error.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
-/// What the cluster stores, as this relay last read it.
+/// The cluster's storage statistics, as this relay last read them.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Stats {
     pub(super) totals: Totals,
     pub(super) full_inboxes: u64,
     pub(super) first_expiry_ms: Option<u64>,
-    /// The count and the charge of live transfers.
+    /// The number of live transfers, and the bytes that they count against the quota.
     pub(super) transfers: (usize, u64),
 }
 
-/// See the module.
 pub(super) struct Database {
     config: ClusterConfig,
     runtime: Handle,
     primary: Mutex<Result<Arc<Primary>, DatabaseError>>,
-    /// The relay's key, once it has joined.
+    /// The relay's public key, which is set when it joins the cluster.
     key: OnceLock<NoisePublic>,
     logged: Mutex<Vec<(DatabaseError, Instant)>>,
     pub(super) notifier: Arc<Notifier>,
@@ -57,7 +56,7 @@ pub(super) struct Database {
     pub(super) closed: CancellationToken,
 }
 
-/// An error of a job that can also be the database's.
+/// The error type of a transaction's closure, which must be able to carry database errors.
 pub(super) trait JobError: From<SqlError> + Send + 'static {}
 
 impl<E: From<SqlError> + Send + 'static> JobError for E {}
@@ -72,7 +71,7 @@ impl From<SqlError> for DatabaseError {
 }
 
 impl Database {
-    /// Dropping the guard closes it.
+    /// Connects and starts monitoring. Dropping the returned guard closes all connections.
     pub(super) async fn connect(
         config: &ClusterConfig,
     ) -> Result<(Arc<Self>, DropGuard), DatabaseError> {
@@ -125,7 +124,7 @@ impl Database {
         self.transact(&primary, Mode::Write, job).await
     }
 
-    /// Runs `job` on a blocking thread. It goes on, and may commit, after a timeout or a drop.
+    /// Runs `job` in a transaction on a blocking thread. It may commit after a timeout or a drop.
     pub(super) async fn transact<T: Send + 'static, E: JobError>(
         self: &Arc<Self>,
         primary: &Primary,
@@ -145,7 +144,7 @@ impl Database {
         }
     }
 
-    /// Runs `job` on this thread, which must not be a task's, for as long as it takes.
+    /// Runs `job` in a transaction without a timeout. This blocks, so async code must not call it.
     pub(super) fn transact_here<T, E: JobError>(
         &self,
         mode: Mode,
@@ -187,7 +186,7 @@ impl Database {
         result.map_err(|error| self.note(error))
     }
 
-    /// Logs a failure of a relay that serves, unless it has just been logged, and returns it.
+    /// Logs `error` and returns it. Recent repeats and errors at startup or shutdown aren't logged.
     pub(super) fn note(&self, error: DatabaseError) -> DatabaseError {
         let mut logged = lock(&self.logged);
         logged.retain(|(_, at)| at.elapsed() < LOG_INTERVAL);
@@ -199,8 +198,9 @@ impl Database {
         error
     }
 
-    /// Only the first connection `may_create` a cluster. A database that is empty later has been
-    /// recreated, and new tables would make a private cluster open and break its restore.
+    /// Connects to the primary. Only the first connection `may_create` the tables. If the database
+    /// is empty on a later connection, it has been recreated. Creating new tables would then turn a
+    /// private cluster into an open one, and would make restoring its backup fail.
     async fn reconnect(self: &Arc<Self>, may_create: bool) -> Result<Arc<Primary>, DatabaseError> {
         let primary = hosts::find_primary(&self.config, &self.notifier, &self.closed).await?;
         let primary = Arc::new(primary);
@@ -245,7 +245,8 @@ impl Database {
             let query = "SELECT version, current_setting('transaction_read_only')::bool, tableoid,
                 pg_backend_pid() FROM sealpost_meta";
             let row = primary.control.query_typed_one(query, &[]).await?;
-            // A dump has replaced the tables, or a pooler the session. Reconnecting checks both.
+            // A changed table OID means a restored dump, and a changed process id means that a
+            // pooler swapped the session. Reconnecting validates both again.
             let ids: (u32, i32) = (row.try_get(2)?, row.try_get(3)?);
             if *first.get_or_init(|| ids) != ids {
                 return Err(DatabaseError::Disconnected);

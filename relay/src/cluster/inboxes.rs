@@ -35,7 +35,7 @@ use crate::store::{
     StoreError, Sums,
 };
 
-/// The inboxes that one search for expired blobs returns, and those that share a transaction.
+/// The limits on inboxes per query for expired blobs, and per transaction that deletes them.
 const EXPIRED_FOUND_MAX: i64 = 4_096;
 const EXPIRED_AT_ONCE: usize = 32;
 
@@ -49,7 +49,7 @@ pub(super) struct ClusterInboxes {
 }
 
 impl ClusterInboxes {
-    /// Starts the writer. Closing or dropping the result drops `closing`.
+    /// Starts the writer. `closing` disconnects the database when the result is closed or dropped.
     pub(super) fn start(
         database: &Arc<Database>,
         config: &Config,
@@ -93,7 +93,7 @@ impl ClusterInboxes {
         Ok(!rows.is_empty())
     }
 
-    /// Reads every row of `recipients`.
+    /// Refreshes the cached statistics, which takes a full scan of `recipients`.
     async fn read_stats(&self) -> Result<(), DatabaseError> {
         let (database, primary) = (&self.database, self.database.primary()?);
         let totals = Totals::of_rows(&database.query(&primary, totals::READ, &[]).await?)?;
@@ -145,7 +145,7 @@ impl Inboxes for ClusterInboxes {
 
     fn open(&self, device: NoisePublic, notifier: Arc<Notify>) -> Box<dyn OpenInbox> {
         Box::new(ClusterInbox {
-            // Before the primary is looked up, so that its loss is never missed.
+            // Subscribe before getting the primary, so that a failover in between isn't missed.
             changes: self
                 .database
                 .notifier
@@ -195,7 +195,7 @@ impl Inboxes for ClusterInboxes {
         let finishing = async {
             self.queue.close().await;
             if let Ok(primary) = self.database.primary() {
-                // If this fails, the other relays find the changes with their sweep.
+                // If this fails, the other relays find the changes when they next poll.
                 let _ = self.database.notifier.flush(&primary.control).await;
             }
         };
@@ -215,7 +215,7 @@ struct ClusterInbox {
 
 impl ClusterInbox {
     async fn read_chunk(&self, after: BlobId, now: Seconds) -> Result<Chunk, DatabaseError> {
-        // An envelope that is stored outside its row is only fetched if it is returned.
+        // PostgreSQL loads an out-of-line (TOAST) envelope only if the query returns it.
         let query = "SELECT id, envelope FROM (
                 SELECT id, envelope,
                     sum(length(envelope)) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING) AS through
@@ -266,7 +266,7 @@ impl OpenInbox for ClusterInbox {
     }
 }
 
-/// A number as a `bigint`. No id or limit that is too large for one means anything else.
+/// Converts to a `bigint`. Saturating is safe, because no real id or usage reaches `i64::MAX`.
 fn signed(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }

@@ -1,4 +1,4 @@
-//! Tells sessions, on this relay and on the others, where something has changed.
+//! Notifies sessions on all relays of changes to inboxes, mailboxes and transfers.
 //!
 //! `NOTIFY` takes a lock that is held through the commit, which would undo group commit. So topics
 //! are collected after their commit and sent together, in a transaction that nobody waits for. If
@@ -20,16 +20,16 @@ use tokio_postgres::{Client, Error};
 
 use crate::mutex::lock;
 
-/// A payload must be shorter than 8,000 bytes.
+/// This keeps a `NOTIFY` payload below PostgreSQL's limit of 8,000 bytes.
 const TOPICS_PER_PAYLOAD: usize = 120;
 
-/// Topics in one query of a sweep.
+/// The maximum number of topics that [`Notifier::sweep`] checks in one query.
 const SWEPT_AT_ONCE: usize = 4_096;
 
-/// How long a test notification is awaited before the server is asked for it.
+/// How long to wait for a test notification before forcing a round trip that would deliver it.
 const PROBE_WAIT: Duration = Duration::from_secs(1);
 
-/// A kind, and an id that is padded with zeros.
+/// Identifies an inbox, mailbox or transfer to subscribe to: a kind byte, then a zero-padded id.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) struct Topic(pub(super) [u8; 33]);
 
@@ -78,9 +78,8 @@ impl Signal {
     }
 }
 
-/// See the module.
 pub(super) struct Notifier {
-    /// Begins this relay's payloads, so that it can skip them.
+    /// A random id that prefixes this relay's notifications, so that it can ignore its own.
     sender: String,
     subscribers: Mutex<BTreeMap<Topic, Vec<Arc<Signal>>>>,
     outgoing: Mutex<BTreeSet<Topic>>,
@@ -97,7 +96,7 @@ impl Notifier {
         })
     }
 
-    /// Wakes `notify` at every change. The subscription starts with one pending.
+    /// Subscribes `notify` to `topic`. A change is pending at first, to trigger an initial read.
     pub(super) fn subscribe(self: &Arc<Self>, topic: Topic, notify: Arc<Notify>) -> Subscription {
         let is_pending = AtomicBool::new(true);
         let signal = Arc::new(Signal { is_pending, notify });
@@ -124,7 +123,7 @@ impl Notifier {
         each.filter_map(Topic::as_wormhole).collect()
     }
 
-    /// Announces changes that have been committed.
+    /// Wakes local subscribers and queues a notification for other relays. Call it after a commit.
     pub(super) fn publish(&self, topics: &[Topic]) {
         if !topics.is_empty() {
             lock(&self.outgoing).extend(topics);
@@ -179,7 +178,7 @@ impl Notifier {
         let has_arrived = tokio::time::timeout(PROBE_WAIT, probe.changed())
             .await
             .is_ok();
-        // A server that is only slow sends the notification before it answers this.
+        // A slow server delivers any pending notification before it answers this empty query.
         control.batch_execute("SELECT").await?;
         control
             .batch_execute(&format!("UNLISTEN {channel}"))
@@ -193,7 +192,7 @@ impl Notifier {
         control.batch_execute(listen).await
     }
 
-    /// Sends what is published until that fails.
+    /// Sends published topics to the other relays as they come. Returns only on a database error.
     pub(super) async fn keep_sending(&self, control: &Client) -> Result<(), Error> {
         let statement = control.prepare(NOTIFY).await?;
         loop {
@@ -206,7 +205,7 @@ impl Notifier {
         }
     }
 
-    /// Sends what is left, before the relay stops.
+    /// Sends the notifications that are still queued, before the relay stops.
     pub(super) async fn flush(&self, control: &Client) -> Result<(), Error> {
         control
             .execute(NOTIFY, &[&self.take_payloads()])
@@ -223,7 +222,8 @@ impl Notifier {
         topics.chunks(TOPICS_PER_PAYLOAD).map(payload).collect()
     }
 
-    /// Wakes the subscribers of inboxes that hold blobs, and of other topics that are in `changes`.
+    /// Polls for missed notifications: wakes the subscribers of non-empty inboxes, and those of
+    /// other topics that are listed in the `changes` table.
     pub(super) async fn sweep(&self, client: &deadpool_postgres::Client) -> Result<(), Error> {
         let query = "SELECT topic FROM unnest($1::bytea[]) AS watched (topic) WHERE CASE
             WHEN get_byte(topic, 0) = 0
@@ -243,7 +243,7 @@ impl Notifier {
         Ok(())
     }
 
-    /// Deletes the rows of `changes` that every relay has swept several times.
+    /// Deletes rows of `changes` that are old enough for every relay to have polled several times.
     pub(super) async fn forget_changes(control: &Client) -> Result<(), Error> {
         let statement = "SET LOCAL synchronous_commit = off;
             DELETE FROM changes WHERE topic = ANY (ARRAY(SELECT topic FROM changes
@@ -252,12 +252,12 @@ impl Notifier {
     }
 }
 
-/// The last argument makes `set_config` a `SET LOCAL`.
+/// Sends the notifications. The `true` limits `set_config` to this transaction, like `SET LOCAL`.
 const NOTIFY: &str = "SELECT set_config('synchronous_commit', 'off', true),
         pg_notify('sealpost_' || md5(current_schema()), payload)
     FROM unnest($1::text[]) AS payload";
 
-/// Dropping it unsubscribes.
+/// A subscription to one topic. Dropping it unsubscribes.
 pub(super) struct Subscription {
     notifier: Arc<Notifier>,
     topic: Topic,
@@ -265,12 +265,12 @@ pub(super) struct Subscription {
 }
 
 impl Subscription {
-    /// Whether there was a change since the last call. Read the database after this, not before.
+    /// Returns and clears the change flag. Call it before reading, so that no change is missed.
     pub(super) fn take(&self) -> bool {
         self.signal.is_pending.swap(false, Ordering::SeqCst)
     }
 
-    /// Leaves a change pending, because not all of it was read.
+    /// Sets the change flag again, for a caller that has read only part of the new data.
     pub(super) fn put_back(&self) {
         self.signal.is_pending.store(true, Ordering::SeqCst);
     }

@@ -1,10 +1,10 @@
-//! What the whole cluster stores, counted in the transactions that change it.
+//! The cluster's storage totals, which are updated in the same transactions as the data.
 //!
 //! One row would make every commit wait for the one before it, so each server process adds to one
 //! of 64 rows. A limit on a total can therefore be exceeded by the transactions that are in
 //! progress at the same time: by one batch for each other relay.
 //!
-//! Invariant: a transaction adds to its row last, so that it waits for no lock while it holds it.
+//! A transaction updates its row last, so it never waits for another lock while it holds that one.
 
 use std::ops::Sub;
 
@@ -13,11 +13,11 @@ use crate::mailbox::MailboxSums;
 use crate::sql::{Result, Sql};
 use crate::store::{Sums, WormholeSums};
 
-/// Returns rows for [`Totals::set`].
+/// Sums the totals for each [`Kind`], in the form that [`Totals::set`] takes.
 pub(super) const READ: &str = "SELECT kind, sum(containers)::bigint, sum(items)::bigint,
     sum(bytes)::bigint FROM totals GROUP BY kind";
 
-/// Takes a [`Kind`] and the three numbers of a [`Tally`].
+/// Adds to the totals. The parameters are a [`Kind`] and the three numbers of a [`Tally`].
 pub(super) const ADD: &str = "INSERT INTO totals VALUES ($1, pg_backend_pid() % 64, $2, $3, $4)
     ON CONFLICT (kind, stripe) DO UPDATE SET containers = totals.containers + $2,
         items = totals.items + $3, bytes = totals.bytes + $4";
@@ -29,7 +29,7 @@ pub(super) enum Kind {
     Wormholes = 2,
 }
 
-/// Inboxes or mailboxes, what is in them, and the bytes of that; or a change of those.
+/// Three counts, or changes to them: inboxes or mailboxes, the messages in those, and their bytes.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub(super) struct Tally(pub(super) [i64; 3]);
 
@@ -82,7 +82,7 @@ impl Totals {
         Ok(totals)
     }
 
-    /// From the result of [`READ`].
+    /// Builds the totals from the rows that [`READ`] returns.
     pub(super) fn of_rows(rows: &[tokio_postgres::Row]) -> Result<Self, tokio_postgres::Error> {
         let mut totals = Self::default();
         for row in rows {
@@ -104,7 +104,7 @@ impl Totals {
         }
     }
 
-    /// What counts against the limit on the store's bytes.
+    /// Returns the bytes that count against the store's limit, including the overhead per item.
     pub(super) fn charged(&self) -> u64 {
         let (inboxes, links, wormholes) = (self.inboxes, self.links, self.wormholes);
         let items = inboxes.blobs + links.envelopes + wormholes.mailboxes + wormholes.messages;

@@ -1,6 +1,5 @@
-//! A transaction as [`Sql`], so that the code that SQLite runs also runs here.
-//!
-//! It blocks its thread on every statement. Nothing can drop it halfway, so no commit is cancelled.
+//! Implements [`Sql`] for a PostgreSQL transaction, so that both back ends can share code.
+//! Statements block the thread, so there is no future whose drop could cancel a commit.
 
 use std::cell::{Cell, RefCell};
 use std::error::Error;
@@ -20,16 +19,14 @@ use super::totals::{self, Kind, Tally};
 use crate::database_error::DatabaseError;
 use crate::sql::{Columns, Result, Row, Sql, SqlError, Values};
 
-/// What a transaction may do.
 #[derive(Clone, Copy)]
 pub(super) enum Mode {
-    /// Read one snapshot.
+    /// A read-only transaction in which all statements see the same snapshot.
     Read,
-    /// Write. Each statement sees what was committed before it, so locks come first.
+    /// A `READ COMMITTED` transaction. Each statement sees newer commits, so lock before reading.
     Write,
 }
 
-/// See the module.
 pub(super) struct Transaction<'a> {
     pub(super) client: &'a Client,
     runtime: &'a Handle,
@@ -38,10 +35,9 @@ pub(super) struct Transaction<'a> {
     failure: Cell<Option<DatabaseError>>,
 }
 
-/// How a transaction has ended.
 pub(super) struct Finished<T> {
     pub(super) result: T,
-    /// What it has changed, if it was committed.
+    /// The topics to notify, which are empty unless the transaction committed.
     pub(super) topics: Vec<Topic>,
     /// The last error of the database.
     pub(super) failure: Option<DatabaseError>,
@@ -56,7 +52,7 @@ impl Drop for Unfinished {
     }
 }
 
-/// Runs `job`, and commits if it succeeds. Must not be called from a task.
+/// Runs `job`, and commits if it succeeds. This blocks, so async code must not call it.
 pub(super) fn run<T, E: From<SqlError>>(
     (client, runtime): (Client, &Handle),
     mode: Mode,
@@ -93,7 +89,7 @@ pub(super) fn run<T, E: From<SqlError>>(
 }
 
 impl Transaction<'_> {
-    /// Blocks on a call of the client.
+    /// Blocks on a call to the database, and records any error so that the commit fails too.
     pub(super) fn wait<T>(
         &self,
         call: impl Future<Output = Result<T, tokio_postgres::Error>>,
@@ -114,13 +110,13 @@ impl Transaction<'_> {
         self
     }
 
-    /// Excludes the transactions that lock the same `name` and `number`, until this one ends.
+    /// Takes an exclusive advisory lock on `name` and `number`, until the transaction ends.
     pub(super) fn lock(&self, name: &str, number: i64) -> Result<()> {
         let query = "SELECT pg_advisory_xact_lock(hashtextextended(current_schema() || ?1, ?2))";
         self.run(query, params![name, number]).map(drop)
     }
 
-    /// As [`Self::lock`], by the first bytes of an id.
+    /// Like [`Self::lock`], with the first eight bytes of `id` as the number.
     pub(super) fn lock_id(&self, name: &str, id: &[u8]) -> Result<()> {
         self.lock(
             name,
@@ -128,14 +124,14 @@ impl Transaction<'_> {
         )
     }
 
-    /// Excludes only those that call [`Self::lock`].
+    /// Takes a shared advisory lock, which conflicts only with [`Self::lock`].
     pub(super) fn lock_shared(&self, name: &str, number: i64) -> Result<()> {
         let query =
             "SELECT pg_advisory_xact_lock_shared(hashtextextended(current_schema() || ?1, ?2))";
         self.run(query, params![name, number]).map(drop)
     }
 
-    /// The first of four numbers that are greater than all that were drawn before.
+    /// Allocates four consecutive numbers from an increasing sequence, and returns the first.
     pub(super) fn draw_numbers(&self) -> Result<u64> {
         Ok(self
             .sql()
@@ -143,20 +139,20 @@ impl Transaction<'_> {
             .cast_unsigned())
     }
 
-    /// Adds to the totals with the commit.
+    /// Records a change to the cluster's totals, which is written just before the commit.
     pub(super) fn count(&self, kind: Kind, change: Tally) {
         if change != Tally::default() {
             self.counted.borrow_mut().push((kind, change));
         }
     }
 
-    /// Notifies after the commit. The caller must hold the lock of what has changed.
+    /// Notifies `topic` after the commit. The caller must hold the lock on the changed object.
     pub(super) fn publish(&self, topic: Topic) {
         self.topics.borrow_mut().push(topic);
     }
 
     fn commit(&self) -> Result<()> {
-        // A failed transaction answers `COMMIT` with a rollback, and without an error.
+        // Check explicitly, as PostgreSQL silently rolls back a failed transaction on `COMMIT`.
         if let Some(error) = self.failure.get() {
             return Err(error.into());
         }
@@ -199,7 +195,7 @@ impl Sql for Transaction<'_> {
     }
 }
 
-/// One of SQLite's values, as a parameter of the type that the statement has for it.
+/// Adapts a rusqlite value to the parameter type that a PostgreSQL statement expects.
 #[derive(Debug)]
 pub(super) struct Value<'a>(pub(super) ToSqlOutput<'a>);
 

@@ -1,7 +1,7 @@
 //! File transfers of a cluster: [`records`] in PostgreSQL, and [`chunks`] there or in a bucket.
 //!
-//! Every upload gets a random number, and its chunks are stored under that. A relay can't stop
-//! another one's writes, but those of a replaced upload are never counted, and so never read.
+//! Each upload stores its chunks under its own random number. A relay can't stop another relay's
+//! writes, but late chunks of a replaced upload are never recorded, and so are never read.
 
 mod bucket;
 mod chunks;
@@ -34,11 +34,11 @@ pub(super) struct ClusterTransfers {
     database: Arc<Database>,
     chunks: Arc<dyn ChunkStorage>,
     files: Arc<Files>,
-    /// Held while garbage is deleted.
+    /// Held during garbage collection, which deletes the chunks that no transfer refers to.
     collecting: Arc<tokio::sync::Mutex<()>>,
-    /// Held by the one task that waits to collect next.
+    /// Held by the task that waits for `collecting`, so that at most one collection is queued.
     waiting: Arc<tokio::sync::Mutex<()>>,
-    /// Held while an upload is admitted or grows, so that those who wait take no connections.
+    /// Serializes quota checks in this process, so that waiting uploads hold no pooled connection.
     admitting: Arc<tokio::sync::Mutex<()>>,
 }
 
@@ -58,7 +58,7 @@ impl ClusterTransfers {
         })
     }
 
-    /// Converts and counts a failure.
+    /// Converts a failure to a rejection, and counts storage errors other than a full database.
     fn reject(&self, failure: impl Into<Failure>) -> Rejection {
         match failure.into() {
             Failure::Rejected(rejection) => rejection,
@@ -81,7 +81,7 @@ impl ClusterTransfers {
         writing.await.map_err(|failure| self.reject(failure))
     }
 
-    /// A live transfer, with the upload that has the chunk `index`.
+    /// Returns a live transfer's record, and the number of the upload that holds chunk `index`.
     async fn look_up(&self, id: TransferId, index: u32) -> Result<Found, Rejection> {
         let found = records::look_up(&self.database, id, index).await;
         let found = found.map_err(|error| self.reject(error))?;
@@ -117,7 +117,7 @@ impl ClusterTransfers {
         Ok(())
     }
 
-    /// In the background, because deleting a large file takes seconds.
+    /// Schedules garbage collection in the background, because deleting a large file takes seconds.
     fn collect_later(&self) {
         let Ok(waiting) = Arc::clone(&self.waiting).try_lock_owned() else {
             return;
@@ -130,7 +130,7 @@ impl ClusterTransfers {
         }));
     }
 
-    /// Deletes the chunks that nothing refers to. What fails is left for the next time.
+    /// Deletes the chunks that no transfer refers to. The next run retries any failed deletion.
     async fn collect(&self) -> Result<(), Rejection> {
         while let Some(garbage) = self.change(|records| Ok(records.next_garbage()?)).await? {
             let deleted = self.chunks.delete_from(garbage.from).await;
@@ -202,7 +202,7 @@ impl Transfers for ClusterTransfers {
             .read(ChunkKey { upload, index }, &mut chunk)
             .await
         {
-            // The transfer may have ended meanwhile, which is no failure of the storage.
+            // If the transfer ended during the read, report that instead of a storage failure.
             self.find(id).await?;
             return Err(self.reject(error));
         }
@@ -244,11 +244,11 @@ struct ClusterUpload {
     transfers: ClusterTransfers,
     id: TransferId,
     number: i64,
-    /// See [`Records::advance`].
+    /// The request for rechecking quotas at each commit, unless the full size is already reserved.
     growing: Option<UploadRequest>,
-    /// As it was when the upload began.
+    /// The transfer's record at the start of this upload.
     record: Record,
-    /// The writes overlap, as far as the session's window lets them.
+    /// The uncommitted chunk writes, which run concurrently up to the session's in-flight limit.
     writes: Mutex<VecDeque<Write>>,
 }
 

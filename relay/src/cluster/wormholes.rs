@@ -1,11 +1,11 @@
-//! Wormhole mailboxes in PostgreSQL, under the rules and the SQL that SQLite runs.
+//! Wormhole mailboxes in PostgreSQL, with the same rules and SQL as in SQLite.
 //!
-//! A connection keeps a cursor into its mailbox and reads on when it is notified, so a message that
-//! is retired before that never reaches it.
+//! Each connection keeps a cursor into its mailbox, and reads new messages when it is notified. It
+//! therefore never sees a message that is acknowledged and deleted before that read.
 //!
-//! Invariant: a command holds a lock that excludes every other change to its mailbox before it draws
-//! an arrival number, so the cursor skips none. Adding and retiring lock only their mailbox. The
-//! commands that create and delete mailboxes and nameplates exclude all others.
+//! A command locks its mailbox before it allocates an arrival number, so a cursor skips no message.
+//! Adding and retiring messages lock only that mailbox, while creating or deleting a mailbox or a
+//! nameplate excludes all other commands.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Where the relays of a cluster store everything.
+//! The configuration of a cluster's database and bucket.
 
 use super::Dsn;
 

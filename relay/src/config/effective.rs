@@ -1,7 +1,5 @@
-//! A configuration as the file that would set all of it.
-//!
-//! Owns: how each value is written. Never does: write a secret. What it writes, [`super::Settings`]
-//! reads back to the same configuration.
+//! Prints the effective configuration as TOML, without secrets. [`super::Settings`] parses the
+//! output back into the same configuration.
 
 use std::path::Path;
 use std::time::Duration;

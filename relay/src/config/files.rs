@@ -1,4 +1,4 @@
-//! How a relay stores file transfers.
+//! The configuration of file transfers.
 
 use sealpost_protocol::limit::{RELAY_LIFE_MS_MAX, TRANSFER_LIFE_MS, TRANSFER_LIFE_MS_MAX};
 

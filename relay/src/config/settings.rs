@@ -1,8 +1,7 @@
-//! Settings as operators give them: a TOML file, the environment, options of the command line.
+//! Parses settings from a TOML file, the environment and the command line; later sources win.
 //!
-//! Owns: the one table of names. Every source goes through the
-//! same table, so no two of them can disagree about a range. Later sources win: file, then
-//! environment, then options. Never does: read the file or the environment itself.
+//! All sources use one table of settings, so they accept the same values. The caller reads the file
+//! and the environment.
 
 mod cluster;
 mod files;

@@ -1,4 +1,4 @@
-//! How the web endpoint is set up.
+//! The configuration of the web endpoint.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! How the wormhole endpoint is set up.
+//! The configuration of the wormhole endpoint.
 
 use crate::limits::{WormholeLimits, WormholeRates, WormholeTimes};
 use crate::wormhole::{Rules, Welcome};

@@ -1,8 +1,7 @@
 //! The link endpoint: mailboxes of paired devices over HTTP and WebSocket (`docs/wire/link.md`).
 //!
-//! Owns the response to each request. The route is checked first, then the token's form, then the
-//! mailbox. The rules of mailboxes are in [`crate::mailbox`]. Paths, tokens and addresses are never
-//! logged.
+//! A request's route is checked first, then its token's syntax, then the mailbox. The rules of
+//! mailboxes are in [`crate::mailbox`]. Paths, tokens and addresses are never logged.
 
 mod answer;
 mod page_body;

@@ -1,14 +1,13 @@
 //! The native endpoint: Push Sessions, Receive Sessions and extension sessions over Noise
 //! (`docs/wire/sessions.md`).
 //!
-//! Owns: what all its sessions share, accepting connections, the caps on them, and stopping in
-//! order. Never does: decode an Envelope, or keep, log or compare a peer's address.
+//! This module accepts and limits connections, holds the state that sessions share, and shuts them
+//! down in stages. It never decodes an envelope, and never stores or logs a peer's address.
 //!
 //! Invariants:
-//! - at most `connections_max` connections per port and `receive_sessions_per_key_max` Receive
-//!   Sessions per device;
-//! - pushes that are queued for a commit hold a bounded number of bytes, over all sessions,
-//!   those that have ended included.
+//! - there are at most `connections_max` connections per port, and at most
+//!   `receive_sessions_per_key_max` Receive Sessions per device;
+//! - the total size of pushes that await a commit is bounded, including those of closed sessions.
 
 mod ending;
 mod extension;
@@ -47,14 +46,14 @@ use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::{EndpointMetrics, PortMetrics};
 
-/// Bytes of all pushes that are queued for a commit. A session that would go over it waits before
-/// it reads on.
+/// The limit on the total size of pushes that await a commit. A session that would exceed it stops
+/// reading from its socket until memory is released.
 const PUSH_BYTES_IN_PROGRESS_MAX: usize = 32 * 1_024 * 1_024;
 
 /// How long sessions get to notice that they are cancelled.
 const CANCEL_GRACE: Duration = Duration::from_secs(2);
 
-/// What the sessions of the native endpoint share.
+/// The state that all sessions of the native endpoint share.
 pub(crate) struct NativeEndpoint {
     key: NoiseSecret,
     inboxes: Arc<dyn Inboxes>,
@@ -65,34 +64,33 @@ pub(crate) struct NativeEndpoint {
     transfers: Arc<dyn Transfers>,
     push_room: Arc<Semaphore>,
     receive_sessions: SessionCount,
-    /// The Receive Sessions of unregistered keys on a private relay.
+    /// Limits the number of Receive Sessions of unregistered keys on a private relay.
     strangers: Arc<Slots>,
     metrics: EndpointMetrics,
     no_room: Notify,
-    /// Only names connections in the log.
+    /// The next connection's number, which is used only in the log.
     connection_number: AtomicU64,
     stops: Stops,
     push: Sessions,
     receive: Sessions,
 }
 
-/// The connections of one kind, whether they came by its port or by the web port.
+/// All push connections or all receive connections, whether over TCP or over WebSocket.
 struct Sessions {
     slots: Arc<Slots>,
     tasks: TaskTracker,
 }
 
-/// The stages of a shutdown, in order.
+/// One cancellation token for each stage of a shutdown, in the order in which they fire.
 struct Stops {
-    /// No new connections.
+    /// Stops accepting connections.
     accepting: CancellationToken,
-    /// No new pushes; those read are still committed and answered.
+    /// Stops reading pushes. Those that were already read are still committed and answered.
     pushing: CancellationToken,
-    /// Nothing at all.
+    /// Aborts all remaining sessions.
     everything: CancellationToken,
 }
 
-/// Which sessions a port serves.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum SessionKind {
     Push,
@@ -142,14 +140,14 @@ impl NativeEndpoint {
             let mut acceptor = Acceptor::new(listener);
             let accepting = &endpoint.stops.accepting;
             while let Some(stream) = accepting.run_until_cancelled(acceptor.accept()).await {
-                // Small writes are answers that somebody waits for. Without this they are late.
+                // Disable Nagle's algorithm, which would delay small replies such as `Ack`.
                 drop(stream.set_nodelay(true));
                 endpoint.start(kind, Socket::Tcp(stream));
             }
         });
     }
 
-    /// Serves one connection that came by the web port, and returns when it has ended.
+    /// Serves a session that arrived as a WebSocket on the web port, and returns when it ends.
     pub(crate) async fn serve_pipe(self: Arc<Self>, kind: SessionKind, pipe: DuplexStream) {
         if !self.stops.accepting.is_cancelled()
             && let Some(session) = self.start(kind, Socket::Pipe(Mutex::new(pipe)))
@@ -161,7 +159,7 @@ impl NativeEndpoint {
     fn start(self: &Arc<Self>, kind: SessionKind, socket: Socket) -> Option<JoinHandle<()>> {
         let sessions = self.sessions(kind);
         let Some(slot) = sessions.slots.take() else {
-            // Over the cap: the connection is closed and nothing is said.
+            // The port is at its limit and no connection can be evicted, so close without a reply.
             self.port_metrics(kind).turn_away();
             return None;
         };
@@ -196,7 +194,7 @@ impl NativeEndpoint {
         self.stops.pushing.cancel();
         self.push.tasks.close();
         self.receive.tasks.close();
-        // What isn't answered by then is stored all the same, and pushed again by its sender.
+        // A queued push that misses this deadline is still stored, but its sender will repeat it.
         let _ = tokio::time::timeout(drain, self.push.tasks.wait()).await;
         self.cancel();
         let rest = async {
@@ -207,29 +205,26 @@ impl NativeEndpoint {
         self.transfers.close().await;
     }
 
-    /// Ends everything at once.
+    /// Aborts the listeners and all sessions without waiting for pushes in progress.
     pub(crate) fn cancel(&self) {
         self.stops.accepting.cancel();
         self.stops.pushing.cancel();
         self.stops.everything.cancel();
     }
 
-    /// Connections that are open on both ports.
     pub(crate) fn connections(&self) -> u64 {
         self.metrics.connections()
     }
 
-    /// What was counted so far.
     pub(crate) fn metrics(&self) -> &EndpointMetrics {
         &self.metrics
     }
 
-    /// Is notified when a push is refused because its inbox or the relay is full.
+    /// Returns the notifier that fires when a push is refused because of a full inbox or relay.
     pub(crate) fn no_room(&self) -> &Notify {
         &self.no_room
     }
 
-    /// Who may have an inbox.
     pub(crate) fn access(&self) -> &Arc<Access> {
         &self.access
     }
@@ -248,17 +243,16 @@ impl NativeEndpoint {
         self.files.config.quota(is_private)
     }
 
-    /// Receive Sessions past their handshake.
+    /// Returns the number of open Receive Sessions that have completed their handshake.
     pub(crate) fn receive_sessions(&self) -> u64 {
         self.receive_sessions.total()
     }
 }
 
-/// One connection, counted for as long as it lives.
+/// An accepted connection, which the metrics count as open until it is dropped.
 struct Connection<'a> {
     endpoint: &'a NativeEndpoint,
     kind: SessionKind,
-    /// Names the connection in the log; nothing else does.
     number: u64,
 }
 
@@ -275,8 +269,8 @@ impl<'a> Connection<'a> {
 
     /// Runs the session until it ends or the relay stops.
     async fn run(&self, stream: &Socket, slot: &Slot) -> Ending {
-        // Boxed one by one: in one future, a session that idles for days would take the room of
-        // the larger one that lives for seconds.
+        // Each future is boxed separately. Otherwise every Receive Session, which may idle for
+        // days, would take as much memory as the larger but short-lived Push Session.
         let session: Pin<Box<dyn Future<Output = Ending> + Send + '_>> = match self.kind {
             SessionKind::Push => Box::pin(push::serve(self.endpoint, stream, slot)),
             SessionKind::Receive => Box::pin(receive::serve(self.endpoint, stream, slot)),
@@ -295,7 +289,7 @@ impl Drop for Connection<'_> {
     }
 }
 
-/// Runs a handshake against its deadline; a stopping relay doesn't wait for one.
+/// Runs a handshake, and aborts it if it times out or the relay begins to shut down.
 async fn before_deadline<T>(
     endpoint: &NativeEndpoint,
     handshake: impl Future<Output = Result<T, Ending>>,

@@ -1,7 +1,5 @@
-//! The page for phones, served from the relay's own binary.
-//!
-//! Owns: which files there are and the headers that they go out with. Never does: read a file
-//! at run time, or load anything from elsewhere.
+//! Serves the web page for phones, with its HTTP headers. All of its files are embedded in the
+//! binary, so nothing is loaded from the disk or from other hosts.
 
 use axum::body::Body;
 use axum::http::header::{

@@ -1,15 +1,13 @@
 //! The web endpoint: one port for phones and browsers, HTTP or HTTPS.
 //!
-//! Owns the connections and their timeouts, the checks that every request passes first (host,
-//! origin, rate), and routing: `/v1/transfers/…` goes to [`files`], `/v1/sessions/…` to the native
-//! endpoint, the rest of `/v1/…` to the link endpoint, `/p` to the page for phones, and exactly `/`
-//! and `/v1` to the wormhole endpoint.
-//! Addresses, paths and headers are never logged or stored.
+//! This module enforces connection timeouts, checks each request's host, origin and rate, and
+//! routes it: `/v1/transfers/…` goes to [`files`], `/v1/sessions/…` to the native endpoint, the
+//! rest of `/v1/…` to the link endpoint, `/p` to the page for phones, and exactly `/` and `/v1` to
+//! the wormhole endpoint. Addresses, paths and headers are never logged or stored.
 //!
 //! Invariants:
-//! - a connection that says nothing, says it slowly or doesn't read ends in time, and holds
-//!   nobody else up;
-//! - addresses are in [`addresses`] and in memory only.
+//! - a client that sends nothing, sends slowly or doesn't read times out, and blocks no other;
+//! - client addresses are kept only in memory, in [`addresses`].
 
 mod addresses;
 mod body;

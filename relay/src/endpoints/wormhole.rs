@@ -1,9 +1,8 @@
 //! The wormhole endpoint: a mailbox server that existing Magic Wormhole clients use unchanged
 //! (`docs/wire/wormhole.md`).
 //!
-//! Owns: exactly `/` and `/v1` of the web port, what a connection is told first, and pruning.
-//! Never does: decide about a mailbox (that is [`crate::wormhole`]), log a name, a side, a
-//! message or an address.
+//! It serves the paths `/` and `/v1` of the web port, sends the welcome message and schedules
+//! pruning. The rules are in [`crate::wormhole`]. It logs no name, side, message or address.
 
 mod incoming;
 mod session;

@@ -9,18 +9,17 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::mutex::lock;
 
-/// Chunks in memory, over all sessions. Further sessions wait in turn.
+/// The limit on chunks in memory across all sessions. Further sessions queue for a buffer.
 const BUFFERS_MAX: usize = 48;
 
 type Spare = Arc<Mutex<Vec<Vec<u8>>>>;
 
-/// See the module.
 pub(super) struct Buffers {
     permits: Arc<Semaphore>,
     spare: Spare,
 }
 
-/// Room for a chunk and its tag. Dropping it returns it to the pool.
+/// A buffer for one chunk and its authentication tag. Dropping it returns it to the pool.
 pub(crate) struct Buffer {
     bytes: Vec<u8>,
     spare: Spare,

@@ -13,8 +13,8 @@ use crate::folder::{create_private_folder, folder_of, private_file, sync_folder}
 ///
 /// The caller serializes the changes to one record, and writes a transfer's chunks in order.
 pub(crate) trait ChunkStore: Send + Sync {
-    /// Returns every intact transfer and tombstone, and deletes what a crash has left of others.
-    /// A transfer that can't be read is kept, and returned with its error.
+    /// Returns the record of every intact transfer, live or ended, and deletes incomplete leftovers
+    /// of a crash. A transfer that can't be read is kept on disk, and returned with its error.
     fn load(&self) -> io::Result<Vec<(TransferId, io::Result<Record>)>>;
 
     /// Durably adds a transfer without chunks.
@@ -26,10 +26,10 @@ pub(crate) trait ChunkStore: Send + Sync {
     /// Writes a chunk, which may be lost until [`Self::sync_chunks`] returns.
     fn write_chunk(&self, id: &TransferId, index: u32, chunk: &[u8]) -> io::Result<()>;
 
-    /// Makes the chunks durable that were written before the call.
+    /// Makes all chunks that were written before this call durable.
     fn sync_chunks(&self, id: &TransferId) -> io::Result<()>;
 
-    /// Fills `chunk`, which has the chunk's length.
+    /// Reads a chunk into `chunk`, which must have exactly the stored chunk's length.
     fn read_chunk(&self, id: &TransferId, index: u32, chunk: &mut [u8]) -> io::Result<()>;
 
     /// Deletes the chunks, if there are any.
@@ -38,16 +38,16 @@ pub(crate) trait ChunkStore: Send + Sync {
     /// Deletes the record and the chunks, if there are any.
     fn remove(&self, id: &TransferId) -> io::Result<()>;
 
-    /// The free space, if it is bounded and known.
+    /// Returns the free space in bytes, or `None` if it is unlimited or unknown.
     fn free_bytes(&self) -> Option<u64>;
 }
 
 const RECORD: &str = "record";
 const CHUNKS: &str = "chunks";
-/// A record before its rename.
+/// The extension of a new record's temporary file, before it is renamed into place.
 const DRAFT: &str = "draft";
 
-/// A folder with `ID.record` and `ID.chunks` for each transfer, created with the first one.
+/// A folder with `ID.record` and `ID.chunks` for each transfer, created on first use.
 ///
 /// The record is a file of its own, so that syncing it doesn't wait for the chunks that have
 /// arrived since. No file stays open between calls, so transfers use up no file descriptors.
@@ -72,7 +72,7 @@ impl ChunkFolder {
         OpenOptions::new().write(true).open(path)
     }
 
-    /// `None` if the record is missing or damaged, or counts chunks that aren't there.
+    /// Reads a record. Returns `None` if it is missing or corrupt, or its chunk file is too short.
     fn read_intact(&self, id: &TransferId) -> io::Result<Option<Record>> {
         let bytes = unless_missing(fs::read(self.path(id, RECORD)))?;
         let chunks = unless_missing(fs::metadata(self.path(id, CHUNKS)))?;
@@ -102,7 +102,7 @@ impl ChunkStore for ChunkFolder {
         let mut records = Vec::new();
         for id in ids {
             let record = self.read_intact(&id).transpose();
-            // What can't be deleted now is found again at the next start.
+            // If a deletion fails, it is retried at the next start.
             let _ = match &record {
                 Some(Ok(record)) if !record.is_live() => self.remove_chunks(&id),
                 Some(_) => Ok(()),
@@ -166,9 +166,9 @@ impl ChunkStore for ChunkFolder {
     }
 }
 
-/// Keeps only the newest chunks of an upload in the page cache, for the recipients that follow
-/// it. It then displaces nothing there, and reusing its pages is faster than taking new ones, above
-/// all in a virtual machine. What slower recipients have read in again stays.
+/// Evicts an upload's older chunks from the page cache, and keeps the newest for recipients that
+/// download concurrently. The upload then displaces no other data, and reusing pages is faster than
+/// allocating them, especially in a VM. Much older chunks that slow recipients reload stay cached.
 #[cfg(target_os = "linux")]
 fn uncache_older_chunks(file: &File) {
     const CACHED_BYTES: u64 = 32 << 20;

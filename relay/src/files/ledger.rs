@@ -1,11 +1,10 @@
-//! The transfers of a relay, and the decision whether another one fits.
-//!
-//! Pure: the time and the quotas are arguments, and the caller stores what changes.
+//! Quota accounting for file transfers. A transfer's *charge* is the bytes that it counts against a
+//! quota. This module does no I/O: the time is an argument, and the caller stores the changes.
 //!
 //! Invariants:
 //! - at most [`TRANSFERS_MAX`] transfers are live;
-//! - a transfer is created, and its charge grows, only while its whole size fits beside the charges
-//!   of the others. So the quotas hold, and the last one to grow can always finish.
+//! - a transfer is created, and its charge grows, only while its full size fits on top of the
+//!   others' charges. So the quotas hold, and the transfer that grew last can always finish.
 
 use std::collections::BTreeMap;
 
@@ -15,13 +14,13 @@ use sealpost_protocol::transfer::{Layout, TransferId};
 
 use super::record::{CHARGE_BYTES_MIN, Record, State};
 
-/// Transfers that have chunks or wait for them.
+/// The limit on live transfers, which are those that are stored or still being uploaded.
 pub(super) const TRANSFERS_MAX: usize = 10_000;
 
-/// Those of one access token, whose quota of bytes would let small ones take them all.
+/// The limit per access token, so that one token's small transfers can't use up `TRANSFERS_MAX`.
 const TOKEN_TRANSFERS_MAX: usize = TRANSFERS_MAX / 2;
 
-/// Tombstones. Beyond this, those that expire first are dropped early.
+/// The limit on records of ended transfers. Beyond it, those closest to expiry are deleted early.
 pub(crate) const TOMBSTONES_MAX: usize = 10_000;
 
 /// A request to create a transfer or to resume its upload.
@@ -37,9 +36,9 @@ pub(crate) struct UploadRequest {
 }
 
 impl UploadRequest {
-    /// The record with which the upload continues: the existing one, or a new one if it fits.
-    /// `usage` returns the count and the charge of an access token's live transfers, or of all,
-    /// without this one.
+    /// Checks the quotas, and returns the `existing` record to resume or else a new record. `usage`
+    /// returns the number and the charged bytes of the other live transfers, either for one access
+    /// token or, given `None`, for the whole relay.
     pub(crate) fn admit(
         &self,
         existing: Option<&Record>,
@@ -77,7 +76,7 @@ impl UploadRequest {
         })
     }
 
-    /// Checks that `record` may gain chunks. `usage` is as in [`Self::admit`].
+    /// Checks that the quotas allow `record` to store more chunks. See [`Self::admit`] for `usage`.
     pub(crate) fn check_growth(
         &self,
         record: &Record,
@@ -87,9 +86,10 @@ impl UploadRequest {
             return Ok(());
         }
         let bytes = record.layout.sealed_bytes();
-        // After a quota was lowered below its size, it can still finish alone.
+        // If a quota was lowered below this transfer's size, it may finish as the only transfer.
         let has_room = |account, max: u64| fits(usage(account).1, bytes, max.max(bytes));
-        // A sender that has changed its token since must not escape the quota.
+        // Use the quota of the token that the transfer is charged to. If the sender no longer has
+        // that token, use another token's limit, so that switching tokens doesn't evade the quota.
         let accounts = self.accounts.iter().flatten();
         let own = accounts.max_by_key(|(token, _)| Some(*token) == record.account);
         if own.is_some_and(|(_, max)| record.account.is_some() && !has_room(record.account, *max)) {
@@ -118,11 +118,10 @@ impl UploadRequest {
     }
 }
 
-/// See the module.
 #[derive(Default)]
 pub(super) struct Ledger {
     records: BTreeMap<TransferId, Record>,
-    /// The next charges of the records that are being saved.
+    /// The bytes reserved for each transfer whose updated record is still being written to disk.
     growing: BTreeMap<TransferId, u64>,
 }
 
@@ -131,8 +130,7 @@ impl Ledger {
         self.records.get(id)
     }
 
-    /// The record of a transfer that isn't due. One that is due is unknown even before it has
-    /// been removed.
+    /// Returns a transfer's record. An expired one is reported as unknown even before its removal.
     pub(super) fn current(&self, id: &TransferId, now_ms: u64) -> Result<&Record, Rejection> {
         let record = self.get(id).filter(|record| !record.is_due(now_ms));
         record.ok_or(Rejection::TransferUnknown)
@@ -148,7 +146,6 @@ impl Ledger {
         self.records.remove(id);
     }
 
-    /// See [`UploadRequest::admit`].
     pub(super) fn admit(
         &self,
         request: &UploadRequest,
@@ -159,7 +156,7 @@ impl Ledger {
         request.admit(self.get(&request.id), usage, now_ms, life_ms)
     }
 
-    /// Reserves the charge of `next`, which the caller then stores and inserts.
+    /// Reserves quota for the updated record `next`. The caller then saves and inserts that record.
     pub(super) fn grow(&mut self, request: &UploadRequest, next: &Record) -> Result<(), Rejection> {
         let record = self.get(&request.id).ok_or(Rejection::TransferUnknown)?;
         request.check_growth(record, |account| self.usage_of(account, Some(request.id)))?;
@@ -167,7 +164,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// How many transfers are live, and what they count against the relay's quota.
+    /// Returns the number of live transfers, and the bytes they count against the relay's quota.
     pub(super) fn usage(&self) -> (usize, u64) {
         self.usage_of(None, None)
     }
@@ -184,14 +181,14 @@ impl Ledger {
         })
     }
 
-    /// The records whose time is over.
+    /// Returns the transfers that have expired or whose upload was abandoned.
     pub(super) fn due(&self, now_ms: u64) -> Vec<TransferId> {
         let records = self.records.iter();
         let due = records.filter(|(_, record)| record.is_due(now_ms));
         due.map(|(id, _)| *id).collect()
     }
 
-    /// The tombstones beyond [`TOMBSTONES_MAX`].
+    /// Returns the ended transfers that exceed [`TOMBSTONES_MAX`], picking those closest to expiry.
     pub(super) fn surplus_tombstones(&self) -> Vec<TransferId> {
         let ended = self.records.iter().filter(|(_, record)| !record.is_live());
         let mut ended = Vec::from_iter(ended.map(|(id, record)| (record.expires_at_ms, id)));
@@ -203,7 +200,7 @@ impl Ledger {
     }
 }
 
-/// A quota below the minimum charge still holds one transfer.
+/// Returns whether `charge` more bytes fit. A quota below the minimum charge is rounded up to it.
 fn fits(used: u64, charge: u64, bytes_max: u64) -> bool {
     used.saturating_add(charge) <= bytes_max.max(CHARGE_BYTES_MIN)
 }

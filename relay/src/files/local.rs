@@ -3,7 +3,7 @@
 //!
 //! Invariants:
 //! - storage is used only on blocking threads, at most [`JOBS_MAX`] of them;
-//! - chunks never take the disk below the floor of messages plus the margin of files.
+//! - chunks never reduce the free disk space below the sum of the minimums for messages and files.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -24,36 +24,35 @@ use super::{Buffer, Files, Transfers, Upload, UploadRequest};
 use crate::config::Config;
 use crate::mutex::lock;
 
-/// Blocking threads that files may use. The rest of the runtime's pool stays free for messages.
+/// The limit on blocking threads for file I/O, which leaves the rest of tokio's pool for messages.
 const JOBS_MAX: u32 = 16;
 
 /// How long a stopping relay waits for the disk.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// See the module.
 pub(crate) struct LocalTransfers {
     pub(super) files: Arc<Files>,
     pub(super) store: Box<dyn ChunkStore>,
     disk_free_bytes_min: u64,
     ledger: Mutex<Ledger>,
-    /// The ids that a session or a job is using.
+    /// The shared handle of each transfer that a session or a background job is using.
     pub(super) in_use: Mutex<BTreeMap<TransferId, Weak<Transfer>>>,
     /// The transfers that couldn't be loaded. Their files are left alone.
     unreadable: Mutex<BTreeMap<TransferId, io::ErrorKind>>,
-    /// Why the store failed to begin the latest upload.
+    /// The storage error from the most recent attempt to start an upload, if that attempt failed.
     upload_fault: Mutex<Option<io::ErrorKind>>,
-    /// Closed when the relay stops, or if the store couldn't be loaded.
+    /// Limits the blocking jobs. It is closed at shutdown, or if the store couldn't be loaded.
     jobs: Arc<Semaphore>,
 }
 
 impl LocalTransfers {
-    /// Loads the transfers beside the database, which the caller must have locked.
+    /// Loads the transfers stored next to the database. The caller must hold the database's lock.
     pub(crate) async fn open(relay: &Config, files: Arc<Files>) -> Arc<Self> {
         let store = Box::new(ChunkFolder::beside(&relay.store_path));
         Self::load(store, files, relay.store.disk_free_bytes_min).await
     }
 
-    /// If the store can't be read, file requests fail and the relay still serves messages.
+    /// Loads the records. If that fails, file requests are refused but messages are still served.
     async fn load(store: Box<dyn ChunkStore>, files: Arc<Files>, message_floor: u64) -> Arc<Self> {
         let local = Arc::new(Self {
             disk_free_bytes_min: message_floor.saturating_add(files.config.disk_free_bytes_min),
@@ -84,7 +83,7 @@ impl LocalTransfers {
         local
     }
 
-    /// The transfer with this id, whether it exists or not.
+    /// Returns the shared handle for `id`, even if no such transfer is stored.
     pub(super) fn transfer(self: &Arc<Self>, id: TransferId) -> Arc<Transfer> {
         let mut in_use = lock(&self.in_use);
         in_use.get(&id).and_then(Weak::upgrade).unwrap_or_else(|| {
@@ -108,13 +107,14 @@ impl LocalTransfers {
         running.await.unwrap_or(Err(Rejection::Unavailable))
     }
 
-    /// Fails if the ledger doesn't show what is stored, so that no transfer is called unknown.
+    /// Fails with `Unavailable` if the store is closed or the record couldn't be loaded, so that a
+    /// transfer that may exist on disk is never reported as unknown.
     pub(super) fn check_open(&self, id: &TransferId) -> Result<(), Rejection> {
         let is_open = !self.jobs.is_closed() && !lock(&self.unreadable).contains_key(id);
         is_open.then_some(()).ok_or(Rejection::Unavailable)
     }
 
-    /// Converts and counts a storage error.
+    /// Converts a storage error to a rejection, and counts it as a failure unless the disk is full.
     pub(super) fn checked<T>(&self, result: io::Result<T>) -> Result<T, Rejection> {
         result.map_err(|error| match error.kind() {
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Rejection::RelayFull,
@@ -122,8 +122,8 @@ impl LocalTransfers {
         })
     }
 
-    /// Like [`Self::checked`], and the error is the storage's fault until another upload begins.
-    /// A full disk is not a fault.
+    /// Like [`Self::checked`], but also saves the error for health reports until the next upload
+    /// starts. A full disk isn't reported as a fault.
     pub(super) fn checked_upload_start(&self, result: io::Result<()>) -> Result<(), Rejection> {
         let kind = result.as_ref().err().map(io::Error::kind);
         let checked = self.checked(result);
@@ -131,14 +131,14 @@ impl LocalTransfers {
         checked
     }
 
-    /// Checks that `bytes` more leave the floor free. Blocks.
+    /// Checks that writing `bytes` would leave the minimum free disk space. This call blocks.
     pub(super) fn check_disk(&self, bytes: u64) -> Result<(), Rejection> {
         let needed = self.disk_free_bytes_min.saturating_add(bytes);
         let has_room = self.store.free_bytes().is_none_or(|free| free >= needed);
         has_room.then_some(()).ok_or(Rejection::RelayFull)
     }
 
-    /// The bytes that the connected uploaders of other transfers may write before their next commit.
+    /// Returns how many bytes the other active uploads may still write before their next commit.
     pub(super) fn promised_bytes(&self, except: &TransferId) -> u64 {
         let in_use = Vec::from_iter(lock(&self.in_use).values().filter_map(Weak::upgrade));
         let uploading = in_use.iter().filter(|one| one.is_uploading());

@@ -1,8 +1,8 @@
-//! What a relay knows about one transfer, and its encoding on disk.
+//! The metadata record of one file transfer, and its encoding on disk.
 //!
-//! Every field has a fixed offset, and all that change together are in the first 512 bytes. A
+//! Every field has a fixed offset, and fields that change together are in the first 512 bytes. A
 //! record can therefore be overwritten in place: a torn write leaves each field old or new, and
-//! a release needs no free space.
+//! releasing a transfer works on a full disk.
 
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
@@ -15,10 +15,10 @@ const MAGIC: [u8; 4] = *b"SPF1";
 /// How long an incomplete upload is kept after its last chunk.
 pub(crate) const ABANDONED_AFTER_MS: u64 = 24 * 3_600_000;
 
-/// The least that a transfer counts against a quota, so that a quota also bounds their number.
+/// The minimum bytes charged per transfer, so that a byte quota also limits how many there can be.
 pub(crate) const CHARGE_BYTES_MIN: u64 = 1 << 20;
 
-/// How many leading chunks an upload may have written while `stored` are durable.
+/// Returns how many chunks an upload may have written in total while only `stored` are committed.
 pub(crate) const fn writable_chunks(stored: u32) -> u32 {
     match stored {
         0 => 1,
@@ -26,7 +26,7 @@ pub(crate) const fn writable_chunks(stored: u32) -> u32 {
     }
 }
 
-/// One transfer, or its tombstone.
+/// A transfer's metadata. After the transfer ends, it remains as a *tombstone* that says why.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct Record {
     pub(crate) state: State,
@@ -34,15 +34,15 @@ pub(crate) struct Record {
     /// How many leading chunks are durable.
     pub(crate) chunks: u32,
     pub(crate) expires_at_ms: u64,
-    /// When it was created or last gained a chunk.
+    /// When the transfer was created or last committed a chunk.
     pub(crate) active_at_ms: u64,
-    /// The access token that it counts against, on a private relay.
+    /// The access token whose quota the transfer counts against, on a private relay.
     pub(crate) account: Option<TokenHash>,
     /// The hash of each recipient's release token, and whether it was used.
     pub(crate) recipients: Vec<(TokenHash, bool)>,
 }
 
-/// Whether a transfer has chunks, and why not.
+/// Whether a transfer is live, was cancelled by its sender, or was released by all recipients.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum State {
     Live = 0,
@@ -55,7 +55,7 @@ impl Record {
         self.state == State::Live
     }
 
-    /// The count of durable chunks, or the reason that a tombstone gives.
+    /// Returns the number of durable chunks, or the reason why the transfer has ended.
     pub(crate) fn stored(&self) -> Result<u32, Rejection> {
         match self.state {
             State::Live => Ok(self.chunks),
@@ -64,8 +64,8 @@ impl Record {
         }
     }
 
-    /// What it counts against quotas: the chunks that it has or may be writing. The size that
-    /// its sender has merely declared takes nothing from others.
+    /// Returns the bytes that count against quotas: the chunks that are stored or may be in flight.
+    /// The declared size isn't charged up front, so an idle upload can't hog the quota.
     pub(crate) fn charge(&self) -> u64 {
         match self.is_live() {
             true => (self.layout.sealed_bytes() - self.unreserved_bytes()).max(CHARGE_BYTES_MIN),
@@ -73,13 +73,12 @@ impl Record {
         }
     }
 
-    /// The bytes that its charge doesn't cover yet.
+    /// Returns the bytes of the declared size that don't count against quotas yet.
     pub(crate) fn unreserved_bytes(&self) -> u64 {
         let reserved = Layout::offset(writable_chunks(self.chunks));
         self.layout.sealed_bytes().saturating_sub(reserved)
     }
 
-    /// The bytes of its durable chunks.
     pub(crate) fn stored_bytes(&self) -> u64 {
         Layout::offset(self.chunks).min(self.layout.sealed_bytes())
     }
@@ -92,12 +91,12 @@ impl Record {
         }
     }
 
-    /// Whether its lifetime is over or its upload is abandoned.
+    /// Returns whether the transfer should be deleted, because it has expired or was abandoned.
     pub(crate) fn is_due(&self, now_ms: u64) -> bool {
         now_ms >= self.due_ms()
     }
 
-    /// When it is due, unless it gains a chunk.
+    /// Returns when the transfer will expire or, if no more chunks arrive, count as abandoned.
     pub(crate) fn due_ms(&self) -> u64 {
         let abandoned_ms = self.active_at_ms.saturating_add(ABANDONED_AFTER_MS);
         match self.missing_bytes() {
@@ -106,7 +105,7 @@ impl Record {
         }
     }
 
-    /// Notes that a recipient is done. The last one turns the transfer into a tombstone.
+    /// Records that a recipient no longer needs the transfer. The last release ends the transfer.
     pub(crate) fn release(&mut self, token: TokenHash) -> Result<(), Rejection> {
         let mut is_listed = !self.is_live();
         for (_, released) in self.recipients.iter_mut().filter(|one| one.0 == token) {
@@ -121,13 +120,13 @@ impl Record {
         Ok(())
     }
 
-    /// Ends the transfer for its sender. It can't fail, and has the shape of [`Self::release`].
+    /// Cancels the transfer. It returns a `Result` only to be usable in place of [`Self::release`].
     pub(crate) fn cancel(&mut self) -> Result<(), Rejection> {
         self.end(State::Cancelled);
         Ok(())
     }
 
-    /// Turns a live transfer into a tombstone. A tombstone keeps its first reason.
+    /// Ends a live transfer with `state`. A transfer that has already ended keeps its state.
     pub(crate) fn end(&mut self, state: State) {
         if self.is_live() {
             (self.state, self.account, self.recipients) = (state, None, Vec::new());
@@ -151,7 +150,7 @@ impl Record {
         bytes
     }
 
-    /// Ignores trailing bytes, which a tombstone leaves of the record that it overwrote.
+    /// Decodes a record. Trailing bytes, left when it overwrote a longer record, are ignored.
     pub(crate) fn decode(mut bytes: &[u8]) -> Option<Self> {
         let bytes = &mut bytes;
         let state = match (take(bytes)?, take(bytes)?) {

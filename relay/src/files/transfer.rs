@@ -18,7 +18,7 @@ use super::record::Record;
 use super::{Buffer, LocalTransfers, Upload, UploadRequest};
 use crate::mutex::lock;
 
-/// The locks and the notifier of one id, shared by all that use it.
+/// The locks and the change notifier of one transfer id, shared by all sessions that use the id.
 pub(super) struct Transfer {
     local: Arc<LocalTransfers>,
     id: TransferId,
@@ -26,8 +26,8 @@ pub(super) struct Transfer {
     record_lock: Mutex<()>,
     /// Held while a chunk is written, which may overlap a commit.
     chunk_lock: Mutex<()>,
-    /// The number of the valid upload, which changes only under both locks. Its receivers are
-    /// also notified of every change to the record.
+    /// The number of the only upload that may write. It changes only while both locks are held. The
+    /// channel also notifies its receivers of every change to the record.
     epoch: watch::Sender<u64>,
     uploads: AtomicUsize,
 }
@@ -78,14 +78,14 @@ impl Transfer {
                 let mut ledger = local.ledger();
                 let record = ledger.admit(&request, now_ms, local.files.config.life_ms)?;
                 let is_new = ledger.get(&this.id).is_none();
-                // Reserves the quota against other uploads while the store is written.
+                // Insert before writing to disk, so that concurrent uploads see the quota as used.
                 ledger.insert(this.id, record.clone());
                 (record, is_new)
             };
             let prepared = this.prepare(&record, is_new);
             if prepared.is_err() && is_new {
                 local.ledger().remove(&this.id);
-                // A download may have seen the reservation.
+                // Wake any download that saw the record and is now waiting for its chunks.
                 this.epoch.send_modify(|_| ());
                 let _ = local.store.remove(&this.id);
             }
@@ -108,12 +108,13 @@ impl Transfer {
         }
         local.checked_upload_start(match is_new {
             true => local.store.create(&self.id, record),
-            // Its count is about to be acknowledged, and a killed relay may have left it unsynced.
+            // The chunk count is about to be acknowledged to the sender, so sync the record again.
+            // A relay that was killed may have written it without syncing.
             false => local.store.update(&self.id, record),
         })
     }
 
-    /// The layout and the count of durable chunks.
+    /// Returns the layout and the number of durable chunks, or fails if the transfer isn't live.
     pub(super) fn progress(&self) -> Result<(Layout, u32), Rejection> {
         self.local.check_open(&self.id)?;
         let (ledger, now_ms) = (self.local.ledger(), self.local.files.clock.now_ms());
@@ -121,13 +122,12 @@ impl Transfer {
         Ok((record.layout, record.stored()?))
     }
 
-    /// Resolves when the relay has a record of the transfer.
     pub(super) async fn created(&self) {
         let is_known = || self.progress() != Err(Rejection::TransferUnknown);
         self.wait_for(|| is_known().then_some(())).await;
     }
 
-    /// Waits until a chunk is durable, and returns it as a payload with its key.
+    /// Waits until a chunk is durable, and returns it encrypted for the wire, with the key used.
     pub(super) async fn read(
         self: &Arc<Self>,
         index: u32,
@@ -143,7 +143,7 @@ impl Transfer {
         let (mut chunk, this) = (self.local.files.buffer(length).await?, Arc::clone(self));
         let job = move || {
             let read = this.local.store.read_chunk(&this.id, index, &mut chunk);
-            // The transfer may have ended meanwhile, which is no failure of the store.
+            // If the transfer ended during the read, report that instead of a storage failure.
             this.progress()?;
             this.local.checked(read)?;
             let key = PayloadKey::seal(&mut chunk, &mut OsRng);
@@ -152,17 +152,15 @@ impl Transfer {
         self.local.run(job).await
     }
 
-    /// Notes that a recipient is done. The last one ends the transfer.
     pub(super) async fn release(self: &Arc<Self>, token: TokenHash) -> Result<(), Rejection> {
         self.edit(move |record| record.release(token)).await
     }
 
-    /// Ends the transfer for its sender.
     pub(super) async fn cancel(self: &Arc<Self>) -> Result<(), Rejection> {
         self.edit(Record::cancel).await
     }
 
-    /// Removes the transfer if it is still due.
+    /// Removes the transfer, after checking again under its lock that it has expired.
     pub(super) async fn expire(self: &Arc<Self>) -> Result<(), Rejection> {
         self.change(|this, locked| this.remove_if_due(locked, this.local.files.clock.now_ms()))
             .await
@@ -174,7 +172,7 @@ impl Transfer {
         self: &Arc<Self>,
         edit: impl FnOnce(&mut Record) -> Result<(), Rejection> + Send + 'static,
     ) -> Result<(), Rejection> {
-        // Made-up ids never queue for a thread.
+        // Reject unknown ids from memory first, so that they can't tie up the blocking threads.
         self.record()?;
         self.change(|this, locked| {
             let before = this.record()?;
@@ -194,8 +192,8 @@ impl Transfer {
         .await
     }
 
-    /// Deletes the chunks of a new tombstone, and the tombstones that it displaces. What fails
-    /// is deleted when it expires.
+    /// Deletes the chunks of a transfer that has just ended, and any tombstones over the limit. If
+    /// a deletion fails, it is retried when that transfer expires.
     async fn clean_up(self: Arc<Self>) {
         let removing = self.change(|this, _| match this.is_tombstone() {
             true => this.local.checked(this.local.store.remove_chunks(&this.id)),
@@ -282,7 +280,7 @@ impl Transfer {
         }
     }
 
-    /// Checks that the upload with this epoch is the valid one.
+    /// Fails if the upload numbered `epoch` has been replaced or its transfer has ended.
     fn check_epoch(&self, epoch: u64) -> Result<(), Rejection> {
         let is_valid = *self.epoch.borrow() == epoch;
         match is_valid {
@@ -295,7 +293,7 @@ impl Transfer {
 impl Drop for Transfer {
     fn drop(&mut self) {
         let mut in_use = lock(&self.local.in_use);
-        // Somebody may have made a successor since the last reference went.
+        // Another thread may already have inserted a new handle for this id, which must stay.
         if in_use
             .get(&self.id)
             .is_some_and(|one| one.strong_count() == 0)
@@ -343,7 +341,8 @@ impl Upload for LocalUpload {
             this.local.checked(synced)?;
             let mut record = this.record()?;
             (record.chunks, record.active_at_ms) = (chunks, this.local.files.clock.now_ms());
-            // Of several uploads that would fill the disk together, some stop while one still fits.
+            // Recheck the disk, so that if concurrent uploads can't all fit, some are stopped early
+            // enough for one to finish.
             if let rest @ 1.. = record.unreserved_bytes() {
                 this.local
                     .check_disk(match this.local.promised_bytes(&this.id) {

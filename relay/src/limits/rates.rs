@@ -8,20 +8,20 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// How much of something one key gets.
+/// The parameters of a token bucket.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Rate {
-    /// Lasting, per period.
+    /// The sustained rate, in tokens per `period`.
     pub count: u32,
-    /// The period.
+    /// The time in which `count` tokens are refilled.
     pub period: Duration,
-    /// At once after a silence.
+    /// The bucket's capacity: the number of tokens available at once after an idle period.
     pub burst: u32,
 }
 
 impl Rate {
-    /// What one token is, in units of which `count` flow in per millisecond: a refill of a few
-    /// milliseconds is never rounded away.
+    /// Returns the size of one token in the fixed-point units of a bucket's level. A bucket gains
+    /// exactly `count` units per millisecond, so short refills lose nothing to rounding.
     fn token(self) -> u64 {
         u64::try_from(self.period.as_millis())
             .unwrap_or(u64::MAX)
@@ -39,10 +39,9 @@ impl Rate {
     }
 }
 
-/// The tokens of one key.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct TokenBucket {
-    /// Invariant: at most the rate's ceiling.
+    /// The available tokens, multiplied by [`Rate::token`]. It never exceeds [`Rate::ceiling`].
     pub(crate) level: u64,
     pub(crate) filled_at_ms: u64,
 }
@@ -55,7 +54,7 @@ impl TokenBucket {
         }
     }
 
-    /// Adds what has flowed in since the last time.
+    /// Adds the tokens that have accrued since the last call.
     pub(crate) fn fill(&mut self, rate: Rate, now_ms: u64) {
         let elapsed_ms = now_ms.saturating_sub(self.filled_at_ms);
         let inflow = elapsed_ms.saturating_mul(u64::from(rate.count));
@@ -77,7 +76,7 @@ impl TokenBucket {
         }
     }
 
-    /// Returns `count` tokens, up to the burst.
+    /// Adds `count` tokens, up to the bucket's capacity.
     pub(crate) fn refill(&mut self, rate: Rate, count: u64) {
         let inflow = count.saturating_mul(rate.token());
         self.level = self.level.saturating_add(inflow).min(rate.ceiling());
@@ -88,20 +87,20 @@ impl TokenBucket {
     }
 }
 
-/// The token buckets of all keys that are not full.
+/// A rate limiter with one token bucket per key. A key without an entry has a full bucket.
 #[derive(Debug)]
 pub struct Rates<Key> {
     rate: Rate,
     buckets: BTreeMap<Key, TokenBucket>,
-    /// The number of buckets at which full ones are forgotten next.
+    /// The number of buckets that triggers the next [`Self::sweep`].
     sweep_at: usize,
 }
 
-/// Buckets below this number are never swept; they cost nothing.
+/// The minimum number of buckets that triggers a sweep. Fewer buckets use negligible memory.
 pub(super) const SWEEP_FLOOR: usize = 4_096;
 
 impl<Key: Ord> Rates<Key> {
-    /// Full buckets for everybody.
+    /// Creates a rate limiter in which every key starts with a full bucket.
     pub fn new(rate: Rate) -> Self {
         Self {
             rate,
@@ -110,7 +109,7 @@ impl<Key: Ord> Rates<Key> {
         }
     }
 
-    /// Takes one token of `key`; false if there is none.
+    /// Takes one token from the bucket of `key`. Returns `false` if the bucket is empty.
     pub fn take(&mut self, key: Key, now_ms: u64) -> bool {
         if self.buckets.len() >= self.sweep_at {
             self.sweep(now_ms);
@@ -124,14 +123,14 @@ impl<Key: Ord> Rates<Key> {
         bucket.take(rate)
     }
 
-    /// Returns `count` tokens to `key`, up to its burst.
+    /// Adds `count` tokens to the bucket of `key`, up to its capacity.
     pub(crate) fn refill(&mut self, key: &Key, count: u64) {
         if let Some(bucket) = self.buckets.get_mut(key) {
             bucket.refill(self.rate, count);
         }
     }
 
-    /// Whether there is a token of `key`, without taking it.
+    /// Returns whether `key` has a token available, without taking it.
     pub fn has(&self, key: &Key, now_ms: u64) -> bool {
         self.buckets.get(key).is_none_or(|bucket| {
             let mut bucket = *bucket;
@@ -140,19 +139,19 @@ impl<Key: Ord> Rates<Key> {
         })
     }
 
-    /// The rate of every key.
+    /// Returns the rate that applies to each key.
     pub fn rate(&self) -> Rate {
         self.rate
     }
 
-    /// Forgets every bucket that has filled up again.
+    /// Frees memory by removing full buckets, which behave the same as absent ones.
     pub(crate) fn sweep(&mut self, now_ms: u64) {
         let rate = self.rate;
         self.buckets.retain(|_, bucket| {
             bucket.fill(rate, now_ms);
             !bucket.is_full(rate)
         });
-        // Doubling keeps the cost of sweeping constant per token.
+        // Doubling the threshold keeps the amortized cost of sweeping constant per `take`.
         self.sweep_at = self.buckets.len().saturating_mul(2).max(SWEEP_FLOOR);
     }
 

@@ -1,8 +1,5 @@
-//! The slots of one direction.
-//!
-//! Owns the order of the checks on a put (`docs/wire/link.md`), paging and pruning.
-//!
-//! Invariants: at most `LINK_SLOTS` Envelopes; no stored sequence above the last.
+//! Stores, pages and prunes the envelopes in one direction of a mailbox (`docs/wire/link.md`). A
+//! direction holds at most `LINK_SLOTS` envelopes, none with a sequence number above its `last`.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;

@@ -1,9 +1,7 @@
-//! All mailboxes of a relay without their Envelopes, and what a request does to them.
+//! The index of all link mailboxes, without their envelopes.
 //!
-//! Owns: who may claim, who may go on, when a mailbox is over, and the stats. Requests that
-//! change something leave [`Change`]s, in order, for whoever makes them durable.
-//!
-//! Invariant: the stats are those of the mailboxes.
+//! It authorizes requests, expires mailboxes and keeps the statistics up to date. A request that
+//! modifies it produces an ordered list of [`Change`]s, which the caller makes durable.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

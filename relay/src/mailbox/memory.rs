@@ -1,6 +1,5 @@
-//! Mailboxes with their Envelopes, in memory: the same rules without a disk.
-//!
-//! For tests and for the model of faults, which copies and restores them as a whole.
+//! In-memory mailboxes with their envelopes, for tests and for the fault simulation, which
+//! snapshots and restores them.
 
 use std::collections::BTreeMap;
 

@@ -27,7 +27,7 @@ label_values! {
 }
 
 label_values! {
-    /// What a push was answered with.
+    /// The response to a push, as a metric label.
     PushResult {
         Acked = "acked",
         TooLarge = "too_large",
@@ -53,7 +53,7 @@ impl PushResult {
     }
 }
 
-/// The connections of one port. Those accepted are the sum of those open and those closed.
+/// The connection metrics of one port. `accepted` equals `open` plus the sum of `closed`.
 #[derive(Debug)]
 pub(crate) struct PortMetrics {
     open: Gauge,
@@ -89,7 +89,7 @@ impl PortMetrics {
         }
     }
 
-    /// One more connection, open until [`Self::leave`].
+    /// Counts a new connection, which is reported as open until [`Self::leave`].
     pub(crate) fn enter(&self) {
         self.accepted.inc();
         self.open.inc();
@@ -99,7 +99,7 @@ impl PortMetrics {
         self.open.dec();
     }
 
-    /// A connection that was closed at once, over the cap.
+    /// Counts a connection that was closed immediately because the port was at its limit.
     pub(crate) fn turn_away(&self) {
         self.accepted.inc();
         self.close(EndingKind::TooManyConnections);
@@ -110,7 +110,6 @@ impl PortMetrics {
     }
 }
 
-/// What the native endpoint counts.
 #[derive(Debug)]
 pub(crate) struct EndpointMetrics {
     pub(crate) set: MetricSet,
@@ -151,7 +150,7 @@ impl Default for EndpointMetrics {
 }
 
 impl EndpointMetrics {
-    /// The answer to one push.
+    /// Counts the response to one push.
     pub(crate) fn answer(&self, answer: &Frame<'_>) {
         count(&self.pushes, PushResult::of(answer) as usize);
     }

@@ -11,12 +11,11 @@ const PUSHES_BOUNDS: &[f64] = &[
     1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 512.0, 1_024.0, 2_048.0, 4_096.0,
 ];
 
-/// A fast disk syncs in a tenth of a millisecond, a failing one takes seconds.
+/// The histogram buckets for commit time, from a fast disk's 0.1 ms to a failing disk's seconds.
 const SECONDS_BOUNDS: &[f64] = &[
     0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0,
 ];
 
-/// What the store counts.
 #[derive(Debug)]
 pub(crate) struct StoreMetrics {
     pub(crate) set: MetricSet,
@@ -55,8 +54,8 @@ impl Default for StoreMetrics {
 }
 
 impl StoreMetrics {
-    /// A commit of `pushes`, requests to mailboxes among them, that took `time`. Commits that
-    /// nobody waits for would hide those that somebody does.
+    /// Records a commit of `pushes` writes, including mailbox requests, that took `time`. Commits
+    /// that no client waited for are left out, because they would skew the histograms.
     pub(crate) fn commit(&self, pushes: usize, time: Duration) {
         if pushes > 0 {
             let pushes = u32::try_from(pushes).unwrap_or(u32::MAX);

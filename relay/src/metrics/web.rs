@@ -1,4 +1,4 @@
-//! What the web endpoint counts.
+//! The metrics of the web endpoint.
 
 use std::sync::Arc;
 

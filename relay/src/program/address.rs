@@ -1,4 +1,4 @@
-//! `pubkey` and `address`: what devices need to know of this relay.
+//! `pubkey` and `address`: print the key and the address that devices need to reach this relay.
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;

@@ -1,4 +1,4 @@
-//! `backup`: a copy of the store, while the relay runs or not.
+//! `backup`: copies the store, whether or not the relay is running.
 
 use std::time::{Duration, Instant};
 

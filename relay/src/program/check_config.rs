@@ -1,4 +1,4 @@
-//! `check-config`: whether `run` would accept the configuration.
+//! `check-config`: reports whether `run` would accept the configuration.
 
 use sealpost_relay::cluster::check_tls_files;
 use sealpost_relay::{check_certificate, effective_toml_in};

@@ -1,4 +1,4 @@
-//! Errors for people: what happened, why, and what to do.
+//! Error messages for operators, which say what happened, why, and what to do.
 
 use std::fmt;
 use std::io;

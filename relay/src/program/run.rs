@@ -1,4 +1,4 @@
-//! `run`: the relay until somebody stops it.
+//! `run`: runs the relay until it is stopped.
 
 use std::io::IsTerminal as _;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! From options, file and environment to settings and paths.
+//! Resolves the settings and paths from the command line, the file and the environment.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Byte counts as people type and read them.
+//! Parses and formats human-readable byte counts.
 
 const BINARY: [(&str, u64); 4] = [
     ("TiB", 1 << 40),

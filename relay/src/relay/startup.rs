@@ -1,4 +1,4 @@
-//! Putting a relay together from its ports and its store.
+//! Assembles a relay from its listening sockets and its back end.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -31,7 +31,7 @@ pub(super) struct Listeners {
 }
 
 impl Listeners {
-    /// Checks the settings first.
+    /// Validates the settings, and then binds the configured ports.
     pub(super) fn open(config: &Config, options: &Options) -> Result<Self, StartError> {
         options.check(config)?;
         let receive = listen(Port::Receive, config.listen_receive)?;
@@ -55,7 +55,7 @@ impl Listeners {
 }
 
 impl Relay {
-    /// Serves `backend`, whose file is `store_path` if it has one.
+    /// Starts the endpoints and maintenance tasks. `store_path` is the back end's file, if any.
     pub(super) fn serve(
         (config, options): (Config, Options),
         key: NoiseSecret,
@@ -111,7 +111,7 @@ impl Relay {
         relay.endpoint.serve(SessionKind::Push, listeners.push);
         tracing::info!("relay started");
         *relay.web() = listeners.web.map(|port| relay.serve_port(port));
-        // A network that can't be told of the relay is no reason not to serve those who know it.
+        // A failed announcement isn't fatal, because devices that have the address can connect.
         if config.announce
             && let Err(error) = relay.announce(config.announce_name.as_deref())
         {

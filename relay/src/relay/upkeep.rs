@@ -1,4 +1,4 @@
-//! What a relay does from time to time.
+//! The relay's periodic maintenance tasks, such as deleting expired data.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,16 +10,16 @@ use super::Relay;
 use crate::capacity_log;
 use crate::files::Transfers;
 
-/// How often the rates of silent recipients are forgotten.
+/// How often the rate limiter drops its entries for recipients without recent pushes.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
-/// The pause between two batches of expired blobs, for pushes to come through.
+/// The pause between two batches of expired blobs, so that deleting them doesn't starve pushes.
 const REAP_PAUSE: Duration = Duration::from_millis(20);
 
-/// How often a bucket is tested at least. Its service may charge for each request.
+/// The longest time between health checks of the S3 bucket, whose provider may bill each request.
 const PROBE_INTERVAL: Duration = Duration::from_mins(5);
 
-/// Starts the tasks, which end when the relay stops.
+/// Spawns the maintenance tasks, which run until the relay stops.
 pub(super) fn spawn(
     relay: &Relay,
     transfers: Arc<dyn Transfers>,
@@ -43,7 +43,7 @@ pub(super) fn spawn(
             storage.probe().await;
         }
     };
-    // Separate from `reap`, which mustn't wait while a large file is deleted.
+    // Files expire in their own task, so that deleting a large one doesn't delay `reap`.
     let reaping_files = async move {
         loop {
             transfers.expire().await;
@@ -67,7 +67,7 @@ fn until_stop(relay: &Relay, work: impl Future<Output = ()> + Send + 'static) ->
     })
 }
 
-/// Deletes what has expired, at start and then at every interval.
+/// Deletes expired mailboxes, blobs and registrations, at startup and then once per `interval`.
 fn reap(relay: &Relay, interval: Duration) -> impl Future<Output = ()> + use<> {
     let (store, clock) = (Arc::clone(&relay.store), Arc::clone(&relay.clock));
     let (mailboxes, access) = (relay.mailboxes.clone(), Arc::clone(relay.endpoint.access()));

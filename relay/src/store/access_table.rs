@@ -25,7 +25,7 @@ use crate::database_error::DatabaseError;
 use crate::limits::charged_bytes;
 use crate::sql::{Result, Row, Sql, SqlError, Values};
 
-/// How long a change by the operator can go unnoticed.
+/// The maximum age of the cached registry, and so the delay until an operator's change applies.
 pub(crate) const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
 
 const DAY_MS: u64 = 86_400_000;
@@ -33,7 +33,7 @@ const DAY_MS: u64 = 86_400_000;
 /// How long a key stays registered after a member last listed it.
 const MEMBER_DAYS: i64 = 365;
 
-/// How long a guest stays registered: as long as its removal can wait in its inbox.
+/// How long a guest stays registered: a blob's lifetime, so it can still fetch its removal notice.
 const GUEST_DAYS: i64 = (RELAY_LIFE_MS_MAX / DAY_MS).cast_signed();
 
 /// How long the row of a device outlives its last connection.
@@ -42,13 +42,13 @@ const DEVICE_DAYS: i64 = 60;
 /// Beyond this number of rows, devices without delivery tokens aren't recorded.
 pub(crate) const DEVICES_MAX: i64 = 100_000;
 
-/// What one access token may use.
+/// The limits for all devices that are registered under one access token.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 #[non_exhaustive]
 pub struct Quota {
-    /// Registered keys, without guests.
+    /// The maximum number of registered keys, not counting guests.
     pub devices: u32,
-    /// Bytes that wait in their inboxes together.
+    /// The maximum number of bytes in all of those keys' inboxes together.
     pub bytes: u64,
 }
 
@@ -61,19 +61,19 @@ impl Default for Quota {
     }
 }
 
-/// An access token and what it uses.
+/// An access token with its quota and current usage.
 #[derive(Clone, Eq, PartialEq)]
 #[non_exhaustive]
 pub struct TokenUsage {
-    /// The operator's name for it.
+    /// The name that the operator gave the token.
     pub name: String,
-    /// What it may use.
+    /// The token's limits.
     pub quota: Quota,
-    /// When it was created, in Unix milliseconds.
+    /// When the token was created, in Unix milliseconds.
     pub created_ms: u64,
-    /// Its registered keys, without guests.
+    /// The keys registered under the token, excluding guests.
     pub keys: Vec<NoisePublic>,
-    /// Bytes that wait in their inboxes, as the quota counts them.
+    /// The bytes in those keys' inboxes, including the overhead per blob.
     pub bytes: u64,
 }
 
@@ -131,7 +131,7 @@ impl From<AccessError> for Rejection {
     }
 }
 
-/// A change that a device asks for.
+/// A change to the registered keys that a device requests.
 pub(crate) enum Registration {
     /// Replaces the member token and the keys of the holder's group, under an access token.
     Group {
@@ -147,7 +147,7 @@ pub(crate) enum Registration {
 }
 
 impl Registration {
-    /// Whether the registry has its token.
+    /// Returns whether the token that this request presents is in the registry.
     pub(crate) fn is_authorized(&self, registry: &Registry) -> bool {
         match self {
             Self::Group { token, .. } => registry.access_tokens.contains(token),
@@ -155,7 +155,7 @@ impl Registration {
         }
     }
 
-    /// Returns whether all keys fit.
+    /// Writes the change, and returns whether all keys fit within the token's device quota.
     pub(crate) fn apply(self, sql: &dyn Sql, now_ms: u64) -> Result<bool, AccessError> {
         match self {
             Self::Group {
@@ -187,8 +187,8 @@ pub(crate) fn in_transaction<T>(
     Ok(result)
 }
 
-/// Runs `change` in a transaction that excludes other writers, and raises the generation if it has
-/// written anything.
+/// Runs `change`, and increments the generation if any row changed, so that relays reload their
+/// registry. `sql` must be a transaction that excludes other writers.
 pub(crate) fn write<T>(
     sql: &dyn Sql,
     change: impl FnOnce(&dyn Sql) -> Result<T, AccessError>,
@@ -225,8 +225,8 @@ pub(crate) fn read_generation(sql: &dyn Sql) -> Result<i64> {
     sql.value("SELECT generation FROM access", &[])
 }
 
-/// Reads the registry from a snapshot, unless it still has the generation `known`. `is_private`
-/// overrides the stored mode.
+/// Loads the registry, or returns `None` if the tables' generation still equals `known`. `sql` must
+/// read from a single snapshot. `is_private` overrides the stored mode.
 pub(crate) fn read_registry(
     sql: &dyn Sql,
     known: Option<i64>,
@@ -267,13 +267,13 @@ pub(super) struct Group<'a> {
 }
 
 impl<'a> Group<'a> {
-    /// The operator's keys under the token `name`.
+    /// Finds the group of keys that the operator has registered under the token called `name`.
     pub(super) fn of_operator(sql: &'a dyn Sql, name: &str) -> Result<Self, AccessError> {
         let query = "SELECT id, devices_max FROM access_tokens WHERE name = ?1";
         Self::find(sql, query, params![name], |_| Ok(Vec::new()))
     }
 
-    /// The group of the device `holder`, which has shown an access token.
+    /// Finds the group of the device `holder`, which has presented the access token `token`.
     fn of_holder(
         sql: &'a dyn Sql,
         token: TokenHash,
@@ -284,7 +284,6 @@ impl<'a> Group<'a> {
         Self::find(sql, query, params![token.as_bytes()], holder)
     }
 
-    /// The group with this member token.
     fn of_member(sql: &'a dyn Sql, token: TokenHash) -> Result<Self, AccessError> {
         let query = "SELECT id, devices_max, holder FROM access_groups
                      JOIN access_tokens ON id = token WHERE member_hash = ?1";
@@ -338,7 +337,7 @@ impl<'a> Group<'a> {
         Ok(all_fit)
     }
 
-    /// Registers or renews as many of `keys` as fit, and returns whether that was all.
+    /// Registers or renews as many of `keys` as the quota allows, and returns whether all fit.
     pub(super) fn add(&self, keys: &[NoisePublic], now_ms: u64) -> Result<bool, AccessError> {
         let expires_day = (!self.holder.is_empty()).then(|| day(now_ms) + MEMBER_DAYS);
         let mut members = members_of(self.sql, self.token)?;
@@ -354,7 +353,7 @@ impl<'a> Group<'a> {
         Ok(all_fit)
     }
 
-    /// Registers a key that the group doesn't have as its guest.
+    /// Registers `key` as a guest of the group, unless the group already has that key.
     fn add_guest(&self, key: NoisePublic, now_ms: u64) -> Result<(), AccessError> {
         if !self.has_room(&members_of(self.sql, self.token)?) {
             return Err(AccessError::DeviceQuota);
@@ -379,11 +378,11 @@ impl<'a> Group<'a> {
         i64::try_from(members.len()).is_ok_and(|count| count < self.devices_max)
     }
 
-    /// Bounds the rows of the token: drops its oldest guests, and a group without keys. A key can
-    /// be in many groups, so their number is limited too.
+    /// Limits the token's rows by deleting its oldest surplus guests and its empty groups. Fails if
+    /// it has more groups than its device quota, since one key could otherwise be in any number.
     fn trim(&self) -> Result<(), AccessError> {
         let guests_max = self.devices_max.max(GROUP_MEMBERS_MAX as i64);
-        // SQLite takes no offset without a limit.
+        // The `LIMIT` is there only because SQLite doesn't allow `OFFSET` without one.
         self.sql.run(
             "DELETE FROM registrations WHERE token = ?1 AND (holder, key) IN
                  (SELECT holder, key FROM registrations WHERE token = ?1 AND is_guest
@@ -402,7 +401,7 @@ impl<'a> Group<'a> {
     }
 }
 
-/// Every token, by name. `sizes` returns the key, the blobs and the bytes of each registered inbox.
+/// Lists all tokens by name. `sizes` is a query for each registered inbox's key, blobs and bytes.
 pub(super) fn read_tokens(sql: &dyn Sql, sizes: &str) -> Result<Vec<TokenUsage>> {
     let charges: BTreeMap<NoisePublic, u64> = sql.all(sizes, &[], |row| {
         let charge = charged_bytes(row.whole(1)?, row.whole(2)?);
@@ -461,7 +460,7 @@ pub(crate) fn save_delivery_tokens(
     tokens: &[TokenHash],
     now_ms: u64,
 ) -> Result<()> {
-    // The number of shares bounds the rows added here, so a row must go with its last token.
+    // Only the number of shares limits the rows added here, so delete a row with its last token.
     if tokens.is_empty() {
         let statement = "DELETE FROM devices WHERE key = ?1 AND length(delivery_hashes) > 0";
         return sql.run(statement, params![inbox.as_bytes()]).map(drop);
@@ -484,7 +483,7 @@ pub(crate) fn read_delivery_tokens(sql: &dyn Sql) -> Result<Vec<(NoisePublic, Ve
     })
 }
 
-/// The tokens in a value of `delivery_hashes`.
+/// Splits the `delivery_hashes` column, which holds concatenated token hashes.
 pub(crate) fn split_hashes(hashes: &[u8]) -> Vec<TokenHash> {
     let hashes = hashes.as_chunks().0.iter().copied();
     hashes.map(TokenHash::from_bytes).collect()
@@ -500,7 +499,7 @@ pub(crate) fn expire(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>
     Ok(read_keys(sql, statement, params![today - DEVICE_DAYS])?)
 }
 
-/// Looks at the tokens whose ids are in a range.
+/// Deletes the groups without keys, for the access tokens with row ids from `first` to `last`.
 fn delete_empty_groups(sql: &dyn Sql, (first, last): (i64, i64)) -> Result<()> {
     let statement = "DELETE FROM access_groups WHERE token BETWEEN ?1 AND ?2 AND NOT EXISTS
         (SELECT 1 FROM registrations

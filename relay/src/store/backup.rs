@@ -1,11 +1,10 @@
-//! A copy of a store, made while its relay runs.
+//! Backs up a store while its relay is running.
 //!
-//! Owns: reading one snapshot through SQLite's backup interface, checking the copy, and
-//! putting it in place. Never does: write to the store, replace a file, leave half a copy
-//! under the copy's name.
+//! It copies one snapshot with SQLite's backup API, verifies the copy and moves it into place. It
+//! never writes to the store, overwrites a file, or leaves a partial copy under the final name.
 //!
-//! The snapshot is held for as long as the copying takes. The relay goes on storing and
-//! delivering; its WAL only can't start over, which `wal` bounds.
+//! The relay keeps working meanwhile, but the snapshot prevents WAL restarts; `wal` limits the
+//! growth.
 
 use std::fs::{self, File};
 use std::io;

@@ -1,6 +1,4 @@
-//! What every store must do, run against each of them.
-//!
-//! A test here takes a fresh store with short limits and knows nothing of its kind.
+//! The conformance tests of [`InboxStore`]. Each runs on every implementation, with small limits.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,13 +1,11 @@
-//! How much room the disk has left.
-//!
-//! Owns: the one system call that asks. Where the system can't be asked, the floor doesn't
-//! apply and a full disk shows as a failed commit.
+//! Enforces a minimum of free disk space, called the *floor*. If the OS can't report the free
+//! space, the check passes, and a full disk shows up as a failed commit instead.
 
 use std::path::{Path, PathBuf};
 
 use crate::folder::folder_of;
 
-/// What a batch writes beside its Envelopes.
+/// A margin for the bytes that a batch writes in addition to its envelopes.
 const SLACK_BYTES: u64 = 1_024 * 1_024;
 
 /// The minimum of free space on the store's disk.
@@ -25,14 +23,14 @@ impl DiskFloor {
         }
     }
 
-    /// Whether `bytes` more may be written while `in_wal` bytes are still to be moved into the
-    /// file. Whatever the floor is, so much stays free that the whole WAL can be moved: a disk
-    /// full of WAL has no room for deletes, and would stay full for ever.
+    /// Returns whether `bytes` more may be written while the WAL holds `in_wal` bytes. Even with a
+    /// floor of zero, enough space must remain to checkpoint the whole WAL. Otherwise a disk filled
+    /// by the WAL couldn't commit deletes, and would stay full forever.
     pub(super) fn has_room_for(&self, bytes: u64, in_wal: u64) -> bool {
         self.leaves(self.free_bytes_min, bytes, in_wal)
     }
 
-    /// The same for a write that frees space afterwards, and may therefore go below the floor.
+    /// Like [`Self::has_room_for`], but ignores the floor, because compaction frees space overall.
     pub(super) fn has_room_to_compact(&self, bytes: u64, in_wal: u64) -> bool {
         self.leaves(0, bytes, in_wal)
     }

@@ -1,32 +1,30 @@
-//! Deleted space: how much of it lies in the file, and giving it back in slices.
-//!
-//! Owns: SQLite's incremental vacuum. Never does: decide when, or move the WAL that a slice is
-//! written to.
+//! Returns free pages to the file system in small steps, with SQLite's incremental vacuum. The
+//! caller decides when to run a step, and checkpoints the WAL that the step writes to.
 
 use rusqlite::Connection;
 
 use super::schema::PAGE_BYTES;
 
-/// Pages given back to the file system at a time, so that a put never waits for long.
+/// The limit on pages freed in one vacuum step, so that a put never waits for long.
 const SLICE_PAGES: u32 = 128;
 
-/// What a slice adds to the WAL at most, roughly: each page that is given back has another one
-/// moved into its place, and both are noted.
+/// An estimate of the most that one vacuum step adds to the WAL. Freeing a page moves another page
+/// into its place and updates the references to both, so this allows three writes per page.
 pub(super) const SLICE_WAL_BYTES: u64 = 3 * SLICE_PAGES as u64 * PAGE_BYTES as u64;
 
 /// Free pages that stay in the file for the next puts.
 const PAGES_KEPT: u32 = 64;
 
-/// Free pages above which a slice is given back even while puts keep coming.
+/// The number of free pages above which the writer vacuums even while it is busy.
 const PAGES_MAX: u32 = 4_096;
 
-/// Whether there is so much that it shouldn't wait for silence.
+/// Returns whether so many pages are free that vacuuming shouldn't wait until the writer is idle.
 pub(super) fn is_pressing(connection: &Connection) -> rusqlite::Result<bool> {
     Ok(pages(connection)? > PAGES_MAX)
 }
 
-/// Gives one slice back; false if there is none, or if the file keeps what it has: a file that
-/// another program has put together may not know incremental vacuum.
+/// Runs one step of incremental vacuum, and returns whether it freed any page. It frees none if
+/// another program has rebuilt the file without incremental vacuum enabled.
 pub(super) fn give_back_slice(connection: &Connection) -> rusqlite::Result<bool> {
     let before = pages(connection)?;
     let spare = before.saturating_sub(PAGES_KEPT);
@@ -43,7 +41,7 @@ fn pages(connection: &Connection) -> rusqlite::Result<u32> {
         .query_row([], |row| row.get(0))
 }
 
-/// The pragma frees a page per step, so it has to be stepped to its end.
+/// Frees up to `pages` pages. The pragma frees one per result row, so all rows must be read.
 fn vacuum(connection: &Connection, pages: u32) -> rusqlite::Result<()> {
     let mut statement = connection.prepare(&format!("PRAGMA incremental_vacuum({pages})"))?;
     let mut steps = statement.query([])?;
@@ -56,7 +54,7 @@ mod tests {
     use super::super::schema;
     use super::*;
 
-    /// Leaves more free pages than may wait for silence.
+    /// Leaves more than `PAGES_MAX` free pages.
     const WASTE: &str = "CREATE TABLE waste (bytes BLOB) STRICT;
         INSERT INTO waste VALUES (zeroblob(20000000));
         DROP TABLE waste;";

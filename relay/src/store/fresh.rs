@@ -1,8 +1,5 @@
-//! Envelopes that were stored a moment ago, for devices that are connected.
-//!
-//! Owns: a bounded window of committed Envelopes, so that delivering to a connected device
-//! needs no read. Never does: hold anything that isn't durable, or grow past its bound;
-//! whatever was pushed out is read from the database.
+//! A bounded cache of recently committed envelopes, so that delivery to a connected device needs no
+//! disk read. It holds only durable envelopes; evicted ones are read from the database.
 
 use std::collections::BTreeMap;
 
@@ -10,19 +7,18 @@ use bytes::Bytes;
 
 use crate::limits::charged_bytes;
 
-/// Bytes that the window may be charged with, over all inboxes.
+/// The capacity of the cache for all inboxes together, including the overhead per blob.
 const FRESH_BYTES_MAX: u64 = 8 * 1_024 * 1_024;
 
-/// The window.
 #[derive(Default)]
 pub(super) struct FreshBlobs {
     envelopes: BTreeMap<u64, Bytes>,
-    /// Invariant: the sum of the charges, at most `FRESH_BYTES_MAX` after every call.
+    /// The size of the cached envelopes with their overhead, which is at most `CACHE_BYTES_MAX`.
     bytes: u64,
 }
 
 impl FreshBlobs {
-    /// Adds one, and pushes out the oldest where there is no room.
+    /// Caches an envelope, and evicts the oldest ones if the cache is over capacity.
     pub(super) fn insert(&mut self, id: u64, envelope: Bytes) {
         self.bytes = self.bytes.saturating_add(charge(&envelope));
         if let Some(replaced) = self.envelopes.insert(id, envelope) {
@@ -36,7 +32,6 @@ impl FreshBlobs {
         }
     }
 
-    /// Forgets one that was deleted.
     pub(super) fn remove(&mut self, id: u64) {
         if let Some(envelope) = self.envelopes.remove(&id) {
             self.bytes = self.bytes.saturating_sub(charge(&envelope));

@@ -1,5 +1,5 @@
-//! Files that only look like a store, or were one: opening them ends, says what is wrong, and
-//! changes nothing.
+//! Tests with corrupted store files: opening one must terminate, and a refused file stays
+//! unchanged.
 
 use std::fs;
 use std::path::Path;
@@ -100,7 +100,7 @@ proptest! {
         for reset in [false, true] {
             let before = fs::read(&path).unwrap();
             match SqliteStore::open(&path, settings(), reset) {
-                // Harm that doesn't show, such as a changed Envelope. It must close too.
+                // Some damage is undetectable, such as a changed envelope. Closing must still work.
                 Ok(store) => {
                     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
                     runtime.block_on(store.close()).unwrap();

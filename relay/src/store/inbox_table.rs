@@ -1,11 +1,9 @@
-//! The rows of all inboxes, as the writer sees them.
-//!
-//! Owns: the SQL of `recipients` and `blobs`, the ids given to blobs, and the count and bytes
-//! of all blobs, which change in the transaction of the blobs they count. Never does: commit.
+//! The writer's access to the `recipients` and `blobs` tables. It assigns blob ids, and updates the
+//! stored totals in the same transaction as the blobs. The caller commits.
 //!
 //! Invariants:
 //! - `recipients` has exactly the recipients that have blobs;
-//! - an id is given once: they are reserved in blocks, and a start begins after the last block.
+//! - no id is reused: ids are reserved in blocks, and a restart continues after the last block.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,11 +16,11 @@ use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
 use super::whole::Whole;
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
 
-/// Ids per reservation: one extra row is written for so many blobs, and a restart skips no
-/// more than so many.
+/// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
+/// restart skips the unused rest of the block.
 const ID_BLOCK: u64 = 65_536;
 
-/// One Envelope on its way to the disk.
+/// An envelope that is queued for the next commit.
 pub(super) struct Put {
     pub(super) recipient: NoisePublic,
     pub(super) envelope: Bytes,
@@ -45,11 +43,11 @@ struct Recipient {
     blobs: u64,
 }
 
-/// The inboxes while the store is read. Found by their rows: a million searches by key would take
-/// longer than reading the blobs.
+/// The inboxes while the store is loading, keyed by their row id in `recipients`. Looking up a
+/// million blobs by public key would take longer than reading them.
 type Queues = BTreeMap<i64, (NoisePublic, VecDeque<Waiting>)>;
 
-/// What a commit changes in memory.
+/// The changes to apply to the in-memory state once the transaction has committed.
 pub(super) struct Applied {
     first_id: u64,
     ids_reserved: u64,
@@ -57,7 +55,7 @@ pub(super) struct Applied {
     spool: SpoolChanges,
 }
 
-/// The tables and what the writer knows of them.
+/// The writer's in-memory state for the inbox tables.
 pub(super) struct InboxTable {
     recipients: BTreeMap<NoisePublic, Recipient>,
     next_recipient: i64,
@@ -80,7 +78,7 @@ impl InboxTable {
         let mut recipients = BTreeMap::new();
         for (row, (key, mut waiting)) in queues {
             let blobs = waiting.len() as u64;
-            // A recipient without blobs has no row.
+            // A recipient without blobs, or with two rows, violates the table's invariant.
             if blobs == 0 || recipients.insert(key, Recipient { row, blobs }).is_some() {
                 return Err(StoreOpenError::Damaged);
             }
@@ -134,7 +132,7 @@ impl InboxTable {
         })
     }
 
-    /// The rows of all touched recipients as they will be; `None` where no blob is left.
+    /// Computes the new state of each recipient in `batch`, which is `None` if it has no blob left.
     fn merge(&mut self, batch: &InboxBatch) -> BTreeMap<NoisePublic, Option<Recipient>> {
         let mut touched: BTreeMap<NoisePublic, Option<Recipient>> = BTreeMap::new();
         for put in &batch.puts {
@@ -160,8 +158,8 @@ impl InboxTable {
         touched
     }
 
-    /// The first of `count` ids, and up to where ids are reserved. They count as given even
-    /// if the commit fails.
+    /// Allocates `count` consecutive blob ids, and returns the first id and the end of the reserved
+    /// block. The ids are used up even if the commit fails.
     fn take_ids(
         &mut self,
         transaction: &Transaction<'_>,
@@ -197,7 +195,7 @@ impl InboxTable {
             "INSERT INTO blobs (id, recipient, expires_at, envelope) VALUES (?1, ?2, ?3, ?4)",
         )?;
         for (id, put) in (first_id..).zip(&batch.puts) {
-            // A blob without its recipient would be a damaged store at the next start.
+            // Fail now, because a blob without a recipient row would break the next startup.
             let recipient = recipients.get(&put.recipient).copied().flatten();
             let Recipient { row, .. } = recipient.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
             let inline: &[u8] = match is_spooled && is_large(put) {
@@ -209,7 +207,7 @@ impl InboxTable {
         Ok(changes)
     }
 
-    /// Takes over what a commit has made durable, then answers every put of the batch.
+    /// Updates the in-memory state after a successful commit, and then confirms each put.
     pub(super) fn committed(
         &mut self,
         mut batch: InboxBatch,
@@ -242,8 +240,7 @@ impl InboxTable {
 }
 
 impl InboxBatch {
-    /// Gives back the room of every put and answers it; hands out the deletes, which are
-    /// tried again.
+    /// Releases each put's reserved quota and fails it with `error`. Returns the deletes to retry.
     pub(super) fn failed(self, error: StoreError, shared: &SharedInboxes) -> Vec<Removed> {
         let mut inboxes = shared.lock();
         for put in &self.puts {
@@ -322,7 +319,7 @@ mod tests {
 
     const ALICE: NoisePublic = NoisePublic::from_bytes([1; 32]);
 
-    /// A store with one blob for Alice, and what is loaded of it after `change`.
+    /// Creates a store with one blob, runs the SQL in `change`, and loads the store.
     fn load_after(change: &str) -> Result<InboxTable, StoreOpenError> {
         let folder = tempfile::tempdir().unwrap();
         let (connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();

@@ -1,11 +1,11 @@
-//! All inboxes in memory: ids, sizes and lifetimes of what waits, never the Envelopes.
+//! The in-memory index of all inboxes: the id, size and expiry time of each waiting blob.
 //!
-//! Owns: quotas, arrival order, who is notified on an insert. It mirrors the database and is
-//! changed only after the commit. Pure but for the notifiers it wakes: the clock is an argument.
+//! The index enforces quotas, keeps arrival order and notifies sessions of new blobs. A blob enters
+//! it only after its commit. It does no I/O, and takes the time as an argument.
 //!
 //! Invariants:
-//! - ids of an inbox ascend;
-//! - an inbox that holds nothing, reserves nothing and is watched by nobody has no entry;
+//! - the ids in an inbox are in ascending order;
+//! - an inbox without blobs, reservations or watchers has no entry;
 //! - the totals are the sums over all entries.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -21,12 +21,12 @@ use crate::limits::{InboxUsage, StoreLimits, charged_bytes, is_nearly};
 use crate::mutex::lock;
 use crate::shares::ShareLease;
 
-/// Blobs and bytes of one chunk of [`Inboxes::after`]. The bytes bound what a session holds
-/// while its device doesn't read.
+/// The limits on one batch from [`Inboxes::after`]. The byte limit bounds the memory that a session
+/// holds while its device doesn't read.
 pub(crate) const CHUNK_BLOBS_MAX: usize = 64;
 pub(crate) const CHUNK_BYTES_MAX: usize = 65_536;
 
-/// One blob without its Envelope, 16 bytes.
+/// The index entry of a stored blob. It omits the envelope, and so takes only 16 bytes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(super) struct Waiting {
     pub(super) id: u64,
@@ -34,7 +34,7 @@ pub(super) struct Waiting {
     pub(super) expires_at: Seconds,
 }
 
-/// A blob that has left its inbox and must leave the database.
+/// A blob that was removed from the index, and still has to be deleted from the database.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(super) struct Removed {
     pub(super) recipient: NoisePublic,
@@ -49,14 +49,14 @@ pub(super) struct Found {
     pub(super) envelope: Option<Bytes>,
 }
 
-/// What is stored, in numbers that name nobody.
+/// The statistics of a store. All values are totals, which identify no device.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct Sums {
-    /// Blobs that wait.
+    /// Blobs that are waiting for delivery.
     pub blobs: u64,
-    /// Bytes of their Envelopes.
+    /// The total size of the waiting blobs' envelopes.
     pub bytes: u64,
-    /// Inboxes in which something waits or is about to.
+    /// Inboxes that hold a blob or have a put in progress.
     pub inboxes: u64,
 }
 
@@ -70,8 +70,8 @@ pub struct Capacity {
     pub full_inboxes: u64,
 }
 
-/// Checks that an inbox with `usage` has room for `charge` more bytes, and so has a store that
-/// holds `charged` bytes in `filled` inboxes.
+/// Checks that `charge` more bytes fit into both an inbox with `usage` and the whole store, which
+/// currently holds `charged` bytes in `filled` non-empty inboxes.
 pub(crate) fn check_room(
     limits: &StoreLimits,
     usage: InboxUsage,
@@ -91,16 +91,15 @@ pub(crate) fn check_room(
     Ok(())
 }
 
-/// One device's queue.
 #[derive(Default)]
 struct Inbox {
-    /// Invariant: ids ascend.
+    /// The stored blobs, in ascending order of id.
     waiting: VecDeque<Waiting>,
     bytes: u64,
-    /// Invariant: no blob expires earlier. Lifetimes may have changed since the first arrived,
-    /// so that isn't always the front.
+    /// A lower bound on the expiry times in `waiting`. The oldest blob doesn't always expire first,
+    /// because the configured lifetime may have changed since it arrived.
     first_expiry: Option<Seconds>,
-    /// Puts on their way to the disk count against the quota too.
+    /// Puts that aren't committed yet, which also count against the quota.
     reserved_blobs: u64,
     reserved_bytes: u64,
     notifiers: Vec<Arc<Notify>>,
@@ -150,9 +149,8 @@ impl Inbox {
         self.first_expiry = self.waiting.iter().map(|waiting| waiting.expires_at).min();
     }
 
-    /// Gives memory back once most of a large queue has been drained: what a stranger has
-    /// filled mustn't cost memory for as long as one blob of it stays. Halving keeps the copying
-    /// in proportion to what was drained.
+    /// Shrinks a large queue once it is less than a quarter full, so that one remaining blob can't
+    /// pin the memory of a past flood. Shrinking geometrically keeps the amortized cost constant.
     fn shrink(&mut self) {
         let (blobs, capacity) = (self.waiting.len(), self.waiting.capacity());
         if capacity > CHUNK_BLOBS_MAX && blobs.saturating_mul(4) < capacity {
@@ -161,7 +159,6 @@ impl Inbox {
     }
 }
 
-/// All queues of the relay.
 #[derive(Default)]
 pub(super) struct Inboxes {
     limits: StoreLimits,
@@ -173,11 +170,11 @@ pub(super) struct Inboxes {
     reserved_bytes: u64,
     filled: u64,
     full: u64,
-    /// By blob id, the reserved space that blobs occupy until they leave.
+    /// The space that blobs occupy in senders' reserved shares, by blob id. Removal frees it.
     leases: BTreeMap<u64, ShareLease>,
     /// The bytes that link mailboxes count against the storage limit of the whole relay.
     mailbox_charge: u64,
-    /// The same of wormhole mailboxes.
+    /// The bytes that wormhole mailboxes count against the storage limit of the whole relay.
     wormhole_charge: u64,
 }
 
@@ -189,7 +186,7 @@ impl Inboxes {
         }
     }
 
-    /// Takes room for an Envelope of a mailbox; false if the relay has none.
+    /// Reserves `charge` bytes for a link mailbox. Returns `false` if the relay is full.
     pub(super) fn take_room(&mut self, charge: u64) -> bool {
         let has_room = self.has_room_for(charge);
         if has_room {
@@ -198,7 +195,7 @@ impl Inboxes {
         has_room
     }
 
-    /// The same for a wormhole mailbox or a message of one.
+    /// Reserves `charge` bytes for a wormhole mailbox. Returns `false` if the relay is full.
     pub(super) fn take_wormhole_room(&mut self, charge: u64) -> bool {
         let has_room = self.has_room_for(charge);
         if has_room {
@@ -220,17 +217,16 @@ impl Inboxes {
             .fold(charged_bytes(blobs, bytes), u64::saturating_add)
     }
 
-    /// What the mailboxes hold, after a commit or one that failed.
+    /// Sets the link mailboxes' actual usage, which replaces reservations when a transaction ends.
     pub(super) fn set_mailbox_charge(&mut self, charge: u64) {
         self.mailbox_charge = charge;
     }
 
-    /// The same of wormhole mailboxes.
     pub(super) fn set_wormhole_charge(&mut self, charge: u64) {
         self.wormhole_charge = charge;
     }
 
-    /// Reserves room for one blob. Whoever reserves must [`Self::insert`] or
+    /// Reserves quota for one blob. The caller must then call [`Self::insert`] or
     /// [`Self::release`].
     pub(super) fn reserve(&mut self, recipient: NoisePublic, bytes: u32) -> Result<(), PutRefusal> {
         let (totals, charge) = (
@@ -242,7 +238,7 @@ impl Inboxes {
         Ok(())
     }
 
-    /// As [`Self::reserve`], but a put that has a lease is exempt from the quotas.
+    /// Like [`Self::reserve`], but skips the quotas if the put has space in a reserved share.
     pub(super) fn reserve_in(
         &mut self,
         room: &PutRoom,
@@ -263,14 +259,14 @@ impl Inboxes {
         });
     }
 
-    /// Takes over the lease of an inserted blob, if it has one.
+    /// Moves the share lease, if any, out of `room` and holds it until blob `id` is removed.
     pub(super) fn keep_lease(&mut self, id: u64, room: &mut PutRoom) {
         if let Some(lease) = room.lease.take() {
             self.leases.insert(id, lease);
         }
     }
 
-    /// Gives back the room of a put that failed.
+    /// Releases the quota that was reserved for a put that failed.
     pub(super) fn release(&mut self, recipient: NoisePublic, bytes: u32) {
         self.change(recipient, |inbox| {
             inbox.reserved_blobs = inbox.reserved_blobs.saturating_sub(1);
@@ -278,7 +274,7 @@ impl Inboxes {
         });
     }
 
-    /// Turns a reservation into a waiting blob and notifies.
+    /// Turns a reservation into a stored blob, and wakes the recipient's sessions.
     pub(super) fn insert(&mut self, recipient: NoisePublic, waiting: Waiting, envelope: &Bytes) {
         let is_watched = self.change(recipient, |inbox| {
             inbox.reserved_blobs = inbox.reserved_blobs.saturating_sub(1);
@@ -296,12 +292,12 @@ impl Inboxes {
         }
     }
 
-    /// Fills an inbox with what the database held at start, ids ascending.
+    /// Fills an inbox with the entries loaded at startup, which must be in ascending order of id.
     pub(super) fn restore(&mut self, recipient: NoisePublic, waiting: VecDeque<Waiting>) {
         self.change(recipient, |inbox| inbox.fill(waiting));
     }
 
-    /// Takes a blob out of `recipient`'s inbox; nothing if it isn't there.
+    /// Removes a blob from the inbox of `recipient`. Returns `None` if it isn't in that inbox.
     pub(super) fn remove(&mut self, recipient: NoisePublic, id: u64) -> Option<Removed> {
         self.inboxes.get(&recipient)?;
         let waiting = self.change(recipient, |inbox| {
@@ -322,7 +318,7 @@ impl Inboxes {
         })
     }
 
-    /// Takes the expired blobs of one inbox, so that they don't count.
+    /// Removes and returns one inbox's expired blobs, so that they don't count against its quota.
     pub(super) fn remove_expired_of(
         &mut self,
         recipient: NoisePublic,
@@ -335,7 +331,7 @@ impl Inboxes {
         Vec::new()
     }
 
-    /// Takes expired blobs of whole inboxes until `enough` are taken; all of them if fewer.
+    /// Removes expired blobs one inbox at a time, and stops once it has at least `enough` of them.
     pub(super) fn remove_expired(&mut self, now: Seconds, enough: usize) -> Vec<Removed> {
         let due = self
             .inboxes
@@ -387,7 +383,7 @@ impl Inboxes {
         });
     }
 
-    /// Runs `step` on one inbox and keeps totals and entries right, whatever it does.
+    /// Applies `step` to one inbox, then updates the totals and drops the entry if it is unused.
     fn change<T>(&mut self, recipient: NoisePublic, step: impl FnOnce(&mut Inbox) -> T) -> T {
         let inbox = self.inboxes.entry(recipient).or_default();
         let before = (
@@ -419,7 +415,7 @@ impl Inboxes {
         result
     }
 
-    /// The next chunk of `device`'s inbox after `after`, without what has expired.
+    /// Returns the next batch of unexpired blobs for `device` with ids above `after`.
     pub(super) fn after(&self, device: NoisePublic, after: BlobId, now: Seconds) -> Vec<Found> {
         let Some(inbox) = self.inboxes.get(&device) else {
             return Vec::new();
@@ -447,7 +443,7 @@ impl Inboxes {
         found
     }
 
-    /// Takes as long for a million inboxes as for one: whoever asks holds everybody up.
+    /// Returns the totals. This must take constant time, because the caller holds the shared lock.
     pub(super) fn stats(&self) -> Sums {
         Sums {
             blobs: self.blobs,
@@ -469,7 +465,7 @@ impl Inboxes {
         }
     }
 
-    /// When the first of the inboxes' oldest blobs expires. Looks at every inbox.
+    /// Returns the earliest expiry among the oldest blob of each inbox. This scans all inboxes.
     pub(super) fn first_expiry_ms(&self) -> Option<u64> {
         let fronts = self
             .inboxes
@@ -498,7 +494,7 @@ impl Inbox {
     }
 }
 
-/// The inboxes as endpoints, reaper and writer share them.
+/// A handle to the index, which the endpoints, the expiry task and the writer share.
 #[derive(Clone)]
 pub(super) struct SharedInboxes(Arc<Mutex<Inboxes>>);
 
@@ -507,8 +503,8 @@ impl SharedInboxes {
         Self(Arc::new(Mutex::new(inboxes)))
     }
 
-    /// A thread that panicked under the lock has left totals that may be off by one blob,
-    /// which is no reason to stop delivering.
+    /// Locks the index and ignores poisoning. A panic under the lock may leave the totals off by
+    /// one blob, which is no reason to stop delivering.
     pub(super) fn lock(&self) -> MutexGuard<'_, Inboxes> {
         lock(&self.0)
     }
@@ -523,7 +519,7 @@ impl SharedInboxes {
     }
 }
 
-/// Keeps a notifier in place; dropping it takes the notifier away.
+/// A subscription to new blobs in an inbox. Dropping it unsubscribes.
 pub struct InboxWatch {
     inboxes: SharedInboxes,
     device: NoisePublic,

@@ -1,13 +1,10 @@
-//! The rows of all mailboxes, as the writer sees them.
-//!
-//! Owns: running the rules of [`crate::mailbox`] inside the transaction that makes their changes
-//! durable. Never does: commit, or answer before the commit.
+//! The writer's access to the link mailbox tables. It runs the rules of [`crate::mailbox`] inside
+//! the writer's transaction, and answers requests only after the writer has committed.
 //!
 //! Invariants:
-//! - the index says what the tables will say once the open transaction is committed, and what
-//!   they say when none is open;
-//! - what is deleted is overwritten in the file: envelopes can't be read by the relay, but a
-//!   person who unpairs a device expects them gone.
+//! - the index matches the tables, including the changes of the open transaction;
+//! - deleted data is overwritten in the file. The relay can't decrypt envelopes, but a user who
+//!   unpairs a device expects them to be gone.
 
 use std::collections::VecDeque;
 use std::collections::btree_map::Entry;

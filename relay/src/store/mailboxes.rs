@@ -1,13 +1,11 @@
-//! All mailboxes in memory without their Envelopes, and who watches them.
+//! The shared in-memory index of link mailboxes, and the watches that subscribe to them.
 //!
-//! Owns: what endpoints may know without asking the disk, and the news for watches. It mirrors the
-//! database and is changed only after the commit; [`super::mailbox_table`] holds what the next
-//! commit will say.
+//! Endpoints read this index without touching the disk. It is updated only after a commit;
+//! [`super::mailbox_table`] holds the uncommitted state.
 //!
 //! Invariants:
-//! - a watch is told of everything that is committed after its first frame, the latest state
-//!   for all of it;
-//! - at most `WATCHES_PER_DIRECTION_MAX` watches per direction, and in all what the caller allows.
+//! - a watch is notified of every commit after its first frame, coalesced into the latest state;
+//! - a direction has at most `WATCHES_PER_DIRECTION_MAX` watches, and the caller limits the total.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};

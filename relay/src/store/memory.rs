@@ -1,4 +1,4 @@
-//! A store without a disk, for tests: the same index, the Envelopes in a map.
+//! An in-memory store for tests. It uses the SQLite store's index, and keeps envelopes in a map.
 
 mod mailboxes;
 
@@ -25,7 +25,7 @@ struct Envelopes {
     is_closed: bool,
 }
 
-/// A store that forgets everything with its value, under the same bounds.
+/// An in-memory store with the same quotas as the SQLite store. Dropping it discards its contents.
 pub struct MemoryStore {
     settings: StoreSettings,
     shared: SharedInboxes,
@@ -35,7 +35,7 @@ pub struct MemoryStore {
 }
 
 impl MemoryStore {
-    /// An empty store.
+    /// Creates an empty store.
     pub fn new(settings: StoreSettings) -> Self {
         let shared = SharedInboxes::new(Inboxes::new(settings.limits));
         Self {

@@ -1,11 +1,9 @@
-//! From an older store to this release's, step by step.
+//! Migrates an older store to the current schema. All missing steps run in one transaction at
+//! startup, so a failure leaves the store unchanged.
 //!
-//! Owns: the chain of steps. All that a store lacks run in the one transaction that the start
-//! opens, so a start that fails leaves the store as it was.
-//!
-//! A release that changes the tables adds one step at the end and raises `STORE_VERSION`; one
-//! that can't convert older stores raises `STORE_VERSION_MIN` to its own version and drops the
-//! steps before. The compiler holds the three together.
+//! A release that changes the tables appends a step and raises `STORE_VERSION`. One that can't
+//! convert older stores raises `STORE_VERSION_MIN` to its own version and removes the earlier
+//! steps. The compiler checks that the steps match both constants.
 
 use rusqlite::Transaction;
 

@@ -1,4 +1,4 @@
-//! What a relay's operator decides about access, whether the relay runs or not.
+//! The operator's interface for managing access, which works whether or not the relay is running.
 
 use std::path::Path;
 

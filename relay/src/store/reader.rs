@@ -1,11 +1,10 @@
-//! Reading Envelopes back beside the writer.
+//! A small pool of read-only connections, which load envelopes concurrently with the writer.
 //!
-//! Owns: a few reading connections, opened when first needed. Reads are short and end their
-//! snapshot with the chunk, and they pass a gate that the writer closes for a moment when the
-//! WAL has to start over. Never blocks the writer or a thread of the runtime's core.
+//! Connections are opened on demand and used on blocking threads. Reads are short, and each holds
+//! the [`ReadGate`], which the writer closes briefly to restart the WAL.
 //!
-//! Invariant: once a blob couldn't be read, checks fail until it can be, or is gone. What the
-//! small read of a check finds says nothing about the page that it lies in.
+//! Once a blob has failed to load, health checks fail until it is readable or deleted. A generic
+//! test query would miss the damage, because it doesn't touch the blob's page.
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -26,20 +25,18 @@ use crate::metrics::StoreMetrics;
 use crate::mutex::lock;
 use crate::sql::SqlError;
 
-/// Connections that read at the same time.
 const READERS_MAX: usize = 2;
 
-/// The reading connections.
 #[derive(Clone)]
 pub(super) struct Readers {
     path: PathBuf,
     gate: ReadGate,
-    /// Invariant: never more connections than `READERS_MAX`, idle or lent.
+    /// Limits the connections, whether idle or in use, to `READERS_MAX`.
     turns: Arc<Semaphore>,
     idle: Arc<Mutex<Vec<Connection>>>,
     /// Whether the last read failed, so that a bad disk is logged once and not per session.
     is_failing: Arc<AtomicBool>,
-    /// The blob that couldn't be read last, or the start of all ids.
+    /// The id of the blob that most recently failed to load, or [`BlobId::START`] if there is none.
     unreadable: Arc<AtomicU64>,
     metrics: Arc<StoreMetrics>,
 }
@@ -58,9 +55,9 @@ impl Readers {
         }
     }
 
-    /// Adds the Envelopes that are no longer in memory. A blob that was deleted in the
-    /// meantime is left out, and the chunk ends before one that can't be read. An error if that
-    /// is the first.
+    /// Loads the envelopes of `found` that aren't cached, skipping blobs that were deleted since.
+    /// The batch stops before an unreadable blob; if that blob is the first, this returns its
+    /// error.
     pub(super) async fn fill(&self, found: Vec<Found>) -> Result<Chunk, StoreError> {
         let spool = SpoolFolder::beside(&self.path);
         let filled = self
@@ -89,7 +86,7 @@ impl Readers {
         Ok(chunk)
     }
 
-    /// The Envelopes of a mailbox's direction in a range of sequences, ascending.
+    /// Reads the envelopes in a range of sequence numbers, from one direction of a link mailbox.
     pub(super) async fn envelopes(
         &self,
         slots: (u64, Direction),
@@ -104,7 +101,7 @@ impl Readers {
         read
     }
 
-    /// Reads something small, and what couldn't be read last.
+    /// Runs a health check: a small test query, and a retry of the blob that last failed to load.
     pub(super) async fn check(&self) -> Result<(), StoreError> {
         let unreadable = self.unreadable.load(Ordering::Relaxed);
         let spool = SpoolFolder::beside(&self.path);
@@ -120,7 +117,7 @@ impl Readers {
         checked
     }
 
-    /// Unless another one has come to be unreadable meanwhile.
+    /// Clears the record of an unreadable blob, unless a different blob has failed since.
     fn forgive(&self, unreadable: u64) {
         let (start, order) = (BlobId::START.as_u64(), Ordering::Relaxed);
         let _ = self
@@ -174,14 +171,14 @@ impl Readers {
         }
     }
 
-    /// Closes what is idle; reads in progress finish and close theirs.
+    /// Closes the idle connections. Those in use are closed when their reads finish.
     pub(super) fn close(&self) {
         self.turns.close();
         lock(&self.idle).clear();
     }
 }
 
-/// What could be read, if anything was looked at, and what couldn't.
+/// Loads envelopes until one fails. Returns the batch so far, if any, and the failure, if any.
 fn fill(
     connection: &Connection,
     spool: &SpoolFolder,
@@ -225,7 +222,7 @@ mod tests {
         assert!(!is_failing());
     }
 
-    /// Three blobs, and the place in the file where the second one's Envelope goes on.
+    /// Creates three blobs, and returns the file offset of an overflow page of the second.
     fn store_of_three(path: &std::path::Path) -> usize {
         let (connection, _lock) = schema::open(path, false).unwrap();
         connection
@@ -273,7 +270,7 @@ mod tests {
         readers.fill(found(3..=3)).await.unwrap();
         assert_eq!(readers.check().await, Err(StoreError::Damaged));
         assert!(readers.is_failing.load(Ordering::Relaxed));
-        // Readers keep pages that they have read.
+        // Drop the connections, because they have cached the damaged page.
         readers.idle.lock().unwrap().clear();
         std::fs::write(&path, sound).unwrap();
         assert_eq!(readers.check().await, Ok(()));

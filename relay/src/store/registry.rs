@@ -1,4 +1,4 @@
-//! The registered keys in memory, as of one generation of the store's access tables.
+//! An in-memory snapshot of the access tables: the registered keys, their tokens and their quotas.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use sealpost_protocol::key::NoisePublic;
 use crate::limits::{GUEST_BYTES_MAX, InboxUsage, KEEPING_UP_BYTES_MAX};
 use crate::shares::Allowance;
 
-/// See the module. The default is that of an open relay, before the store is read.
+/// A snapshot of the access tables. The default describes an open relay without registrations.
 #[derive(Default)]
 pub(crate) struct Registry {
     pub(crate) is_private: bool,
@@ -17,9 +17,9 @@ pub(crate) struct Registry {
     /// The valid tokens, so that an unknown one is rejected without a trip to the store.
     pub(crate) access_tokens: BTreeSet<TokenHash>,
     pub(crate) member_tokens: BTreeSet<TokenHash>,
-    /// The hash of each access token by its row, whose number is reused after a revocation.
+    /// The hash of each access token, by row id. Row ids may be reused after a token is revoked.
     pub(crate) token_hashes: BTreeMap<i64, TokenHash>,
-    /// The tokens that each key counts against. A key without any is a guest.
+    /// The row ids of the access tokens that each key counts against. A guest's list is empty.
     keys: BTreeMap<NoisePublic, Vec<i64>>,
     tokens: BTreeMap<i64, Token>,
 }
@@ -52,7 +52,7 @@ impl Registry {
         token.keys.push(key);
     }
 
-    /// Whether the relay keeps no inbox for `key`.
+    /// Returns whether `key` is denied an inbox, because it isn't registered on a private relay.
     pub(crate) fn excludes(&self, key: &NoisePublic) -> bool {
         self.is_private && !self.keys.contains_key(key)
     }
@@ -65,13 +65,13 @@ impl Registry {
         self.keys.get(key).is_some_and(|tokens| !tokens.is_empty())
     }
 
-    /// The access tokens that `key` is a member under.
+    /// Returns the access tokens under which `key` is registered as a member.
     pub(crate) fn tokens_of(&self, key: &NoisePublic) -> impl Iterator<Item = TokenHash> {
         let ids = self.keys.get(key).into_iter().flatten();
         ids.filter_map(|id| self.token_hashes.get(id).copied())
     }
 
-    /// Which new shares `inbox` may get, and the rejection if it gets none.
+    /// Returns whether `inbox` may reserve new shares, and the rejection to send if it gets none.
     pub(crate) fn share_allowance(
         &self,
         inbox: &NoisePublic,
@@ -84,8 +84,8 @@ impl Registry {
         }
     }
 
-    /// The keys whose usage [`Self::check_quota`] may ask for, while the store holds at most
-    /// `stored` bytes.
+    /// Returns the inboxes whose usage [`Self::check_quota`] may need for a push to `key`, so that
+    /// the caller can load them first. `stored` is an upper bound on the bytes in the store.
     pub(crate) fn quota_keys(
         &self,
         key: &NoisePublic,
@@ -120,10 +120,11 @@ impl Registry {
         let stored = stored();
         let has_room = |token: &Token| {
             let used = || token.keys.iter().map(|key| usage(*key).bytes).sum();
-            // While the whole store is far below the quota, no inbox has to be looked at.
+            // Skip summing the token's inboxes if even the whole store is far below its quota.
             fits(stored, token.bytes_max / 2) || fits(used(), token.bytes_max)
         };
-        // Otherwise a flood at absent devices would also cut off those that are connected.
+        // Exempt a connected device with a short backlog, so that a flood of pushes to offline
+        // devices under the same token can't block its messages.
         let keeps_up = || {
             let usage = usage(key);
             usage.is_watched && fits(usage.bytes, KEEPING_UP_BYTES_MAX)

@@ -1,25 +1,23 @@
-//! The database file: its layout, its version, and who may open it.
-//!
-//! Creates, recognises and refuses store files. The tables:
+//! Creates, validates and opens the database file. Its tables are:
 //!
 //! - `meta`: one row with the store's version, the ids given out so far, and the count and bytes of
 //!   all blobs;
 //! - `recipients`: one row per inbox that holds blobs;
 //! - `blobs`: one row per blob, in arrival order, without a secondary index;
-//! - `spooled`: where the envelopes are that lie outside the database; see `spool`;
-//! - `mailboxes`, `directions`, `envelopes`: the mailboxes of links, with the last sequence of
-//!   each direction and what is stored in it. The hash beside an Envelope spares reading all of
-//!   them at a start;
+//! - `spooled`: the locations of envelopes stored outside the database; see `spool`;
+//! - `mailboxes`, `directions`, `envelopes`: the mailboxes of links, with the last sequence of each
+//!   direction and what is stored in it. Each envelope's hash is stored too, so that startup
+//!   needn't read the envelopes;
 //! - `wormhole_…` and `mailbox_message_acks`: nameplates and mailboxes of the wormhole endpoint,
 //!   and records of their use where an operator wants them;
 //! - `access…`, `registrations`, `devices`: see `access_table`.
 //!
-//! A later endpoint adds tables of its own here and a step to `migration`.
+//! A new endpoint adds tables of its own here and a step to `migration`.
 //!
 //! Invariants:
 //! - a file of a newer version is left byte for byte as it is;
 //! - a damaged or foreign file is never deleted or changed;
-//! - one relay has the store open, held by a lock of the operating system. Beside it, only an
+//! - a file lock ensures that only one relay has the store open. Apart from that relay, only an
 //!   `Operator` writes, and only to the access tables.
 
 use std::fs::{File, TryLockError};
@@ -38,16 +36,16 @@ use crate::sql::SqlError;
 /// The Relay Store Version that this release reads and writes.
 pub(super) const STORE_VERSION: u32 = 6;
 
-/// The oldest version that can be migrated. Below it, only a reset helps.
+/// The oldest version that can be migrated. An older store can only be reset.
 pub(super) const STORE_VERSION_MIN: u32 = 1;
 
-/// Marks the file as ours in the header of the database: "SPRS".
+/// SQLite's `application_id` for a relay store, which is "SPRS" in ASCII.
 pub(super) const APPLICATION_ID: u32 = 0x5350_5253;
 
 /// The version that [`SCHEMA`] makes.
 const STORE_VERSION_OF_SCHEMA: u32 = 1;
 
-/// The tables of version 1. A new store takes the same steps from there as an old one.
+/// The tables of version 1. A new store starts with these, and then runs every migration.
 const SCHEMA: &str = "
 CREATE TABLE meta (
     one INTEGER PRIMARY KEY CHECK (one = 1),
@@ -72,13 +70,13 @@ CREATE TABLE blobs (
 /// Why a store can't be opened. Its file is unchanged.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum StoreOpenError {
-    /// The folder or the file can't be made or written.
+    /// The folder or the file can't be created or written.
     #[error("the data folder can't be written ({0})")]
     NotWritable(io::ErrorKind),
-    /// Another process has it open.
+    /// Another process has the store open.
     #[error("another relay uses this data folder")]
     InUse,
-    /// A later release has written it.
+    /// The store was written by a newer release.
     #[error("the store has version {found}, and this release reads up to version {supported}")]
     Newer {
         /// The version of the file.
@@ -86,7 +84,7 @@ pub enum StoreOpenError {
         /// The version of this release.
         supported: u32,
     },
-    /// An early release has written it, and it can't be migrated.
+    /// The store was written by a release that is too old to migrate from.
     #[error("the store has version {found}, which is too old for version {supported}")]
     Outdated {
         /// The version of the file.
@@ -94,16 +92,16 @@ pub enum StoreOpenError {
         /// The version of this release.
         supported: u32,
     },
-    /// A file of another program.
+    /// The file belongs to another program.
     #[error("the file is not a relay store")]
     Foreign,
-    /// A store that contradicts itself.
+    /// The store is corrupt or inconsistent.
     #[error("the store is damaged")]
     Damaged,
-    /// The system gives no thread to write with.
+    /// The writer thread couldn't be spawned.
     #[error("the store's thread can't be started ({0})")]
     Thread(io::ErrorKind),
-    /// This program has failed while it opened the store.
+    /// A thread panicked while opening the store.
     #[error("an internal error occurred while opening the store")]
     Panicked,
     /// Anything else that SQLite reports, with its extended code.
@@ -139,11 +137,11 @@ impl From<SqlError> for StoreOpenError {
     }
 }
 
-/// Holds the store for this process; the lock ends with the process, however that ends.
+/// An exclusive file lock on the store. The OS releases it even if the process crashes.
 #[derive(Debug)]
 pub(crate) struct StoreLock(#[expect(dead_code, reason = "held, not used")] File);
 
-/// Opens the store for writing, making it if there is none.
+/// Locks the store and opens it for writing, creating or migrating it if necessary.
 pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), StoreOpenError> {
     let not_writable = |error: io::Error| StoreOpenError::NotWritable(error.kind());
     create_private_folder(folder_of(path)).map_err(not_writable)?;
@@ -173,9 +171,9 @@ pub(super) fn open(path: &Path, reset: bool) -> Result<(Connection, StoreLock), 
     Ok((connection, lock))
 }
 
-/// Opens the store of a relay that isn't running, and keeps one from starting.
+/// Opens the store while no relay is running. The returned lock prevents a relay from starting.
 pub(crate) fn open_exclusively(path: &Path) -> Result<(Connection, StoreLock), StoreOpenError> {
-    // A restored store has no lock file. SQLite does the same for its own side files.
+    // A restored store has no lock file. Give it the database's owner, as SQLite does for its WAL.
     let _ = create_with_owner_of(&beside(path, ".lock"), path);
     let (connection, lock) = open(path, false)?;
     enable_checkpoint_on_close(&connection)?;
@@ -192,15 +190,15 @@ pub(super) fn check_version(found: u32) -> Result<(), StoreOpenError> {
     }
 }
 
-/// Opens the store for writing, whether its relay runs or not. Without one, it makes or migrates
-/// the store first.
+/// Opens the store for writing, even while a relay is running. A missing or outdated store is first
+/// created or migrated, which fails if a relay holds the lock.
 pub(super) fn open_shared(path: &Path) -> Result<Connection, StoreOpenError> {
     let is_current = || -> rusqlite::Result<bool> {
         let reader = open_reader(path)?;
         let id: u32 = reader.query_row("PRAGMA application_id", [], |row| row.get(0))?;
         Ok(id == APPLICATION_ID && recorded_version(&reader)? == Some(STORE_VERSION))
     };
-    // Taking the lock without need could keep a relay from starting.
+    // Take the lock only if necessary, because holding it could make a relay's startup fail.
     if is_current() != Ok(true) {
         open_exclusively(path)?;
     }
@@ -210,7 +208,7 @@ pub(super) fn open_shared(path: &Path) -> Result<Connection, StoreOpenError> {
     Ok(connection)
 }
 
-/// Opens the store for reading beside the writer.
+/// Opens a read-only connection, which can be used concurrently with the writer.
 pub(super) fn open_reader(path: &Path) -> rusqlite::Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(path, flags)?;
@@ -219,13 +217,12 @@ pub(super) fn open_reader(path: &Path) -> rusqlite::Result<Connection> {
     Ok(connection)
 }
 
-/// Other processes may look into the database for a moment, such as a backup.
+/// How long to wait for a database lock that another process, such as a backup, holds briefly.
 pub(super) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Page cache of a reader, negative because SQLite counts KiB that way.
+/// The page cache size of a reader. SQLite interprets a negative value as KiB.
 const READER_CACHE_KIB: i64 = -256;
 
-/// The write-ahead log of the store of `path`.
 pub(super) fn wal_path(path: &Path) -> PathBuf {
     beside(path, "-wal")
 }
@@ -239,7 +236,7 @@ fn take_lock(path: &Path) -> Result<StoreLock, StoreOpenError> {
     }
 }
 
-/// What the first 100 bytes of the file say, read without SQLite so that nothing is written.
+/// The file's type according to its header, which is read without SQLite to avoid any write.
 enum Header {
     Empty,
     Foreign,
@@ -262,7 +259,7 @@ fn read_header(path: &Path) -> io::Result<Header> {
         number_at(68),
     ) {
         (true, Some(version), Some(APPLICATION_ID)) => Ok(Header::Store { version }),
-        // A crash between making the file and its tables leaves both numbers at nought.
+        // A crash before the tables were created leaves the version and the application id at 0.
         (true, Some(0), Some(0)) => Ok(Header::Store { version: 0 }),
         _ => Ok(Header::Foreign),
     }
@@ -271,12 +268,12 @@ fn read_header(path: &Path) -> io::Result<Header> {
 fn connect(path: &Path) -> rusqlite::Result<Connection> {
     let connection = Connection::open(path)?;
     connection.busy_timeout(BUSY_TIMEOUT)?;
-    // Closing must not move pages of a newer or damaged store from its WAL into its file.
+    // Disable the checkpoint on close, which would modify a store that proves newer or damaged.
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     Ok(connection)
 }
 
-/// The version as the newest commit has it; none if there are no tables.
+/// Returns the store's version as of the latest commit, or `None` if it has no tables.
 pub(super) fn recorded_version(connection: &Connection) -> rusqlite::Result<Option<u32>> {
     let tables: u32 =
         connection.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
@@ -288,8 +285,8 @@ pub(super) fn recorded_version(connection: &Connection) -> rusqlite::Result<Opti
         .map(Some)
 }
 
-/// Whether there is a table of blobs, of this release or of those that recorded no version.
-/// Many programs leave both numbers of their files at nought.
+/// Returns whether any table has the columns of a blob table. This distinguishes an unversioned
+/// relay store from other programs' databases, which often have version and application id 0 too.
 fn holds_blobs(connection: &Connection) -> rusqlite::Result<bool> {
     connection.query_row(
         "SELECT EXISTS (SELECT 1 FROM sqlite_schema AS one WHERE one.type = 'table' AND 3 =
@@ -300,9 +297,9 @@ fn holds_blobs(connection: &Connection) -> rusqlite::Result<bool> {
     )
 }
 
-/// Settings that were measured to be the best ones for this load; see the benchmark.
+/// Applies the SQLite settings that performed best in the benchmarks, and migrates the schema.
 fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
-    // The first two take effect only before the first table exists.
+    // `page_size` and `auto_vacuum` take effect only before the first table exists.
     connection.pragma_update(None, "page_size", PAGE_BYTES)?;
     connection.pragma_update(None, "auto_vacuum", "INCREMENTAL")?;
     let mode: String = connection.query_row("PRAGMA journal_mode = WAL", [], |row| row.get(0))?;
@@ -310,7 +307,7 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
         return Err(StoreOpenError::NotWritable(io::ErrorKind::Unsupported));
     }
     make_durable(&connection)?;
-    // `wal` does it, between two commits.
+    // The `wal` module runs checkpoints between commits instead.
     connection.pragma_update(None, "wal_autocheckpoint", 0)?;
     connection.pragma_update(None, "journal_size_limit", WAL_BYTES_KEPT)?;
     connection.pragma_update(None, "temp_store", "MEMORY")?;
@@ -323,12 +320,12 @@ fn prepare(mut connection: Connection) -> Result<Connection, StoreOpenError> {
 
 fn make_durable(connection: &Connection) -> rusqlite::Result<()> {
     connection.pragma_update(None, "synchronous", "FULL")?;
-    // Where a sync doesn't reach the disk otherwise, which is on macOS.
+    // On macOS, only `F_FULLFSYNC` flushes the disk's own write cache.
     connection.pragma_update(None, "fullfsync", true)?;
     connection.pragma_update(None, "checkpoint_fullfsync", true)
 }
 
-/// Says that the store has turned out to be sound, and may be tidied when it is closed.
+/// Re-enables the checkpoint on close. Call this only after the store has been validated.
 pub(super) fn enable_checkpoint_on_close(connection: &Connection) -> rusqlite::Result<()> {
     connection
         .set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, false)
@@ -341,7 +338,7 @@ pub(super) const PAGE_BYTES: u32 = 4_096;
 /// Bytes of the write-ahead log that stay on disk after a checkpoint.
 const WAL_BYTES_KEPT: i64 = 8 * 1_024 * 1_024;
 
-/// Page cache of the writer, negative because SQLite counts KiB that way.
+/// The page cache size of the writer. SQLite interprets a negative value as KiB.
 const WRITER_CACHE_KIB: i64 = -2_048;
 
 fn migrate(transaction: &Transaction<'_>) -> Result<(), StoreOpenError> {
@@ -364,7 +361,7 @@ fn migrate(transaction: &Transaction<'_>) -> Result<(), StoreOpenError> {
     }
 }
 
-/// Makes a store as the first release with versions made it.
+/// Creates a store with the version 1 schema, for migration tests.
 #[cfg(test)]
 pub(super) fn make_version_one(path: &Path) -> Connection {
     let connection = Connection::open(path).unwrap();

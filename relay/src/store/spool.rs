@@ -1,4 +1,4 @@
-//! Large envelopes in append-only segment files beside the database.
+//! The spool, which stores large envelopes in append-only segment files next to the database.
 //!
 //! SQLite writes every byte twice, to the WAL and then to the database. When a batch has many bytes
 //! in large envelopes, appending them to a segment and syncing it is faster, although the commit
@@ -23,29 +23,28 @@ use super::whole::Whole;
 use super::{StoreError, StoreOpenError};
 use crate::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
 
-/// The smallest envelope that is spooled.
+/// The minimum size at which an envelope may go into a segment file instead of the database.
 pub(super) const ENVELOPE_BYTES_MIN: u32 = 2_048;
 
-/// The bytes of such envelopes in one batch from which the second sync pays off.
+/// A batch is spooled only if its large envelopes total this many bytes, to justify the extra sync.
 const BATCH_BYTES_MIN: usize = 96 * 1_024;
 
 /// The size at which a new segment begins.
 const SEGMENT_BYTES: u64 = 16 << 20;
 
-/// How many more deleted than live bytes the segments of a busy store may hold.
+/// A busy store compacts its segments once deleted bytes exceed live bytes by this much.
 const WASTE_BYTES_MAX: u64 = 64 << 20;
 
-/// Envelopes that one step of compaction moves, so that a put never waits for long.
+/// The limit on envelopes moved in one compaction step, so that a put never waits for long.
 pub(super) const COMPACTED_AT_ONCE: usize = 16;
 
-/// What such a step adds to the WAL at most, roughly.
+/// An estimate of the most that one compaction step adds to the WAL.
 pub(super) const COMPACTION_WAL_BYTES: u64 = COMPACTED_AT_ONCE as u64 * 72 * 1_024;
 
-/// The folder of a store's segments. `inbox.db*` matches it, like the WAL.
+/// The folder of segment files. It is named so that the glob `inbox.db*` includes it, like the WAL.
 #[derive(Clone)]
 pub(crate) struct SpoolFolder(PathBuf);
 
-/// Where an envelope is.
 #[derive(Clone, Copy, Eq, PartialEq)]
 struct Location {
     segment: u64,
@@ -54,7 +53,7 @@ struct Location {
 }
 
 impl Location {
-    /// Reads the columns after the first.
+    /// Reads the location from columns 1 to 3. Returns `None` if the blob isn't spooled.
     fn of(row: &Row<'_>) -> rusqlite::Result<Option<Self>> {
         let Some(Whole(segment)) = row.get(1)? else {
             return Ok(None);
@@ -79,7 +78,7 @@ impl SpoolFolder {
         files.map(|file| file.len()).sum()
     }
 
-    /// The envelope of a blob, wherever it is; `None` if the blob is gone.
+    /// Reads a blob's envelope from its row or segment. Returns `None` if the blob was deleted.
     pub(crate) fn envelope(
         &self,
         connection: &Connection,
@@ -96,7 +95,7 @@ impl SpoolFolder {
         let found = match find()? {
             Some((_, Some(location))) => match self.read(location) {
                 Ok(envelope) => return Ok(Some(envelope.into())),
-                // The writer may have deleted or moved it since.
+                // Query again, because the writer may have deleted or moved the envelope meanwhile.
                 Err(_) => find()?,
             },
             found => found,
@@ -110,7 +109,7 @@ impl SpoolFolder {
     fn read(&self, location: Location) -> io::Result<Vec<u8>> {
         let mut file = File::open(self.path(location.segment))?;
         file.seek(SeekFrom::Start(location.position))?;
-        // Grows with what is there, because a damaged row may claim any length.
+        // Cap the initial allocation, because a corrupt row may claim any length.
         let mut envelope = Vec::with_capacity(ENVELOPE_BYTES_MAX.min(location.bytes as usize));
         match file
             .take(location.bytes.into())
@@ -150,7 +149,7 @@ struct Segment {
     /// The bytes that committed rows refer to.
     live_bytes: u64,
     last_id: u64,
-    /// Compaction couldn't read it, and must go on with the others.
+    /// Whether compaction failed to read this segment, and so skips it from now on.
     is_unreadable: bool,
 }
 
@@ -175,7 +174,7 @@ impl SpoolChanges {
     }
 }
 
-/// The segments, as the writer knows them.
+/// The writer's in-memory state for the segment files.
 pub(super) struct Spool {
     folder: SpoolFolder,
     segments: BTreeMap<u64, Segment>,
@@ -184,14 +183,15 @@ pub(super) struct Spool {
 }
 
 impl Spool {
-    /// Checks the segments against the database.
+    /// Loads the segments, and fails if one that the database refers to is missing or truncated.
     pub(super) fn load(
         connection: &Connection,
         folder: SpoolFolder,
     ) -> Result<Self, StoreOpenError> {
-        // The last run may have died before it synced the folder's name. An empty one is made anew.
+        // Remove the folder if it is empty, so that it is created and synced again when needed. The
+        // previous run may have crashed before it synced the folder's directory entry.
         let _ = fs::remove_dir(&folder.0);
-        // Those that no row refers to are deleted after the next commit.
+        // Segments that no row refers to keep zero live bytes, so the next commit deletes them.
         let mut segments = BTreeMap::from_iter(folder.list().map(|one| (one, Segment::default())));
         let mut statement = connection.prepare(
             "SELECT segment, sum(bytes), max(position + bytes), max(id) FROM spooled
@@ -223,8 +223,8 @@ impl Spool {
         self.segments.is_empty()
     }
 
-    /// Spools `envelopes`, whose ids ascend, and returns whether it did. They belong in the
-    /// database if they are too few, or if the segment can't be written.
+    /// Spools `envelopes`, which must be in id order. Returns `false` if their total size is too
+    /// small or the segment can't be written; the caller then stores them in the database.
     pub(super) fn add(
         &mut self,
         transaction: &Connection,
@@ -248,8 +248,8 @@ impl Spool {
         Ok(true)
     }
 
-    /// Returns the segment and the position of the first envelope. After a failure, nothing more
-    /// is appended to that segment.
+    /// Appends `envelopes` to the open segment and syncs it. Returns the segment's number and the
+    /// offset of the first envelope. After a failure, nothing more is appended to that segment.
     fn append(&mut self, envelopes: &[(u64, &Bytes)]) -> io::Result<(u64, u64)> {
         let (number, mut file) = match self.open.take() {
             Some(open) => open,
@@ -261,14 +261,14 @@ impl Spool {
         let segment = self.segments.entry(number).or_default();
         let position = segment.bytes;
         if let Err(error) = write_durably(&mut file, envelopes) {
-            // The database needs that space for them now.
+            // Undo the partial write, because the database now needs that space for the envelopes.
             let _ = file.set_len(position);
             return Err(error);
         }
         for (id, envelope) in envelopes {
             (segment.last_id, segment.bytes) = (*id, segment.bytes + envelope.len() as u64);
         }
-        // Connected devices are served from memory, and absent ones come much later.
+        // Drop the cached pages: connected devices are served from memory, others read much later.
         #[cfg(target_os = "linux")]
         let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
         self.open = (segment.bytes < SEGMENT_BYTES).then_some((number, file));
@@ -283,12 +283,12 @@ impl Spool {
         }
         for (number, _) in self.segments.extract_if(.., |_, one| one.live_bytes == 0) {
             self.open.take_if(|(open, _)| *open == number);
-            // What can't be deleted now is found again at the next start.
+            // If this fails, the file is found again at the next start.
             let _ = fs::remove_file(self.folder.path(number));
         }
     }
 
-    /// The segment that is worth compacting now, if any.
+    /// Returns the segment with the lowest proportion of live bytes, if compaction is due.
     pub(super) fn sparse_segment(&self, is_idle: bool) -> Option<u64> {
         let sum = |of: fn(&Segment) -> u64| self.segments.values().map(of).sum::<u64>();
         let (bytes, live_bytes) = (sum(|one| one.bytes), sum(|one| one.live_bytes));
@@ -302,7 +302,7 @@ impl Spool {
         is_due.then_some(*number)
     }
 
-    /// Whether moving everything into the database takes only a moment.
+    /// Returns whether the live data is small enough to be moved into the database quickly.
     pub(super) fn is_small(&self) -> bool {
         let live_bytes = self.segments.values().map(|one| one.live_bytes);
         live_bytes.sum::<u64>() <= SEGMENT_BYTES

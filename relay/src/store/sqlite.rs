@@ -1,7 +1,5 @@
-//! The store of a relay on one machine: SQLite behind one writer thread.
-//!
-//! Owns: putting together the file, the index in memory, the writer and the readers. What
-//! each of them guarantees is said in its own module.
+//! The store of a single relay: SQLite behind one writer thread. This module connects the database
+//! file, the in-memory index, the writer and the readers, each of which has its own module.
 
 mod mailbox_commands;
 mod wormhole_commands;
@@ -38,12 +36,11 @@ use crate::limits::InboxUsage;
 use crate::metrics::StoreMetrics;
 use crate::mutex::lock;
 
-/// Expired blobs that are taken out in one step, so that nobody waits for the lock or the
-/// writer for long.
+/// The batch size for removing expired blobs, so that the lock and the writer aren't held for long.
 const EXPIRED_AT_ONCE: usize = 4_096;
 
-/// The store in one file. Close it before it is dropped, or what is queued may be lost; what
-/// was answered is not.
+/// A store in an SQLite database. Close it before dropping it, or queued writes may be lost. Writes
+/// that were already confirmed are durable either way.
 pub struct SqliteStore {
     settings: StoreSettings,
     shared: SharedInboxes,
@@ -58,13 +55,12 @@ pub struct SqliteStore {
 }
 
 impl SqliteStore {
-    /// Opens the store of `path`, making it if there is none, and reads what waits in it.
-    /// `reset` drops everything in a store that is too old to be migrated, and has no effect on
-    /// any other.
+    /// Opens or creates the store at `path`, and loads its index into memory. If `reset` is set, a
+    /// store that is too old to be migrated is emptied; other stores are unaffected.
     ///
     /// # Errors
     ///
-    /// Tells why it isn't opened; a file that was there is unchanged then.
+    /// Fails if the file is locked, unwritable, damaged or incompatible. It is then left unchanged.
     pub fn open(path: &Path, settings: StoreSettings, reset: bool) -> Result<Self, StoreOpenError> {
         let (mut connection, lock) = schema::open(path, reset)?;
         let mut inboxes = Inboxes::new(settings.limits);
@@ -104,7 +100,7 @@ impl SqliteStore {
         let thread = thread::Builder::new()
             .name("relay-writer".to_owned())
             .spawn(move || {
-                // Dropped by a panic too.
+                // This guard cancels `ended` when the thread exits, even if it panics.
                 let _end = end;
                 writer.run();
             })
@@ -124,12 +120,11 @@ impl SqliteStore {
         })
     }
 
-    /// What was counted so far, and will be.
     pub(crate) fn metrics(&self) -> Arc<StoreMetrics> {
         Arc::clone(&self.metrics)
     }
 
-    /// Is cancelled when the writer has ended, however that came.
+    /// Returns a token that is cancelled when the writer thread exits or panics.
     pub(crate) fn ended(&self) -> CancellationToken {
         self.ended.clone()
     }
@@ -141,12 +136,12 @@ impl SqliteStore {
     ) -> Result<T, StoreError> {
         let (reply, result) = oneshot::channel();
         let job = Box::new(move |connection: &Connection| drop(reply.send(job(connection))));
-        // A job that is dropped closes its channel.
+        // If the writer has stopped, the job is dropped, and awaiting `result` fails below.
         drop(self.commands.send(Command::Run(job)));
         result.await.map_err(|_| StoreError::Closed)
     }
 
-    /// A store whose thread has ended, however that came, reads and never writes again.
+    /// Returns whether the writer thread is running. Without it, reads work but all writes fail.
     fn has_writer(&self) -> bool {
         let thread = lock(&self.thread);
         thread.as_ref().is_some_and(|thread| !thread.is_finished())
@@ -157,7 +152,7 @@ impl SqliteStore {
         self.queue_removal(expired);
     }
 
-    /// Hands a write to the writer thread. If that is gone, the write is answered here.
+    /// Queues a write for the writer thread, or fails it with `Closed` if that thread has exited.
     fn queue(&self, write: Write) {
         if let Err(returned) = self.commands.send(Command::Write(write)) {
             reply_closed(returned.0);
@@ -166,7 +161,7 @@ impl SqliteStore {
 
     fn queue_removal(&self, removed: Vec<Removed>) {
         if !removed.is_empty() {
-            // A closed writer leaves the rows, and the next start finds them again.
+            // If the writer has stopped, the rows stay on disk and are loaded at the next start.
             let _ = self.commands.send(Command::Write(Write::Remove(removed)));
         }
     }
@@ -364,7 +359,7 @@ mod tests {
         }
     }
 
-    /// What the rows of `recipients` say: key, blobs, bytes.
+    /// Returns the key, blob count and total size of each row in `recipients`.
     fn recipient_rows(path: &Path) -> Vec<([u8; 32], u64, u64)> {
         let connection = Connection::open(path).unwrap();
         let mut statement = connection
@@ -491,7 +486,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(24))]
 
-        /// Any history leaves what a plain list has, in memory and on disk.
+        /// After any sequence of operations, memory and disk agree with a simple list model.
         #[test]
         fn histories_agree_with_a_plain_list(steps in steps()) {
             let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();

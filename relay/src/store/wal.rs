@@ -1,15 +1,13 @@
-//! The write-ahead log: how long it is, and when it moves into the file.
+//! Checkpoints the write-ahead log (WAL) and limits its size.
 //!
-//! Owns: every checkpoint, and the bounds of the WAL. SQLite would move it inside a commit,
-//! before anybody is answered; here it moves between two commits. Never does: wait long for a
-//! reader, or keep a relay in silence busy.
+//! SQLite's automatic checkpoint would run inside a commit and delay its answers, so the writer
+//! checkpoints between commits instead. A checkpoint never waits long for a reader.
 //!
 //! Invariants:
-//! - readers of this process can't keep the WAL from starting over: they finish what they
-//!   read, which is short, and wait until it has;
-//! - another program that keeps a read transaction open can, and then the WAL ends at
-//!   [`WAL_BYTES_MAX`]: pushes are refused until that program lets go. What nobody waits for,
-//!   such as giving space back, stops at [`WAL_BYTES_PRESSING`] already.
+//! - this process's readers can't prevent a WAL restart: they finish their short reads, and wait;
+//! - another process can, by keeping a read transaction open. Background work such as vacuuming
+//!   then stops at [`WAL_BYTES_RESTART`], and pushes are refused from [`WAL_BYTES_MAX`] until that
+//!   transaction ends.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -19,31 +17,30 @@ use rusqlite::Connection;
 
 use super::schema::{BUSY_TIMEOUT, PAGE_BYTES};
 
-/// The WAL is moved when it is this long, as far as readers let it.
+/// The WAL size that triggers a passive checkpoint, which doesn't wait for readers.
 const WAL_BYTES_DUE: u64 = 4 * 1_024 * 1_024;
 
-/// The WAL starts over at this length, and readers of this process wait for that. With one
-/// more batch it stays within 32 MiB.
+/// The WAL size that forces a restart, during which this process's readers wait. Even with one more
+/// batch on top, the WAL stays within 32 MiB.
 const WAL_BYTES_PRESSING: u64 = 12 * 1_024 * 1_024;
 
-/// The length from which puts are refused, because another program keeps the WAL from
-/// starting over. A backup of a store of gigabytes must fit, so it is generous.
+/// The WAL size at which puts are refused because another process blocks checkpoints. It is large
+/// so that the relay can keep writing during the backup of a store of several gigabytes.
 pub(super) const WAL_BYTES_MAX: u64 = 256 * 1_024 * 1_024;
 
-/// The length from which deletes wait too. They are few against puts, and a store that is
-/// drained should stay so over a restart.
+/// The WAL size at which deletes are postponed too. It is higher than the limit for puts, because
+/// deletes write little, and delivered blobs shouldn't reappear after a restart.
 pub(super) const WAL_BYTES_MAX_DELETES: u64 = 320 * 1_024 * 1_024;
 
-/// The longest that emptying the WAL waits for another program.
+/// How long a truncating checkpoint waits for another process to release the database.
 const TIMEOUT: Duration = Duration::from_millis(50);
 
-/// Lets reads of this process pass, many at a time, but for the moments in which the WAL
-/// starts over.
+/// A lock that this process's readers share, and that the writer takes to restart the WAL.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReadGate(Arc<RwLock<()>>);
 
 impl ReadGate {
-    /// Held for one short read.
+    /// Takes the shared lock. Hold the guard for only one short read.
     pub(super) fn pass(&self) -> RwLockReadGuard<'_, ()> {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
@@ -54,9 +51,8 @@ impl ReadGate {
     }
 }
 
-/// The WAL of the writing connection.
 pub(super) struct Wal {
-    /// Pages in it, as the last commit or checkpoint told.
+    /// The number of pages in the WAL, as reported by the last commit or checkpoint.
     pages: Arc<AtomicU64>,
     gate: ReadGate,
     bytes_max: u64,
@@ -64,7 +60,7 @@ pub(super) struct Wal {
 }
 
 impl Wal {
-    /// Takes over the WAL of `connection`, the only one that writes.
+    /// Installs a hook that tracks the WAL's size on `connection`, which must be the writer's.
     pub(super) fn new(connection: &mut Connection, gate: ReadGate) -> rusqlite::Result<Self> {
         let pages = Arc::new(AtomicU64::new(0));
         let reported = Arc::clone(&pages);
@@ -80,24 +76,24 @@ impl Wal {
         })
     }
 
-    /// How much of it may have to be moved.
+    /// Returns the WAL's size, which is the most that a checkpoint would have to copy.
     pub(super) fn bytes(&self) -> u64 {
         let pages = self.pages.load(Ordering::Relaxed);
         pages.saturating_mul(PAGE_BYTES.into())
     }
 
-    /// Whether puts may make it longer. Tries to empty a WAL that is full.
+    /// Returns whether the WAL is below the limit for puts, after trying to truncate a full one.
     pub(super) fn has_room_for_puts(&self, connection: &Connection) -> bool {
         self.bytes() < self.bytes_max || self.empty(connection)
     }
 
-    /// Whether deletes may make it longer.
+    /// Returns whether the WAL is below the limit for deletes, after trying to truncate a full one.
     pub(super) fn has_room_for_deletes(&self, connection: &Connection) -> bool {
         self.bytes() < self.bytes_max_deletes || self.empty(connection)
     }
 
-    /// Moves it into the file if it is long enough. False if it should have started over and
-    /// another program keeps it from that.
+    /// Runs a checkpoint if the WAL is large enough. Returns `false` if the WAL needs a restart and
+    /// another process prevents it.
     pub(super) fn keep_short(&self, connection: &Connection) -> bool {
         if self.bytes() < WAL_BYTES_DUE {
             return true;
@@ -111,8 +107,8 @@ impl Wal {
             })
     }
 
-    /// Moves all of it into the file and cuts it off; false if another program reads it, or
-    /// the disk doesn't let it.
+    /// Checkpoints the whole WAL and truncates it. Returns `false` if another process is reading
+    /// the database or the disk fails.
     pub(super) fn empty(&self, connection: &Connection) -> bool {
         self.gate.close(|| {
             with_busy_timeout(connection, TIMEOUT, || {
@@ -121,7 +117,7 @@ impl Wal {
         })
     }
 
-    /// True if it was done to its end.
+    /// Runs a checkpoint in `mode`, and returns `false` if it failed or the database was busy.
     fn checkpoint(&self, connection: &Connection, mode: &str) -> bool {
         let pragma = format!("PRAGMA wal_checkpoint({mode})");
         let reported = connection.query_row(&pragma, [], |row| {
@@ -142,22 +138,22 @@ impl Wal {
         }
     }
 
-    /// Lower bounds, so that a test reaches them.
+    /// Lowers the size limits, so that a test can reach them.
     #[cfg(test)]
     pub(super) fn bound(&mut self, puts: u64, deletes: u64) {
         (self.bytes_max, self.bytes_max_deletes) = (puts, deletes);
     }
 }
 
-/// Runs `work` with another timeout for locks than commits have: pushes queue up meanwhile.
+/// Runs `work` with a shorter busy timeout than usual, because pushes queue up while it waits.
 fn with_busy_timeout<T>(connection: &Connection, timeout: Duration, work: impl FnOnce() -> T) -> T {
-    // Setting a number in the connection can't fail, and if it could nothing else would help.
+    // This only sets a field of the connection, so it can't fail in practice.
     let _ = connection.busy_timeout(timeout);
     let result = work();
     let _ = connection.busy_timeout(BUSY_TIMEOUT);
     result
 }
 
-// Commits queue up behind a checkpoint, so it has to give up long before they would.
+// Commits queue behind a checkpoint, so its timeout must be much shorter than theirs.
 #[cfg(test)]
 const _: () = assert!(TIMEOUT.as_millis() < BUSY_TIMEOUT.as_millis() / 2);

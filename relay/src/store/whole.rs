@@ -1,11 +1,9 @@
-//! Unsigned numbers in SQLite's signed columns.
-//!
-//! Invariant: what doesn't fit is an error, never another number.
+//! Stores unsigned integers in SQLite's signed columns.
 
 use rusqlite::Result;
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSql, ToSqlOutput, ValueRef};
 
-/// A number of a row.
+/// A `u64` as an SQL value. A conversion that is out of range fails instead of wrapping.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct Whole(pub(crate) u64);
 

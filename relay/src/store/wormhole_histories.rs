@@ -1,4 +1,4 @@
-//! The database's store beside the one in memory: the same commands, the same answers.
+//! Checks that the same wormhole commands give the same results in SQLite and in memory.
 
 use std::collections::BTreeMap;
 

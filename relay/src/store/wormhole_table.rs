@@ -1,12 +1,11 @@
-//! Wormhole mailboxes as the writer sees them.
+//! The writer's access to the wormhole tables.
 //!
-//! Owns: running the rules of [`crate::wormhole`] inside the transaction that makes their
-//! changes durable, the numbers that are given out, and the stats. Never does: commit, or answer
-//! before the commit. The rows themselves are on disk only.
+//! It runs the rules of [`crate::wormhole`] inside the writer's transaction, and answers only after
+//! the writer has committed. Only id counters and statistics are kept in memory.
 //!
 //! Invariants:
-//! - what a failed transaction has counted is forgotten with it;
-//! - answers and messages go out in the order in which the commands came.
+//! - a failed transaction's changes to the statistics are discarded;
+//! - answers and messages are sent in the order in which the commands arrived.
 
 use rand_core::OsRng;
 use rusqlite::{Connection, Transaction};

@@ -1,9 +1,7 @@
-//! The rows of wormhole mailboxes in an open transaction.
+//! The SQL for wormhole nameplates, mailboxes, sides, messages, acknowledgements and usage records.
+//! The decisions are made in [`crate::wormhole`], and the caller commits.
 //!
-//! Owns: the SQL of nameplates, mailboxes, sides, messages, acknowledgements and records of
-//! use. Never does: decide anything (that is [`crate::wormhole`]), or commit.
-//!
-//! Invariant: `messages` and `bytes` of a mailbox's row are the count and sum of its messages.
+//! Invariant: a mailbox's `messages` and `bytes` columns are the count and size of its messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,13 +1,12 @@
-//! Who has which wormhole mailbox open, and what they haven't been sent yet.
+//! Tracks which connections have a wormhole mailbox open, and queues new messages for them.
 //!
-//! Owns: the seats of connections and their queues. A seat is taken when the commit of its
-//! `open` is done, and everything that commits after that is queued for it: nothing slips
-//! between the replay and the first live message, and nothing comes twice.
+//! A connection is subscribed when its `open` commits, and every later commit is queued for it. So
+//! no message is lost or repeated between the replay and the first live message.
 //!
 //! Invariants:
-//! - a queue is bounded, and so are all together; a connection whose queue is full is cut, and
-//!   gets everything again when it opens the mailbox next time;
-//! - whoever is answered finds what the commands before have caused in its queue.
+//! - each queue and their total are bounded. A connection whose queue is full is closed, and gets a
+//!   full replay when it opens the mailbox again;
+//! - when a command is answered, the messages caused by earlier commands are already queued.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};

@@ -1,14 +1,11 @@
-//! The one thread that writes: group commit.
+//! The store's only writer thread, which implements group commit.
 //!
-//! Owns: the writing connection and the order of all commits. Everything that is queued goes
-//! into one transaction, and every put in it is answered after that transaction's commit.
-//! Deletes are in no hurry: they ride along with the next puts, or go alone after a short
-//! while. When nothing is queued, deleted space goes back to the file system.
+//! All queued writes go into one transaction, and each put is confirmed only after that commit.
+//! Deletes aren't urgent: they join the next batch of puts, or are committed alone after a short
+//! delay. While idle, the thread returns free pages to the file system. It never reads on behalf of
+//! a session, and never waits for one.
 //!
-//! Never does: answer before the commit, read for a session, wait for a session.
-//!
-//! A later endpoint adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`];
-//! the thread, the batching and the failure handling stay as they are.
+//! A new endpoint adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`].
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
@@ -33,28 +30,28 @@ use crate::metrics::StoreMetrics;
 use crate::sql::SqlError;
 use crate::wormhole::Rules;
 
-/// Bytes after which a batch is committed even if more is queued.
+/// A batch is committed once it has this many bytes, even if more writes are queued.
 const BATCH_BYTES_MAX: usize = 16 * 1_024 * 1_024;
 
-/// Writes after which a batch is committed even if more is queued.
+/// A batch is committed once it has this many writes, even if more are queued.
 const BATCH_WRITES_MAX: usize = 4_096;
 
-/// The longest wait for as many puts as the last batch had.
+/// The longest that a commit is delayed so that its batch can grow as large as the previous one.
 const GATHER_MAX: Duration = Duration::from_micros(300);
 
-/// Slices given back at a time while pushes are refused.
+/// The limit on compaction steps, and on vacuum steps, in one attempt to free up a full disk.
 const SLICES_FOR_ROOM: u32 = 16;
 
-/// How often the pause before another look doubles while something keeps the WAL from being
-/// emptied: up to a minute with the default pace.
+/// While the WAL can't be truncated, the retry delay doubles up to this many times, which is about
+/// a minute with the default [`WriterPace`].
 const PAUSE_DOUBLINGS_MAX: u32 = 5;
 
-/// How long the writer puts off what nobody waits for.
+/// How long the writer defers work that no client is waiting for.
 #[derive(Clone, Copy, Debug)]
 pub struct WriterPace {
-    /// The longest that deletes wait for puts to ride along with.
+    /// How long deletes wait to share a commit with puts, before they are committed alone.
     pub deletes_linger: Duration,
-    /// The silence after which space is given back.
+    /// How long the writer must be idle before it returns free space to the file system.
     pub tidy_after: Duration,
 }
 
@@ -67,22 +64,20 @@ impl Default for WriterPace {
     }
 }
 
-/// One change, of whichever endpoint.
 pub(super) enum Write {
-    /// Stores a blob, and is waited for.
+    /// Stores a blob. The sender is waiting for the commit.
     Put(Put),
-    /// Deletes blobs, and isn't.
+    /// Deletes blobs. No client waits for this, so the commit may be deferred.
     Remove(Vec<Removed>),
-    /// Asks a mailbox for something, at a moment.
+    /// A command for a link mailbox, with the time of the request in Unix milliseconds.
     Mailbox(MailboxCommand, u64),
-    /// A command to a wormhole mailbox, under these rules, at a moment.
+    /// A command for a wormhole mailbox, with its rules and the time in Unix milliseconds.
     Wormhole(Box<(WormholeCommand, Rules, u64)>),
 }
 
-/// What the writer is told.
 pub(super) enum Command {
     Write(Write),
-    /// Work that is rare enough to have a transaction of its own.
+    /// Runs a closure outside any batch, for work that is too rare to need group commit.
     Run(Job),
     Close,
 }
@@ -96,13 +91,13 @@ struct Batch {
     mailboxes: MailboxBatch,
     wormholes: WormholeBatch,
     bytes: usize,
-    /// Deletes that have failed before. They neither fill the batch nor make it urgent, or
-    /// every put would get a commit of its own that repeats them all.
+    /// The number of deletes carried over from a failed commit. They don't count toward the batch's
+    /// size limit; otherwise every put would get its own commit, which retries all of them.
     retried: usize,
 }
 
 impl Batch {
-    /// Deletes to try again after a while.
+    /// Creates a batch that retries the deletes of a failed commit.
     fn retry(removed: Vec<Removed>) -> Self {
         let retried = removed.len();
         let inbox = InboxBatch {
@@ -133,14 +128,14 @@ impl Batch {
         is_empty && self.mailboxes.is_empty() && self.wormholes.is_empty()
     }
 
-    /// Writes that somebody waits for.
+    /// Returns the number of writes whose result a client is waiting for.
     fn waited_for(&self) -> usize {
         let puts = self.inbox.puts.len();
         puts.saturating_add(self.mailboxes.waited_for())
             .saturating_add(self.wormholes.len())
     }
 
-    /// Writes that make the store larger.
+    /// Returns the number of writes that add data to the store.
     fn additions(&self) -> usize {
         let puts = self.inbox.puts.len();
         puts.saturating_add(self.mailboxes.additions())
@@ -177,20 +172,19 @@ impl Batch {
     }
 }
 
-/// How much free space there may be to give back.
+/// The state of the idle-time cleanup, which reclaims free space and truncates the WAL.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 enum Tidiness {
-    /// Nothing was written since the last look.
+    /// Nothing has been written since the last cleanup finished.
     Tidy,
-    /// Something was.
+    /// There were writes, so a cleanup starts once the writer is idle.
     Dirty,
-    /// A slice was given back and there is more.
+    /// A cleanup step has freed space, and more steps may be needed.
     Tidying,
-    /// The WAL couldn't be emptied, so many times in a row.
+    /// Truncating the WAL has failed this many times in a row.
     Hindered(u32),
 }
 
-/// The thread's state.
 pub(super) struct Writer {
     pub(super) connection: Connection,
     pub(super) inbox: InboxTable,
@@ -206,11 +200,10 @@ pub(super) struct Writer {
     pub(super) pace: WriterPace,
     /// Whether the last commit failed, so that a full disk is logged once and not per push.
     pub(super) is_failing: bool,
-    /// Held until the last commit is done, even if whoever opened the store is gone by then.
+    /// The store's file lock. The writer owns it, so that it is held until after the last commit.
     pub(super) _lock: StoreLock,
 }
 
-/// What [`Writer::collect`] came back with.
 enum Collected {
     Batch(Batch),
     Silence,
@@ -231,7 +224,7 @@ impl Writer {
                     let (has_deletes, removed) = (batch.has_deletes(), batch.inbox.removed.len());
                     pending = self.commit(batch);
                     self.tend(has_deletes && pending.is_empty());
-                    // Keeps up with the deletes, however many a commit has.
+                    // Compact in proportion to the deletes, so that dead spool space can't pile up.
                     self.compact_steps(removed.div_ceil(COMPACTED_AT_ONCE), false);
                 }
                 Collected::Silence => {
@@ -249,7 +242,7 @@ impl Writer {
         }
     }
 
-    /// Waits for something to commit, then takes what else is queued.
+    /// Collects writes until a batch should be committed, a cleanup is due, or the store closes.
     fn collect(&self, mut batch: Batch, waited_last: usize, mut tidiness: Tidiness) -> Collected {
         let mut linger_until = None;
         while !batch.is_urgent() {
@@ -288,8 +281,8 @@ impl Writer {
         self.gather(batch, waited_last)
     }
 
-    /// Takes everything queued. After a batch of several, waits a moment for as many again:
-    /// they are on their way, and one sync for all is cheaper than one for the first.
+    /// Adds the queued writes to `batch`. If the previous batch had several awaited writes, this
+    /// waits briefly for as many again, because they are likely to come and can share one sync.
     fn gather(&self, mut batch: Batch, waited_last: usize) -> Collected {
         let gather_until = deadline(GATHER_MAX);
         while !batch.is_full() {
@@ -312,7 +305,7 @@ impl Writer {
         Collected::Batch(batch)
     }
 
-    /// Returns whether the job has written anything.
+    /// Runs `job`, and returns whether it changed any rows.
     fn run_job(&self, job: Job) -> bool {
         let before = self.connection.total_changes();
         job(&self.connection);
@@ -323,7 +316,7 @@ impl Writer {
         has_written
     }
 
-    /// Commits a batch and answers it. Returns the deletes that have to be tried again.
+    /// Commits a batch and reports each result. Returns a batch of the deletes to retry.
     fn commit(&mut self, mut batch: Batch) -> Batch {
         if let Some(error) = self.hindrance_of_puts(&batch) {
             self.note_failure(error);
@@ -367,7 +360,7 @@ impl Writer {
         }
     }
 
-    /// Why the puts of a batch can't even be tried.
+    /// Returns the error to report if the disk or the WAL has no room for `batch`.
     fn hindrance_of_puts(&mut self, batch: &Batch) -> Option<StoreError> {
         let has_puts = batch.additions() > 0;
         let has_room = |this: &Self| {
@@ -406,7 +399,7 @@ impl Writer {
         }
     }
 
-    /// What is due between two commits, whether it succeeds or not.
+    /// Checkpoints the WAL if that is due, and vacuums one step if deletes left many free pages.
     fn tend(&self, has_freed: bool) {
         self.wal.keep_short(&self.connection);
         if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
@@ -414,14 +407,14 @@ impl Writer {
         }
     }
 
-    /// Returns how many steps of compaction it has run.
+    /// Runs up to `steps_max` steps of spool compaction, and returns how many succeeded.
     fn compact_steps(&mut self, steps_max: usize, is_idle: bool) -> usize {
         (0..steps_max)
             .take_while(|_| self.compact_spool(is_idle))
             .count()
     }
 
-    /// Runs one step of compaction; false if none is due, or there is no room for it.
+    /// Runs one step of spool compaction. Returns `false` if none is due or the step can't be done.
     fn compact_spool(&mut self, is_idle: bool) -> bool {
         let Some(segment) = self.inbox.spool.sparse_segment(is_idle) else {
             return false;
@@ -437,8 +430,8 @@ impl Writer {
         logged.is_ok()
     }
 
-    /// Gives a slice of free pages back, and empties the WAL after the last one: only then the
-    /// file gets shorter, and a relay in silence leaves nothing that a crash would have to redo.
+    /// Runs one step of idle cleanup. The last step truncates the WAL: only that checkpoint shrinks
+    /// the database file, and it leaves nothing to recover if the idle relay crashes.
     fn tidy(&mut self, tidiness: Tidiness) -> Tidiness {
         if self.compact_spool(true) || self.give_back_slice() {
             return Tidiness::Tidying;
@@ -450,9 +443,9 @@ impl Writer {
         }
     }
 
-    /// Gives back what can be given back now: silence may not come while pushes are refused,
-    /// and a full disk has room for deletes only once the WAL is gone. True if the WAL is.
-    /// While another program keeps it, slices would only make it longer.
+    /// Frees disk space now, because a relay that refuses pushes may never become idle. Returns
+    /// whether the WAL was truncated, which a full disk needs before it can commit deletes. If
+    /// another process blocks truncation, this skips the vacuum, which would only grow the WAL.
     fn make_room(&mut self) -> bool {
         if !self.wal.empty(&self.connection) {
             return false;
@@ -465,7 +458,7 @@ impl Writer {
         steps + slices.count() == 0 || self.wal.empty(&self.connection)
     }
 
-    /// Gives one slice back; false if there is none, or no room to do it.
+    /// Runs one step of incremental vacuum if there is room, and returns whether it freed pages.
     fn give_back_slice(&self) -> bool {
         let has_room = self.wal.keep_short(&self.connection)
             && (self.disk.has_room_for(SLICE_WAL_BYTES, self.wal.bytes())

@@ -1,7 +1,5 @@
-//! Acknowledgement: three forms on the wire (`docs/wire/wormhole.md`), one operation inside.
-//!
-//! Owns: the one table of its names, keys and refusals. If upstream settles on other words, a
-//! row of it changes. The rules know only [`Retire`].
+//! Maps the three wire forms of acknowledgement (`docs/wire/wormhole.md`) to one [`Retire`]. Their
+//! names, keys and errors are in one table, so that an upstream rename changes only a row.
 
 use serde_json::Value;
 

@@ -1,12 +1,9 @@
-//! Which commands a connection may send, and when (`docs/wire/wormhole.md`).
+//! Validates each command against the state of its connection (`docs/wire/wormhole.md`).
 //!
-//! Owns: the state of a connection, the order of the checks and the words of the refusals.
-//! A command that passes them becomes a [`Request`] to the rules; what they answer comes back
-//! through [`Connection::answered`].
+//! A valid command becomes a [`Request`], whose result is passed to [`Connection::answered`].
 //!
-//! Invariant: a numbered message that wasn't stored is not overtaken on its connection. Its
-//! author sends without waiting, and takes the highest number that is known of it for everything
-//! below that, too.
+//! If a numbered message isn't stored, no later one from that connection may overtake it. Senders
+//! pipeline their messages, and take the highest stored number to confirm all lower ones too.
 
 use std::collections::BTreeSet;
 

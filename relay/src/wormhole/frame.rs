@@ -1,7 +1,4 @@
-//! Incoming frames: one JSON object each, as text or as bytes.
-//!
-//! Invariant: whatever bytes come, they are an object or refused; nothing is read from them by
-//! index.
+//! Parses incoming text or binary frames. Any input either yields one JSON object or is refused.
 
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};

@@ -1,6 +1,4 @@
-//! A store in memory, for tests and models.
-//!
-//! It keeps plain lists and looks through all of them: it is there to be compared with.
+//! An in-memory reference store for tests and models. It uses plain lists and linear searches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;

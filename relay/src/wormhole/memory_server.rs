@@ -1,4 +1,4 @@
-//! A whole mailbox server in memory: what tests and models talk to, without sockets.
+//! A complete in-memory mailbox server, which tests and models use without sockets.
 
 use std::collections::{BTreeMap, BTreeSet};
 

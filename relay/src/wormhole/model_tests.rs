@@ -1,5 +1,5 @@
-//! Random adding, acknowledging, reopening and restarting, beside a model of a few lines:
-//! a message is delivered to the other side until it is retired, and never stored after.
+//! Checks random adds, acknowledgements, reopens and restarts against a small model: a message is
+//! delivered to the other side until it is retired, and is never stored again afterwards.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Nameplates: short numbers that people say to each other.
+//! Nameplates: the short numbers at the start of wormhole codes, which identify a mailbox.
 
 use rand_core::RngCore;
 

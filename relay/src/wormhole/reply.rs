@@ -1,7 +1,4 @@
-//! Outgoing frames, as text.
-//!
-//! Invariant: traffic of clients that know nothing of acknowledgement has no key more than it
-//! had before.
+//! Encodes outgoing frames. Clients that don't use acknowledgement never see its extra JSON keys.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

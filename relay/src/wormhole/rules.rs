@@ -1,7 +1,7 @@
 //! How each command changes the rows (`docs/wire/wormhole.md`).
 //!
-//! A command that is refused may have changed something all the same: the third side of a
-//! mailbox is remembered. So both are returned inside one result of the store, and committed.
+//! A refused command may still change rows, for example to record a mailbox's third side. A refusal
+//! is therefore returned inside the store's `Ok` result, and its changes are committed.
 
 use std::collections::{BTreeMap, BTreeSet};
 

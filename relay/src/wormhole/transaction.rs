@@ -1,8 +1,7 @@
-//! Where the rows of nameplates and mailboxes are kept.
+//! The store transaction trait, [`Shelf`], and the rows of nameplates and mailboxes.
 //!
-//! Invariants of every store: what one method has changed, the next one sees; a number is never
-//! given twice while the process lives; rows of a mailbox come in order of their arrival, by a
-//! counter and not by a clock.
+//! In every implementation, each method sees the changes of earlier calls, no number is reused
+//! while the process runs, and a mailbox's rows are ordered by an arrival counter, not by a clock.
 
 use std::collections::{BTreeMap, BTreeSet};
 

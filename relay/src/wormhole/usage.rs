@@ -1,7 +1,7 @@
 //! Usage records, off unless the operator enables them.
 //!
-//! They name an application and, for a client's version, its side; never a mailbox, a nameplate
-//! or an address. Moments are rounded down to a multiple of the blur, durations are not.
+//! They name an application and, for a client's version, its side; never a mailbox, a nameplate or
+//! an address. Timestamps are rounded down to a configured interval, but durations are exact.
 
 use super::{AppId, MailboxSide, NameplateSide, Side};
 

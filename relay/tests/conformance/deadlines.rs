@@ -1,4 +1,4 @@
-//! Deadlines, configured short.
+//! Tests of the relay's timeouts, which are shortened for the purpose.
 
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ use crate::peer::raw_client::{PREFIX, connect, read_to_end, record};
 /// deadline, or a relay that ignores its configuration would pass.
 const SOON: Duration = Duration::from_secs(10);
 
-/// A deadline within which an honest peer comes to speak, however busy the machine is.
+/// A timeout that a well-behaved peer meets even on a busy machine.
 const LONG_ENOUGH: Duration = Duration::from_millis(1_500);
 
 pub(crate) async fn a_handshake_that_does_not_come_is_not_waited_for() {
@@ -105,7 +105,7 @@ pub(crate) async fn blobs_do_not_keep_a_silent_device_connected() {
     let relay = TestRelay::start_with(|config| config.sessions.receive_idle = limit).await;
     let alice = device(1);
     let mut silent = Session::receive(&relay, &alice).await;
-    // The relay counts it from here on.
+    // After this round trip, the session is included in the relay's statistics.
     silent.assert_nothing_waits().await;
     let mut sender = Session::push(&relay).await;
     let begin = Instant::now();

@@ -164,10 +164,10 @@ pub(crate) async fn pipelined_pushes_are_answered_one_by_one_and_in_order(relay:
     }
 }
 
-/// One byte more than the largest Envelope of a relay without a limit of its own.
+/// One byte more than the largest envelope that a relay with default settings accepts.
 const TOO_LARGE_BYTES: usize = 61_440 + 464 + 1;
 
-/// The relay looks into nothing, so it can't know that it has seen an Envelope before.
+/// The relay doesn't inspect envelopes, so it can't detect duplicates.
 pub(crate) async fn an_envelope_that_is_pushed_twice_is_two_blobs(relay: RelayAddress) {
     let alice = new_device();
     let mut sender = Session::push(&relay).await;
@@ -187,14 +187,13 @@ pub(crate) async fn an_envelope_that_is_pushed_twice_is_two_blobs(relay: RelayAd
     assert_eq!(left, second.0);
 }
 
-/// An acknowledgement that is said twice, or of a blob that is gone, is ignored.
 pub(crate) async fn a_repeated_acknowledgement_is_ignored(relay: RelayAddress) {
     let alice = new_device();
     let mut sender = Session::push(&relay).await;
     sender.store(alice.public(), b"one").await;
     let mut session = Session::receive(&relay, &alice).await;
     let (id, _) = session.hear_blob().await;
-    // More often than malformed frames are forgiven.
+    // Repeat it more often than the limit on malformed frames, to show that it isn't one.
     for _ in 0..20 {
         session.acknowledge(id).await;
     }
@@ -314,7 +313,7 @@ pub(crate) async fn a_device_that_does_not_read_still_heartbeats_and_acknowledge
     assert_eq!(echoes, heartbeats, "one echo per heartbeat");
 }
 
-/// Times 60,000 bytes.
+/// This many blobs of 60,000 bytes overflow the socket buffers.
 const BLOCKING_BLOBS: u64 = 80;
 
 async fn wait_for_blobs(relay: &TestRelay, blobs: u64) {

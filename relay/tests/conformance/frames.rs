@@ -7,7 +7,7 @@ use tokio::io::AsyncWriteExt;
 use crate::peer::client::{Said, Session, new_device};
 use crate::peer::raw_client::RawClient;
 
-/// Error, one byte, malformed.
+/// An `Error` frame with the code for a malformed frame.
 const MALFORMED: &[u8] = &[0x05, 0, 0, 0, 1, 0x02];
 const HEARTBEAT: &[u8] = &[0x03, 0, 0, 0, 0];
 const ACK: &[u8] = &[0x04, 0, 0, 0, 0];
@@ -19,7 +19,7 @@ fn frame(tag: u8, body: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// Bad on either kind of session.
+/// Returns frames that are invalid in both Push and Receive Sessions.
 fn bad_frames() -> Vec<(&'static str, Vec<u8>)> {
     vec![
         ("nothing", vec![]),
@@ -38,7 +38,7 @@ fn bad_frames() -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-/// A Push of no Envelope to a device that doesn't exist.
+/// Returns a `Push` frame with an empty envelope for a random key.
 fn push_to_somebody() -> Vec<u8> {
     frame(0x01, new_device().public().as_bytes())
 }
@@ -110,7 +110,7 @@ pub(crate) async fn the_sixteenth_malformed_frame_closes_a_receive_session(relay
     client.assert_closed().await;
 }
 
-/// Everything the strikes are owed arrives, although more comes in behind them.
+/// All 16 error frames arrive, although the relay closes while more input is pending.
 pub(crate) async fn a_flood_of_malformed_frames_gets_sixteen_answers(relay: RelayAddress) {
     let mut clients = [
         RawClient::push(&relay).await,

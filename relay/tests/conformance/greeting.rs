@@ -40,7 +40,7 @@ pub(crate) async fn other_versions_and_other_protocols_are_told_what_is_spoken(
     }
 }
 
-/// No byte of the prefix may be another one, and nothing behind it is looked at.
+/// Changing any byte of the prefix gets the connection refused, whatever follows.
 pub(crate) async fn every_byte_of_the_prefix_counts(relay: RelayAddress) {
     for door in DOORS {
         for (place, right) in PREFIX.into_iter().enumerate() {
@@ -54,7 +54,7 @@ pub(crate) async fn every_byte_of_the_prefix_counts(relay: RelayAddress) {
     }
 }
 
-/// The relay closes its half first, so that bytes on their way to it destroy nothing.
+/// The relay half-closes first, so that late input causes no reset that would lose the answer.
 pub(crate) async fn the_answer_to_another_version_outlives_what_is_sent_behind(
     relay: RelayAddress,
 ) {
@@ -79,14 +79,14 @@ pub(crate) async fn half_a_prefix_and_a_half_close_are_answered(relay: RelayAddr
     }
 }
 
-/// By the Noise library alone: names of the patterns, the prefix as prologue, empty payloads,
-/// 32, 96 and 64 bytes, 48 and 48, and the key of the address.
+/// Uses only the Noise library to check the pattern names, the prefix as prologue, the empty
+/// payloads, the message sizes (32, 96 and 64 bytes; 48 and 48) and the relay's key.
 pub(crate) async fn both_handshakes_follow_the_wire_format(relay: RelayAddress) {
     RawClient::push(&relay).await;
     RawClient::receive(&relay, &new_device()).await;
 }
 
-/// A device that shook hands over other first bytes than it sent was tampered with.
+/// A Noise prologue that differs from the prefix on the wire indicates tampering.
 pub(crate) async fn the_prefix_is_bound_into_the_handshake(relay: RelayAddress) {
     let hello = RawClient::push_hello_over(&relay, b"TSRL\x00\x02");
     let first = [PREFIX.as_slice(), &record(&hello)].concat();
@@ -138,8 +138,7 @@ pub(crate) async fn a_client_with_another_relays_key_gets_no_session(relay: Rela
     assert!(received.is_err());
 }
 
-/// Half-open connections and random bytes, with and without a prefix, are nobody else's
-/// trouble. Each case is named by its seed.
+/// Half-open connections and random bytes, with and without a prefix, don't affect other sessions.
 pub(crate) async fn noise_of_the_other_kind_disturbs_nobody(relay: RelayAddress) {
     let mut crowd = Vec::new();
     for seed in 1..=120_u64 {
@@ -149,7 +148,7 @@ pub(crate) async fn noise_of_the_other_kind_disturbs_nobody(relay: RelayAddress)
         if seed % 3 == 0 {
             bytes.splice(0..0, PREFIX);
         }
-        // The relay may have closed by now, which is its right.
+        // The relay may already have closed the connection.
         let _ = stream.write_all(&bytes).await;
         crowd.push(stream);
     }

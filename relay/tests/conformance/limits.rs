@@ -158,7 +158,7 @@ pub(crate) async fn the_fifth_session_of_a_device_is_refused_after_the_handshake
     enter_again(&relay, &alice).await;
 }
 
-/// The relay sees in its own time that a session has left.
+/// Reconnects until the relay has noticed that a session closed, and accepts a new one.
 async fn enter_again(relay: &RelayAddress, device: &NoiseSecret) {
     let entering = async {
         while Session::receive(relay, device).await.hear().await.unwrap()

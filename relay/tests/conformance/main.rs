@@ -1,9 +1,9 @@
-//! What every relay must do (`docs/wire/transport.md`, `docs/wire/sessions.md`), tested over real
-//! sockets, with one verdict per rule.
+//! The conformance suite for any relay (`docs/wire/transport.md`, `docs/wire/sessions.md`). It uses
+//! real sockets, with one test per rule.
 //!
-//! It starts a relay of its own. With `SEALPOST_RELAY=trueseal://…` it asks that one instead,
-//! which must have default settings; checks that need a relay of their own are then ignored,
-//! counted, and say in brackets what they would have needed.
+//! By default it starts its own relay. With `SEALPOST_RELAY=trueseal://…` it tests that relay
+//! instead, which must have default settings. Checks that need other settings are then reported as
+//! ignored, with the requirement in brackets.
 
 #![expect(
     clippy::unwrap_used,
@@ -28,20 +28,19 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_testkit::TestRelay;
 use tokio::runtime::Runtime;
 
-/// The relay to ask instead of one of the suite's own.
+/// The environment variable with the address of an external relay to test.
 const RELAY_VARIABLE: &str = "SEALPOST_RELAY";
 
-/// The suite as it is put together.
 struct Suite {
     runtime: &'static Runtime,
     relay: RelayAddress,
-    /// Whether the relay is somebody's, whose settings aren't ours to choose.
+    /// Whether the relay is external, so that the suite can't change its settings.
     is_foreign: bool,
     trials: Vec<Trial>,
 }
 
 impl Suite {
-    /// Adds a check that any relay can be asked, and repeats it over WebSocket.
+    /// Adds a check that works on any relay, and repeats it over WebSocket.
     fn any<F>(&mut self, name: &str, check: impl FnOnce(RelayAddress) -> F + Copy + Send + 'static)
     where
         F: Future<Output = ()> + Send + 'static,
@@ -67,7 +66,7 @@ impl Suite {
         }
     }
 
-    /// Adds a check that needs a relay of its own, and says for what.
+    /// Adds a check that starts its own relay. `needs` describes the setup that it requires.
     fn own<F>(&mut self, needs: &str, name: &str, check: impl FnOnce() -> F + Send + 'static)
     where
         F: Future<Output = ()> + Send + 'static,

@@ -1,4 +1,4 @@
-//! Devices, as the protocol crate makes them.
+//! A well-behaved test client, built on the protocol crate.
 
 use std::io;
 use std::time::Duration;
@@ -30,7 +30,7 @@ pub(crate) struct Session {
     buffer: RecordBuffer,
 }
 
-/// What a relay says, as values of their own.
+/// An owned copy of a frame from the relay.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum Said {
     Ack,
@@ -51,7 +51,7 @@ impl Session {
         Self::push_on(stream, relay).await
     }
 
-    /// A Push Session whose device expects that key of the relay.
+    /// Opens a Push Session on `stream`, expecting `relay` as the relay's key.
     pub(crate) async fn push_on(mut stream: TcpStream, relay: NoisePublic) -> io::Result<Self> {
         let (state, hello) = channel::push_start(&relay, &mut OsRng).unwrap();
         stream.write_all(&hello).await?;
@@ -82,7 +82,7 @@ impl Session {
         Self::receive_on(stream, relay, device).await
     }
 
-    /// A session whose device takes little before it reads.
+    /// Opens a Receive Session with a small socket buffer, so that the relay's writes block soon.
     pub(crate) async fn receive_narrow(relay: &impl Reachable, device: &NoiseSecret) -> Self {
         let socket = TcpSocket::new_v4().unwrap();
         socket.set_recv_buffer_size(16_384).unwrap();
@@ -92,7 +92,7 @@ impl Session {
         Self::receive_on(stream, key, device).await.unwrap()
     }
 
-    /// A Receive Session whose device expects that key of the relay.
+    /// Opens a Receive Session on `stream`, expecting `relay` as the relay's key.
     pub(crate) async fn receive_on(
         mut stream: TcpStream,
         relay: NoisePublic,
@@ -135,7 +135,7 @@ impl Session {
         self.say(&Frame::DeliverAck { blob_id }).await.unwrap();
     }
 
-    /// The next thing the relay says; an error once it has closed.
+    /// Reads the next frame, or fails if the relay has closed the connection.
     pub(crate) async fn hear(&mut self) -> io::Result<Said> {
         let heard = async {
             let record = read_record(&mut self.stream, &mut self.buffer).await?;
@@ -166,7 +166,7 @@ impl Session {
         }
     }
 
-    /// Checks that nothing was said before the echo of a heartbeat sent now.
+    /// Sends a heartbeat, and checks that no other frame arrives before its echo.
     pub(crate) async fn assert_nothing_waits(&mut self) {
         self.say(&Frame::Heartbeat).await.unwrap();
         assert_eq!(self.hear().await.unwrap(), Said::Heartbeat);
@@ -205,7 +205,7 @@ pub(crate) fn new_device() -> NoiseSecret {
     NoiseSecret::generate(&mut OsRng)
 }
 
-/// An Envelope that can be told from others.
+/// Returns a dummy envelope that starts with `number`.
 pub(crate) fn envelope(number: u64, bytes: usize) -> Vec<u8> {
     let mut envelope = number.to_be_bytes().to_vec();
     envelope.resize(bytes.max(8), 0x5a);

@@ -1,5 +1,5 @@
-//! A peer that keeps no rule, built on the Noise library alone: a second opinion on the bytes
-//! of prefix, handshake and frames, and able to send any of them wrong.
+//! A client built only on the Noise library. It checks the bytes of the prefix, handshake and
+//! frames independently of the protocol crate, and can send invalid ones.
 
 use std::io;
 use std::net::SocketAddr;
@@ -39,7 +39,7 @@ impl RawClient {
         }
     }
 
-    /// The first message of a Push Session that is bound to other first bytes.
+    /// Returns the first handshake message of a Push Session with a custom prologue.
     pub(crate) fn push_hello_over(relay: &impl Reachable, prologue: &[u8]) -> Vec<u8> {
         next_message(&mut push_initiator(relay, prologue))
     }

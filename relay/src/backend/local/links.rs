@@ -73,7 +73,7 @@ impl Links for LocalLinks {
         let mut others = self.0.mailbox_ids();
         others.retain(|mailbox| !known.contains(mailbox));
         let forget = |mailbox| self.0.forget(mailbox, now_ms);
-        // Queued together, so that they share a commit.
+        // Queue all deletions before awaiting any, so that they share a commit.
         let going: Vec<_> = others.into_iter().map(forget).collect();
         for gone in going {
             gone.await?;

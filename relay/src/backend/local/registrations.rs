@@ -21,14 +21,14 @@ use crate::store::{AccessError, Registry, SqliteStore, StoreOpenError};
 pub(super) struct LocalRegistrations {
     store: Arc<SqliteStore>,
     admission: Arc<Admission>,
-    /// Overrides the stored mode.
+    /// The configured access mode, if any, which overrides the mode stored in the database.
     is_private: Option<bool>,
-    /// Held during a request, so that pushes wait behind one of them at most.
+    /// Serializes writes to the access tables, so that a push never queues behind more than one.
     turn: Mutex<()>,
 }
 
 impl LocalRegistrations {
-    /// Reads the tables. Without a `mode`, the one in the store applies.
+    /// Loads the access tables. If `mode` is `None`, the mode stored in the database applies.
     pub(super) async fn load(
         store: Arc<SqliteStore>,
         admission: Arc<Admission>,
@@ -45,11 +45,11 @@ impl LocalRegistrations {
             AccessError::Store(error) => error,
             _ => StoreOpenError::Damaged,
         })?;
-        // Unregistered keys stop at half of the shares, whoever holds those, so they go first.
+        // Restore unregistered keys first: they get no share once half of all shares are taken.
         let registry = this.admission.registry();
         inboxes.sort_by_key(|(inbox, _)| registry.is_member(inbox));
         for (inbox, tokens) in inboxes {
-            // The mode or the limits may have changed. The device finds out when it connects.
+            // This can fail if the mode or limits changed. The device finds out when it connects.
             let _ = this.admission.set_delivery_tokens(inbox, &tokens);
         }
         Ok(this)
@@ -66,8 +66,8 @@ impl LocalRegistrations {
         .await
     }
 
-    /// Runs `job` on the store's thread, then brings the registry up to date there, so that
-    /// generations are applied in order.
+    /// Runs `job` on the writer thread, and then reloads the registry if it has changed. Reloading
+    /// on that thread ensures that an older registry never replaces a newer one.
     async fn run<T: Send + 'static>(
         &self,
         job: impl FnOnce(&Connection) -> Result<T, AccessError> + Send + 'static,

@@ -17,7 +17,6 @@ use crate::limits::{InboxUsage, Rate, StoreLimits, TokenBucket, charged_bytes};
 use crate::shares::ShareLimits;
 use crate::store::{Registry, Seconds, check_room};
 
-/// One envelope for one inbox.
 pub(super) struct Push {
     pub(super) recipient: NoisePublic,
     pub(super) envelope: Bytes,
@@ -32,7 +31,7 @@ impl Push {
     }
 }
 
-/// The share that a stored push is in, if any, or why it isn't stored.
+/// The decision on a push. `Ok` holds the token of the reserved share that it uses, if any.
 pub(super) type Verdict = Result<Option<TokenHash>, Rejection>;
 
 #[derive(Clone, Copy)]
@@ -59,7 +58,7 @@ pub(super) struct Account {
     pub(super) bytes: u64,
     pub(super) first_expiry: Option<Seconds>,
     pub(super) bucket: Option<TokenBucket>,
-    /// Whether its device is connected to this relay.
+    /// Whether the inbox's device is connected to this relay.
     pub(super) is_watched: bool,
 }
 
@@ -73,21 +72,21 @@ impl Account {
     }
 }
 
-/// What a transaction knows of the store.
+/// The usage that one transaction has read, which is updated as its pushes are admitted.
 pub(super) struct Accounts {
     pub(super) rules: Rules,
     pub(super) totals: Totals,
-    /// The inboxes that it has locked.
+    /// The inboxes whose rows the transaction has locked.
     pub(super) locked: BTreeMap<NoisePublic, Account>,
     /// Further inboxes that count against the same access tokens.
     pub(super) related: BTreeMap<NoisePublic, Account>,
-    /// The bytes in the share of each valid token that the batch shows.
+    /// The bytes used in the reserved share of each valid delivery token in the batch.
     pub(super) shares: BTreeMap<(NoisePublic, TokenHash), u64>,
 }
 
 impl Accounts {
-    /// Counts a blob that was deleted. The rate limit protects storage, so a device that keeps up
-    /// gets a push back for each that it acknowledges.
+    /// Subtracts a deleted blob from the usage. If the backlog is short, an acknowledgement also
+    /// refunds one push to the rate limit, because that limit exists only to protect storage.
     pub(super) fn remove(&mut self, key: NoisePublic, bytes: u64, is_acknowledged: bool) {
         let (account, sums) = (
             self.locked.entry(key).or_default(),
@@ -104,7 +103,7 @@ impl Accounts {
         }
     }
 
-    /// Counts a push if it is stored.
+    /// Decides whether to store a push, and if so adds it to the usage.
     pub(super) fn admit(&mut self, push: &Push, registry: &Registry) -> Verdict {
         let share = match self.check(push, registry) {
             Ok(()) => None,

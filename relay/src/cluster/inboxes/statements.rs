@@ -1,7 +1,7 @@
-//! The transaction of one batch. It usually takes two round trips, whatever the batch's size.
+//! Writes one batch in one transaction, which usually takes two round trips regardless of size.
 //!
-//! Invariant: the rows of all its inboxes are locked, in the order of their keys, before an id is
-//! drawn. So within an inbox, ids become visible in ascending order, and a cursor skips none.
+//! Invariant: all of the batch's inbox rows are locked, in key order, before any blob id is
+//! allocated. So within an inbox, ids become visible in ascending order, and a cursor skips none.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +27,8 @@ const LOCK: &str = "INSERT INTO recipients (key) SELECT unnest($1::bytea[])
 const RELATED: &str = "SELECT key, blobs, bytes, first_expiry, rate_level, rate_ms FROM recipients
     WHERE key = ANY ($1)";
 
-/// As a join, this would be planned for the size that the table has when it is first run.
+/// Deletes acknowledged blobs. It avoids a join, whose cached plan would suit only the size that
+/// the table had when the statement first ran.
 const DELETE: &str = "DELETE FROM blobs WHERE ctid = ANY (ARRAY(
         SELECT (SELECT ctid FROM blobs WHERE recipient = inbox AND id = blob)
         FROM unnest($1::bytea[], $2::bigint[]) AS acknowledged (inbox, blob)))
@@ -58,24 +59,24 @@ const SAVE: &str = "WITH stored AS (
         first_expiry = excluded.first_expiry, rate_level = excluded.rate_level,
         rate_ms = excluded.rate_ms";
 
-/// What shares one transaction.
+/// The pushes and deletes that share one transaction.
 #[derive(Default)]
 pub(super) struct Work {
     pub(super) pushes: Vec<Push>,
     pub(super) acknowledged: Vec<(NoisePublic, i64)>,
-    /// Inboxes to look at for expired blobs, as all others of the batch are.
+    /// Inboxes to check for expired blobs, in addition to those that the batch touches anyway.
     pub(super) expiring: Vec<NoisePublic>,
     pub(super) now: Option<Seconds>,
 }
 
-/// What a committed transaction has done.
+/// The results of a committed batch.
 pub(super) struct Written {
-    /// One for each push.
+    /// The decision on each push, in the order of [`Work::pushes`].
     pub(super) verdicts: Vec<Verdict>,
     pub(super) expired: u64,
 }
 
-/// A connection, and what its transactions decide by.
+/// A database connection, with the limits and registrations that decide which pushes are stored.
 pub(super) struct Statements<'a> {
     pub(super) client: &'a Client,
     pub(super) rules: Rules,
@@ -86,7 +87,7 @@ pub(super) struct Statements<'a> {
 type Result<T> = std::result::Result<T, DatabaseError>;
 
 impl Statements<'_> {
-    /// After an error, the caller must roll back.
+    /// Writes and commits a batch. After an error, the caller must roll back.
     pub(super) async fn write(&self, work: &Work) -> Result<Written> {
         let (mut accounts, before) = self.begin(work).await?;
         let expired = self.expire(&mut accounts, work.now).await?;
@@ -109,14 +110,14 @@ impl Statements<'_> {
         Ok(Written { verdicts, expired })
     }
 
-    /// Locks the inboxes and deletes what was acknowledged. Also returns the totals before that.
+    /// Locks the inboxes and deletes acknowledged blobs. Also returns the totals before deleting.
     async fn begin(&self, work: &Work) -> Result<(Accounts, Tally)> {
         let recipients = work.pushes.iter().map(|push| &push.recipient);
         let owners = || work.acknowledged.iter().map(|(owner, _)| owner);
         let keys = BTreeSet::from_iter(recipients.chain(owners()).chain(&work.expiring));
         let (keys, owners) = (slices(keys), slices(owners()));
         let ids = Vec::from_iter(work.acknowledged.iter().map(|(_, id)| *id));
-        // A delete that is lost only repeats a delivery.
+        // A batch without pushes needn't be durable, because a lost delete only repeats a delivery.
         let begin = match work.pushes.is_empty() {
             true => "BEGIN; SET LOCAL synchronous_commit = off",
             false => "BEGIN",
@@ -127,7 +128,7 @@ impl Statements<'_> {
             client.prepare_cached(DELETE).await?,
         );
         let sum = client.prepare_cached(totals::READ).await?;
-        // Statements that are already prepared are sent in the order in which they are first polled.
+        // This pipelines safely, because prepared statements are sent in the order of first poll.
         let ((), locked, sums, deleted) = try_join4(
             client.batch_execute(begin),
             client.query(&lock, &[&keys]),

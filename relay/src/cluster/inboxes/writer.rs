@@ -1,7 +1,7 @@
-//! The one task of a relay that writes to inboxes: everything that is queued shares a transaction.
+//! The relay's only task that writes to inboxes. It commits all queued commands in one transaction.
 //!
-//! Invariant: a commit is never cancelled. If it takes too long, its pushes are answered as
-//! unavailable, and so is everything that is queued until it has ended.
+//! A commit is never cancelled. If it times out, its pushes are answered as unavailable, and so is
+//! every command that arrives before the commit has finished.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use crate::cluster::registrations::ClusterRegistrations;
 use crate::database_error::DatabaseError;
 use crate::store::{BlobId, PutAnswer, PutFailure, Seconds, StoreError};
 
-/// Commands after which a batch is written even if more are queued.
+/// The maximum number of commands in one batch.
 const BATCH_COMMANDS_MAX: usize = 1_024;
 
 /// Blobs to delete.
@@ -35,19 +35,19 @@ type Reply = oneshot::Sender<Result<(), StoreError>>;
 
 enum Command {
     Put(Push, PutAnswer),
-    /// With the server whose ids it names.
+    /// Deletes blobs. It carries the primary that issued the ids, as a failover invalidates them.
     Remove(Arc<Primary>, Removal, Reply),
     Close,
 }
 
-/// The way to the writer. It needs no bound: pushes hold their room, and a session waits for each
-/// removal.
+/// The channel to the writer task. It can be unbounded, because each push holds a reservation from
+/// a limited memory budget, and a session awaits each removal before it sends another.
 #[derive(Clone)]
 pub(super) struct Queue(mpsc::UnboundedSender<Command>);
 
 impl Queue {
     pub(super) fn put(&self, push: Push, answer: PutAnswer) {
-        // An answer that is dropped says that the store is closed.
+        // If the writer has stopped, `answer` is dropped, and its ticket reports a closed store.
         let _ = self.0.send(Command::Put(push, answer));
     }
 
@@ -85,7 +85,7 @@ pub(super) fn spawn(
     Queue(sender)
 }
 
-/// Those who wait for a batch.
+/// The reply channels of the commands in the current batch.
 #[derive(Default)]
 struct Waiting {
     pushes: Vec<PutAnswer>,
@@ -142,7 +142,7 @@ struct Writer {
     database: Arc<Database>,
     registrations: Arc<ClusterRegistrations>,
     rules: Rules,
-    /// Kept, so that the writer doesn't queue behind readers. It closes with its primary.
+    /// A dedicated connection, so the writer doesn't wait for the pool. A failover closes it.
     connection: Option<Client>,
 }
 
@@ -150,7 +150,8 @@ impl Writer {
     async fn run(mut self, mut commands: Commands) {
         let (mut queued, mut waiting) = (Vec::new(), Waiting::default());
         while !waiting.is_closing && commands.recv_many(&mut queued, BATCH_COMMANDS_MAX).await > 0 {
-            // Looked up first: a removal whose server isn't lost after this is for the same one.
+            // Get the primary first. `add` rejects removals whose primary has been lost, so all
+            // that remain refer to this one.
             let (primary, mut work) = (self.database.primary(), Work::default());
             queued
                 .drain(..)
@@ -187,7 +188,7 @@ impl Writer {
                 Err(error) => {
                     metrics.failures.inc();
                     self.database.note(error);
-                    // The removals are tried again alone, because only they make room.
+                    // Retry the removals without the pushes, because removals can free a full disk.
                     match std::mem::take(&mut work.pushes).is_empty() {
                         true => waiting.fail(error),
                         false => waiting.fail_pushes(error),
@@ -197,7 +198,7 @@ impl Writer {
         }
     }
 
-    /// After a timeout, `waiting` has been answered.
+    /// Writes a batch. On a timeout, it fails `waiting` and all new commands until the write ends.
     async fn write_in_time(
         &mut self,
         primary: &Primary,
@@ -233,7 +234,7 @@ impl Writer {
         };
         let result = statements.write(work).await;
         if result.is_err() {
-            // It fails only if the connection is closed.
+            // A rollback fails only if the connection is closed, which also ends the transaction.
             let _ = statements.client.batch_execute("ROLLBACK").await;
         }
         result

@@ -52,7 +52,7 @@ impl Bucket {
         self.prefix.clone().join(format!("{upload:016x}"))
     }
 
-    /// Paths sort as their indexes do.
+    /// Returns a chunk's object path. The index is zero-padded, so that paths sort in chunk order.
     fn path(&self, key: ChunkKey) -> Path {
         self.folder(key.upload).join(format!("{:08x}", key.index))
     }
@@ -63,7 +63,8 @@ impl Bucket {
         request: impl Future<Output = object_store::Result<T>>,
     ) -> Result<T, BucketError> {
         let deadline = Instant::now() + TIMEOUT;
-        // Fetched first and then cached, so that their failure isn't taken for the bucket's.
+        // Fetch the credentials first, so that their errors aren't blamed on the bucket. The
+        // request then uses the cached result.
         let credentials = timeout_at(deadline, self.store.credentials().get_credential());
         let result = if self.needs_credentials && !matches!(credentials.await, Ok(Ok(_))) {
             Err(BucketError::NoCredentials)
@@ -95,7 +96,7 @@ impl Bucket {
         Ok(paths)
     }
 
-    /// Another relay may have been faster, which some services answer with status 404.
+    /// Deletes an object. A 404 counts as success, because another relay may have deleted it first.
     async fn delete(&self, path: Path) -> Result<(), BucketError> {
         let deleting = unless_missing(self.store.delete(&path));
         self.call(Operation::Delete, deleting).await.map(drop)
@@ -129,7 +130,8 @@ impl ChunkStorage for Bucket {
         Ok(deleting.await?)
     }
 
-    /// All relays use one key, so that a crash leaves at most one object. It may thus be missing.
+    /// Writes, reads, lists and deletes a test object. All relays use the same name, so crashes
+    /// leave at most one behind. Another relay may delete it first, so a missing object is fine.
     async fn check(&self) -> Result<(), BucketError> {
         let probe = self.prefix.clone().join("probe");
         self.put(&probe, Bytes::from_static(b"probe")).await?;

@@ -10,7 +10,7 @@ use crate::cluster::database::Database;
 use crate::config::BucketConfig;
 use crate::database_error::DatabaseError;
 
-/// Chunks that one statement deletes, so that none takes long.
+/// The limit on chunks deleted by one statement, so that no statement runs for long.
 const DELETED_AT_ONCE: i64 = 64;
 
 #[derive(Clone, Copy)]
@@ -34,18 +34,18 @@ pub(in crate::cluster) trait ChunkStorage: Send + Sync {
     /// Stores a chunk durably.
     async fn write(&self, key: ChunkKey, chunk: Bytes) -> Result<(), ChunkError>;
 
-    /// Fills `chunk`, which has the chunk's length.
+    /// Reads a chunk into `chunk`, which must have exactly the stored chunk's length.
     async fn read(&self, key: ChunkKey, chunk: &mut [u8]) -> Result<(), ChunkError>;
 
     /// Deletes this chunk of an upload and all later ones, if there are any.
     async fn delete_from(&self, key: ChunkKey) -> Result<(), ChunkError>;
 
-    /// Tries every kind of request on a storage other than the database.
+    /// Checks the bucket by trying every kind of request. Storage in the database needs no check.
     async fn check(&self) -> Result<(), BucketError> {
         Ok(())
     }
 
-    /// Why the latest requests to such a storage failed.
+    /// Returns an error if the most recent bucket request of any kind failed.
     fn fault(&self) -> Option<BucketError> {
         None
     }

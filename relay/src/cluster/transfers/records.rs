@@ -20,10 +20,10 @@ use crate::files::record::Record;
 use crate::sql::{Result, Row, Sql as _, SqlError};
 use crate::store::Whole;
 
-/// An index that belongs to the latest upload.
+/// A chunk index above all real ones, which makes a lookup return the transfer's latest upload.
 pub(super) const LATEST: u32 = u32::MAX;
 
-/// Garbage is deleted at once, and again after this long, when no write can be under way any more.
+/// Discarded chunks are deleted at once, and again after this delay to catch writes in flight.
 const LATE_WRITES_MS: u64 = 600_000;
 
 const LOOK_UP: &str = "SELECT record, (SELECT upload FROM uploads
@@ -54,7 +54,7 @@ impl From<SqlError> for Failure {
     }
 }
 
-/// A transfer, and one of its uploads. A tombstone has none, and 0 in its place.
+/// A transfer's record and the number of one of its uploads, which is 0 if the transfer has ended.
 pub(super) struct Found {
     pub(super) record: Record,
     pub(super) upload: i64,
@@ -68,7 +68,7 @@ impl Found {
         })
     }
 
-    /// A transfer that is due is unknown even before it has been removed.
+    /// Reports a missing or expired transfer as unknown, even if its row hasn't been removed yet.
     fn current(found: Option<Self>, now_ms: u64) -> Result<Self, Rejection> {
         let found = found.filter(|found| !found.record.is_due(now_ms));
         found.ok_or(Rejection::TransferUnknown)
@@ -80,7 +80,7 @@ impl Found {
     }
 }
 
-/// A transfer, with the upload that has the chunk `index`.
+/// Returns a transfer's record, and the number of the upload that holds chunk `index`.
 pub(super) async fn look_up(
     database: &Database,
     id: TransferId,
@@ -93,14 +93,14 @@ pub(super) async fn look_up(
     rows.first().map(|row| Found::of(Row(row))).transpose()
 }
 
-/// A row of `garbage`.
+/// A row of `garbage`: at `due_ms`, the chunk `from` and its upload's later ones are to be deleted.
 #[derive(Clone, Copy)]
 pub(super) struct Garbage {
     due_ms: i64,
     pub(super) from: ChunkKey,
 }
 
-/// The tables, in a transaction at a moment.
+/// Access to the transfer tables within one transaction, with a fixed current time.
 pub(in crate::cluster) struct Records<'a> {
     pub(in crate::cluster) transaction: &'a Transaction<'a>,
     pub(in crate::cluster) now_ms: u64,
@@ -114,7 +114,7 @@ impl Records<'_> {
         upload: i64,
         life_ms: u64,
     ) -> Result<Record, Failure> {
-        // The quotas are exact, because transfers are admitted and grow one at a time.
+        // This cluster-wide lock serializes all quota checks, so that the quotas are exact.
         self.transaction.lock("transfers", 0)?;
         let (id, mut found) = (request.id, self.lock(request.id)?);
         if found
@@ -134,8 +134,8 @@ impl Records<'_> {
         Ok(record)
     }
 
-    /// Records that the first `chunks` chunks are stored, unless `upload` has been replaced.
-    /// `growing` is its request, unless its whole size was reserved when it began.
+    /// Records that the first `chunks` chunks are stored, or fails if `upload` has been replaced.
+    /// If the full size isn't reserved yet, `growing` is the request with the quotas to recheck.
     pub(super) fn advance(
         &self,
         id: TransferId,
@@ -188,11 +188,11 @@ impl Records<'_> {
             .all(query, params![Whole(self.now_ms)], id)
     }
 
-    /// Removes a transfer if it is still due, and returns whether that was a live one.
+    /// Removes a transfer if it has expired, and returns whether a live transfer was removed.
     pub(super) fn expire(&self, id: TransferId) -> Result<bool> {
         let was_live = match self.lock(id) {
             Ok(Some(Found { record, .. })) if record.is_due(self.now_ms) => record.is_live(),
-            // Its row was due, and it would otherwise block the expiry of all others.
+            // Remove a corrupt record too: its row is due, and would block the expiry of others.
             Err(SqlError::Damaged) => false,
             other => return other.map(|_| false),
         };
@@ -256,7 +256,7 @@ impl Records<'_> {
             .optional(LOOK_UP, params![id.as_bytes(), LATEST], Found::of)
     }
 
-    /// The count and the charge of the other live transfers, for [`UploadRequest::admit`].
+    /// Returns the `usage` function for [`UploadRequest::admit`], over all live transfers but `id`.
     fn usage_without(&self, id: TransferId) -> Result<impl Fn(Option<TokenHash>) -> (usize, u64)> {
         let query = "SELECT account, count(*), sum(charge)::bigint FROM transfers
             WHERE charge > 0 AND id != ?1 GROUP BY account";

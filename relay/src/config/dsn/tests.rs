@@ -1,4 +1,4 @@
-//! The system test `cluster::psql` compares real connections with libpq's.
+//! Tests of connection strings. The system test `cluster::psql` also compares with libpq itself.
 
 use tokio_postgres::config::Host;
 

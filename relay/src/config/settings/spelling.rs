@@ -1,4 +1,4 @@
-//! Recognises variables that were meant as settings.
+//! Detects environment variables that look like misspelled settings.
 
 use std::ffi::OsStr;
 

@@ -1,4 +1,4 @@
-//! Settings of every source, their order and their faults.
+//! Tests of each source of settings, of their precedence and of invalid values.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Where values come from, and which of them have no effect.
+//! Tracks the source of each setting, and warns about settings that have no effect.
 //!
 //! These are warnings and not errors, because earlier releases start with such configurations.
 

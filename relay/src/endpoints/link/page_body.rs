@@ -1,11 +1,10 @@
-//! A page of Envelopes on its way to a device that may not read.
+//! Streams a page of envelopes as an HTTP response body.
 //!
-//! Owns: reading the Envelopes piece by piece, each when the one before is on its way. Never
-//! does: hold a whole page. A thousand connections that ask for a page of a megabyte and don't
-//! read it would otherwise be a gigabyte of memory.
+//! Each piece is loaded only after the previous one has been passed on. Otherwise, a thousand
+//! clients that request a 1 MB page and never read it would take a gigabyte of memory.
 //!
-//! Invariant: the length is known from the begin, and a page that can't be sent as it was
-//! announced, because something of it was pruned meanwhile, is cut: whoever asked asks again.
+//! The length is announced up front. If an envelope is pruned before it has been sent, the response
+//! is aborted, and the client repeats its request.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;

@@ -1,7 +1,5 @@
-//! Which request this is: method, path and query of the endpoint of links.
-//!
-//! Owns the table of routes (`docs/wire/link.md`) and the order of errors for a request that
-//! matches none: unknown path, then wrong method, then bad syntax. It does no I/O.
+//! Parses the method, path and query of a request to the link endpoint (`docs/wire/link.md`). An
+//! unknown path is reported first, then a wrong method, then bad syntax. It does no I/O.
 
 use sealpost_protocol::limit;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};

@@ -1,9 +1,7 @@
-//! A watch over a WebSocket (`docs/wire/link.md`).
+//! A watch: a WebSocket that notifies a client of changes to a mailbox (`docs/wire/link.md`).
 //!
-//! Owns: frames, beats, pings and close codes. No data travels here and nothing is
-//! acknowledged here: frames are hints.
-//!
-//! Invariant: code 1000 is used for an erased mailbox and nothing else.
+//! Its frames are only hints, and carry no envelopes or acknowledgements. This module also sends
+//! heartbeats, pings and close codes. Close code 1000 always means that the mailbox was erased.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Why a session ended, for the log: never who it was or what was in it.
+//! The reasons why a session ends. They are logged, so they identify no device or message.
 
 use std::io;
 
@@ -7,57 +7,48 @@ use sealpost_protocol::channel::{ChannelError, HandshakeError, RecordError};
 use crate::metrics::EndingKind;
 use crate::store::StoreError;
 
-/// See the module.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 pub(super) enum Ending {
-    /// The device closed the connection.
     #[error("closed by the device")]
     Closed,
-    /// The connection broke.
     #[error("connection lost")]
     Disconnected,
-    /// The first bytes were not a version that is spoken here.
+    /// The connection didn't start with the prefix of a supported transport version.
     #[error("transport version not supported")]
     Unsupported,
-    /// The handshake took too long.
     #[error("handshake deadline")]
     HandshakeDeadline,
-    /// The handshake was wrong.
     #[error("handshake failed: {0}")]
     Handshake(#[from] HandshakeError),
-    /// The stream wasn't cut into messages.
+    /// The byte stream couldn't be split into length-prefixed Noise messages.
     #[error("malformed record: {0}")]
     Record(#[from] RecordError),
     /// A message couldn't be decrypted.
     #[error("channel failed: {0}")]
     Channel(#[from] ChannelError),
-    /// A Push Session has lived long enough.
+    /// A Push Session has reached its maximum duration.
     #[error("push session deadline")]
     PushDeadline,
-    /// A device has been silent for too long.
+    /// The device sent or read nothing before a timeout.
     #[error("idle")]
     Idle,
-    /// Too many malformed frames.
     #[error("too many malformed frames")]
     Malformed,
-    /// The device has its share of sessions.
+    /// The device already has the maximum number of Receive Sessions.
     #[error("too many sessions of one device")]
     TooManySessions,
-    /// A newer connection needed its slot.
+    /// The connection limit was reached, and a newer connection took this one's slot.
     #[error("too many connections")]
     Evicted,
     /// An upload was rejected after it had begun.
     #[error("upload stopped")]
     UploadStopped,
-    /// The store doesn't answer.
     #[error("store failed: {0}")]
     Store(#[from] StoreError),
-    /// The relay stops.
     #[error("relay stops")]
     Stopping,
 }
 
-/// What it is counted as.
 impl From<&Ending> for EndingKind {
     fn from(ending: &Ending) -> Self {
         match ending {

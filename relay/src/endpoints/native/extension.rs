@@ -1,7 +1,7 @@
 //! Extension sessions: registration, delivery tokens, pushes with a token
 //! (`docs/wire/extensions.md`) and file transfers (`docs/wire/files.md`).
 //!
-//! Each request is answered before the next is read. Only an upload's chunks overlap.
+//! Each request is answered before the next is read. Only an upload's chunks are pipelined.
 
 mod channel;
 mod download;
@@ -30,17 +30,16 @@ struct Session<'a> {
     handshake_hash: [u8; HASH_BYTES],
     incoming: Incoming<'a>,
     outgoing: Outgoing<'a>,
-    /// Malformed requests so far.
     strikes: u32,
-    /// Whether a download may still wait for its transfer to be created.
+    /// Whether a download may wait for an unknown transfer to appear. A session does that once.
     has_grace: bool,
     on_transfer: &'a (dyn Fn() + Sync),
-    /// Set from the first accepted upload or download on.
+    /// Counts this session as a file session, from its first accepted upload or download onward.
     transferring: Option<SessionGuard<'a>>,
 }
 
-/// Answers requests until the device closes the session. `on_transfer` is called when it first
-/// uploads or downloads; from then on it ends when it is idle, and needs no other deadline.
+/// Answers requests until the device closes the session. The first upload or download calls
+/// `on_transfer`, so that the caller lifts the session deadline; an idle timeout applies instead.
 pub(super) async fn serve<'a>(
     endpoint: &'a NativeEndpoint,
     stream: &'a Socket,
@@ -91,7 +90,7 @@ impl Session<'_> {
         Ok(Ending::Malformed)
     }
 
-    /// Answers one request, and returns the next one if it had to be read for that.
+    /// Answers one request. If the next request interrupts an upload, it is returned unanswered.
     async fn answer(&mut self, request: Decoded) -> Result<Option<Decoded>, Ending> {
         let endpoint = self.endpoint;
         let result = match request {
@@ -136,7 +135,7 @@ impl Session<'_> {
     }
 }
 
-/// A stopping relay waits neither for a request nor for a transfer, which can be resumed.
+/// Runs `work`, but aborts it when shutdown begins. A device can resume an interrupted transfer.
 async fn until_stopping<T>(
     endpoint: &NativeEndpoint,
     work: impl Future<Output = Result<T, Ending>>,
@@ -256,7 +255,7 @@ async fn store(
         }),
         Err(rejection) => Err(rejection),
     };
-    // A flood uses up the rate before the sender can learn of the lasting cause.
+    // A flood hits the rate limit first. If the inbox is also full, report that more lasting cause.
     if stored == Err(Rejection::RateLimited) && endpoint.inboxes.is_full(recipient).await {
         return Err(Rejection::InboxFull);
     }

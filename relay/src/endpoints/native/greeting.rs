@@ -1,6 +1,5 @@
-//! The prefix that precedes every handshake (`docs/wire/transport.md`).
-//!
-//! Owns: reading it, and the answer to it. Nothing after an unknown prefix is ever decoded.
+//! Reads and answers the version prefix that precedes every handshake (`docs/wire/transport.md`).
+//! Nothing after an unknown prefix is ever decoded.
 
 use sealpost_protocol::version::{PREFIX_ACCEPTED, Prefix, Unsupported};
 
@@ -9,8 +8,8 @@ use super::record_reader::RecordReader;
 use super::socket::Socket;
 use super::wire;
 
-/// Reads one of the `served` prefixes; what arrived behind it is in the reader. Other bytes are
-/// refused as soon as they differ, so that their sender doesn't wait for the deadline.
+/// Reads one of the `served` prefixes, and returns it with a reader for the bytes after it. Other
+/// input is refused at the first mismatch, so that the peer doesn't have to wait for a timeout.
 pub(super) async fn greet<'a>(
     stream: &'a Socket,
     served: &[Prefix],

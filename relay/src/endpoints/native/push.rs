@@ -1,8 +1,7 @@
-//! Push Sessions: an anonymous device stores Envelopes for others (`docs/wire/sessions.md`).
+//! Push Sessions, in which an anonymous device sends envelopes to others (`docs/wire/sessions.md`).
 //!
-//! Owns: the order of checks on a push, and one answer per frame in the order of the frames.
-//! Reading and answering are independent, so that many pushes share one commit; how far
-//! reading runs ahead is bounded. Never does: answer `Ack` before the store says durable.
+//! Each frame gets one answer, in order, and `Ack` is sent only once the blob is durable. Reading
+//! runs a bounded number of frames ahead of answering, so that many pushes can share one commit.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -25,13 +24,13 @@ use crate::admission::Submission;
 use crate::limits::charged_bytes;
 use crate::store::{PutFailure, PutRefusal, PutTicket, StoreError};
 
-/// Frames that are read before the first of them is answered. Devices keep 32 unanswered.
+/// How many frames the relay reads ahead of its answers. Devices pipeline up to 32 pushes.
 const UNANSWERED_MAX: usize = 64;
 
 /// Serves one connection to the push port from accept to close.
 pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slot) -> Ending {
     let is_transfer = AtomicBool::new(false);
-    // Transfers last long, so they would be the first to be evicted.
+    // Eviction picks the oldest session, so long-running file transfers need protection from it.
     let on_transfer = || {
         is_transfer.store(true, Ordering::Relaxed);
         slot.protect_if_room();
@@ -82,7 +81,7 @@ async fn shake_hands<'a>(
     Ok((prefix, channel, reader))
 }
 
-/// Reads and answers until the device closes, and answers what was read before.
+/// Reads pushes and writes answers concurrently. When reading ends, pending answers are still sent.
 async fn exchange(
     endpoint: &NativeEndpoint,
     stream: &Socket,
@@ -107,7 +106,7 @@ async fn exchange(
     ending
 }
 
-/// Takes frames until there is a reason to stop; dropping the sender ends the answering.
+/// Reads frames and queues an answer for each. Returning drops `answers`, which ends the writer.
 async fn read_pushes(
     endpoint: &NativeEndpoint,
     mut reader: RecordReader<'_>,
@@ -176,7 +175,7 @@ pub(super) async fn store(
     queued.inspect_err(|rejection| count(endpoint, *rejection))
 }
 
-/// Counts a rejected push, whether it was queued or not.
+/// Records a rejected push in the metrics, or wakes the capacity log if space has run out.
 pub(super) fn count(endpoint: &NativeEndpoint, rejection: Rejection) {
     match rejection {
         Rejection::NotRegistered => endpoint.metrics.unregistered.inc(),
@@ -186,15 +185,15 @@ pub(super) fn count(endpoint: &NativeEndpoint, rejection: Rejection) {
     }
 }
 
-/// What a frame is answered with, in its turn.
+/// The answer to one frame, queued so that answers are sent in the order of the frames.
 enum Answer {
     Refused(Refusal),
-    /// Known after the commit.
+    /// The push is queued in the store, and its result is known after the commit.
     Pending(PutTicket),
 }
 
 impl Answer {
-    /// The frame, if it is known by now.
+    /// Returns the response frame without waiting, or `None` if the commit is still pending.
     fn try_frame(&mut self, endpoint: &NativeEndpoint) -> Option<Frame<'static>> {
         match self {
             Self::Refused(refusal) => Some(Frame::Error(*refusal)),
@@ -221,7 +220,7 @@ fn frame_of(endpoint: &NativeEndpoint, result: Result<(), PutFailure>) -> Frame<
     }
 }
 
-/// Answers in order. Answers that are known together go out together.
+/// Writes the answers in order, and combines consecutive ready answers into one socket write.
 async fn write_answers(
     endpoint: &NativeEndpoint,
     stream: &Socket,
@@ -245,7 +244,7 @@ async fn write_answers(
             seal(frame)?;
         }
         wire::write(stream, &records).await?;
-        // The one that isn't known yet goes out with those known when it is.
+        // If `next` holds an answer that wasn't ready, that answer starts the next batch.
         if next.is_none() {
             next = pending.recv().await;
         }
@@ -253,7 +252,7 @@ async fn write_answers(
     Ok(())
 }
 
-/// What a device may learn of a put that wasn't queued.
+/// Maps the store's reason for not queuing a put to the error code that the device receives.
 impl From<PutRefusal> for Refusal {
     fn from(refusal: PutRefusal) -> Self {
         match refusal {
@@ -263,7 +262,7 @@ impl From<PutRefusal> for Refusal {
     }
 }
 
-/// What a device may learn of a put that failed. Both are temporary: it pushes again.
+/// Maps a storage error to the code that the device receives. Devices retry after either code.
 impl From<StoreError> for Refusal {
     fn from(error: StoreError) -> Self {
         match error {

@@ -1,13 +1,13 @@
 //! Receive Sessions: a device fetches the blobs in its inbox (`docs/wire/sessions.md`).
 //!
-//! Delivers blobs in arrival order, once per session, and deletes those that the device
+//! A session delivers each blob once, in arrival order, and deletes those that the device
 //! acknowledges. Reader and writer are independent: a device that doesn't read can still send
 //! acknowledgements and heartbeats, and only its silence ends the session. All writes go through
 //! the single owner of the cipher state.
 //!
 //! Invariants:
 //! - the cursor only grows, so no blob goes out twice in one session;
-//! - while nothing moves a session holds neither an Envelope nor a buffer.
+//! - an idle session holds neither an Envelope nor a buffer.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -33,10 +33,10 @@ use crate::access::Standing;
 use crate::backend::OpenInbox;
 use crate::store::BlobId;
 
-/// How long the last answers of a session that is closed for its malformed frames may take.
+/// How long the relay tries to send its final error frames before it closes a session.
 const LAST_WORDS: Duration = Duration::from_secs(1);
 
-/// Replies of one kind that are written at a time.
+/// The maximum number of heartbeat echoes, and of error frames, in one socket write.
 const REPLIES_PER_ROUND: u32 = 1_024;
 
 /// How often a session checks whether its key has been registered or unregistered.
@@ -46,7 +46,7 @@ const PREFIXES: [Prefix; 2] = [Prefix::SEALPOST, Prefix::Transport(Dialect::True
 
 /// Serves one session from accept to close.
 pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slot) -> Ending {
-    // Boxed, so that the memory of the handshake is free again while the session idles.
+    // The future is boxed, so that the handshake's memory is freed before the session idles.
     let handshake = Box::pin(before_deadline(endpoint, shake_hands(endpoint, stream)));
     let (channel, device, reader) = match handshake.await {
         Ok(done) => done,
@@ -65,7 +65,7 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
         ending = write => ending,
         () = hold_slot(endpoint, device, slot) => Ending::Evicted,
     };
-    // What was written last should arrive, the blobs before one that can't be read too.
+    // Close gracefully, so that the error frames or blobs written last still reach the device.
     if matches!(ending, Ending::Malformed | Ending::Store(_)) {
         wire::close_softly(stream).await;
     }
@@ -89,8 +89,8 @@ async fn shake_hands<'a>(
     Ok((channel, device, reader))
 }
 
-/// Gives the session the protection that its key has. Resolves if it loses its place among the
-/// strangers of a private relay, unless the key has been registered by then.
+/// Keeps the session's protection from eviction in line with its key's registration. Returns only
+/// if the key is unregistered on a private relay and a newer such session evicts this one.
 async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) {
     slot.establish();
     let (mut current, mut place) = (Standing::Anonymous, None);
@@ -120,7 +120,7 @@ async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) 
     }
 }
 
-/// Tells a device that it has its share of sessions.
+/// Sends `Unavailable` to a device that already has too many sessions, and closes the connection.
 async fn refuse(stream: &Socket, mut sealer: Sealer) -> Ending {
     let refused = async {
         let record = sealer.seal(&Frame::Error(Refusal::Unavailable))?;
@@ -134,20 +134,20 @@ async fn refuse(stream: &Socket, mut sealer: Sealer) -> Ending {
     }
 }
 
-/// What the reader asks the writer to say. Counters, so that a device that sends without
-/// reading costs no memory.
+/// The replies that the session's reader has queued for its writer. They are stored as counts, so
+/// that a device that sends without reading can't make the relay's memory grow.
 #[derive(Default)]
 struct Replies {
     echoes: AtomicU32,
     refusals: AtomicU32,
-    /// Whether the refusals are the last that is said.
+    /// Whether the writer should end the session after it has sent the queued replies.
     is_closing: AtomicBool,
-    /// Wakes on every change here and on every insert into the inbox.
+    /// Wakes the writer when these fields change or a blob arrives in the inbox.
     notifier: Arc<Notify>,
 }
 
 impl Replies {
-    /// One more of a kind. A count that no honest device reaches stays where it is.
+    /// Queues one reply by incrementing `count`, which saturates, and wakes the writer.
     fn add(&self, count: &AtomicU32) {
         let _ = count.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_add(1));
         self.notifier.notify_one();
@@ -159,7 +159,7 @@ impl Replies {
     }
 }
 
-/// Takes heartbeats and acknowledgements until the device is silent, gone or wrong too often.
+/// Handles heartbeats and acknowledgements until a timeout, a disconnect or too many bad frames.
 async fn read_frames(
     endpoint: &NativeEndpoint,
     inbox: &dyn OpenInbox,
@@ -182,7 +182,7 @@ async fn read_frames(
             }
         };
         match Frame::decode(&frame) {
-            // The echo shows that the acknowledgements before it have taken effect.
+            // Delete first, because the echo confirms that earlier acknowledgements took effect.
             Ok(Frame::Heartbeat) => match delete_all(endpoint, inbox, &mut acknowledged).await {
                 Ok(()) => replies.add(&replies.echoes),
                 Err(ending) => return ending,
@@ -196,14 +196,14 @@ async fn read_frames(
     }
     let _ = delete_all(endpoint, inbox, &mut acknowledged).await;
     replies.close();
-    // The writer ends the session once it has said everything, and this ends it for a device
-    // that doesn't read.
+    // The writer normally ends the session once it has sent the remaining replies. This timeout
+    // ends it if the writer is blocked by a device that doesn't read.
     tokio::time::sleep(LAST_WORDS).await;
     Ending::Malformed
 }
 
-/// The next message. Before it waits for one, it deletes what was acknowledged: all that came
-/// in one read takes the store's lock once.
+/// Returns the next Noise message. The `acknowledged` blobs are deleted only when no message is
+/// buffered, so that all acknowledgements from one socket read take the store's lock once.
 async fn next_record(
     endpoint: &NativeEndpoint,
     inbox: &dyn OpenInbox,
@@ -222,7 +222,7 @@ async fn next_record(
     }
 }
 
-/// Leaves no memory behind, because a session may be idle for days afterwards.
+/// Deletes the acknowledged blobs and frees the vector, because the session may then idle for days.
 async fn delete_all(
     endpoint: &NativeEndpoint,
     inbox: &dyn OpenInbox,
@@ -257,7 +257,7 @@ async fn write_frames(
     }
 }
 
-/// Writes what there is to say now and one chunk of blobs; false if there was neither.
+/// Writes the queued replies and the next batch of blobs. Returns `false` if there was no work.
 async fn write_round(
     endpoint: &NativeEndpoint,
     inbox: &dyn OpenInbox,
@@ -292,7 +292,7 @@ async fn write_round(
     Ok(is_more)
 }
 
-/// Takes as many as one round writes.
+/// Subtracts up to [`REPLIES_PER_ROUND`] from `count`, and returns the amount subtracted.
 fn take(count: &AtomicU32) -> u32 {
     let taken = count.load(Ordering::Relaxed).min(REPLIES_PER_ROUND);
     count.fetch_sub(taken, Ordering::Relaxed);

@@ -1,27 +1,23 @@
-//! The incoming side of a session: Noise messages out of a socket.
-//!
-//! Owns: the bytes between two messages. Invariant: while a session is idle it holds none.
+//! Reads length-prefixed Noise messages from a socket. An idle reader holds no buffer memory.
 
 use sealpost_protocol::channel::RecordBuffer;
 
 use super::ending::Ending;
 use super::socket::Socket;
 
-/// See the module.
 pub(super) struct RecordReader<'a> {
     stream: &'a Socket,
     buffer: RecordBuffer,
 }
 
 impl<'a> RecordReader<'a> {
-    /// Reads from `stream`, of which `first` was read already.
+    /// Creates a reader. `first` holds the bytes that were already read from `stream`.
     pub(super) fn new(stream: &'a Socket, first: &[u8]) -> Self {
         let mut buffer = RecordBuffer::new();
         buffer.push(first);
         Self { stream, buffer }
     }
 
-    /// The next message.
     pub(super) async fn next(&mut self) -> Result<Vec<u8>, Ending> {
         loop {
             if let Some(record) = self.buffer.next_record()? {
@@ -32,14 +28,14 @@ impl<'a> RecordReader<'a> {
         }
     }
 
-    /// The next message if all of it has been read already; doesn't touch the socket.
+    /// Returns the next message if it is completely buffered, without reading from the socket.
     pub(super) fn next_read(&mut self) -> Result<Option<Vec<u8>>, Ending> {
         let record = self.buffer.next_record()?;
         self.release();
         Ok(record)
     }
 
-    /// The next message, whose length is known.
+    /// Reads the next message, which must be exactly `bytes` long.
     pub(super) async fn next_of(&mut self, bytes: usize) -> Result<Vec<u8>, Ending> {
         loop {
             if let Some(record) = self.buffer.next_record_of(bytes)? {
@@ -50,7 +46,7 @@ impl<'a> RecordReader<'a> {
         }
     }
 
-    /// Moves the bytes behind the last message to the front of `target`, and returns their count.
+    /// Moves buffered bytes that follow the last message into `target`, and returns their count.
     pub(super) fn take_into(&mut self, target: &mut [u8]) -> usize {
         let count = self.buffer.take_into(target);
         self.release();
@@ -65,7 +61,7 @@ impl<'a> RecordReader<'a> {
         }
     }
 
-    /// Gives the memory back that a large message has left behind.
+    /// Frees the buffer's allocation if it is empty, since a large message may have grown it.
     fn release(&mut self) {
         if self.buffer.is_empty() {
             self.buffer = RecordBuffer::new();

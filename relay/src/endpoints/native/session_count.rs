@@ -1,6 +1,4 @@
-//! How many Receive Sessions each device has.
-//!
-//! Owns: the cap per device key. Invariant: a device without a session has no entry.
+//! Limits the number of Receive Sessions per device. Only connected devices have an entry.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -9,7 +7,6 @@ use sealpost_protocol::key::NoisePublic;
 
 use crate::mutex::lock;
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct SessionCount {
     per_key_max: usize,
@@ -30,8 +27,7 @@ impl SessionCount {
         }
     }
 
-    /// Counts one more session of `device` for as long as the place lives; none if the device
-    /// has its share.
+    /// Counts a session until the permit is dropped. Returns `None` if `device` is at its limit.
     pub(super) fn enter(&self, device: NoisePublic) -> Option<SessionPlace<'_>> {
         let mut counts = self.lock();
         let count = counts.by_key.get(&device).copied().unwrap_or_default();
@@ -55,7 +51,6 @@ impl SessionCount {
     }
 }
 
-/// One counted session.
 #[derive(Debug)]
 pub(super) struct SessionPlace<'a> {
     sessions: &'a SessionCount,

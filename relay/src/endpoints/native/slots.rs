@@ -1,11 +1,11 @@
-//! A bounded number of connections, where a new one evicts an old one that has proved nothing.
+//! A connection limit that admits a new connection by evicting an old, unprotected one.
 //!
-//! If new connections were turned away at the cap, idle strangers could lock everybody out.
+//! If new connections were refused at the limit, idle attackers could lock out every device.
 //!
 //! Invariants:
 //! - a protected connection is never evicted;
-//! - connections that never finish a handshake evict sessions only until they hold an eighth of
-//!   the slots, and each other from then on.
+//! - once unfinished handshakes hold more than an eighth of the slots, a new connection evicts one
+//!   of them instead of an established session.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -14,7 +14,6 @@ use tokio::sync::Notify;
 
 use crate::mutex::lock;
 
-/// See the module.
 pub(super) struct Slots {
     max: usize,
     state: Mutex<State>,
@@ -23,7 +22,7 @@ pub(super) struct Slots {
 #[derive(Default)]
 struct State {
     last: u64,
-    /// By number, which is by age.
+    /// All three maps are keyed by an increasing number, so the first entry is the oldest.
     handshakes: BTreeMap<u64, Arc<Notify>>,
     sessions: BTreeMap<u64, Arc<Notify>>,
     protected: BTreeMap<u64, Arc<Notify>>,
@@ -54,7 +53,7 @@ impl Slots {
         Arc::new(Self { max, state })
     }
 
-    /// A slot for a new connection; `None` if every slot is protected.
+    /// Takes a slot, evicting another connection if necessary. Returns `None` if all are protected.
     pub(super) fn take(self: &Arc<Self>) -> Option<Slot> {
         let mut state = lock(&self.state);
         let handshakes = state.handshakes.len();
@@ -77,17 +76,17 @@ impl Slots {
 }
 
 impl Slot {
-    /// The handshake is complete.
+    /// Marks the connection as an established session, which can still be evicted.
     pub(super) fn establish(&self) {
         self.move_to(|state| &mut state.sessions);
     }
 
-    /// The connection belongs to a device that the relay knows.
+    /// Exempts the connection from eviction. This is for registered devices.
     pub(super) fn protect(&self) {
         self.move_to(|state| &mut state.protected);
     }
 
-    /// As [`Self::protect`], but only while half of the slots stay unprotected.
+    /// Exempts the connection from eviction, unless half of all slots are already protected.
     pub(super) fn protect_if_room(&self) {
         let mut state = lock(&self.slots.state);
         if state.protected.len() < self.slots.max / 2
@@ -97,7 +96,7 @@ impl Slot {
         }
     }
 
-    /// Resolves when the connection must close.
+    /// Resolves when a newer connection has taken this slot, so that this one must close.
     pub(super) async fn evicted(&self) {
         self.eviction.notified().await;
     }

@@ -1,4 +1,4 @@
-//! What a session runs on: a TCP connection, or a pipe to a WebSocket of the web port.
+//! The transport of a session: a TCP connection, or a pipe to a WebSocket of the web port.
 //!
 //! All methods take `&self`, so that a session can read and write at the same time. An idle TCP
 //! session holds no buffer.
@@ -17,11 +17,11 @@ use tokio::net::TcpStream;
 
 use crate::mutex::lock;
 
-/// Bytes taken from a socket at a time: a Noise message and its length.
+/// The size of one socket read, which fits the largest Noise message and its length prefix.
 const READ_BYTES: usize = 65_537;
 
 thread_local! {
-    /// What arrives is copied out of here before the thread turns to another session.
+    /// The sessions on a thread share this buffer. Each copies its bytes out before it yields.
     static READ_BUFFER: RefCell<Vec<u8>> = RefCell::new(vec![0; READ_BYTES]);
 }
 
@@ -31,9 +31,9 @@ pub(super) enum Socket {
 }
 
 impl Socket {
-    /// Waits until something can be read and hands it to `take`. Zero is the end of the stream.
+    /// Reads the available bytes, passes them to `take` and returns their count, which is 0 at EOF.
     pub(super) async fn read_with(&self, mut take: impl FnMut(&[u8])) -> io::Result<usize> {
-        // A device that never pauses must not keep the thread from the others.
+        // Yield regularly, so that a device that sends nonstop can't starve other tasks.
         tokio::task::coop::consume_budget().await;
         poll_fn(|context| {
             READ_BUFFER.with_borrow_mut(|buffer| {
@@ -46,13 +46,13 @@ impl Socket {
         .await
     }
 
-    /// Reads into `target`. Zero is the end of the stream.
+    /// Reads into `target` and returns the number of bytes, which is 0 at EOF.
     pub(super) async fn read(&self, target: &mut [u8]) -> io::Result<usize> {
         tokio::task::coop::consume_budget().await;
         poll_fn(|context| self.poll_read(context, target)).await
     }
 
-    /// Writes some of `bytes`, one at least, and returns how many.
+    /// Writes at least one byte of `bytes`, and returns the number written.
     pub(super) async fn write(&self, bytes: &[u8]) -> io::Result<usize> {
         let written = poll_fn(|context| match self {
             Self::Tcp(stream) => when_ready(
@@ -67,7 +67,7 @@ impl Socket {
         }
     }
 
-    /// Ends the outgoing direction.
+    /// Shuts down the write half. The read half stays open.
     pub(super) async fn shut_down(&self) -> io::Result<()> {
         match self {
             Self::Tcp(stream) => SockRef::from(stream).shutdown(Shutdown::Write),
@@ -92,7 +92,7 @@ impl Socket {
     }
 }
 
-/// Repeats a non-blocking operation for as long as the socket claims to be ready for it.
+/// Tries a non-blocking operation, and retries after `WouldBlock` once the socket is ready.
 fn when_ready(
     mut operation: impl FnMut() -> io::Result<usize>,
     mut poll_ready: impl FnMut() -> Poll<io::Result<()>>,

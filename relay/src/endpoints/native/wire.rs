@@ -1,11 +1,11 @@
-//! Writing everything to a socket, and closing it so that the last bytes arrive.
+//! Complete writes to a socket, and a graceful close that doesn't lose the last bytes written.
 
 use std::io;
 use std::time::Duration;
 
 use super::socket::Socket;
 
-/// Writes everything, waiting for as long as the device doesn't read.
+/// Writes all of `bytes`. There is no timeout, so this waits as long as the device doesn't read.
 pub(super) async fn write(stream: &Socket, mut bytes: &[u8]) -> io::Result<()> {
     while !bytes.is_empty() {
         bytes = bytes.get(stream.write(bytes).await?..).unwrap_or_default();
@@ -13,19 +13,18 @@ pub(super) async fn write(stream: &Socket, mut bytes: &[u8]) -> io::Result<()> {
     Ok(())
 }
 
-/// Bytes that are read and thrown away before a close.
+/// The limits on how much input a graceful close discards, and on how long it waits for input.
 const DISCARD_BYTES_MAX: usize = 256;
 
-/// The longest that a close waits for them.
 const DISCARD_MAX: Duration = Duration::from_secs(1);
 
-/// Half-closes and reads a little, so that a reset for unread bytes doesn't destroy what was
-/// written last.
+/// Shuts down the write half and briefly drains the input. Closing a socket with unread input sends
+/// a TCP reset, which can make the peer lose the last bytes written.
 pub(super) async fn close_softly(stream: &Socket) {
     close_discarding(stream, DISCARD_BYTES_MAX, DISCARD_MAX).await;
 }
 
-/// As [`close_softly`], for a device that may have sent up to `bytes_max` ahead.
+/// Like [`close_gracefully`], but discards up to `bytes_max` of input, for at most `limit`.
 pub(super) async fn close_discarding(stream: &Socket, bytes_max: usize, limit: Duration) {
     if stream.shut_down().await.is_err() {
         return;

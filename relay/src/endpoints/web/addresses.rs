@@ -1,4 +1,4 @@
-//! What one address has used of the endpoint.
+//! Enforces the web endpoint's limits per client IP address.
 //!
 //! This is the only place where the relay keeps client addresses: in memory, as [`AddressKey`],
 //! until their token buckets are full again. They are never logged or stored.

@@ -1,8 +1,5 @@
-//! The body of a request, which may be on its way when the request is answered already.
-//!
-//! Owns: reading it to its end or to its bound. Invariant: a body of a size that is taken is
-//! read even if nobody wants it. A connection closed with unread bytes is reset, and the other
-//! side may lose the answer that it was to learn from.
+//! Reads a request's body up to a size limit, even if the response doesn't need it. Closing a
+//! connection with unread bytes sends a TCP reset, which can make the client lose the response.
 
 use axum::body::Body;
 use bytes::{Bytes, BytesMut};

@@ -37,17 +37,17 @@ pub trait PhoneFiles: Send + Sync {
     ) -> Pin<Box<dyn Future<Output = ChunkAnswer> + Send>>;
 }
 
-/// What a phone asks about a transfer.
+/// A phone's request concerning one file transfer.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ChunkRequest {
-    /// How many chunks of its upload are stored.
+    /// Asks how many chunks of the phone's upload are stored.
     Count,
-    /// Download the transfer from the group's relay, so that the phone can get it.
+    /// Asks the computer to download the transfer from the group's relay, for the phone to fetch.
     Fetch,
-    /// The sealed chunk at an index.
+    /// Asks for the sealed chunk at this index.
     Get(u32),
-    /// Store a sealed chunk at an index. Only its maximum size has been checked.
+    /// Uploads the sealed chunk at this index. The relay has checked only its maximum size.
     Put(u32, Vec<u8>),
 }
 
@@ -61,7 +61,7 @@ pub enum ChunkAnswer {
     Fetching,
     /// A sealed chunk.
     Chunk(Vec<u8>),
-    /// The transfer's state prevents it.
+    /// The request isn't possible while the transfer is in this state.
     Blocked(FileState),
     /// The chunk isn't the sender's, or there is no such index.
     Invalid,
@@ -75,7 +75,7 @@ pub enum ChunkAnswer {
 pub(super) struct ChunkRoute {
     pub(super) mailbox: MailboxId,
     transfer: TransferId,
-    /// The body of a `Put` is still to be read.
+    /// For a `Put`, the chunk is empty until [`Self::answer`] reads the HTTP body.
     request: ChunkRequest,
 }
 
@@ -144,7 +144,7 @@ fn response(answer: ChunkAnswer) -> Response<Body> {
             Err(_) => empty(StatusCode::CONFLICT),
         },
         ChunkAnswer::Invalid => empty(StatusCode::UNPROCESSABLE_ENTITY),
-        // Not 404, which counts as a guess and would soon lock the phone out.
+        // A 404 would count as an attempt to guess a mailbox, and would soon lock the phone out.
         ChunkAnswer::Unknown => empty(StatusCode::GONE),
         ChunkAnswer::Unavailable => empty(StatusCode::SERVICE_UNAVAILABLE),
     }

@@ -1,7 +1,5 @@
-//! What a request calls this relay, and which page it comes from.
-//!
-//! Owns the checks against DNS rebinding and cross-origin requests (`docs/wire/link.md`). It does
-//! no I/O.
+//! Validates the `Host` and `Origin` headers, to prevent DNS rebinding and cross-origin requests
+//! (`docs/wire/link.md`). It does no I/O.
 
 use std::net::IpAddr;
 

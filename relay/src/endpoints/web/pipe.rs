@@ -20,10 +20,10 @@ use crate::endpoints::link::Problem;
 /// The size of the pipe's buffers and of outgoing messages: one TLS record.
 const BUFFER_BYTES: usize = 16 * 1_024;
 
-/// How long the last bytes may take to leave, and the client to close.
+/// After a session ends, how long to wait for its last bytes to be sent and the client to close.
 const CLOSE_GRACE: Duration = Duration::from_secs(5);
 
-/// How long a client waits whose address has too many connections.
+/// The retry delay given to a client whose IP address has too many connections.
 const CONNECTIONS_PAUSE: Duration = Duration::from_secs(10);
 
 /// Upgrades a request, and runs `serve` on the stream. `serve` must enforce its own deadlines.
@@ -53,14 +53,15 @@ pub(super) async fn upgrade<F: Future<Output = ()> + Send>(
     }))
 }
 
-/// Copies in both directions, neither waiting for the other, until the client has closed.
+/// Copies bytes between the WebSocket and the pipe in both directions, until the client closes.
 async fn pump(socket: WebSocket, pipe: DuplexStream) {
     let (mut sink, mut source) = socket.split();
     let (mut reader, mut writer) = tokio::io::split(pipe);
     let inbound = async {
         while let Some(Ok(message)) = source.next().await {
             match message {
-                // Closing with unread bytes could destroy the last answer, so they are discarded.
+                // Once the session has ended, keep reading and discard the input. Closing with
+                // unread bytes could make the client lose the last answer.
                 Message::Binary(bytes) => drop(writer.write_all(&bytes).await),
                 Message::Ping(_) | Message::Pong(_) => {}
                 Message::Text(_) | Message::Close(_) => break,

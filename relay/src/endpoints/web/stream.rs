@@ -1,7 +1,5 @@
-//! A connection of the web endpoint: plain or TLS, and a moment at which it ends.
-//!
-//! Invariant: every connection has such a moment, but for a watch, which sees to itself:
-//! nobody who says nothing, says it slowly or doesn't read keeps a connection.
+//! A plain or TLS connection with a deadline, so that a client can't keep it open by stalling. Only
+//! WebSocket connections have no such deadline, because they enforce their own timeouts.
 
 use std::io;
 use std::pin::Pin;

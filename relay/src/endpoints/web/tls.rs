@@ -1,7 +1,5 @@
-//! TLS with the operator's certificate.
-//!
-//! Owns: reading the two files, and reading them again when they change: certificates are
-//! renewed while a relay runs. Never does: say anything of their content.
+//! TLS with the operator's certificate. The certificate and key files are reloaded when they
+//! change, so that a renewal needs no restart. Their contents never appear in logs or errors.
 
 use std::fs;
 use std::path::Path;

@@ -1,8 +1,6 @@
-//! Frames that have come and wait for their turn.
+//! A queue of received frames. Its total size is bounded, but any one valid frame always fits.
 //!
-//! Reading goes on while a connection is being written to, so that pings are answered however
-//! slowly the other side reads. Invariant: the bytes that wait are bounded; one frame of any
-//! allowed size always fits.
+//! Reading continues during writes, so that pings are handled however slowly the client reads.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard};

@@ -1,16 +1,17 @@
-//! One connection of the wormhole endpoint.
+//! Serves one connection of the wormhole endpoint.
 //!
-//! Owns: the order of what is sent. A command is handled only when everything about the one
-//! before has been handed to the socket; its ack comes first, then what it sends to this
-//! connection itself, then its reply, and that only after the commit.
+//! A command is handled only after all output of the previous one has been written. Its `ack` is
+//! sent first, then any messages that it causes for this connection, then, after the commit, its
+//! reply.
 //!
 //! Invariants:
-//! - frames out are text;
-//! - the endpoint closes a connection only when it can't go on with it: a frame that is no object
-//!   (1007) or too large (1009), a reader that is too slow (1013), the relay's end (1001);
-//! - what a client has sent before it went is done all the same, and what was in its queue when
-//!   the relay ends is sent before that is said;
-//! - what only a command needs is apart from the task, most of which are idle.
+//! - outgoing frames are text frames;
+//! - the relay closes a connection only when it can't continue: on a frame that isn't a JSON object
+//!   (1007) or is too large (1009), on a client that reads too slowly (1013), or at shutdown
+//!   (1001);
+//! - commands that arrived before a disconnect still run, and at shutdown queued messages are sent
+//!   before the close frame;
+//! - memory that only a command needs is allocated outside the task, as most connections are idle.
 
 use std::net::IpAddr;
 use std::time::Duration;

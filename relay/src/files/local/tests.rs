@@ -1,4 +1,4 @@
-//! The order of storage operations, and storage faults, which sockets don't show.
+//! Tests of storage faults and of the order of storage operations, which clients can't observe.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -165,7 +165,7 @@ fn expired_blobs_behind_one_that_lives_longer_do_not_count() {
     assert_eq!(inboxes.remove_expired_of(key(1), Seconds(1_000)).len(), 1);
 }
 
-/// However the queue is drained, and however much of it stays.
+/// The queue shrinks after both acknowledgements and expiry, even if some blobs remain.
 #[test]
 fn a_drained_inbox_keeps_memory_for_what_waits_and_not_for_what_waited() {
     let mut inboxes = Inboxes::new(StoreLimits::default());

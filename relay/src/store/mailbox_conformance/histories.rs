@@ -1,5 +1,5 @@
-//! Random histories of mailboxes: the database, restarted now and then, and the store without a
-//! disk give the same answers.
+//! Checks that random mailbox operations give the same results in the in-memory store and in
+//! SQLite, which is restarted occasionally.
 
 use std::future::Future;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Mailboxes of links without a disk.
+//! Link mailboxes for the in-memory store.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What the writer does with deleted space: how long its WAL gets meanwhile, and who waits.
+//! Tests of vacuuming: it must keep the WAL small, and must not make pushes fail.
 
 use std::path::Path;
 use std::sync::mpsc::Sender;
@@ -10,7 +10,7 @@ use super::tests::{batch_of, put, writer};
 use super::*;
 use crate::store::schema;
 
-/// Where the WAL starts over, and one slice.
+/// The size at which the WAL restarts, plus one vacuum step.
 const WAL_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
 
 /// A store of 40 MB, the older half of which is deleted while nobody reads.
@@ -31,7 +31,7 @@ fn wal_bytes(path: &Path) -> u64 {
     std::fs::metadata(schema::wal_path(path)).unwrap().len()
 }
 
-/// The longest WAL, and how the writer is left, once there is nothing to do in silence.
+/// Runs the idle cleanup to its end, and returns the peak WAL size and the final state.
 fn tidy_up(writer: &mut Writer, path: &Path) -> (u64, Tidiness) {
     let (mut longest, mut tidiness) = (0, Tidiness::Dirty);
     loop {
@@ -74,7 +74,7 @@ fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
     assert_eq!(tidy_up(&mut writer, &path).1, Tidiness::Tidy);
 }
 
-/// Where the disk has no room to spare, a WAL that can't be moved isn't made longer.
+/// On a full disk, a WAL that can't be checkpointed must not grow.
 #[test]
 fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
     let folder = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! Requests to mailboxes in the batches of pushes.
+//! Tests of link mailbox requests that share a batch with pushes.
 
 use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};

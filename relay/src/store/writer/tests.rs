@@ -94,7 +94,7 @@ fn everything_queued_goes_into_one_batch() {
     );
 }
 
-/// Neither a session that has ended nor one that doesn't read its answers has a say in it.
+/// The memory is released at the commit, even if the session has ended or doesn't read its answers.
 #[test]
 fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
     let folder = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! Commands of wormholes where nothing may be added.
+//! Tests of wormhole commands while the store has no room for new data.
 
 use tokio::sync::oneshot;
 

@@ -1,4 +1,4 @@
-//! Three sides on one code: refused on all, and said to those who can be told.
+//! Tests of a third side on one code: all sides are refused, and notified if they support that.
 
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
-//! A numbered message that wasn't stored isn't overtaken: what a mailbox knows of a side is the
-//! highest number only, and says by it that everything below was there.
+//! Tests that no numbered message overtakes one that wasn't stored. A mailbox records only each
+//! side's highest number, which implies that all lower ones were stored.
 
 use serde_json::{Value, json};
 

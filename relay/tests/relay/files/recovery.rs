@@ -116,7 +116,7 @@ async fn unreadable_record_stops_only_its_transfer_and_is_kept() {
     upload(&relay, intact, 1).await;
     upload(&relay, unreadable, 1).await;
     relay.stop().await;
-    // Permissions wouldn't stop root.
+    // A folder in place of the file makes it unreadable even for root.
     let [record, aside] = ["record", "aside"].map(|ending| unreadable.path(&relay, ending));
     fs::rename(&record, &aside).unwrap();
     fs::create_dir(&record).unwrap();

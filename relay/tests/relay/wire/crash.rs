@@ -1,8 +1,8 @@
-//! The real program, killed at random while pushes and deliveries are in flight: what was
-//! acknowledged is there, for its recipient alone, and in order.
+//! Kills the relay program at random times during pushes and deliveries. Every acknowledged blob
+//! must survive, and be delivered in order and only to its recipient.
 //!
-//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` chooses other moments and
-//! sizes. A seed doesn't determine how the system schedules them.
+//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` chooses other moments and sizes.
+//! A seed doesn't determine how the system schedules them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -22,22 +22,21 @@ const ROUNDS: u64 = 8;
 const SENDERS: u64 = 4;
 const RECIPIENTS: u8 = 4;
 
-/// This recipient is there while the relay is killed, and acknowledges half of what it gets.
+/// This recipient is connected when the relay is killed, and acknowledges every other blob.
 const TAKER: u8 = 0;
 
-/// Numbers of one sender in one round.
+/// The size of the range of envelope numbers that each sender gets in each round.
 const NUMBERS_PER_SENDER: u64 = 1_000_000;
 
-/// Acknowledgements of a round; fewer would show little.
+/// The minimum number of acknowledged pushes before a kill, so that each round is meaningful.
 const ACKNOWLEDGED_PER_ROUND_MIN: usize = 250;
 
-/// Unanswered pushes of a sender, as many as a device keeps.
+/// How many pushes a sender pipelines, which is the same as for a real device.
 const IN_FLIGHT: u64 = 32;
 
 type Numbers = BTreeMap<u8, BTreeSet<u64>>;
 
-/// What was acknowledged, what was sent at all, and what its recipient was given, each by
-/// recipient.
+/// The numbers of the envelopes that were acknowledged, sent and delivered, by recipient.
 #[derive(Default)]
 struct Ledger {
     acknowledged: Numbers,
@@ -86,7 +85,7 @@ async fn run_and_kill(folder: &Path, round: u64, dice: &mut Dice, ledger: &mut L
         })
         .collect();
     let taker = tokio::spawn(take_until_killed(running.receive_port, key));
-    // A slow disk gets as far as a fast one, only later.
+    // Wait for a count instead of a time, so that a slow disk is tested just as thoroughly.
     let enough = ACKNOWLEDGED_PER_ROUND_MIN + dice.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
     until("enough is acknowledged", || {
         answered.load(Relaxed) >= enough
@@ -181,7 +180,7 @@ async fn take_until_killed(port: u16, key: NoisePublic) -> BTreeSet<u64> {
     taken
 }
 
-/// Takes everything that waits, to the last blob, so that also what shouldn't be there shows.
+/// Reads every inbox to its end, so that unexpected blobs are detected too.
 async fn drain(folder: &Path, ledger: &mut Ledger) {
     let running = start(folder);
     let key = relay_key(folder);
@@ -191,8 +190,8 @@ async fn drain(folder: &Path, ledger: &mut Ledger) {
             .unwrap();
         let mut delivered = BTreeSet::new();
         let mut order = Order::default();
-        // A sender whose last push was not answered in time has stored it all the same, so
-        // the end is the end of the inbox and not of the ledger.
+        // A push may have been stored without being acknowledged, so the ledger can't show where
+        // the inbox ends. A sentinel blob marks the end.
         let last = close_inbox(&running, key, to).await;
         loop {
             let (blob_id, blob) = session.hear_blob().await;
@@ -208,7 +207,7 @@ async fn drain(folder: &Path, ledger: &mut Ledger) {
     }
 }
 
-/// Pushes a last blob behind everything that waits.
+/// Pushes a sentinel blob to the end of the inbox, and returns its number.
 async fn close_inbox(running: &Running, key: NoisePublic, to: u8) -> u64 {
     let mut session = Session::push_to(running.push_port, key).await.unwrap();
     let last = envelope(u64::MAX, 8);

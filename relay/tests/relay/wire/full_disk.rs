@@ -1,7 +1,6 @@
-//! The real program on a disk that is full, and on one that fails.
+//! Tests of the relay program on a full or failing disk, on Linux only.
 //!
-//! The disk is a small one in memory, in namespaces of the program's own, so that no rights
-//! are needed where the system lets everybody make such. Linux only.
+//! The disk is a small tmpfs in the program's own user and mount namespaces, so root isn't needed.
 
 use std::ffi::OsStr;
 use std::fs::{self, File};
@@ -35,7 +34,7 @@ async fn a_full_disk_loses_nothing_is_drained_and_takes_pushes_again() {
         };
         let stored = disk.fill().await;
         assert!(stored * ENVELOPE_BYTES as u64 > DISK / 4, "{stored} fit");
-        // The floor holds the relay back. Somebody else takes what it leaves.
+        // The relay stops at its minimum free space. Fill the rest, as another program might.
         let ballast = disk.folder.join("ballast");
         let taken = take_all_space(&ballast);
         assert!(taken + 65_536 > floor, "{taken} bytes were left");
@@ -50,12 +49,11 @@ async fn a_full_disk_loses_nothing_is_drained_and_takes_pushes_again() {
     }
 }
 
-/// Writes fail as on a disk that went read-only under a running program, which can't be done
-/// to a disk in memory while files on it are open.
+/// A file size limit simulates a read-only disk, as a tmpfs with open files can't be remounted.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_disk_that_takes_no_writes_for_a_while_needs_no_restart() {
     let folder = tempfile::tempdir().unwrap();
-    // A program that writes beyond the limit is ended, unless it was told to live.
+    // Ignore `SIGXFSZ`, which would kill the program when it writes beyond the limit.
     let through = ["sh", "-c", "trap '' XFSZ; exec \"$@\"", "sh"];
     let running = Running::start(&mut run_through(folder.path(), 0, &through));
     let disk = SmallDisk::of(running, folder.path().join("data"));
@@ -97,7 +95,7 @@ impl SmallDisk {
             .chain(["sh", "-c", &mount, "sh"])
             .collect();
         let running = Running::start(&mut run_through(folder, floor, &through));
-        // The disk exists for the program alone, and this is the way into its view.
+        // The mount exists only in the program's namespace, which is reachable through `/proc`.
         let root = PathBuf::from(format!("/proc/{}/root", running.child.id()));
         let data = folder.join("data");
         let data = root.join(data.strip_prefix("/").unwrap());
@@ -130,7 +128,7 @@ impl SmallDisk {
         push(&mut self.sender().await, number).await
     }
 
-    /// Pushes until there is no room, and how many were stored.
+    /// Pushes until the disk is full, and returns how many blobs were stored.
     async fn fill(&self) -> u64 {
         let mut sender = self.sender().await;
         for number in 0.. {
@@ -172,7 +170,7 @@ async fn push(sender: &mut Session, number: u64) -> Said {
     sender.store(device(TO).public(), &envelope).await
 }
 
-/// The program, started by another one that ends in it.
+/// Returns a command that starts the relay through the wrapper `through`, which must `exec` it.
 fn run_through(folder: &Path, floor: u64, through: &[&str]) -> Command {
     let run = run_command(folder);
     let path = std::env::var_os("PATH").unwrap_or_default();
@@ -192,7 +190,7 @@ fn run_through(folder: &Path, floor: u64, through: &[&str]) -> Command {
     command
 }
 
-/// Writes a file until the disk has no room, and how large it became.
+/// Writes a file until the disk is full, and returns its size.
 fn take_all_space(file: &Path) -> u64 {
     let mut file = File::create(file).unwrap();
     while file.write_all(&[0x5a; 4_096]).is_ok() {}

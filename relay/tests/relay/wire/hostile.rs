@@ -1,5 +1,5 @@
-//! Clients that keep no rule, while honest ones go on: each test holds the relay in its
-//! attack and sends blobs from one honest device to another meanwhile.
+//! Tests with misbehaving clients. Each checks that well-behaved devices can exchange blobs
+//! meanwhile.
 
 use std::io;
 use std::time::Duration;
@@ -28,7 +28,7 @@ async fn assert_honest_go_on(relay: &TestRelay) {
     let alice = new_device();
     let mut receiver = Session::receive(relay, &alice).await;
     for number in 0..HONEST_BLOBS {
-        // A session each: a deadline that a test has shortened ends honest sessions, too.
+        // Use a new session for each blob, because a shortened deadline applies to this one too.
         let mut sender = Session::push(relay).await;
         let sent = envelope(number, 1_000);
         assert_eq!(sender.store(alice.public(), &sent).await, Said::Ack);
@@ -68,7 +68,7 @@ async fn handshakes_byte_by_byte_are_cut_off_and_hold_nobody_up() {
     wait_until_alone(&relay).await;
 }
 
-/// Sends a byte now and then until the other side has closed; the bytes that went out.
+/// Sends bytes slowly until the relay closes, and returns how many were sent.
 async fn drip(mut stream: TcpStream, bytes: Vec<u8>) -> usize {
     let mut sent = 0;
     for byte in bytes {
@@ -86,8 +86,8 @@ async fn drip(mut stream: TcpStream, bytes: Vec<u8>) -> usize {
     sent
 }
 
-/// Peers that went away without a word: nothing was sent, half a prefix, a handshake, a
-/// session. Only deadlines can tell them from slow ones.
+/// Peers stall before the prefix, within it, or after the handshake. Only a timeout distinguishes
+/// them from slow peers.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn peers_that_fell_silent_are_let_go_and_hold_nobody_up() {
     let relay = TestRelay::start_with(|config| {
@@ -128,7 +128,7 @@ async fn connections_that_are_reset_hold_nobody_up() {
                 client.stream
             }
         };
-        // Without a FIN, and with whatever the relay has said thrown away.
+        // Zero linger makes the close send a reset instead of a FIN.
         stream.set_zero_linger().unwrap();
         drop(stream);
     }
@@ -136,8 +136,7 @@ async fn connections_that_are_reset_hold_nobody_up() {
     wait_until_alone(&relay).await;
 }
 
-/// A device that takes nothing of what waits for it: what the relay holds for it is a chunk,
-/// not the inbox.
+/// For a device that doesn't read, the relay buffers one batch of blobs, not the whole inbox.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn devices_that_never_read_hold_nobody_up_and_little_memory() {
     // Other tests in the same process would add to the measured memory.
@@ -167,7 +166,7 @@ async fn devices_that_never_read_hold_nobody_up_and_little_memory() {
             "{grown} bytes more for {inboxes} that wait"
         );
     }
-    // They were only slow: one that reads at last gets everything.
+    // A session that finally reads still gets every blob.
     let mut session = sessions.pop().unwrap();
     let mut number = 0;
     while number < INBOX_BLOBS {
@@ -185,7 +184,7 @@ async fn devices_that_never_read_hold_nobody_up_and_little_memory() {
 const INBOX_BLOBS: u64 = 300;
 const INBOX_BLOB_BYTES: usize = 60_000;
 
-/// What this process, relay and clients, holds in memory, where the system tells.
+/// Returns the resident memory of this process (relay and clients), if the OS reports it.
 fn resident_bytes() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find(|line| line.starts_with("VmRSS:"))?;
@@ -193,7 +192,7 @@ fn resident_bytes() -> Option<u64> {
     Some(kib * 1_024)
 }
 
-/// Pushes whose answers are never read: the relay stops reading instead of remembering.
+/// If a client never reads its answers, the relay stops reading instead of buffering them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "slow"]
 async fn pushers_that_never_read_their_answers_are_stopped_and_hold_nobody_up() {
@@ -276,7 +275,7 @@ async fn a_flood_on_one_port_leaves_the_other_and_those_who_are_in() {
     assert_honest_go_on(&relay).await;
 }
 
-/// Frames that are refused are cheap to send; those who send them are sent away.
+/// Malformed frames are cheap to send, so the relay disconnects clients that keep sending them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn floods_of_malformed_frames_and_heartbeats_hold_nobody_up() {
     let relay = TestRelay::start().await;
@@ -299,7 +298,7 @@ async fn floods_of_malformed_frames_and_heartbeats_hold_nobody_up() {
     beating.abort();
 }
 
-/// Never reads what the relay says to it.
+/// Sends `frame` repeatedly, and never reads the replies.
 async fn send_until_closed(mut client: RawClient, frame: &'static [u8]) -> io::Result<()> {
     loop {
         client.send(frame).await?;

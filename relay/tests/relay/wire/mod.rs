@@ -1,5 +1,5 @@
-//! The relay's program, its life and its crashes, over real sockets on the loopback interface.
-//! What any relay must do is in the conformance suite.
+//! Tests of the relay program, its lifecycle and its crashes, over loopback sockets. The rules for
+//! every relay are tested in the conformance suite.
 
 mod access;
 mod backup;

@@ -13,33 +13,32 @@ use crate::endpoints::native::record_reader::RecordReader;
 use crate::endpoints::native::socket::Socket;
 use crate::files::Files;
 
-/// The longest that one payload may take, however steadily it trickles. It holds a buffer that
-/// other sessions may be waiting for.
+/// The time limit for one chunk's payload, even if bytes keep arriving slowly. The payload occupies
+/// a pooled buffer that other sessions may be waiting for.
 const PAYLOAD_TIMEOUT: Duration = Duration::from_mins(10);
 
-/// How long a device may stall while no buffer is free. It can resume in a new session.
+/// How long a device may stall while the buffer pool is exhausted, before it is disconnected.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What the device sends.
+/// The read half of an extension session.
 pub(super) struct Incoming<'a> {
     pub(super) stream: &'a Socket,
     pub(super) reader: RecordReader<'a>,
     pub(super) opener: Opener,
     pub(super) files: &'a Files,
-    /// The longest that the device may send nothing.
+    /// The read timeout, which ends the session if the device sends nothing.
     pub(super) idle: Duration,
 }
 
-/// What the relay sends.
+/// The write half of an extension session.
 pub(super) struct Outgoing<'a> {
     pub(super) stream: &'a Socket,
     pub(super) sealer: Sealer,
     pub(super) files: &'a Files,
-    /// The longest that the device may read nothing.
+    /// The write timeout, which ends the session if the device reads nothing.
     pub(super) idle: Duration,
 }
 
-/// A request, or why it can't be decoded.
 pub(super) type Decoded = Result<Request, Rejection>;
 
 impl Incoming<'_> {
@@ -48,7 +47,7 @@ impl Incoming<'_> {
         Ok(Request::decode(&self.opener.open(&record)?))
     }
 
-    /// Fills `payload` straight from the socket.
+    /// Fills `payload` with raw bytes: first those already buffered, then more from the socket.
     pub(super) async fn payload(&mut self, payload: &mut [u8]) -> Result<(), Ending> {
         let mut filled = self.reader.take_into(payload);
         let reading = async {
@@ -70,7 +69,7 @@ impl Outgoing<'_> {
         self.write(&record).await
     }
 
-    /// Writes a sealed response or a payload. A download may hold a buffer during either.
+    /// Writes all of `bytes`. The stall timeout always applies, as the caller may hold a buffer.
     pub(super) async fn write(&self, mut bytes: &[u8]) -> Result<(), Ending> {
         let writing = async {
             while !bytes.is_empty() {
@@ -83,7 +82,7 @@ impl Outgoing<'_> {
     }
 }
 
-/// Waits for a read or a write, but only briefly while other sessions wait for a buffer.
+/// Awaits a read or write for up to `idle`, but gives up early if the buffer pool is exhausted.
 async fn unless_stalled(
     progress: impl Future<Output = io::Result<usize>>,
     idle: Duration,

@@ -1,4 +1,4 @@
-//! Downloads: one chunk at a time, as soon as it is durable.
+//! Serves downloads one chunk at a time. Each chunk is available as soon as it is durable.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -14,12 +14,13 @@ use super::{Ending, Session};
 /// recipient just before the upload reaches the relay.
 const CREATION_GRACE: Duration = Duration::from_millis(500);
 
-/// When a waiting device gets its first `Pending`, and then each further one.
+/// While a device waits for a chunk, it gets a `Pending` keepalive after this delay, and then one
+/// per `PENDING_INTERVAL`.
 const PENDING_DELAY: Duration = Duration::from_secs(1);
 const PENDING_INTERVAL: Duration = Duration::from_secs(10);
 
 impl Session<'_> {
-    /// Sends a chunk, or returns why there is none.
+    /// Sends a chunk. An inner error rejects only this request; an outer error ends the session.
     pub(super) async fn download(
         &mut self,
         id: TransferId,

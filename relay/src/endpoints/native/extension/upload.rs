@@ -1,4 +1,4 @@
-//! Uploads: chunks are written as they arrive, while those before them are synced.
+//! Receives uploads. Chunks are written as they arrive, while earlier ones are being synced.
 
 use std::time::Duration;
 
@@ -15,8 +15,8 @@ use crate::endpoints::native::wire;
 use crate::files::record::writable_chunks;
 use crate::files::{Files, Upload, UploadRequest};
 
-/// What a device may have sent before it reads that its upload has stopped, and how long the
-/// relay discards it.
+/// After rejecting an upload, the relay reads and discards the chunks that were already in flight,
+/// up to this many bytes and for at most `DISCARD_TIMEOUT`.
 const DISCARD_BYTES_MAX: usize = (CHUNKS_IN_FLIGHT_MAX as usize + 1) * CHUNK_BYTES;
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -76,8 +76,8 @@ impl Session<'_> {
         upload.inspect_err(|rejection| files.count_refusal(*rejection))
     }
 
-    /// Receives chunks until the last one or another request, which is returned. Whatever was
-    /// written is committed and acknowledged first, however the upload stops.
+    /// Receives chunks until the upload is complete or a different request arrives, which is then
+    /// returned. Even if receiving fails, the chunks written so far are committed and acknowledged.
     pub(super) async fn upload(
         &mut self,
         upload: Box<dyn Upload>,
@@ -105,7 +105,8 @@ impl Session<'_> {
         }
     }
 
-    /// Rejects and closes, because payloads that can't be skipped may follow.
+    /// Sends `rejection` and closes the session, because raw payloads that the relay can't skip may
+    /// already follow in the stream.
     pub(super) async fn reject_chunks(&mut self, rejection: Rejection) -> Ending {
         self.endpoint.files.count_refusal(rejection);
         if let Err(ending) = self.outgoing.response(Response::Rejected(rejection)).await {
@@ -119,7 +120,8 @@ impl Session<'_> {
     }
 }
 
-/// Writes the chunks in order, and stays within the window even if the device doesn't.
+/// Reads chunks and writes them to storage in order. It pauses while too many chunks are
+/// uncommitted, so the in-flight limit holds even if the device ignores it.
 async fn receive(
     incoming: &mut Incoming<'_>,
     files: &Files,
@@ -146,7 +148,7 @@ async fn receive(
     Ok(None)
 }
 
-/// Commits all that was written since the last commit, until the writer is gone.
+/// Commits and acknowledges newly written chunks in batches, until [`receive`] has finished.
 async fn commit(
     outgoing: &mut Outgoing<'_>,
     upload: &dyn Upload,
