@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_path_lies_in_a_folder_that_can_be_asked() {
+    fn folder_of_never_returns_an_empty_path() {
         for (path, folder) in [
             ("inbox.db", "."),
             ("./inbox.db", "."),

@@ -186,12 +186,12 @@ mod tests {
     use crate::config::{Config, Options, everywhere};
     use crate::endpoints::native::NativeEndpoint;
     use crate::in_process::Mailboxes;
-    use crate::listener::{listen, number_of};
+    use crate::listener::{listen, local_port};
     use crate::start_error::Port;
 
     async fn start(limits: HealthLimits) -> (u16, tempfile::TempDir) {
         let listener = listen(Port::Health, everywhere(0)).unwrap();
-        let port = number_of(Port::Health, &listener).unwrap();
+        let port = local_port(Port::Health, &listener).unwrap();
         let folder = tempfile::tempdir().unwrap();
         let config = Config {
             store_path: folder.path().join("inbox.db"),

@@ -42,13 +42,13 @@ pub(crate) fn charged_bytes(blobs: u64, bytes: u64) -> u64 {
         .saturating_add(bytes)
 }
 
-pub(crate) fn is_nearly(bytes: u64, max: u64) -> bool {
-    bytes > nearly(max)
+pub(crate) fn is_nearly_full(bytes: u64, max: u64) -> bool {
+    bytes > full_threshold(max)
 }
 
 /// Returns the usage above which a limit of `max` bytes is reported as full. The margin below `max`
 /// is one envelope of maximum size, or a sixteenth of `max` if that is less.
-pub(crate) fn nearly(max: u64) -> u64 {
+pub(crate) fn full_threshold(max: u64) -> u64 {
     max - charged_bytes(1, limit::ENVELOPE_BYTES_MAX as u64).min(max / 16)
 }
 
@@ -120,23 +120,24 @@ impl InboxUsage {
 impl StoreLimits {
     pub(crate) fn is_inbox_full(&self, usage: InboxUsage) -> bool {
         usage.blobs > 0
-            && (usage.blobs >= self.inbox_blobs_max || is_nearly(usage.bytes, self.inbox_bytes_max))
+            && (usage.blobs >= self.inbox_blobs_max
+                || is_nearly_full(usage.bytes, self.inbox_bytes_max))
     }
 
     /// Returns the limit on non-empty inboxes, which is higher if the recipient is connected.
     pub(crate) fn inboxes_max_for(&self, is_watched: bool) -> u64 {
-        with_share(self.inboxes_max, is_watched)
+        with_headroom(self.inboxes_max, is_watched)
     }
 
     /// Returns the limit on the store's bytes, which is higher if the recipient is connected.
     pub(crate) fn total_bytes_max_for(&self, is_watched: bool) -> u64 {
-        with_share(self.total_bytes_max, is_watched)
+        with_headroom(self.total_bytes_max, is_watched)
     }
 }
 
 /// Raises `max` by 25% for a connected recipient. Such recipients aren't exempt altogether, because
 /// an attacker who generates keys can also connect with each of them.
-fn with_share(max: u64, is_watched: bool) -> u64 {
+fn with_headroom(max: u64, is_watched: bool) -> u64 {
     if is_watched {
         max.saturating_add(max.div_ceil(4))
     } else {
@@ -344,7 +345,7 @@ mod tests {
     proptest! {
         /// However the pushes are timed, no more pass than the burst plus the tokens refilled.
         #[test]
-        fn no_history_passes_more_than_burst_and_inflow(
+        fn accepted_pushes_never_exceed_burst_plus_refill(
             steps in prop::collection::vec(0_u64..400, 1..400),
             per_second in 1_u32..50,
             burst in 1_u32..60,

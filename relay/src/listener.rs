@@ -33,7 +33,7 @@ pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
         check_overlap(address, &local, |other| bound(other).map(drop))?;
     }
     match open(address) {
-        Err(error) if is_everywhere(address) && is_without_ipv6(&error) => {
+        Err(error) if is_ipv6_wildcard(address) && is_without_ipv6(&error) => {
             open(SocketAddr::from((Ipv4Addr::UNSPECIFIED, address.port())))
         }
         opened => opened,
@@ -80,7 +80,7 @@ fn bound(address: SocketAddr) -> io::Result<Socket> {
         Type::STREAM,
         Some(Protocol::TCP),
     )?;
-    if is_everywhere(address) {
+    if is_ipv6_wildcard(address) {
         socket.set_only_v6(false)?;
     }
     // On Unix, `SO_REUSEADDR` only lets a restarted relay bind despite sockets in `TIME_WAIT`. On
@@ -92,7 +92,7 @@ fn bound(address: SocketAddr) -> io::Result<Socket> {
     Ok(socket)
 }
 
-fn is_everywhere(address: SocketAddr) -> bool {
+fn is_ipv6_wildcard(address: SocketAddr) -> bool {
     address.is_ipv6() && address.ip().is_unspecified()
 }
 
@@ -120,7 +120,7 @@ fn start_error(port: Port, number: u16, kind: io::ErrorKind) -> StartError {
     }
 }
 
-pub(crate) fn number_of(port: Port, listener: &TcpListener) -> Result<u16, StartError> {
+pub(crate) fn local_port(port: Port, listener: &TcpListener) -> Result<u16, StartError> {
     let address = listener.local_addr();
     address
         .map(|address| address.port())
@@ -154,9 +154,9 @@ impl Acceptor {
         loop {
             match self.listener.accept().await {
                 Ok((stream, peer)) => return (stream, peer.ip()),
-                Err(error) if is_of_one_connection(error.kind()) => {}
+                Err(error) if is_connection_error(error.kind()) => {}
                 Err(error) => {
-                    if self.is_worth_a_warning(Instant::now()) {
+                    if self.should_warn(Instant::now()) {
                         let kind = error.kind();
                         tracing::warn!(%kind, "accepting connections failed; retrying");
                     }
@@ -167,7 +167,7 @@ impl Acceptor {
     }
 
     /// Throttles the warning, because near the file descriptor limit accepts may fail for hours.
-    fn is_worth_a_warning(&mut self, now: Instant) -> bool {
+    fn should_warn(&mut self, now: Instant) -> bool {
         let is_recent = |at: Instant| now.saturating_duration_since(at) < WARNING_INTERVAL;
         if self.warned_at.is_some_and(is_recent) {
             return false;
@@ -177,7 +177,7 @@ impl Acceptor {
     }
 }
 
-fn is_of_one_connection(kind: io::ErrorKind) -> bool {
+fn is_connection_error(kind: io::ErrorKind) -> bool {
     use io::ErrorKind::{ConnectionAborted, ConnectionRefused, ConnectionReset, Interrupted};
     matches!(
         kind,
@@ -191,9 +191,9 @@ mod tests {
     use crate::config::everywhere;
 
     #[tokio::test]
-    async fn one_port_takes_both_families() {
+    async fn wildcard_listener_accepts_ipv4_and_ipv6() {
         let listener = listen(Port::Push, everywhere(0)).unwrap();
-        let number = number_of(Port::Push, &listener).unwrap();
+        let number = local_port(Port::Push, &listener).unwrap();
         for host in ["127.0.0.1", "::1"] {
             let connected = TcpStream::connect((host, number)).await;
             let is_missing = host == "::1" && std::fs::read("/proc/net/if_inet6").is_err();
@@ -202,9 +202,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_port_in_use_is_named() {
+    async fn port_in_use_error_names_the_port() {
         let first = listen(Port::Receive, everywhere(0)).unwrap();
-        let number = number_of(Port::Receive, &first).unwrap();
+        let number = local_port(Port::Receive, &first).unwrap();
         for address in [
             everywhere(number),
             SocketAddr::from(([127, 0, 0, 1], number)),
@@ -247,16 +247,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_port_that_fails_now_and_again_warns_once_a_minute() {
+    async fn repeated_accept_failures_warn_once_a_minute() {
         let mut acceptor = Acceptor::new(listen(Port::Push, everywhere(0)).unwrap());
         let start = Instant::now();
-        let warnings = (0..180)
-            .filter(|second| acceptor.is_worth_a_warning(start + Duration::from_secs(*second)));
+        let warnings =
+            (0..180).filter(|second| acceptor.should_warn(start + Duration::from_secs(*second)));
         assert_eq!(warnings.collect::<Vec<_>>(), [0, 60, 120]);
     }
 
     #[tokio::test]
-    async fn an_address_of_another_machine_is_told() {
+    async fn non_local_address_is_reported_as_unavailable() {
         let error = listen(Port::Push, "192.0.2.1:0".parse().unwrap()).unwrap_err();
         assert_eq!(error, StartError::AddressUnavailable { port: Port::Push });
     }

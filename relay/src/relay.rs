@@ -490,7 +490,7 @@ mod tests {
     use crate::clock::SystemClock;
 
     #[tokio::test]
-    async fn a_relay_whose_store_writes_no_more_has_ended() {
+    async fn ended_resolves_when_the_store_closes() {
         let folder = tempfile::tempdir().unwrap();
         let anywhere = "127.0.0.1:0".parse().unwrap();
         let config = Config {

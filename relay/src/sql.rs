@@ -100,7 +100,7 @@ impl<'a> Row<'a> {
     }
 
     /// Reads an integer column, and treats a negative value as corruption.
-    pub(crate) fn whole(self, index: usize) -> Result<u64> {
+    pub(crate) fn get_u64(self, index: usize) -> Result<u64> {
         u64::try_from(self.get::<i64>(index)?).map_err(|_| SqlError::Damaged)
     }
 

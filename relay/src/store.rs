@@ -15,8 +15,8 @@ mod backup;
 #[cfg(test)]
 mod conformance;
 mod disk;
+mod envelope_cache;
 mod free_space;
-mod fresh;
 #[cfg(test)]
 mod hostile;
 mod inbox_table;
@@ -34,9 +34,9 @@ mod reader;
 mod registry;
 mod schema;
 mod spool;
+mod sql_u64;
 mod sqlite;
 mod wal;
-mod whole;
 #[cfg(test)]
 mod wormhole_histories;
 mod wormhole_table;
@@ -75,11 +75,11 @@ pub(crate) use registry::Registry;
 pub use schema::StoreOpenError;
 pub(crate) use schema::open_exclusively;
 pub(crate) use spool::SpoolFolder;
+pub(crate) use sql_u64::SqlU64;
 pub use sqlite::SqliteStore;
-pub(crate) use whole::Whole;
 pub(crate) use wormhole_table::Counters;
 pub use wormhole_table::WormholeSums;
-pub(crate) use wormholes::{Live, Visitor};
+pub(crate) use wormholes::{Live, Subscriber};
 pub use writer::WriterPace;
 
 /// The storage interface for inboxes. Every method may be called from any thread. Methods don't
@@ -546,7 +546,7 @@ impl Seconds {
     }
 
     /// Returns the expiry time of a blob stored now, rounded up so that it never expires early.
-    pub(crate) fn end_of_life(now_ms: u64, life_ms: u64) -> Self {
+    pub(crate) fn expiry(now_ms: u64, life_ms: u64) -> Self {
         let end_ms = now_ms.saturating_add(life_ms);
         Self(u32::try_from(end_ms.div_ceil(1_000)).unwrap_or(u32::MAX))
     }

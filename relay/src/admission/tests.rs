@@ -70,7 +70,7 @@ fn each_token_has_its_own_share_of_a_full_inbox() {
 }
 
 #[test]
-fn share_survives_a_full_relay_and_an_empty_rate() {
+fn reserved_share_bypasses_a_full_relay_and_the_rate_limit() {
     let relay = admission(StoreLimits {
         inboxes_max: 1,
         ..StoreLimits::default()

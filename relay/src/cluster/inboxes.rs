@@ -27,7 +27,7 @@ use crate::backend::{Inboxes, OpenInbox, Registrations as _};
 use crate::config::Config;
 use crate::database_error::DatabaseError;
 use crate::limits::{
-    BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, is_nearly, nearly,
+    BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, full_threshold, is_nearly_full,
 };
 use crate::mutex::lock;
 use crate::store::{
@@ -72,8 +72,8 @@ impl ClusterInboxes {
         let query = "SELECT blobs, bytes FROM recipients WHERE key = $1";
         let mut usage = InboxUsage::default();
         for row in self.database.query(&primary, query, &[&key]).await? {
-            usage.blobs = whole(&row, 0)?;
-            usage.bytes = charged_bytes(usage.blobs, whole(&row, 1)?);
+            usage.blobs = get_u64(&row, 0)?;
+            usage.bytes = charged_bytes(usage.blobs, get_u64(&row, 1)?);
         }
         Ok(usage)
     }
@@ -103,7 +103,7 @@ impl ClusterInboxes {
             (SELECT count(*), coalesce(sum(charge), 0)::bigint FROM transfers WHERE charge > 0) AS files";
         let (blobs, bytes) = (
             self.limits.inbox_blobs_max,
-            nearly(self.limits.inbox_bytes_max),
+            full_threshold(self.limits.inbox_bytes_max),
         );
         let [blobs, overhead, bytes] = [blobs, BLOB_OVERHEAD_BYTES, bytes].map(signed);
         for row in database
@@ -112,9 +112,9 @@ impl ClusterInboxes {
         {
             let first_expiry: Option<i64> = row.try_get(1)?;
             let mut stats = lock(&database.stats);
-            (stats.totals, stats.full_inboxes) = (totals, whole(&row, 0)?);
+            (stats.totals, stats.full_inboxes) = (totals, get_u64(&row, 0)?);
             stats.first_expiry_ms = first_expiry.map(|seconds| seconds.cast_unsigned() * 1_000);
-            stats.transfers = (whole(&row, 2)? as usize, whole(&row, 3)?);
+            stats.transfers = (get_u64(&row, 2)? as usize, get_u64(&row, 3)?);
         }
         Ok(())
     }
@@ -131,7 +131,7 @@ impl Inboxes for ClusterInboxes {
             recipient: push.recipient,
             envelope: push.envelope,
             token: push.token.map(|token| token.hash()),
-            expires_at: Seconds::end_of_life(now_ms, self.life_ms),
+            expires_at: Seconds::expiry(now_ms, self.life_ms),
             now_ms,
         };
         self.queue.put(push, answer);
@@ -173,7 +173,7 @@ impl Inboxes for ClusterInboxes {
         let stats = *lock(&self.database.stats);
         Capacity {
             is_full: stats.totals.inboxes.inboxes >= self.limits.inboxes_max
-                || is_nearly(stats.totals.charged(), self.limits.total_bytes_max),
+                || is_nearly_full(stats.totals.charged(), self.limits.total_bytes_max),
             full_inboxes: stats.full_inboxes,
         }
     }
@@ -236,7 +236,7 @@ impl ClusterInbox {
         let mut blobs = Vec::new();
         for row in reading? {
             blobs.push(Blob {
-                id: BlobId::from_u64(whole(&row, 0)?),
+                id: BlobId::from_u64(get_u64(&row, 0)?),
                 envelope: Bytes::copy_from_slice(row.try_get(1)?),
             });
         }
@@ -271,7 +271,7 @@ fn signed(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
-fn whole(row: &Row, index: usize) -> Result<u64, DatabaseError> {
+fn get_u64(row: &Row, index: usize) -> Result<u64, DatabaseError> {
     u64::try_from(row.try_get::<_, i64>(index)?).map_err(|_| DatabaseError::Damaged)
 }
 

@@ -24,8 +24,8 @@ use crate::mailbox::{
 use crate::mutex::lock;
 use crate::sql::{self, Sql, SqlError};
 use crate::store::{
-    MailboxError, MailboxWatch, PutRoom, SharedMailboxes, StoreError, WatchEnd, WatchFeed,
-    WatchRefusal, Whole, mailbox_rows,
+    MailboxError, MailboxWatch, PutRoom, SharedMailboxes, SqlU64, StoreError, WatchEnd, WatchFeed,
+    WatchRefusal, mailbox_rows,
 };
 
 /// How long other relays can learn that a mailbox was erased.
@@ -108,7 +108,9 @@ impl ClusterLinks {
         let reading = self.database.read(move |transaction| {
             let query = "SELECT mailbox FROM mailboxes WHERE touched_ms <= ?1";
             let id = |row: sql::Row<'_>| row.get(0).map(MailboxId::from_bytes);
-            Ok(transaction.sql().all(query, params![Whole(until_ms)], id)?)
+            Ok(transaction
+                .sql()
+                .all(query, params![SqlU64(until_ms)], id)?)
         });
         reading.await
     }
@@ -151,7 +153,7 @@ fn note(transaction: &Transaction<'_>, change: &Change, now_ms: u64) -> sql::Res
     } = change
     {
         let statement = "INSERT INTO erased_mailboxes VALUES (?1, ?2)";
-        transaction.run(statement, params![Whole(*number), Whole(now_ms)])?;
+        transaction.run(statement, params![SqlU64(*number), SqlU64(now_ms)])?;
     }
     Ok(())
 }
@@ -299,7 +301,7 @@ impl Links for ClusterLinks {
     async fn expire(&self, now_ms: u64) {
         let _ = self.remove_expired(now_ms).await;
         let statement = "DELETE FROM erased_mailboxes WHERE erased_ms < ?1";
-        let before_ms = Whole(now_ms.saturating_sub(ERASED_KEPT_MS));
+        let before_ms = SqlU64(now_ms.saturating_sub(ERASED_KEPT_MS));
         let _ = self
             .database
             .write(move |sql| sql.run(statement, params![before_ms]))
@@ -338,7 +340,7 @@ impl Follower {
             }
             let query = "SELECT EXISTS (SELECT FROM erased_mailboxes WHERE id = ?1)";
             Ok::<_, SqlError>(
-                match transaction.sql().value(query, params![Whole(number)])? {
+                match transaction.sql().value(query, params![SqlU64(number)])? {
                     true => Err(WatchEnd::Erased),
                     false => Err(WatchEnd::Expired),
                 },

@@ -62,7 +62,7 @@ pub(crate) struct NativeEndpoint {
     access: Arc<Access>,
     files: Arc<Files>,
     transfers: Arc<dyn Transfers>,
-    push_room: Arc<Semaphore>,
+    push_memory: Arc<Semaphore>,
     receive_sessions: SessionCount,
     /// Limits the number of Receive Sessions of unregistered keys on a private relay.
     strangers: Arc<Slots>,
@@ -70,7 +70,7 @@ pub(crate) struct NativeEndpoint {
     no_room: Notify,
     /// The next connection's number, which is used only in the log.
     connection_number: AtomicU64,
-    stops: Stops,
+    shutdown: Shutdown,
     push: Sessions,
     receive: Sessions,
 }
@@ -82,7 +82,7 @@ struct Sessions {
 }
 
 /// One cancellation token for each stage of a shutdown, in the order in which they fire.
-struct Stops {
+struct Shutdown {
     /// Stops accepting connections.
     accepting: CancellationToken,
     /// Stops reading pushes. Those that were already read are still committed and answered.
@@ -117,13 +117,13 @@ impl NativeEndpoint {
             limits,
             files: Arc::clone(&backend.files),
             transfers: Arc::clone(&backend.transfers),
-            push_room: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
+            push_memory: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
             receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
             strangers: Slots::new(STRANGER_SESSIONS_MAX),
             metrics: EndpointMetrics::default(),
             no_room: Notify::new(),
             connection_number: AtomicU64::new(0),
-            stops: Stops {
+            shutdown: Shutdown {
                 accepting: stop(),
                 pushing: stop(),
                 everything: stop(),
@@ -138,7 +138,7 @@ impl NativeEndpoint {
         let endpoint = Arc::clone(self);
         self.sessions(kind).tasks.spawn(async move {
             let mut acceptor = Acceptor::new(listener);
-            let accepting = &endpoint.stops.accepting;
+            let accepting = &endpoint.shutdown.accepting;
             while let Some(stream) = accepting.run_until_cancelled(acceptor.accept()).await {
                 // Disable Nagle's algorithm, which would delay small replies such as `Ack`.
                 drop(stream.set_nodelay(true));
@@ -149,7 +149,7 @@ impl NativeEndpoint {
 
     /// Serves a session that arrived as a WebSocket on the web port, and returns when it ends.
     pub(crate) async fn serve_pipe(self: Arc<Self>, kind: SessionKind, pipe: DuplexStream) {
-        if !self.stops.accepting.is_cancelled()
+        if !self.shutdown.accepting.is_cancelled()
             && let Some(session) = self.start(kind, Socket::Pipe(Mutex::new(pipe)))
         {
             let _ = session.await;
@@ -190,8 +190,8 @@ impl NativeEndpoint {
     /// be committed and answered, then cancels all sessions and closes the files. The caller
     /// closes the store.
     pub(crate) async fn stop(&self, drain: Duration) {
-        self.stops.accepting.cancel();
-        self.stops.pushing.cancel();
+        self.shutdown.accepting.cancel();
+        self.shutdown.pushing.cancel();
         self.push.tasks.close();
         self.receive.tasks.close();
         // A queued push that misses this deadline is still stored, but its sender will repeat it.
@@ -207,9 +207,9 @@ impl NativeEndpoint {
 
     /// Aborts the listeners and all sessions without waiting for pushes in progress.
     pub(crate) fn cancel(&self) {
-        self.stops.accepting.cancel();
-        self.stops.pushing.cancel();
-        self.stops.everything.cancel();
+        self.shutdown.accepting.cancel();
+        self.shutdown.pushing.cancel();
+        self.shutdown.everything.cancel();
     }
 
     pub(crate) fn connections(&self) -> u64 {
@@ -278,7 +278,7 @@ impl<'a> Connection<'a> {
         tokio::select! {
             ending = session => ending,
             () = slot.evicted() => Ending::Evicted,
-            () = self.endpoint.stops.everything.cancelled() => Ending::Stopping,
+            () = self.endpoint.shutdown.everything.cancelled() => Ending::Stopping,
         }
     }
 }
@@ -298,6 +298,6 @@ async fn before_deadline<T>(
         done = tokio::time::timeout(endpoint.limits.handshake, handshake) => {
             done.unwrap_or(Err(Ending::HandshakeDeadline))
         }
-        () = endpoint.stops.pushing.cancelled() => Err(Ending::Stopping),
+        () = endpoint.shutdown.pushing.cancelled() => Err(Ending::Stopping),
     }
 }

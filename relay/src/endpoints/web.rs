@@ -61,7 +61,7 @@ use crate::clock::Clock;
 use crate::config::{Claims, WebConfig};
 use crate::in_process::Mailboxes;
 use crate::limits::WebLimits;
-use crate::listener::{Acceptor, listen, number_of};
+use crate::listener::{Acceptor, listen, local_port};
 use crate::metrics::WebMetrics;
 use crate::start_error::{Port, StartError};
 
@@ -128,7 +128,7 @@ impl WebPort {
         config.check()?;
         let tls = config.tls.clone().map(Tls::open).transpose()?;
         let listener = listen(Port::Web, config.listen)?;
-        let number = number_of(Port::Web, &listener)?;
+        let number = local_port(Port::Web, &listener)?;
         Ok(Self {
             listener,
             number,
@@ -281,13 +281,13 @@ impl WebEndpoint {
 
     /// What is due now and then.
     async fn tend(self: Arc<Self>) {
-        let mut since_look = std::time::Duration::ZERO;
+        let mut since_reload = std::time::Duration::ZERO;
         loop {
             tokio::time::sleep(SWEEP_INTERVAL).await;
             self.addresses.sweep(self.now_ms());
-            since_look = since_look.saturating_add(SWEEP_INTERVAL);
-            if self.tls.is_some() && since_look >= tls::LOOK_INTERVAL {
-                since_look = std::time::Duration::ZERO;
+            since_reload = since_reload.saturating_add(SWEEP_INTERVAL);
+            if self.tls.is_some() && since_reload >= tls::RELOAD_INTERVAL {
+                since_reload = std::time::Duration::ZERO;
                 let endpoint = Arc::clone(&self);
                 let renewing = move || endpoint.tls.as_ref().map(Tls::renew);
                 let _ = tokio::task::spawn_blocking(renewing).await;

@@ -104,10 +104,10 @@ mod tests {
 
     #[test]
     fn progress_is_told_in_whole_percent_and_no_size_is_nought() {
-        let told = |bytes, bytes_total| words(BackupProgress { bytes, bytes_total });
-        assert_eq!(told(4_096, 4_096), "100 % of 4 KiB");
-        assert_eq!(told(1, 3 << 20), "0 % of 3 MiB");
-        assert_eq!(told(0, 0), "0 % of 0 KiB");
+        let describe = |bytes, bytes_total| words(BackupProgress { bytes, bytes_total });
+        assert_eq!(describe(4_096, 4_096), "100 % of 4 KiB");
+        assert_eq!(describe(1, 3 << 20), "0 % of 3 MiB");
+        assert_eq!(describe(0, 0), "0 % of 0 KiB");
         assert_eq!(size(1), "1 KiB");
     }
 }

@@ -18,7 +18,7 @@ use crate::endpoints::wormhole::Wormholes;
 use crate::health::{self, Health, Source};
 use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
-use crate::listener::{listen, number_of};
+use crate::listener::{listen, local_port};
 use crate::start_error::{Port, StartError};
 
 /// The sockets of a relay that is about to start.
@@ -38,11 +38,11 @@ impl Listeners {
         let push = listen(Port::Push, config.listen_push)?;
         let health = (config.listen_health).map(|address| listen(Port::Health, address));
         let health = health.transpose()?;
-        let health_port = health.as_ref().map(|one| number_of(Port::Health, one));
+        let health_port = health.as_ref().map(|one| local_port(Port::Health, one));
         Ok(Self {
             ports: Ports {
-                receive: number_of(Port::Receive, &receive)?,
-                push: number_of(Port::Push, &push)?,
+                receive: local_port(Port::Receive, &receive)?,
+                push: local_port(Port::Push, &push)?,
                 health: health_port.transpose()?,
                 web: None,
             },

@@ -16,7 +16,7 @@ use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
 use super::spool::{self, SpoolFolder};
-use super::whole::Whole;
+use super::sql_u64::SqlU64;
 use crate::folder::{beside, folder_of, private_file_new, sync_folder};
 
 /// Pages that are copied between two reports.
@@ -168,7 +168,7 @@ fn copy_spool(
     let (mut copied, mut has_deleted) = (0, false);
     loop {
         let row = copy.query_row(next, [], |row| row.try_into()).optional();
-        let Some((Whole(id), Whole(bytes))) = row.map_err(not_writable)? else {
+        let Some((SqlU64(id), SqlU64(bytes))) = row.map_err(not_writable)? else {
             break;
         };
         let saved = match spool.envelope(source, id) {
@@ -189,9 +189,9 @@ fn copy_spool(
 }
 
 fn delete_blob(copy: &Connection, id: u64, bytes: u64) -> rusqlite::Result<()> {
-    copy.execute("DELETE FROM blobs WHERE id = ?1", [Whole(id)])?;
+    copy.execute("DELETE FROM blobs WHERE id = ?1", [SqlU64(id)])?;
     let statement = "UPDATE meta SET blobs = blobs - 1, bytes = bytes - ?1";
-    copy.execute(statement, [Whole(bytes)]).map(drop)
+    copy.execute(statement, [SqlU64(bytes)]).map(drop)
 }
 
 fn reported(progress: rusqlite::backup::Progress) -> BackupProgress {
@@ -447,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_is_not_there_is_said_so() {
+    fn missing_folder_is_reported() {
         let (folder, path) = store();
         let copy = folder.path().join("nowhere").join("copy.db");
         let refused = Err(BackupError::NotWritable(io::ErrorKind::NotFound));

@@ -210,7 +210,7 @@ async fn expired_blobs_are_not_delivered_not_counted_and_deleted(store: Arc<dyn 
     assert_eq!(store.first_expiry_ms(), None);
 }
 
-async fn a_bell_rings_on_every_insert_of_its_inbox_only(store: Arc<dyn InboxStore>) {
+async fn notifier_fires_only_for_inserts_into_its_inbox(store: Arc<dyn InboxStore>) {
     let notifier = Arc::new(Notify::new());
     let other = Arc::new(Notify::new());
     let watch = store.watch(device(1), Arc::clone(&notifier));
@@ -219,13 +219,13 @@ async fn a_bell_rings_on_every_insert_of_its_inbox_only(store: Arc<dyn InboxStor
     notifier.notified().await;
     put(&*store, 1, 2).await;
     notifier.notified().await;
-    assert!(!is_ringing(&other));
+    assert!(!is_notified(&other));
     drop(watch);
     put(&*store, 1, 3).await;
-    assert!(!is_ringing(&notifier));
+    assert!(!is_notified(&notifier));
 }
 
-fn is_ringing(notifier: &Notify) -> bool {
+fn is_notified(notifier: &Notify) -> bool {
     let mut waiting = std::pin::pin!(notifier.notified());
     waiting.as_mut().enable()
 }
@@ -240,7 +240,7 @@ async fn watched_and_unwatched_blobs_read_alike(store: Arc<dyn InboxStore>) {
     assert_eq!(numbers(&read_all(&*store, 1, NOW_MS).await), [1]);
 }
 
-async fn sums_follow_what_is_stored(store: Arc<dyn InboxStore>) {
+async fn stats_match_the_stored_blobs(store: Arc<dyn InboxStore>) {
     assert_eq!(store.sums().blobs, 0);
     put(&*store, 1, 1).await;
     put(&*store, 1, 2).await;
@@ -251,7 +251,7 @@ async fn sums_follow_what_is_stored(store: Arc<dyn InboxStore>) {
     store.check().await.unwrap();
 }
 
-async fn a_closed_store_says_so(store: Arc<dyn InboxStore>) {
+async fn put_fails_after_the_store_is_closed(store: Arc<dyn InboxStore>) {
     put(&*store, 1, 1).await;
     store.close().await.unwrap();
     let ticket = put_one(&*store, device(1), envelope(2, 20), NOW_MS).unwrap();
@@ -284,8 +284,8 @@ macro_rules! on_every_store {
 pub(super) use on_every_store;
 
 on_every_store!(
-    a_bell_rings_on_every_insert_of_its_inbox_only,
-    a_closed_store_says_so,
+    notifier_fires_only_for_inserts_into_its_inbox,
+    put_fails_after_the_store_is_closed,
     a_full_inbox_takes_no_more_until_something_leaves,
     arrival_order_and_own_inbox_only,
     bytes_are_bounded_per_inbox_and_in_total,
@@ -295,6 +295,6 @@ on_every_store!(
     ids_are_not_given_again,
     inboxes_are_bounded_and_an_emptied_one_makes_room,
     only_the_owner_deletes,
-    sums_follow_what_is_stored,
+    stats_match_the_stored_blobs,
     watched_and_unwatched_blobs_read_alike,
 );

@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_floor_above_the_disk_leaves_no_room() {
+    fn write_is_refused_if_floor_or_wal_exceeds_free_space() {
         let folder = tempfile::tempdir().unwrap();
         for store in [folder.path().join("inbox.db"), PathBuf::from("inbox.db")] {
             let floor = |bytes| DiskFloor::new(&store, bytes);

@@ -6,11 +6,11 @@ use rusqlite::Connection;
 use super::schema::PAGE_BYTES;
 
 /// The limit on pages freed in one vacuum step, so that a put never waits for long.
-const SLICE_PAGES: u32 = 128;
+const STEP_PAGES: u32 = 128;
 
 /// An estimate of the most that one vacuum step adds to the WAL. Freeing a page moves another page
 /// into its place and updates the references to both, so this allows three writes per page.
-pub(super) const SLICE_WAL_BYTES: u64 = 3 * SLICE_PAGES as u64 * PAGE_BYTES as u64;
+pub(super) const STEP_WAL_BYTES: u64 = 3 * STEP_PAGES as u64 * PAGE_BYTES as u64;
 
 /// Free pages that stay in the file for the next puts.
 const PAGES_KEPT: u32 = 64;
@@ -19,19 +19,19 @@ const PAGES_KEPT: u32 = 64;
 const PAGES_MAX: u32 = 4_096;
 
 /// Returns whether so many pages are free that vacuuming shouldn't wait until the writer is idle.
-pub(super) fn is_pressing(connection: &Connection) -> rusqlite::Result<bool> {
+pub(super) fn needs_vacuum(connection: &Connection) -> rusqlite::Result<bool> {
     Ok(pages(connection)? > PAGES_MAX)
 }
 
 /// Runs one step of incremental vacuum, and returns whether it freed any page. It frees none if
 /// another program has rebuilt the file without incremental vacuum enabled.
-pub(super) fn give_back_slice(connection: &Connection) -> rusqlite::Result<bool> {
+pub(super) fn vacuum_step(connection: &Connection) -> rusqlite::Result<bool> {
     let before = pages(connection)?;
     let spare = before.saturating_sub(PAGES_KEPT);
     if spare == 0 {
         return Ok(false);
     }
-    vacuum(connection, spare.min(SLICE_PAGES))?;
+    vacuum(connection, spare.min(STEP_PAGES))?;
     Ok(pages(connection)? < before)
 }
 
@@ -60,24 +60,24 @@ mod tests {
         DROP TABLE waste;";
 
     #[test]
-    fn slices_end_where_the_kept_pages_begin() {
+    fn vacuum_leaves_a_reserve_of_free_pages() {
         let folder = tempfile::tempdir().unwrap();
         let (connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();
         connection.execute_batch(WASTE).unwrap();
-        assert!(is_pressing(&connection).unwrap());
-        while give_back_slice(&connection).unwrap() {}
+        assert!(needs_vacuum(&connection).unwrap());
+        while vacuum_step(&connection).unwrap() {}
         assert_eq!(pages(&connection).unwrap(), PAGES_KEPT);
     }
 
     #[test]
-    fn a_file_without_incremental_vacuum_has_nothing_to_give_back() {
+    fn step_frees_nothing_if_incremental_vacuum_is_disabled() {
         let folder = tempfile::tempdir().unwrap();
         let (connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();
         connection
             .execute_batch("PRAGMA journal_mode = DELETE; PRAGMA auto_vacuum = NONE; VACUUM;")
             .unwrap();
         connection.execute_batch(WASTE).unwrap();
-        assert!(is_pressing(&connection).unwrap());
-        assert!(!give_back_slice(&connection).unwrap());
+        assert!(needs_vacuum(&connection).unwrap());
+        assert!(!vacuum_step(&connection).unwrap());
     }
 }

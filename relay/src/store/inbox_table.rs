@@ -11,9 +11,9 @@ use bytes::Bytes;
 use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::key::NoisePublic;
 
-use super::inboxes::{Inboxes, Removed, SharedInboxes, Waiting};
+use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
-use super::whole::Whole;
+use super::sql_u64::SqlU64;
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
 
 /// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
@@ -45,7 +45,7 @@ struct Recipient {
 
 /// The inboxes while the store is loading, keyed by their row id in `recipients`. Looking up a
 /// million blobs by public key would take longer than reading them.
-type Queues = BTreeMap<i64, (NoisePublic, VecDeque<Waiting>)>;
+type Queues = BTreeMap<i64, (NoisePublic, VecDeque<IndexEntry>)>;
 
 /// The changes to apply to the in-memory state once the transaction has committed.
 pub(super) struct Applied {
@@ -86,7 +86,7 @@ impl InboxTable {
             inboxes.restore(key, waiting);
         }
         let query = "SELECT ids_reserved, blobs, bytes FROM meta";
-        let (Whole(ids_reserved), Whole(blobs), Whole(bytes)) =
+        let (SqlU64(ids_reserved), SqlU64(blobs), SqlU64(bytes)) =
             connection.query_row(query, [], |row| row.try_into())?;
         if (blobs, bytes) != (inboxes.stats().blobs, inboxes.stats().bytes) {
             return Err(StoreOpenError::Damaged);
@@ -118,7 +118,7 @@ impl InboxTable {
         removed.sort_unstable();
         let mut delete = transaction.prepare_cached("DELETE FROM blobs WHERE id = ?1")?;
         for (id, bytes) in removed {
-            delete.execute([Whole(id)])?;
+            delete.execute([SqlU64(id)])?;
             if bytes >= ENVELOPE_BYTES_MIN && !self.spool.is_empty() {
                 spool.remove(transaction, id)?;
             }
@@ -173,7 +173,7 @@ impl InboxTable {
         let reserved = self.next_id.saturating_add(ID_BLOCK);
         transaction
             .prepare_cached("UPDATE meta SET ids_reserved = ?1")?
-            .execute([Whole(reserved)])?;
+            .execute([SqlU64(reserved)])?;
         Ok((first, reserved))
     }
 
@@ -202,7 +202,7 @@ impl InboxTable {
                 true => &[],
                 false => &put.envelope,
             };
-            insert.execute(params![Whole(id), row, put.expires_at.0, inline])?;
+            insert.execute(params![SqlU64(id), row, put.expires_at.0, inline])?;
         }
         Ok(changes)
     }
@@ -223,7 +223,7 @@ impl InboxTable {
         self.ids_reserved = applied.ids_reserved;
         let mut inboxes = shared.lock();
         for (id, put) in (applied.first_id..).zip(&mut batch.puts) {
-            let waiting = Waiting {
+            let waiting = IndexEntry {
                 id,
                 bytes: put.bytes,
                 expires_at: put.expires_at,
@@ -269,8 +269,8 @@ fn load_queues(connection: &Connection) -> Result<Queues, StoreOpenError> {
         let (_, waiting) = queues
             .get_mut(&row.get(1)?)
             .ok_or(StoreOpenError::Damaged)?;
-        waiting.push_back(Waiting {
-            id: row.get::<_, Whole>(0)?.0,
+        waiting.push_back(IndexEntry {
+            id: row.get::<_, SqlU64>(0)?.0,
             bytes: row.get(3)?,
             expires_at: Seconds(row.get(2)?),
         });

@@ -15,9 +15,9 @@ use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
-use super::fresh::FreshBlobs;
+use super::envelope_cache::EnvelopeCache;
 use super::{BlobId, PutRefusal, PutRoom, Seconds};
-use crate::limits::{InboxUsage, StoreLimits, charged_bytes, is_nearly};
+use crate::limits::{InboxUsage, StoreLimits, charged_bytes, is_nearly_full};
 use crate::mutex::lock;
 use crate::shares::ShareLease;
 
@@ -28,7 +28,7 @@ pub(crate) const CHUNK_BYTES_MAX: usize = 65_536;
 
 /// The index entry of a stored blob. It omits the envelope, and so takes only 16 bytes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) struct Waiting {
+pub(super) struct IndexEntry {
     pub(super) id: u64,
     pub(super) bytes: u32,
     pub(super) expires_at: Seconds,
@@ -94,7 +94,7 @@ pub(crate) fn check_room(
 #[derive(Default)]
 struct Inbox {
     /// The stored blobs, in ascending order of id.
-    waiting: VecDeque<Waiting>,
+    waiting: VecDeque<IndexEntry>,
     bytes: u64,
     /// A lower bound on the expiry times in `waiting`. The oldest blob doesn't always expire first,
     /// because the configured lifetime may have changed since it arrived.
@@ -136,7 +136,7 @@ impl Inbox {
         self.first_expiry.is_some_and(|first| first <= now)
     }
 
-    fn remove_expired(&mut self, now: Seconds, mut on_removed: impl FnMut(Waiting)) {
+    fn remove_expired(&mut self, now: Seconds, mut on_removed: impl FnMut(IndexEntry)) {
         let bytes = &mut self.bytes;
         self.waiting.retain(|waiting| {
             let is_expired = waiting.expires_at <= now;
@@ -163,7 +163,7 @@ impl Inbox {
 pub(super) struct Inboxes {
     limits: StoreLimits,
     inboxes: BTreeMap<NoisePublic, Inbox>,
-    fresh: FreshBlobs,
+    cache: EnvelopeCache,
     blobs: u64,
     bytes: u64,
     reserved_blobs: u64,
@@ -275,7 +275,7 @@ impl Inboxes {
     }
 
     /// Turns a reservation into a stored blob, and wakes the recipient's sessions.
-    pub(super) fn insert(&mut self, recipient: NoisePublic, waiting: Waiting, envelope: &Bytes) {
+    pub(super) fn insert(&mut self, recipient: NoisePublic, waiting: IndexEntry, envelope: &Bytes) {
         let is_watched = self.change(recipient, |inbox| {
             inbox.reserved_blobs = inbox.reserved_blobs.saturating_sub(1);
             inbox.reserved_bytes = inbox
@@ -288,12 +288,12 @@ impl Inboxes {
             inbox.is_watched()
         });
         if is_watched {
-            self.fresh.insert(waiting.id, envelope.clone());
+            self.cache.insert(waiting.id, envelope.clone());
         }
     }
 
     /// Fills an inbox with the entries loaded at startup, which must be in ascending order of id.
-    pub(super) fn restore(&mut self, recipient: NoisePublic, waiting: VecDeque<Waiting>) {
+    pub(super) fn restore(&mut self, recipient: NoisePublic, waiting: VecDeque<IndexEntry>) {
         self.change(recipient, |inbox| inbox.fill(waiting));
     }
 
@@ -367,7 +367,7 @@ impl Inboxes {
     }
 
     fn forget(&mut self, id: u64) {
-        self.fresh.remove(id);
+        self.cache.remove(id);
         self.leases.remove(&id);
     }
 
@@ -434,7 +434,7 @@ impl Inboxes {
             if bytes > CHUNK_BYTES_MAX && !found.is_empty() {
                 break;
             }
-            let envelope = self.fresh.find(waiting.id);
+            let envelope = self.cache.find(waiting.id);
             found.push(Found {
                 id: BlobId::from_u64(waiting.id),
                 envelope,
@@ -460,7 +460,7 @@ impl Inboxes {
     pub(super) fn capacity(&self) -> Capacity {
         Capacity {
             is_full: self.filled >= self.limits.inboxes_max
-                || is_nearly(self.charged(), self.limits.total_bytes_max),
+                || is_nearly_full(self.charged(), self.limits.total_bytes_max),
             full_inboxes: self.full,
         }
     }
@@ -476,13 +476,13 @@ impl Inboxes {
 }
 
 impl Inbox {
-    fn fill(&mut self, waiting: VecDeque<Waiting>) {
+    fn fill(&mut self, waiting: VecDeque<IndexEntry>) {
         self.bytes = waiting.iter().map(|waiting| u64::from(waiting.bytes)).sum();
         self.first_expiry = waiting.iter().map(|waiting| waiting.expires_at).min();
         self.waiting = waiting;
     }
 
-    fn append(&mut self, waiting: Waiting) {
+    fn append(&mut self, waiting: IndexEntry) {
         debug_assert!(
             self.waiting.back().is_none_or(|last| last.id < waiting.id),
             "ids of an inbox ascend"

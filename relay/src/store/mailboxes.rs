@@ -392,7 +392,7 @@ impl MailboxWatch {
             if self.is_over {
                 return None;
             }
-            if let Some(end) = self.look(|news| news.end) {
+            if let Some(end) = self.with_news(|news| news.end) {
                 self.is_over = true;
                 return Some(WatchFrame::Ended(end));
             }
@@ -409,7 +409,7 @@ impl MailboxWatch {
         }
     }
 
-    fn look<T>(&self, read: impl FnOnce(&mut News) -> T) -> T {
+    fn with_news<T>(&self, read: impl FnOnce(&mut News) -> T) -> T {
         read(&mut lock(&self.seat.news))
     }
 
@@ -419,13 +419,13 @@ impl MailboxWatch {
         let is_due = |quiet: Option<Instant>| quiet.is_none_or(|until| until <= now);
         let next = now.checked_add(WATCH_FRAME_INTERVAL);
         if is_due(self.quiet.stored)
-            && let Some((last, count)) = self.look(|news| news.stored.take())
+            && let Some((last, count)) = self.with_news(|news| news.stored.take())
         {
             self.quiet.stored = next;
             return Some(WatchFrame::Stored { last, count });
         }
         if is_due(self.quiet.pruned)
-            && let Some(count) = self.look(|news| news.pruned.take())
+            && let Some(count) = self.with_news(|news| news.pruned.take())
         {
             self.quiet.pruned = next;
             return Some(WatchFrame::Pruned { count });
@@ -436,7 +436,7 @@ impl MailboxWatch {
     /// When the first of the news that wait may be told.
     fn next_due(&self) -> Option<Instant> {
         let (has_stored, has_pruned) =
-            self.look(|news| (news.stored.is_some(), news.pruned.is_some()));
+            self.with_news(|news| (news.stored.is_some(), news.pruned.is_some()));
         let stored = self.quiet.stored.filter(|_| has_stored);
         let pruned = self.quiet.pruned.filter(|_| has_pruned);
         stored.into_iter().chain(pruned).min()

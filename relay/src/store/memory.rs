@@ -9,7 +9,7 @@ use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
-use super::inboxes::{Capacity, InboxWatch, Inboxes, Removed, SharedInboxes, Sums, Waiting};
+use super::inboxes::{Capacity, InboxWatch, Inboxes, IndexEntry, Removed, SharedInboxes, Sums};
 use super::mailboxes::SharedMailboxes;
 use super::{
     Blob, BlobId, Chunk, InboxStore, InboxUsage, PutRefusal, PutRoom, PutTicket, Seconds,
@@ -81,10 +81,10 @@ impl InboxStore for MemoryStore {
         envelopes.next_id += 1;
         let id = envelopes.next_id;
         envelopes.stored.insert(id, envelope.clone());
-        let expires_at = Seconds::end_of_life(now_ms, self.settings.life_ms);
+        let expires_at = Seconds::expiry(now_ms, self.settings.life_ms);
         inboxes.insert(
             recipient,
-            Waiting {
+            IndexEntry {
                 id,
                 bytes,
                 expires_at,

@@ -32,7 +32,7 @@ pub(super) struct Readers {
     path: PathBuf,
     gate: ReadGate,
     /// Limits the connections, whether idle or in use, to `READERS_MAX`.
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     idle: Arc<Mutex<Vec<Connection>>>,
     /// Whether the last read failed, so that a bad disk is logged once and not per session.
     is_failing: Arc<AtomicBool>,
@@ -47,7 +47,7 @@ impl Readers {
         Self {
             path,
             gate,
-            turns: Arc::new(Semaphore::new(READERS_MAX)),
+            permits: Arc::new(Semaphore::new(READERS_MAX)),
             idle,
             is_failing: Arc::default(),
             unreadable: Arc::new(AtomicU64::new(BlobId::START.as_u64())),
@@ -70,7 +70,7 @@ impl Readers {
         if let Some((blob, error)) = failure {
             self.metrics.read_failures.inc();
             self.unreadable.store(blob.as_u64(), Ordering::Relaxed);
-            self.note(Some(&error));
+            self.log_transition(Some(&error));
             return chunk.ok_or(error);
         }
         let chunk = chunk.ok_or(StoreError::Damaged)?;
@@ -80,9 +80,9 @@ impl Readers {
             .iter()
             .any(|blob| blob.id.as_u64() == unreadable)
         {
-            self.forgive(unreadable);
+            self.clear_unreadable(unreadable);
         }
-        self.note(None);
+        self.log_transition(None);
         Ok(chunk)
     }
 
@@ -96,7 +96,7 @@ impl Readers {
         let read: Result<Vec<_>, StoreError> = read.await;
         if let Err(error) = &read {
             self.metrics.read_failures.inc();
-            self.note(Some(error));
+            self.log_transition(Some(error));
         }
         read
     }
@@ -111,14 +111,14 @@ impl Readers {
         });
         let checked = checked.await.flatten();
         if checked.is_ok() {
-            self.forgive(unreadable);
+            self.clear_unreadable(unreadable);
         }
-        self.note(checked.as_ref().err());
+        self.log_transition(checked.as_ref().err());
         checked
     }
 
     /// Clears the record of an unreadable blob, unless a different blob has failed since.
-    fn forgive(&self, unreadable: u64) {
+    fn clear_unreadable(&self, unreadable: u64) {
         let (start, order) = (BlobId::START.as_u64(), Ordering::Relaxed);
         let _ = self
             .unreadable
@@ -129,8 +129,8 @@ impl Readers {
         &self,
         read: impl FnOnce(&Connection) -> Result<T, SqlError> + Send + 'static,
     ) -> Result<T, StoreError> {
-        let turn = Arc::clone(&self.turns).acquire_owned().await;
-        let turn = turn.map_err(|_| StoreError::Closed)?;
+        let permit = Arc::clone(&self.permits).acquire_owned().await;
+        let permit = permit.map_err(|_| StoreError::Closed)?;
         let readers = self.clone();
         let task = tokio::task::spawn_blocking(move || {
             let connection = readers.take()?;
@@ -138,13 +138,13 @@ impl Readers {
             let result = read(&connection).map_err(StoreError::from);
             drop(passing);
             readers.give_back(connection);
-            drop(turn);
+            drop(permit);
             result
         });
         task.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    fn note(&self, error: Option<&StoreError>) {
+    fn log_transition(&self, error: Option<&StoreError>) {
         let is_failing =
             error.is_some() || self.unreadable.load(Ordering::Relaxed) != BlobId::START.as_u64();
         let was_failing = self.is_failing.swap(is_failing, Ordering::Relaxed);
@@ -166,14 +166,14 @@ impl Readers {
     }
 
     fn give_back(&self, connection: Connection) {
-        if !self.turns.is_closed() {
+        if !self.permits.is_closed() {
             lock(&self.idle).push(connection);
         }
     }
 
     /// Closes the idle connections. Those in use are closed when their reads finish.
     pub(super) fn close(&self) {
-        self.turns.close();
+        self.permits.close();
         lock(&self.idle).clear();
     }
 }
@@ -207,7 +207,7 @@ mod tests {
     use crate::store::schema;
 
     #[tokio::test]
-    async fn reads_that_fail_are_noticed_until_one_does_not() {
+    async fn failure_flag_stays_set_until_a_read_succeeds() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");
         let readers = Readers::new(path.clone(), ReadGate::default(), Arc::default());
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_blob_that_cannot_be_read_stops_none_before_it_and_is_not_hidden() {
+    async fn unreadable_blob_fails_health_checks_but_not_earlier_blobs() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");
         let place = store_of_three(&path);

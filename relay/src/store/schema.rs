@@ -459,7 +459,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newer_version_that_stands_only_in_the_log_is_refused_too() {
+    fn newer_version_that_is_only_in_the_wal_is_refused() {
         let (_folder, path) = place();
         drop(open(&path, false).unwrap());
         let writer = Connection::open(&path).unwrap();
@@ -599,7 +599,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_cannot_be_made_is_said_so() {
+    fn uncreatable_folder_is_reported_as_not_writable() {
         let (_folder, path) = place();
         let file = path.parent().unwrap();
         fs::write(file, b"").unwrap();

@@ -183,7 +183,7 @@ impl InboxStore for SqliteStore {
         self.queue_expired(expired);
         reserved?;
         let (answer, ticket) = PutTicket::new(room);
-        let expires_at = Seconds::end_of_life(now_ms, self.settings.life_ms);
+        let expires_at = Seconds::expiry(now_ms, self.settings.life_ms);
         let put = Put {
             recipient,
             envelope,
@@ -397,7 +397,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_store_without_its_writer_does_not_pass_for_a_working_one() {
+    async fn health_check_fails_after_the_writer_stops() {
         let folder = tempfile::tempdir().unwrap();
         let store = open(&folder.path().join("inbox.db"));
         store.check().await.unwrap();
@@ -407,7 +407,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn deletes_are_committed_without_a_put_to_ride_with() {
+    async fn deletes_are_committed_even_without_a_put() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");
         let store = open(&path);
@@ -443,7 +443,7 @@ mod tests {
     /// The WAL starts over only at a moment without a reader, so reads mustn't overlap for long.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     #[ignore = "slow"]
-    async fn the_log_stays_bounded_while_somebody_always_reads() {
+    async fn wal_stays_bounded_under_continuous_reads() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("inbox.db");
         let store = Arc::new(open(&path));

@@ -18,11 +18,11 @@ use rusqlite::Connection;
 use super::schema::{BUSY_TIMEOUT, PAGE_BYTES};
 
 /// The WAL size that triggers a passive checkpoint, which doesn't wait for readers.
-const WAL_BYTES_DUE: u64 = 4 * 1_024 * 1_024;
+const WAL_BYTES_CHECKPOINT: u64 = 4 * 1_024 * 1_024;
 
 /// The WAL size that forces a restart, during which this process's readers wait. Even with one more
 /// batch on top, the WAL stays within 32 MiB.
-const WAL_BYTES_PRESSING: u64 = 12 * 1_024 * 1_024;
+const WAL_BYTES_RESTART: u64 = 12 * 1_024 * 1_024;
 
 /// The WAL size at which puts are refused because another process blocks checkpoints. It is large
 /// so that the relay can keep writing during the backup of a store of several gigabytes.
@@ -84,22 +84,22 @@ impl Wal {
 
     /// Returns whether the WAL is below the limit for puts, after trying to truncate a full one.
     pub(super) fn has_room_for_puts(&self, connection: &Connection) -> bool {
-        self.bytes() < self.bytes_max || self.empty(connection)
+        self.bytes() < self.bytes_max || self.truncate(connection)
     }
 
     /// Returns whether the WAL is below the limit for deletes, after trying to truncate a full one.
     pub(super) fn has_room_for_deletes(&self, connection: &Connection) -> bool {
-        self.bytes() < self.bytes_max_deletes || self.empty(connection)
+        self.bytes() < self.bytes_max_deletes || self.truncate(connection)
     }
 
     /// Runs a checkpoint if the WAL is large enough. Returns `false` if the WAL needs a restart and
     /// another process prevents it.
-    pub(super) fn keep_short(&self, connection: &Connection) -> bool {
-        if self.bytes() < WAL_BYTES_DUE {
+    pub(super) fn checkpoint_if_due(&self, connection: &Connection) -> bool {
+        if self.bytes() < WAL_BYTES_CHECKPOINT {
             return true;
         }
         self.checkpoint(connection, "PASSIVE");
-        self.bytes() < WAL_BYTES_PRESSING
+        self.bytes() < WAL_BYTES_RESTART
             || self.gate.close(|| {
                 with_busy_timeout(connection, Duration::ZERO, || {
                     self.checkpoint(connection, "RESTART")
@@ -109,7 +109,7 @@ impl Wal {
 
     /// Checkpoints the whole WAL and truncates it. Returns `false` if another process is reading
     /// the database or the disk fails.
-    pub(super) fn empty(&self, connection: &Connection) -> bool {
+    pub(super) fn truncate(&self, connection: &Connection) -> bool {
         self.gate.close(|| {
             with_busy_timeout(connection, TIMEOUT, || {
                 self.checkpoint(connection, "TRUNCATE")

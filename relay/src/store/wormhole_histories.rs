@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use rand_core::OsRng;
 
-use super::{InboxStore as _, SqliteStore, StoreSettings, Visitor, WriterPace};
+use super::{InboxStore as _, SqliteStore, StoreSettings, Subscriber, WriterPace};
 use crate::limits::StoreLimits;
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MemoryShelf, Message, Mood, Nameplate, Outcome, Phase,
@@ -65,7 +65,7 @@ fn side(number: usize) -> Side {
 struct Run {
     path: std::path::PathBuf,
     store: SqliteStore,
-    visitor: Option<Visitor>,
+    subscriber: Option<Subscriber>,
     shelf: MemoryShelf,
     opened: BTreeMap<usize, (u64, u64)>,
     now_ms: u64,
@@ -86,7 +86,7 @@ impl Run {
     fn new(path: std::path::PathBuf) -> Self {
         let store = open(&path);
         Self {
-            visitor: Some(store.visitor()),
+            subscriber: Some(store.subscriber()),
             store,
             path,
             shelf: MemoryShelf::default(),
@@ -98,11 +98,14 @@ impl Run {
     /// Asks both, the same but for the numbers that they give to mailboxes.
     async fn ask(&mut self, by: usize, make: impl Fn(u64) -> Request, numbers: (u64, u64)) {
         let (app, side) = (AppId::new("app"), side(by));
-        let visitor = self.visitor.as_ref().unwrap();
+        let subscriber = self.subscriber.as_ref().unwrap();
         let under = (RULES, self.now_ms);
-        let asked =
-            self.store
-                .ask_wormhole(visitor, (app.clone(), side.clone()), make(numbers.0), under);
+        let asked = self.store.ask_wormhole(
+            subscriber,
+            (app.clone(), side.clone()),
+            make(numbers.0),
+            under,
+        );
         let theirs = asked.await.unwrap();
         let who = (&app, &side);
         let run = RULES.run(
@@ -184,9 +187,9 @@ impl Run {
             Step::Prune(after_ms) => self.prune(after_ms).await,
             Step::Restart => {
                 self.store.close().await.unwrap();
-                self.visitor = None;
+                self.subscriber = None;
                 self.store = open(&self.path);
-                self.visitor = Some(self.store.visitor());
+                self.subscriber = Some(self.store.subscriber());
                 // Connections end with the relay, and what they had open with them: the number
                 // of a mailbox that is gone may be given again.
                 self.opened.clear();
@@ -198,7 +201,7 @@ impl Run {
 
     /// Nobody has anything open then: a pass counts open ones as active.
     async fn prune(&mut self, after_ms: u64) {
-        self.visitor = Some(self.store.visitor());
+        self.subscriber = Some(self.store.subscriber());
         self.now_ms += after_ms;
         self.store
             .prune_wormholes(RULES, (0, self.now_ms))
@@ -233,10 +236,11 @@ async fn ten_thousand_acknowledged_messages_leave_nothing_behind() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let store = open(&path);
-    let visitor = store.visitor();
+    let subscriber = store.subscriber();
     let under = (Rules::default(), 1_000);
-    let ask =
-        |by, request| store.ask_wormhole(&visitor, (AppId::new("app"), side(by)), request, under);
+    let ask = |by, request| {
+        store.ask_wormhole(&subscriber, (AppId::new("app"), side(by)), request, under)
+    };
     let mut number = 0;
     for by in 0..2 {
         let opened = ask(by, Request::Open(MailboxName::new("box"))).await;

@@ -12,7 +12,7 @@ use rusqlite::{Connection, Transaction};
 use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
-use super::whole::Whole;
+use super::sql_u64::SqlU64;
 use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
@@ -249,7 +249,7 @@ impl WormholeTable {
     pub(super) fn load(connection: &Connection) -> Result<Self, StoreOpenError> {
         connection.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         let number = |sql: &str| {
-            let number = connection.query_row(sql, [], |row| row.get::<_, Whole>(0));
+            let number = connection.query_row(sql, [], |row| row.get::<_, SqlU64>(0));
             number.map(|number| number.0)
         };
         let stats = WormholeSums {

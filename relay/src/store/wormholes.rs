@@ -152,12 +152,12 @@ impl SharedWormholes {
     }
 
     /// A connection that has nothing open.
-    pub(super) fn visitor(&self) -> Visitor {
+    pub(super) fn subscriber(&self) -> Subscriber {
         let seat = Seat {
             total: Arc::clone(&self.total),
             ..Seat::default()
         };
-        Visitor {
+        Subscriber {
             wormholes: self.clone(),
             seat: Arc::new(seat),
         }
@@ -242,12 +242,12 @@ impl Shared {
 }
 
 /// A connection's end of its seat.
-pub(crate) struct Visitor {
+pub(crate) struct Subscriber {
     wormholes: SharedWormholes,
     seat: Arc<Seat>,
 }
 
-impl Visitor {
+impl Subscriber {
     pub(super) fn seat(&self) -> Arc<Seat> {
         Arc::clone(&self.seat)
     }
@@ -269,7 +269,7 @@ impl Visitor {
     }
 }
 
-impl Drop for Visitor {
+impl Drop for Subscriber {
     fn drop(&mut self) {
         let mut shared = self.wormholes.lock();
         shared.stand_up(&self.seat);
@@ -279,4 +279,4 @@ impl Drop for Visitor {
     }
 }
 
-redacted_debug!(Visitor(..));
+redacted_debug!(Subscriber(..));

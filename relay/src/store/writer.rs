@@ -15,7 +15,7 @@ use rusqlite::{Connection, TransactionBehavior};
 
 use super::StoreError;
 use super::disk::DiskFloor;
-use super::free_space::{self, SLICE_WAL_BYTES};
+use super::free_space::{self, STEP_WAL_BYTES};
 use super::inbox_table::{Applied, InboxBatch, InboxTable, Put};
 use super::inboxes::{Removed, SharedInboxes};
 use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
@@ -40,7 +40,7 @@ const BATCH_WRITES_MAX: usize = 4_096;
 const GATHER_MAX: Duration = Duration::from_micros(300);
 
 /// The limit on compaction steps, and on vacuum steps, in one attempt to free up a full disk.
-const SLICES_FOR_ROOM: u32 = 16;
+const RECLAIM_STEPS_MAX: u32 = 16;
 
 /// While the WAL can't be truncated, the retry delay doubles up to this many times, which is about
 /// a minute with the default [`WriterPace`].
@@ -174,15 +174,15 @@ impl Batch {
 
 /// The state of the idle-time cleanup, which reclaims free space and truncates the WAL.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-enum Tidiness {
+enum Cleanup {
     /// Nothing has been written since the last cleanup finished.
-    Tidy,
+    Done,
     /// There were writes, so a cleanup starts once the writer is idle.
-    Dirty,
+    Due,
     /// A cleanup step has freed space, and more steps may be needed.
-    Tidying,
+    Running,
     /// Truncating the WAL has failed this many times in a row.
-    Hindered(u32),
+    Blocked(u32),
 }
 
 pub(super) struct Writer {
@@ -206,7 +206,7 @@ pub(super) struct Writer {
 
 enum Collected {
     Batch(Batch),
-    Silence,
+    Idle,
     Closed(Batch),
 }
 
@@ -215,20 +215,20 @@ impl Writer {
     pub(super) fn run(mut self) {
         let mut pending = Batch::default();
         let mut waited_last = 0;
-        let mut tidiness = Tidiness::Dirty;
+        let mut cleanup = Cleanup::Due;
         loop {
-            match self.collect(pending, waited_last, tidiness) {
+            match self.collect(pending, waited_last, cleanup) {
                 Collected::Batch(batch) => {
                     waited_last = batch.waited_for();
-                    tidiness = Tidiness::Dirty;
+                    cleanup = Cleanup::Due;
                     let (has_deletes, removed) = (batch.has_deletes(), batch.inbox.removed.len());
                     pending = self.commit(batch);
-                    self.tend(has_deletes && pending.is_empty());
+                    self.after_commit(has_deletes && pending.is_empty());
                     // Compact in proportion to the deletes, so that dead spool space can't pile up.
                     self.compact_steps(removed.div_ceil(COMPACTED_AT_ONCE), false);
                 }
-                Collected::Silence => {
-                    tidiness = self.tidy(tidiness);
+                Collected::Idle => {
+                    cleanup = self.cleanup_step(cleanup);
                     pending = Batch::default();
                 }
                 Collected::Closed(batch) => {
@@ -243,17 +243,17 @@ impl Writer {
     }
 
     /// Collects writes until a batch should be committed, a cleanup is due, or the store closes.
-    fn collect(&self, mut batch: Batch, waited_last: usize, mut tidiness: Tidiness) -> Collected {
+    fn collect(&self, mut batch: Batch, waited_last: usize, mut cleanup: Cleanup) -> Collected {
         let mut linger_until = None;
         while !batch.is_urgent() {
-            let command = match (batch.is_empty(), tidiness) {
-                (true, Tidiness::Tidy) => self
+            let command = match (batch.is_empty(), cleanup) {
+                (true, Cleanup::Done) => self
                     .commands
                     .recv()
                     .map_err(|_| RecvTimeoutError::Disconnected),
-                (true, Tidiness::Dirty) => self.commands.recv_timeout(self.pace.tidy_after),
-                (true, Tidiness::Tidying) => self.commands.recv_timeout(Duration::ZERO),
-                (true, Tidiness::Hindered(times)) => {
+                (true, Cleanup::Due) => self.commands.recv_timeout(self.pace.tidy_after),
+                (true, Cleanup::Running) => self.commands.recv_timeout(Duration::ZERO),
+                (true, Cleanup::Blocked(times)) => {
                     let pause = 1_u32 << times.min(PAUSE_DOUBLINGS_MAX);
                     self.commands
                         .recv_timeout(self.pace.tidy_after.saturating_mul(pause))
@@ -268,13 +268,13 @@ impl Writer {
                 Ok(Command::Write(write)) => batch.add(write),
                 Ok(Command::Run(job)) => {
                     if self.run_job(job) {
-                        tidiness = Tidiness::Dirty;
+                        cleanup = Cleanup::Due;
                     }
                 }
                 Ok(Command::Close) | Err(RecvTimeoutError::Disconnected) => {
                     return Collected::Closed(batch);
                 }
-                Err(RecvTimeoutError::Timeout) if batch.is_empty() => return Collected::Silence,
+                Err(RecvTimeoutError::Timeout) if batch.is_empty() => return Collected::Idle,
                 Err(RecvTimeoutError::Timeout) => return Collected::Batch(batch),
             }
         }
@@ -311,14 +311,14 @@ impl Writer {
         job(&self.connection);
         let has_written = self.connection.total_changes() != before;
         if has_written {
-            self.wal.keep_short(&self.connection);
+            self.wal.checkpoint_if_due(&self.connection);
         }
         has_written
     }
 
     /// Commits a batch and reports each result. Returns a batch of the deletes to retry.
     fn commit(&mut self, mut batch: Batch) -> Batch {
-        if let Some(error) = self.hindrance_of_puts(&batch) {
+        if let Some(error) = self.space_error(&batch) {
             self.note_failure(error);
             let mailboxes = std::mem::take(&mut batch.mailboxes).without_additions(error);
             let wormholes = std::mem::take(&mut batch.wormholes).without_additions(error);
@@ -361,7 +361,7 @@ impl Writer {
     }
 
     /// Returns the error to report if the disk or the WAL has no room for `batch`.
-    fn hindrance_of_puts(&mut self, batch: &Batch) -> Option<StoreError> {
+    fn space_error(&mut self, batch: &Batch) -> Option<StoreError> {
         let has_puts = batch.additions() > 0;
         let has_room = |this: &Self| {
             let bytes = charged_bytes(batch.additions() as u64, batch.bytes() as u64);
@@ -400,10 +400,10 @@ impl Writer {
     }
 
     /// Checkpoints the WAL if that is due, and vacuums one step if deletes left many free pages.
-    fn tend(&self, has_freed: bool) {
-        self.wal.keep_short(&self.connection);
-        if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
-            self.give_back_slice();
+    fn after_commit(&self, has_freed: bool) {
+        self.wal.checkpoint_if_due(&self.connection);
+        if has_freed && free_space::needs_vacuum(&self.connection).unwrap_or(false) {
+            self.vacuum_step();
         }
     }
 
@@ -419,7 +419,7 @@ impl Writer {
         let Some(segment) = self.inbox.spool.sparse_segment(is_idle) else {
             return false;
         };
-        let has_room = self.wal.keep_short(&self.connection)
+        let has_room = self.wal.checkpoint_if_due(&self.connection)
             && (self.disk).has_room_to_compact(COMPACTION_WAL_BYTES, self.wal.bytes());
         if !has_room {
             return false;
@@ -432,14 +432,14 @@ impl Writer {
 
     /// Runs one step of idle cleanup. The last step truncates the WAL: only that checkpoint shrinks
     /// the database file, and it leaves nothing to recover if the idle relay crashes.
-    fn tidy(&mut self, tidiness: Tidiness) -> Tidiness {
-        if self.compact_spool(true) || self.give_back_slice() {
-            return Tidiness::Tidying;
+    fn cleanup_step(&mut self, cleanup: Cleanup) -> Cleanup {
+        if self.compact_spool(true) || self.vacuum_step() {
+            return Cleanup::Running;
         }
-        match tidiness {
-            _ if self.wal.empty(&self.connection) => Tidiness::Tidy,
-            Tidiness::Hindered(times) => Tidiness::Hindered(times.saturating_add(1)),
-            _ => Tidiness::Hindered(1),
+        match cleanup {
+            _ if self.wal.truncate(&self.connection) => Cleanup::Done,
+            Cleanup::Blocked(times) => Cleanup::Blocked(times.saturating_add(1)),
+            _ => Cleanup::Blocked(1),
         }
     }
 
@@ -447,26 +447,26 @@ impl Writer {
     /// whether the WAL was truncated, which a full disk needs before it can commit deletes. If
     /// another process blocks truncation, this skips the vacuum, which would only grow the WAL.
     fn make_room(&mut self) -> bool {
-        if !self.wal.empty(&self.connection) {
+        if !self.wal.truncate(&self.connection) {
             return false;
         }
-        let steps = self.compact_steps(SLICES_FOR_ROOM as usize, true);
-        let slices = (0..SLICES_FOR_ROOM).take_while(|_| {
-            self.wal.keep_short(&self.connection)
-                && free_space::give_back_slice(&self.connection).unwrap_or(false)
+        let steps = self.compact_steps(RECLAIM_STEPS_MAX as usize, true);
+        let vacuumed = (0..RECLAIM_STEPS_MAX).take_while(|_| {
+            self.wal.checkpoint_if_due(&self.connection)
+                && free_space::vacuum_step(&self.connection).unwrap_or(false)
         });
-        steps + slices.count() == 0 || self.wal.empty(&self.connection)
+        steps + vacuumed.count() == 0 || self.wal.truncate(&self.connection)
     }
 
     /// Runs one step of incremental vacuum if there is room, and returns whether it freed pages.
-    fn give_back_slice(&self) -> bool {
-        let has_room = self.wal.keep_short(&self.connection)
-            && (self.disk.has_room_for(SLICE_WAL_BYTES, self.wal.bytes())
-                || self.wal.empty(&self.connection));
+    fn vacuum_step(&self) -> bool {
+        let has_room = self.wal.checkpoint_if_due(&self.connection)
+            && (self.disk.has_room_for(STEP_WAL_BYTES, self.wal.bytes())
+                || self.wal.truncate(&self.connection));
         if !has_room {
             return false;
         }
-        free_space::give_back_slice(&self.connection).unwrap_or_else(|error| {
+        free_space::vacuum_step(&self.connection).unwrap_or_else(|error| {
             let error = StoreError::from(error);
             tracing::debug!(%error, "vacuum postponed");
             false

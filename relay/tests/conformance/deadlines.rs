@@ -16,7 +16,7 @@ const SOON: Duration = Duration::from_secs(10);
 /// A timeout that a well-behaved peer meets even on a busy machine.
 const LONG_ENOUGH: Duration = Duration::from_millis(1_500);
 
-pub(crate) async fn a_handshake_that_does_not_come_is_not_waited_for() {
+pub(crate) async fn incomplete_handshake_times_out() {
     let limit = Duration::from_millis(200);
     let relay = TestRelay::start_with(|config| config.sessions.handshake = limit).await;
     let half_hello = [PREFIX.as_slice(), &record(&[7; 48])[..20]].concat();

@@ -7,7 +7,7 @@ use tokio::io::AsyncWriteExt;
 
 use crate::peer::client::new_device;
 use crate::peer::extension::EXTENSION_PREFIX;
-use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
+use crate::peer::raw_client::{PORTS, PREFIX, Port, RawClient, connect_to, read_to_end, record};
 
 const TRUESEAL: &[u8] = b"TSP\x00\x01";
 
@@ -60,12 +60,12 @@ pub(crate) async fn blobs_cross_between_dialects_and_leave_when_acknowledged(rel
 }
 
 pub(crate) async fn unserved_prefixes_are_refused(relay: RelayAddress) {
-    let other_version = DOORS.map(|door| (door, b"TSP\x00\x02".as_slice()));
-    for (door, prefix) in other_version
+    let other_version = PORTS.map(|kind| (kind, b"TSP\x00\x02".as_slice()));
+    for (kind, prefix) in other_version
         .into_iter()
-        .chain([(Door::Receive, EXTENSION_PREFIX)])
+        .chain([(Port::Receive, EXTENSION_PREFIX)])
     {
-        let mut stream = connect_to(&relay, door).await;
+        let mut stream = connect_to(&relay, kind).await;
         stream.write_all(prefix).await.unwrap();
         assert_eq!(read_to_end(&mut stream).await, b"unsupported 1..1\n");
     }
@@ -73,7 +73,7 @@ pub(crate) async fn unserved_prefixes_are_refused(relay: RelayAddress) {
 
 pub(crate) async fn prologue_of_another_dialect_gets_no_session(relay: RelayAddress) {
     let hello = record(&RawClient::push_hello_over(&relay, &PREFIX));
-    let mut stream = connect_to(&relay, Door::Push).await;
+    let mut stream = connect_to(&relay, Port::Push).await;
     stream
         .write_all(&[TRUESEAL, &hello].concat())
         .await

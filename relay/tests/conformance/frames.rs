@@ -128,9 +128,7 @@ pub(crate) async fn a_flood_of_malformed_frames_gets_sixteen_answers(relay: Rela
 }
 
 /// The relay routes on the first 32 bytes and looks at nothing else.
-pub(crate) async fn a_push_of_nothing_but_a_key_and_any_bytes_behind_one_are_stored(
-    relay: RelayAddress,
-) {
+pub(crate) async fn empty_and_arbitrary_envelopes_are_stored(relay: RelayAddress) {
     let alice = new_device();
     let mut client = RawClient::push(&relay).await;
     let mut body = alice.public().as_bytes().to_vec();

@@ -4,19 +4,17 @@ use sealpost_protocol::address::RelayAddress;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use crate::peer::client::{Said, Session, new_device};
-use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
+use crate::peer::raw_client::{PORTS, PREFIX, Port, RawClient, connect_to, read_to_end, record};
 
 const UNSUPPORTED: &[u8] = b"unsupported 1..1\n";
 
-async fn answer_to(relay: &RelayAddress, door: Door, first: &[u8]) -> Vec<u8> {
-    let mut stream = connect_to(relay, door).await;
+async fn answer_to(relay: &RelayAddress, kind: Port, first: &[u8]) -> Vec<u8> {
+    let mut stream = connect_to(relay, kind).await;
     stream.write_all(first).await.unwrap();
     read_to_end(&mut stream).await
 }
 
-pub(crate) async fn other_versions_and_other_protocols_are_told_what_is_spoken(
-    relay: RelayAddress,
-) {
+pub(crate) async fn unknown_prefix_is_answered_with_the_supported_versions(relay: RelayAddress) {
     // A handshake behind the prefix, as a client of another version would send it.
     let next_version = [b"TSRL\x00\x02".as_slice(), &record(&[7; 48])].concat();
     let zero_version = b"TSRL\x00\x00".to_vec();
@@ -25,7 +23,7 @@ pub(crate) async fn other_versions_and_other_protocols_are_told_what_is_spoken(
     let web = b"GET / HTTP/1.1\r\nHost: relay.example\r\n\r\n".to_vec();
     let four_bytes = b"HELO".to_vec();
     let much = vec![b'x'; 250];
-    for door in DOORS {
+    for kind in PORTS {
         for first in [
             &next_version,
             &zero_version,
@@ -34,7 +32,7 @@ pub(crate) async fn other_versions_and_other_protocols_are_told_what_is_spoken(
             &four_bytes,
             &much,
         ] {
-            let answer = answer_to(&relay, door, first).await;
+            let answer = answer_to(&relay, kind, first).await;
             assert_eq!(answer, UNSUPPORTED, "after {} bytes", first.len());
         }
     }
@@ -42,24 +40,22 @@ pub(crate) async fn other_versions_and_other_protocols_are_told_what_is_spoken(
 
 /// Changing any byte of the prefix gets the connection refused, whatever follows.
 pub(crate) async fn every_byte_of_the_prefix_counts(relay: RelayAddress) {
-    for door in DOORS {
+    for kind in PORTS {
         for (place, right) in PREFIX.into_iter().enumerate() {
             for wrong in [right ^ 1, right ^ 0x80, 0xff] {
                 let mut first = PREFIX.to_vec();
                 first[place] = wrong;
                 first.extend(record(&[7; 48]));
-                assert_eq!(answer_to(&relay, door, &first).await, UNSUPPORTED);
+                assert_eq!(answer_to(&relay, kind, &first).await, UNSUPPORTED);
             }
         }
     }
 }
 
 /// The relay half-closes first, so that late input causes no reset that would lose the answer.
-pub(crate) async fn the_answer_to_another_version_outlives_what_is_sent_behind(
-    relay: RelayAddress,
-) {
-    for door in DOORS {
-        let mut stream = connect_to(&relay, door).await;
+pub(crate) async fn version_refusal_tolerates_further_input(relay: RelayAddress) {
+    for kind in PORTS {
+        let mut stream = connect_to(&relay, kind).await;
         stream.write_all(b"TSRL\x00\x02").await.unwrap();
         let mut answer = vec![0; UNSUPPORTED.len()];
         stream.read_exact(&mut answer).await.unwrap();
@@ -71,8 +67,8 @@ pub(crate) async fn the_answer_to_another_version_outlives_what_is_sent_behind(
 
 /// A device that half-closes behind too short a prefix still gets its answer.
 pub(crate) async fn half_a_prefix_and_a_half_close_are_answered(relay: RelayAddress) {
-    for door in DOORS {
-        let mut stream = connect_to(&relay, door).await;
+    for kind in PORTS {
+        let mut stream = connect_to(&relay, kind).await;
         stream.write_all(b"TSRL").await.unwrap();
         stream.shutdown().await.unwrap();
         assert_eq!(read_to_end(&mut stream).await, UNSUPPORTED);
@@ -90,11 +86,11 @@ pub(crate) async fn both_handshakes_follow_the_wire_format(relay: RelayAddress) 
 pub(crate) async fn the_prefix_is_bound_into_the_handshake(relay: RelayAddress) {
     let hello = RawClient::push_hello_over(&relay, b"TSRL\x00\x02");
     let first = [PREFIX.as_slice(), &record(&hello)].concat();
-    assert_eq!(answer_to(&relay, Door::Push, &first).await, b"");
+    assert_eq!(answer_to(&relay, Port::Push, &first).await, b"");
 }
 
-pub(crate) async fn a_prefix_in_pieces_is_read_like_one_in_a_piece(relay: RelayAddress) {
-    let mut stream = connect_to(&relay, Door::Receive).await;
+pub(crate) async fn fragmented_prefix_is_reassembled(relay: RelayAddress) {
+    let mut stream = connect_to(&relay, Port::Receive).await;
     for byte in b"TSRL\x00\x09" {
         stream.write_all(&[*byte]).await.unwrap();
         tokio::task::yield_now().await;
@@ -102,23 +98,23 @@ pub(crate) async fn a_prefix_in_pieces_is_read_like_one_in_a_piece(relay: RelayA
     assert_eq!(read_to_end(&mut stream).await, UNSUPPORTED);
 }
 
-pub(crate) async fn a_wrong_handshake_is_closed_without_a_word(relay: RelayAddress) {
+pub(crate) async fn invalid_handshake_is_closed_without_a_reply(relay: RelayAddress) {
     let hello = |bytes: usize| [PREFIX.as_slice(), &record(&vec![7; bytes])].concat();
-    for (door, message) in [
-        (Door::Push, hello(47)),
-        (Door::Push, hello(49)),
-        (Door::Push, hello(48)),
-        (Door::Push, hello(65_535)),
-        (Door::Receive, hello(31)),
-        (Door::Receive, hello(33)),
-        (Door::Receive, [PREFIX.as_slice(), &[0, 0]].concat()),
+    for (kind, message) in [
+        (Port::Push, hello(47)),
+        (Port::Push, hello(49)),
+        (Port::Push, hello(48)),
+        (Port::Push, hello(65_535)),
+        (Port::Receive, hello(31)),
+        (Port::Receive, hello(33)),
+        (Port::Receive, [PREFIX.as_slice(), &[0, 0]].concat()),
     ] {
-        assert_eq!(answer_to(&relay, door, &message).await, b"");
+        assert_eq!(answer_to(&relay, kind, &message).await, b"");
     }
 }
 
 pub(crate) async fn the_third_message_must_prove_the_devices_key(relay: RelayAddress) {
-    let mut stream = connect_to(&relay, Door::Receive).await;
+    let mut stream = connect_to(&relay, Port::Receive).await;
     let hello = [PREFIX.as_slice(), &record(&[7; 32])].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = crate::peer::raw_client::read_record(&mut stream)
@@ -131,19 +127,19 @@ pub(crate) async fn the_third_message_must_prove_the_devices_key(relay: RelayAdd
 
 pub(crate) async fn a_client_with_another_relays_key_gets_no_session(relay: RelayAddress) {
     let other = new_device().public();
-    let stream = connect_to(&relay, Door::Push).await;
+    let stream = connect_to(&relay, Port::Push).await;
     assert!(Session::push_on(stream, other).await.is_err());
-    let stream = connect_to(&relay, Door::Receive).await;
+    let stream = connect_to(&relay, Port::Receive).await;
     let received = Session::receive_on(stream, other, &new_device()).await;
     assert!(received.is_err());
 }
 
 /// Half-open connections and random bytes, with and without a prefix, don't affect other sessions.
-pub(crate) async fn noise_of_the_other_kind_disturbs_nobody(relay: RelayAddress) {
+pub(crate) async fn random_input_does_not_affect_other_sessions(relay: RelayAddress) {
     let mut crowd = Vec::new();
     for seed in 1..=120_u64 {
-        let door = DOORS[(seed % 2) as usize];
-        let mut stream = connect_to(&relay, door).await;
+        let kind = PORTS[(seed % 2) as usize];
+        let mut stream = connect_to(&relay, kind).await;
         let mut bytes = random_bytes(seed, (seed * seed % 500) as usize);
         if seed % 3 == 0 {
             bytes.splice(0..0, PREFIX);

@@ -98,7 +98,7 @@ pub(crate) async fn a_relay_that_does_not_know_the_time_stores_nothing() {
     );
 }
 
-pub(crate) async fn the_rate_is_counted_per_recipient_and_after_size_and_form() {
+pub(crate) async fn rate_limit_is_per_recipient_and_checked_between_size_and_quota() {
     let relay = TestRelay::builder().config(|config| {
         config.sessions.push_rate.burst = 2;
         config.sessions.push_rate.per_second = 1;

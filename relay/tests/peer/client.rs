@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
 use super::Reachable;
-use super::raw_client::{Door, connect_to, socket_address};
+use super::raw_client::{Port, connect_to, socket_address};
 
 /// How long one read or write may take.
 ///
@@ -41,7 +41,7 @@ pub(crate) enum Said {
 
 impl Session {
     pub(crate) async fn push(relay: &impl Reachable) -> Self {
-        let stream = connect_to(relay, Door::Push).await;
+        let stream = connect_to(relay, Port::Push).await;
         let key = *relay.address().public_key();
         Self::push_on(stream, key).await.unwrap()
     }
@@ -68,7 +68,7 @@ impl Session {
     }
 
     pub(crate) async fn receive(relay: &impl Reachable, device: &NoiseSecret) -> Self {
-        let stream = connect_to(relay, Door::Receive).await;
+        let stream = connect_to(relay, Port::Receive).await;
         let key = *relay.address().public_key();
         Self::receive_on(stream, key, device).await.unwrap()
     }
@@ -86,7 +86,7 @@ impl Session {
     pub(crate) async fn receive_narrow(relay: &impl Reachable, device: &NoiseSecret) -> Self {
         let socket = TcpSocket::new_v4().unwrap();
         socket.set_recv_buffer_size(16_384).unwrap();
-        let address = socket_address(relay, Door::Receive).await;
+        let address = socket_address(relay, Port::Receive).await;
         let stream = socket.connect(address).await.unwrap();
         let key = *relay.address().public_key();
         Self::receive_on(stream, key, device).await.unwrap()

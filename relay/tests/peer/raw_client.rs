@@ -27,7 +27,7 @@ impl RawClient {
 
     pub(crate) async fn push_with(relay: &impl Reachable, prefix: &[u8]) -> Self {
         let mut noise = push_initiator(relay, prefix);
-        let mut stream = connect_to(relay, Door::Push).await;
+        let mut stream = connect_to(relay, Port::Push).await;
         let hello = next_message(&mut noise);
         assert_eq!(hello.len(), 48);
         send_first(&mut stream, prefix, &hello).await;
@@ -58,7 +58,7 @@ impl RawClient {
             .unwrap()
             .build_initiator()
             .unwrap();
-        let mut stream = connect_to(relay, Door::Receive).await;
+        let mut stream = connect_to(relay, Port::Receive).await;
         let hello = next_message(&mut noise);
         assert_eq!(hello.len(), 32);
         send_first(&mut stream, prefix, &hello).await;
@@ -154,29 +154,29 @@ pub(crate) fn record(message: &[u8]) -> Vec<u8> {
 
 /// One of the two ports that devices come to.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Door {
+pub(crate) enum Port {
     Push,
     Receive,
 }
 
-pub(crate) const DOORS: [Door; 2] = [Door::Push, Door::Receive];
+pub(crate) const PORTS: [Port; 2] = [Port::Push, Port::Receive];
 
 /// A connection to a port of this machine.
 pub(crate) async fn connect(port: u16) -> TcpStream {
     TcpStream::connect(("127.0.0.1", port)).await.unwrap()
 }
 
-pub(crate) async fn connect_to(relay: &impl Reachable, door: Door) -> TcpStream {
-    let address = socket_address(relay, door).await;
+pub(crate) async fn connect_to(relay: &impl Reachable, kind: Port) -> TcpStream {
+    let address = socket_address(relay, kind).await;
     TcpStream::connect(address).await.unwrap()
 }
 
 /// The first address that the relay's host stands for.
-pub(crate) async fn socket_address(relay: &impl Reachable, door: Door) -> SocketAddr {
+pub(crate) async fn socket_address(relay: &impl Reachable, kind: Port) -> SocketAddr {
     let address = relay.address();
-    let port = match door {
-        Door::Push => address.push_port(),
-        Door::Receive => address.receive_port(),
+    let port = match kind {
+        Port::Push => address.push_port(),
+        Port::Receive => address.receive_port(),
     };
     let host = address.host().trim_matches(['[', ']']);
     let mut found = tokio::net::lookup_host((host, port)).await.unwrap();

@@ -159,7 +159,7 @@ async fn nothing_identifying_is_logged_at_any_level() {
     ]);
     let relay = start(folder.path(), key.clone()).await.unwrap();
     use_relay(&relay, &device, &mut secrets).await;
-    use_web_door(&relay, &mut secrets).await;
+    use_web_port(&relay, &mut secrets).await;
     misuse_relay(&relay, &device, &mut secrets).await;
     break_disk(folder.path(), &relay, &device, &mut secrets).await;
     relay.stop().await;
@@ -326,7 +326,7 @@ async fn use_relay(relay: &Relay, device: &NoiseSecret, secrets: &mut Secrets) {
 }
 
 /// Claims, stores, watches, erases and misuses a mailbox, over a port that is opened and closed.
-async fn use_web_door(relay: &Relay, secrets: &mut Secrets) {
+async fn use_web_port(relay: &Relay, secrets: &mut Secrets) {
     let free = "127.0.0.1:0".parse().unwrap();
     let mut config = WebConfig::server(free);
     config.limits.header_read = Duration::from_millis(300);

@@ -24,7 +24,7 @@ pub(super) struct LocalRegistrations {
     /// The configured access mode, if any, which overrides the mode stored in the database.
     is_private: Option<bool>,
     /// Serializes writes to the access tables, so that a push never queues behind more than one.
-    turn: Mutex<()>,
+    write_lock: Mutex<()>,
 }
 
 impl LocalRegistrations {
@@ -38,7 +38,7 @@ impl LocalRegistrations {
             store,
             admission,
             is_private: mode.map(|mode| mode == AccessMode::Private),
-            turn: Mutex::default(),
+            write_lock: Mutex::default(),
         };
         let read = this.run(|connection| Ok(access_table::read_delivery_tokens(connection)?));
         let mut inboxes = read.await.map_err(|error| match error {
@@ -59,7 +59,7 @@ impl LocalRegistrations {
         &self,
         change: impl FnOnce(&dyn Sql) -> Result<T, AccessError> + Send + 'static,
     ) -> Result<T, AccessError> {
-        let _turn = self.turn.lock().await;
+        let _guard = self.write_lock.lock().await;
         self.run(|connection| {
             access_table::in_transaction(connection, |sql| access_table::write(sql, change))
         })
@@ -110,7 +110,7 @@ impl Registrations for LocalRegistrations {
         let before = self.admission.delivery_tokens(&inbox);
         let result = self.admission.set_delivery_tokens(inbox, tokens);
         if self.admission.delivery_tokens(&inbox) != before {
-            let _turn = self.turn.lock().await;
+            let _guard = self.write_lock.lock().await;
             let tokens = self.admission.delivery_tokens(&inbox);
             let save = move |to: &Connection| {
                 Ok(access_table::save_delivery_tokens(

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 
 use crate::backend::{Interruption, WormholeClient, WormholeStore};
 use crate::store::wormhole_transaction::Replay;
-use crate::store::{Live, SqliteStore, StoreError, Visitor, WormholeSums};
+use crate::store::{Live, SqliteStore, StoreError, Subscriber, WormholeSums};
 use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
 pub(super) struct LocalWormholes(pub(super) Arc<SqliteStore>);
@@ -15,7 +15,7 @@ pub(super) struct LocalWormholes(pub(super) Arc<SqliteStore>);
 impl WormholeStore for LocalWormholes {
     fn connect(&self) -> Box<dyn WormholeClient> {
         Box::new(LocalClient {
-            visitor: self.0.visitor(),
+            subscriber: self.0.subscriber(),
             store: Arc::clone(&self.0),
         })
     }
@@ -35,7 +35,7 @@ impl WormholeStore for LocalWormholes {
 
 struct LocalClient {
     store: Arc<SqliteStore>,
-    visitor: Visitor,
+    subscriber: Subscriber,
 }
 
 #[async_trait]
@@ -46,17 +46,19 @@ impl WormholeClient for LocalClient {
         request: Request,
         under: (Rules, u64),
     ) -> Result<Answer<Outcome>, StoreError> {
-        let asking = self.store.ask_wormhole(&self.visitor, who, request, under);
+        let asking = self
+            .store
+            .ask_wormhole(&self.subscriber, who, request, under);
         asking.await
     }
 
     fn try_next(&mut self) -> Option<Result<Live, Interruption>> {
-        let live = self.visitor.try_next()?;
+        let live = self.subscriber.try_next()?;
         Some(live.map_err(|_| Interruption::QueueFull))
     }
 
     async fn next(&mut self) -> Result<Live, Interruption> {
-        let live = self.visitor.next().await;
+        let live = self.subscriber.next().await;
         live.map_err(|_| Interruption::QueueFull)
     }
 }

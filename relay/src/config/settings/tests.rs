@@ -56,7 +56,7 @@ fn every_key_of_the_file_is_read() {
 }
 
 #[test]
-fn every_key_of_the_web_door_is_read() {
+fn every_key_of_the_web_endpoint_is_read() {
     let settings = from_file(FULL_FILE).unwrap();
     assert!(!settings.options.web_sessions);
     let config = settings.config;
@@ -129,7 +129,7 @@ fn expected_wormhole() -> WormholeConfig {
 }
 
 #[test]
-fn a_relay_can_be_without_a_wormhole_door() {
+fn wormhole_endpoint_can_be_disabled() {
     let text = "[wormhole]\non = false\nmotd = \"x\"\n[relay]\nlisten_web = \":1\"\n";
     let web = from_file(text).unwrap().config.web.unwrap();
     assert_eq!(web.wormhole, None);

@@ -30,7 +30,7 @@ struct Session<'a> {
     handshake_hash: [u8; HASH_BYTES],
     incoming: Incoming<'a>,
     outgoing: Outgoing<'a>,
-    strikes: u32,
+    malformed_count: u32,
     /// Whether a download may wait for an unknown transfer to appear. A session does that once.
     has_grace: bool,
     on_transfer: &'a (dyn Fn() + Sync),
@@ -65,7 +65,7 @@ pub(super) async fn serve<'a>(
             files: &endpoint.files,
             idle,
         },
-        strikes: 0,
+        malformed_count: 0,
         has_grace: true,
         on_transfer,
         transferring: None,
@@ -79,14 +79,14 @@ impl Session<'_> {
     async fn run(&mut self) -> Result<Ending, Ending> {
         let endpoint = self.endpoint;
         let mut next = None;
-        while self.strikes < MALFORMED_FRAMES_MAX {
+        while self.malformed_count < MALFORMED_FRAMES_MAX {
             let request = match next {
                 Some(request) => request,
                 None => until_stopping(endpoint, self.incoming.request()).await?,
             };
             next = self.answer(request).await?;
         }
-        wire::close_softly(self.outgoing.stream).await;
+        wire::close_gracefully(self.outgoing.stream).await;
         Ok(Ending::Malformed)
     }
 
@@ -119,7 +119,7 @@ impl Session<'_> {
             Ok(request) => handle(endpoint, &self.handshake_hash, request).await,
             Err(rejection) => Err(rejection),
         };
-        self.strikes += u32::from(result == Err(Rejection::Malformed));
+        self.malformed_count += u32::from(result == Err(Rejection::Malformed));
         let response = result.unwrap_or_else(Response::Rejected);
         self.outgoing.response(response).await?;
         Ok(None)
@@ -140,7 +140,7 @@ async fn until_stopping<T>(
     endpoint: &NativeEndpoint,
     work: impl Future<Output = Result<T, Ending>>,
 ) -> Result<T, Ending> {
-    let result = endpoint.stops.pushing.run_until_cancelled(work).await;
+    let result = endpoint.shutdown.pushing.run_until_cancelled(work).await;
     result.unwrap_or(Err(Ending::Stopping))
 }
 

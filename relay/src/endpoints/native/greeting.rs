@@ -10,7 +10,7 @@ use super::wire;
 
 /// Reads one of the `served` prefixes, and returns it with a reader for the bytes after it. Other
 /// input is refused at the first mismatch, so that the peer doesn't have to wait for a timeout.
-pub(super) async fn greet<'a>(
+pub(super) async fn read_prefix<'a>(
     stream: &'a Socket,
     served: &[Prefix],
 ) -> Result<(Prefix, RecordReader<'a>), Ending> {
@@ -35,6 +35,6 @@ pub(super) async fn greet<'a>(
 
 async fn refuse<T>(stream: &Socket) -> Result<T, Ending> {
     wire::write(stream, &Unsupported::HERE.encode()).await?;
-    wire::close_softly(stream).await;
+    wire::close_gracefully(stream).await;
     Err(Ending::Unsupported)
 }

@@ -15,7 +15,7 @@ use sealpost_protocol::version::Prefix;
 use tokio::sync::mpsc;
 
 use super::ending::Ending;
-use super::greeting::greet;
+use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
@@ -42,7 +42,7 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
         }
     };
     let session = async {
-        let handshake = before_deadline(endpoint, shake_hands(endpoint, stream));
+        let handshake = before_deadline(endpoint, run_handshake(endpoint, stream));
         let (prefix, channel, reader) = match handshake.await {
             Ok(done) => done,
             Err(ending) => return ending,
@@ -68,12 +68,12 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
     }
 }
 
-async fn shake_hands<'a>(
+async fn run_handshake<'a>(
     endpoint: &NativeEndpoint,
     stream: &'a Socket,
 ) -> Result<(Prefix, Channel, RecordReader<'a>), Ending> {
-    let (prefix, mut reader) = greet(stream, &Prefix::ALL).await?;
-    let hello = reader.next_of(PUSH_HELLO_BYTES).await?;
+    let (prefix, mut reader) = read_prefix(stream, &Prefix::ALL).await?;
+    let hello = reader.next_exact(PUSH_HELLO_BYTES).await?;
     let expect = ExpectPushHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
     let (channel, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
@@ -101,7 +101,7 @@ async fn exchange(
         return ending;
     }
     if matches!(ending, Ending::Malformed | Ending::Stopping) {
-        wire::close_softly(stream).await;
+        wire::close_gracefully(stream).await;
     }
     ending
 }
@@ -113,11 +113,11 @@ async fn read_pushes(
     mut opener: Opener,
     answers: mpsc::Sender<Answer>,
 ) -> Ending {
-    let mut strikes = 0;
+    let mut malformed_count = 0;
     loop {
         let record = tokio::select! {
             record = reader.next() => record,
-            () = endpoint.stops.pushing.cancelled() => return Ending::Stopping,
+            () = endpoint.shutdown.pushing.cancelled() => return Ending::Stopping,
         };
         let frame = match record {
             Ok(record) => opener.open(&record).map_err(Ending::from),
@@ -128,12 +128,12 @@ async fn read_pushes(
             Err(ending) => return ending,
         };
         if matches!(answer, Answer::Refused(Refusal::Malformed)) {
-            strikes += 1;
+            malformed_count += 1;
         }
         if answers.send(answer).await.is_err() {
             return Ending::Disconnected;
         }
-        if strikes >= MALFORMED_FRAMES_MAX {
+        if malformed_count >= MALFORMED_FRAMES_MAX {
             return Ending::Malformed;
         }
     }
@@ -165,7 +165,7 @@ pub(super) async fn store(
     let bytes = charged_bytes(1, push.envelope.len() as u64);
     let bytes = u32::try_from(bytes).map_err(|_| Rejection::TooLarge)?;
     endpoint.access.refresh().await;
-    let room = endpoint.push_room.clone().acquire_many_owned(bytes).await;
+    let room = endpoint.push_memory.clone().acquire_many_owned(bytes).await;
     let room = room.map_err(|_| Rejection::Unavailable)?;
     if !endpoint.clock.is_set() {
         return Err(Rejection::Unavailable);

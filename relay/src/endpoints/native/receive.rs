@@ -24,7 +24,7 @@ use sealpost_protocol::version::{Dialect, Prefix};
 use tokio::sync::Notify;
 
 use super::ending::Ending;
-use super::greeting::greet;
+use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
@@ -34,7 +34,7 @@ use crate::backend::OpenInbox;
 use crate::store::BlobId;
 
 /// How long the relay tries to send its final error frames before it closes a session.
-const LAST_WORDS: Duration = Duration::from_secs(1);
+const FINAL_WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The maximum number of heartbeat echoes, and of error frames, in one socket write.
 const REPLIES_PER_ROUND: u32 = 1_024;
@@ -47,13 +47,13 @@ const PREFIXES: [Prefix; 2] = [Prefix::SEALPOST, Prefix::Transport(Dialect::True
 /// Serves one session from accept to close.
 pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slot) -> Ending {
     // The future is boxed, so that the handshake's memory is freed before the session idles.
-    let handshake = Box::pin(before_deadline(endpoint, shake_hands(endpoint, stream)));
+    let handshake = Box::pin(before_deadline(endpoint, run_handshake(endpoint, stream)));
     let (channel, device, reader) = match handshake.await {
         Ok(done) => done,
         Err(ending) => return ending,
     };
     let (sealer, opener) = channel.split();
-    let Some(_place) = endpoint.receive_sessions.enter(device) else {
+    let Some(_permit) = endpoint.receive_sessions.enter(device) else {
         return refuse(stream, sealer).await;
     };
     let replies = Replies::default();
@@ -67,21 +67,21 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
     };
     // Close gracefully, so that the error frames or blobs written last still reach the device.
     if matches!(ending, Ending::Malformed | Ending::Store(_)) {
-        wire::close_softly(stream).await;
+        wire::close_gracefully(stream).await;
     }
     ending
 }
 
-async fn shake_hands<'a>(
+async fn run_handshake<'a>(
     endpoint: &NativeEndpoint,
     stream: &'a Socket,
 ) -> Result<(Channel, NoisePublic, RecordReader<'a>), Ending> {
-    let (prefix, mut reader) = greet(stream, &PREFIXES).await?;
-    let hello = reader.next_of(RECEIVE_HELLO_BYTES).await?;
+    let (prefix, mut reader) = read_prefix(stream, &PREFIXES).await?;
+    let hello = reader.next_exact(RECEIVE_HELLO_BYTES).await?;
     let expect = ExpectReceiveHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
     let (state, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
-    let finish = reader.next_of(RECEIVE_FINISH_BYTES).await?;
+    let finish = reader.next_exact(RECEIVE_FINISH_BYTES).await?;
     let (channel, device) = state.handle_finish(&finish)?;
     endpoint.metrics.receive_port.sessions.inc();
     endpoint.access.refresh().await;
@@ -93,7 +93,7 @@ async fn shake_hands<'a>(
 /// if the key is unregistered on a private relay and a newer such session evicts this one.
 async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) {
     slot.establish();
-    let (mut current, mut place) = (Standing::Anonymous, None);
+    let (mut current, mut stranger_slot) = (Standing::Anonymous, None);
     loop {
         current = endpoint.access.standing(device, current).await;
         match current {
@@ -101,13 +101,13 @@ async fn hold_slot(endpoint: &NativeEndpoint, device: NoisePublic, slot: &Slot) 
             Standing::Known => slot.protect_if_room(),
             Standing::Anonymous | Standing::Stranger => slot.establish(),
         }
-        place = match current {
-            Standing::Stranger => place.or_else(|| endpoint.strangers.take()),
+        stranger_slot = match current {
+            Standing::Stranger => stranger_slot.or_else(|| endpoint.strangers.take()),
             _ => None,
         };
         let evicted = async {
-            match &place {
-                Some(place) => place.evicted().await,
+            match &stranger_slot {
+                Some(stranger_slot) => stranger_slot.evicted().await,
                 None => std::future::pending().await,
             }
         };
@@ -125,10 +125,10 @@ async fn refuse(stream: &Socket, mut sealer: Sealer) -> Ending {
     let refused = async {
         let record = sealer.seal(&Frame::Error(Refusal::Unavailable))?;
         wire::write(stream, &record).await?;
-        wire::close_softly(stream).await;
+        wire::close_gracefully(stream).await;
         Ok(Ending::TooManySessions)
     };
-    match tokio::time::timeout(LAST_WORDS.saturating_mul(2), refused).await {
+    match tokio::time::timeout(FINAL_WRITE_TIMEOUT.saturating_mul(2), refused).await {
         Ok(Ok(ending) | Err(ending)) => ending,
         Err(_) => Ending::TooManySessions,
     }
@@ -167,9 +167,9 @@ async fn read_frames(
     mut opener: Opener,
     replies: &Replies,
 ) -> Ending {
-    let mut strikes = 0;
+    let mut malformed_count = 0;
     let mut acknowledged = Vec::new();
-    while strikes < MALFORMED_FRAMES_MAX {
+    while malformed_count < MALFORMED_FRAMES_MAX {
         let record = match next_record(endpoint, inbox, &mut reader, &mut acknowledged).await {
             Ok(record) => record,
             Err(ending) => return ending,
@@ -189,7 +189,7 @@ async fn read_frames(
             },
             Ok(Frame::DeliverAck { blob_id }) => acknowledged.push(BlobId::from_u64(blob_id)),
             Ok(_) | Err(_) => {
-                strikes += 1;
+                malformed_count += 1;
                 replies.add(&replies.refusals);
             }
         }
@@ -198,7 +198,7 @@ async fn read_frames(
     replies.close();
     // The writer normally ends the session once it has sent the remaining replies. This timeout
     // ends it if the writer is blocked by a device that doesn't read.
-    tokio::time::sleep(LAST_WORDS).await;
+    tokio::time::sleep(FINAL_WRITE_TIMEOUT).await;
     Ending::Malformed
 }
 
@@ -210,7 +210,7 @@ async fn next_record(
     reader: &mut RecordReader<'_>,
     acknowledged: &mut Vec<BlobId>,
 ) -> Result<Vec<u8>, Ending> {
-    let read = reader.next_read();
+    let read = reader.next_buffered();
     if !matches!(read, Ok(Some(_))) {
         delete_all(endpoint, inbox, acknowledged).await?;
     }

@@ -29,14 +29,14 @@ impl<'a> RecordReader<'a> {
     }
 
     /// Returns the next message if it is completely buffered, without reading from the socket.
-    pub(super) fn next_read(&mut self) -> Result<Option<Vec<u8>>, Ending> {
+    pub(super) fn next_buffered(&mut self) -> Result<Option<Vec<u8>>, Ending> {
         let record = self.buffer.next_record()?;
         self.release();
         Ok(record)
     }
 
     /// Reads the next message, which must be exactly `bytes` long.
-    pub(super) async fn next_of(&mut self, bytes: usize) -> Result<Vec<u8>, Ending> {
+    pub(super) async fn next_exact(&mut self, bytes: usize) -> Result<Vec<u8>, Ending> {
         loop {
             if let Some(record) = self.buffer.next_record_of(bytes)? {
                 self.release();

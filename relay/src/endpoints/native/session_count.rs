@@ -28,7 +28,7 @@ impl SessionCount {
     }
 
     /// Counts a session until the permit is dropped. Returns `None` if `device` is at its limit.
-    pub(super) fn enter(&self, device: NoisePublic) -> Option<SessionPlace<'_>> {
+    pub(super) fn enter(&self, device: NoisePublic) -> Option<SessionPermit<'_>> {
         let mut counts = self.lock();
         let count = counts.by_key.get(&device).copied().unwrap_or_default();
         if count >= self.per_key_max {
@@ -36,7 +36,7 @@ impl SessionCount {
         }
         counts.by_key.insert(device, count.saturating_add(1));
         counts.total = counts.total.saturating_add(1);
-        Some(SessionPlace {
+        Some(SessionPermit {
             sessions: self,
             device,
         })
@@ -52,12 +52,12 @@ impl SessionCount {
 }
 
 #[derive(Debug)]
-pub(super) struct SessionPlace<'a> {
+pub(super) struct SessionPermit<'a> {
     sessions: &'a SessionCount,
     device: NoisePublic,
 }
 
-impl Drop for SessionPlace<'_> {
+impl Drop for SessionPermit<'_> {
     fn drop(&mut self) {
         let mut counts = self.sessions.lock();
         counts.total = counts.total.saturating_sub(1);
@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_fifth_is_refused_until_one_leaves() {
+    fn fifth_session_is_refused_until_another_closes() {
         let sessions = SessionCount::new(4);
         let device = NoisePublic::from_bytes([1; 32]);
         let mut places: Vec<_> = (0..4).map(|_| sessions.enter(device).unwrap()).collect();

@@ -20,7 +20,7 @@ const DISCARD_MAX: Duration = Duration::from_secs(1);
 
 /// Shuts down the write half and briefly drains the input. Closing a socket with unread input sends
 /// a TCP reset, which can make the peer lose the last bytes written.
-pub(super) async fn close_softly(stream: &Socket) {
+pub(super) async fn close_gracefully(stream: &Socket) {
     close_discarding(stream, DISCARD_BYTES_MAX, DISCARD_MAX).await;
 }
 

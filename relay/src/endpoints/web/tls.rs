@@ -18,7 +18,7 @@ use crate::start_error::CertificateError;
 use crate::text_file;
 
 /// How often the files are looked at.
-pub(super) const LOOK_INTERVAL: Duration = Duration::from_secs(60);
+pub(super) const RELOAD_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Whether the two files can be used, without opening a port.
 ///

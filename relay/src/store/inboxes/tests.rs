@@ -7,8 +7,8 @@ fn key(byte: u8) -> NoisePublic {
     NoisePublic::from_bytes([byte; 32])
 }
 
-fn waiting(id: u64, bytes: u32, expires_at: u32) -> Waiting {
-    Waiting {
+fn waiting(id: u64, bytes: u32, expires_at: u32) -> IndexEntry {
+    IndexEntry {
         id,
         bytes,
         expires_at: Seconds(expires_at),
@@ -86,7 +86,7 @@ fn expired_blobs_are_neither_found_nor_counted() {
 }
 
 #[test]
-fn empty_envelopes_cost_something_everywhere() {
+fn empty_envelopes_count_against_inbox_and_total_bytes() {
     let in_inbox = StoreLimits {
         inbox_bytes_max: 3 * BLOB_OVERHEAD_BYTES,
         ..StoreLimits::default()
@@ -167,7 +167,7 @@ fn expired_blobs_behind_one_that_lives_longer_do_not_count() {
 
 /// The queue shrinks after both acknowledgements and expiry, even if some blobs remain.
 #[test]
-fn a_drained_inbox_keeps_memory_for_what_waits_and_not_for_what_waited() {
+fn inbox_queue_shrinks_as_it_is_drained() {
     let mut inboxes = Inboxes::new(StoreLimits::default());
     inboxes.restore(key(1), (1..=10_000).map(|id| waiting(id, 0, 100)).collect());
     let capacity = |inboxes: &Inboxes| inboxes.inboxes[&key(1)].waiting.capacity();

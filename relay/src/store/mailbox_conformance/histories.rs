@@ -84,7 +84,7 @@ fn open(path: &Path) -> SqliteStore {
 }
 
 /// The answer as text: the types of answers differ.
-async fn told<T: std::fmt::Debug>(
+async fn describe<T: std::fmt::Debug>(
     answer: impl Future<Output = Result<T, MailboxError>> + Send,
 ) -> String {
     format!("{:?}", answer.await)
@@ -97,8 +97,12 @@ async fn answer(store: &dyn MailboxStore, asked: &Asked, now_ms: u64) -> String 
         token: TokenDigest::from_bytes([*token; 32]),
     };
     match step {
-        Step::Claim { is_open: true } => told(store.claim(access, Making::Below(2), now_ms)).await,
-        Step::Claim { is_open: false } => told(store.claim(access, Making::Closed, now_ms)).await,
+        Step::Claim { is_open: true } => {
+            describe(store.claim(access, Making::Below(2), now_ms)).await
+        }
+        Step::Claim { is_open: false } => {
+            describe(store.claim(access, Making::Closed, now_ms)).await
+        }
         Step::Put {
             sequence,
             kind,
@@ -106,7 +110,7 @@ async fn answer(store: &dyn MailboxStore, asked: &Asked, now_ms: u64) -> String 
         } => {
             let envelope = (*sequence, Bytes::from(vec![*kind; *bytes]));
             let room = PutRoom::uncounted();
-            told(store.store(access, *direction, envelope, room, now_ms)).await
+            describe(store.store(access, *direction, envelope, room, now_ms)).await
         }
         Step::Page { after, limit } => {
             let page = store
@@ -115,8 +119,10 @@ async fn answer(store: &dyn MailboxStore, asked: &Asked, now_ms: u64) -> String 
             let page = page.map(|page| (page.head, page.more, page.envelopes));
             format!("{page:?}")
         }
-        Step::Prune { through } => told(store.prune(access, *direction, *through, now_ms)).await,
-        Step::Erase => told(store.erase(access, now_ms)).await,
+        Step::Prune { through } => {
+            describe(store.prune(access, *direction, *through, now_ms)).await
+        }
+        Step::Erase => describe(store.erase(access, now_ms)).await,
         Step::Sweep => {
             store.expire_mailboxes(now_ms);
             String::new()

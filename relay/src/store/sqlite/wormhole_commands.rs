@@ -6,22 +6,22 @@ use tokio::sync::oneshot;
 use super::super::StoreError;
 use super::super::wormhole_table::{WormholeCommand, WormholeSums};
 use super::super::wormhole_transaction::{Replay, replay};
-use super::super::wormholes::Visitor;
+use super::super::wormholes::Subscriber;
 use super::super::writer::Write;
 use super::SqliteStore;
 use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
 impl SqliteStore {
     /// A connection that has nothing open yet.
-    pub(crate) fn visitor(&self) -> Visitor {
-        self.shared_wormholes.visitor()
+    pub(crate) fn subscriber(&self) -> Subscriber {
+        self.shared_wormholes.subscriber()
     }
 
     /// Does what a connection asks for, and answers once it is durable. What that sends to
     /// the connection itself is in its queue by then.
     pub(crate) async fn ask_wormhole(
         &self,
-        visitor: &Visitor,
+        subscriber: &Subscriber,
         who: (AppId, Side),
         request: Request,
         (rules, now_ms): (Rules, u64),
@@ -30,7 +30,7 @@ impl SqliteStore {
         let command = WormholeCommand::Ask {
             who,
             request,
-            seat: visitor.seat(),
+            seat: subscriber.seat(),
             answer,
         };
         self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));

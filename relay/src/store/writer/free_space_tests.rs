@@ -11,7 +11,7 @@ use super::*;
 use crate::store::schema;
 
 /// The size at which the WAL restarts, plus one vacuum step.
-const WAL_BYTES_IN_SILENCE: u64 = 14 * 1_024 * 1_024;
+const IDLE_WAL_BYTES_MAX: u64 = 14 * 1_024 * 1_024;
 
 /// A store of 40 MB, the older half of which is deleted while nobody reads.
 fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
@@ -22,7 +22,7 @@ fn half_drained(path: &Path) -> (Writer, Sender<Command>) {
         INSERT INTO blobs SELECT id, 7, 10, zeroblob(60000) FROM n;
         DELETE FROM blobs WHERE id <= 320;";
     writer.connection.execute_batch(sound).unwrap();
-    assert!(writer.wal.empty(&writer.connection));
+    assert!(writer.wal.truncate(&writer.connection));
     writer.pace.tidy_after = Duration::ZERO;
     (writer, commands)
 }
@@ -32,32 +32,32 @@ fn wal_bytes(path: &Path) -> u64 {
 }
 
 /// Runs the idle cleanup to its end, and returns the peak WAL size and the final state.
-fn tidy_up(writer: &mut Writer, path: &Path) -> (u64, Tidiness) {
-    let (mut longest, mut tidiness) = (0, Tidiness::Dirty);
+fn run_cleanup(writer: &mut Writer, path: &Path) -> (u64, Cleanup) {
+    let (mut longest, mut cleanup) = (0, Cleanup::Due);
     loop {
-        tidiness = writer.tidy(tidiness);
+        cleanup = writer.cleanup_step(cleanup);
         longest = longest.max(wal_bytes(path));
-        if tidiness != Tidiness::Tidying {
-            return (longest, tidiness);
+        if cleanup != Cleanup::Running {
+            return (longest, cleanup);
         }
     }
 }
 
 #[test]
-fn giving_space_back_in_silence_keeps_the_log_short() {
+fn idle_vacuum_keeps_the_wal_small() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = half_drained(&path);
     let before = std::fs::metadata(&path).unwrap().len();
-    let (longest, tidiness) = tidy_up(&mut writer, &path);
-    assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
-    assert_eq!((tidiness, wal_bytes(&path)), (Tidiness::Tidy, 0));
+    let (longest, cleanup) = run_cleanup(&mut writer, &path);
+    assert!(longest <= IDLE_WAL_BYTES_MAX, "{longest}");
+    assert_eq!((cleanup, wal_bytes(&path)), (Cleanup::Done, 0));
     let after = std::fs::metadata(&path).unwrap().len();
     assert!(after < before * 6 / 10, "{after} of {before}");
 }
 
 #[test]
-fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
+fn vacuum_pauses_while_an_external_reader_blocks_checkpoints() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = half_drained(&path);
@@ -65,18 +65,18 @@ fn giving_space_back_waits_for_a_foreign_reader_that_stays() {
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
     let mut longest = 0;
     for _ in 0..3 {
-        let (bytes, tidiness) = tidy_up(&mut writer, &path);
+        let (bytes, cleanup) = run_cleanup(&mut writer, &path);
         longest = longest.max(bytes);
-        assert_eq!(tidiness, Tidiness::Hindered(1));
+        assert_eq!(cleanup, Cleanup::Blocked(1));
     }
-    assert!(longest <= WAL_BYTES_IN_SILENCE, "{longest}");
+    assert!(longest <= IDLE_WAL_BYTES_MAX, "{longest}");
     drop(reader);
-    assert_eq!(tidy_up(&mut writer, &path).1, Tidiness::Tidy);
+    assert_eq!(run_cleanup(&mut writer, &path).1, Cleanup::Done);
 }
 
 /// On a full disk, a WAL that can't be checkpointed must not grow.
 #[test]
-fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
+fn refused_pushes_do_not_grow_a_blocked_wal() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = half_drained(&path);
@@ -90,13 +90,13 @@ fn refused_pushes_do_not_lengthen_a_log_that_somebody_reads() {
         let (write, mut refused) = put(&writer, 300);
         writer.commit(batch_of(write));
         assert_eq!(refused.try_outcome(), Some(Err(StoreError::DiskFull)));
-        assert_eq!(writer.tidy(Tidiness::Dirty), Tidiness::Hindered(1));
+        assert_eq!(writer.cleanup_step(Cleanup::Due), Cleanup::Blocked(1));
     }
     assert_eq!(wal_bytes(&path), before);
 }
 
 #[test]
-fn space_that_cannot_be_given_back_refuses_no_push() {
+fn failed_vacuum_does_not_fail_pushes() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = half_drained(&path);
@@ -118,13 +118,13 @@ fn space_that_cannot_be_given_back_refuses_no_push() {
     batch.add(Write::Remove(vec![removed]));
     assert!(writer.commit(batch).is_empty());
     assert_eq!(stored.try_outcome(), Some(Ok(())));
-    writer.tend(true);
+    writer.after_commit(true);
     let file = || std::fs::metadata(&path).unwrap().len();
-    assert!(writer.wal.empty(&writer.connection));
+    assert!(writer.wal.truncate(&writer.connection));
     let kept = file();
     let none: Option<fn(AuthContext<'_>) -> Authorization> = None;
     writer.connection.authorizer(none).unwrap();
-    writer.tend(true);
-    assert!(writer.wal.empty(&writer.connection));
+    writer.after_commit(true);
+    assert!(writer.wal.truncate(&writer.connection));
     assert!(file() < kept, "nor does it wait for silence");
 }

@@ -81,7 +81,7 @@ fn everything_queued_shares_a_commit_and_nothing_is_answered_before_it() {
     }
     let (write, mut ticket) = put(&writer, 300);
     commands.send(Command::Write(write)).unwrap();
-    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let collected = writer.collect(Batch::default(), 0, Cleanup::Done);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
     };

@@ -83,7 +83,7 @@ fn everything_queued_goes_into_one_batch() {
         commands.send(Command::Write(write)).unwrap();
         tickets.push(ticket);
     }
-    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let collected = writer.collect(Batch::default(), 0, Cleanup::Done);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
     };
@@ -108,7 +108,7 @@ fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
         commands.send(Command::Write(unheard)).unwrap();
         commands.send(Command::Write(unread)).unwrap();
         assert_eq!(memory.available_permits(), 200);
-        let Collected::Batch(batch) = writer.collect(Batch::default(), 0, Tidiness::Tidy) else {
+        let Collected::Batch(batch) = writer.collect(Batch::default(), 0, Cleanup::Done) else {
             panic!("a batch was expected")
         };
         assert_eq!(memory.available_permits(), 200);
@@ -119,14 +119,14 @@ fn memory_is_taken_for_as_long_as_an_envelope_is_queued() {
 }
 
 #[test]
-fn a_batch_ends_at_its_bytes() {
+fn batch_stops_growing_at_its_byte_limit() {
     let folder = tempfile::tempdir().unwrap();
     let (writer, commands) = writer(&folder.path().join("inbox.db"));
     for _ in 0..300 {
         let (write, _) = put(&writer, 65_000);
         commands.send(Command::Write(write)).unwrap();
     }
-    let collected = writer.collect(Batch::default(), 300, Tidiness::Tidy);
+    let collected = writer.collect(Batch::default(), 300, Cleanup::Done);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
     };
@@ -134,7 +134,7 @@ fn a_batch_ends_at_its_bytes() {
 }
 
 #[test]
-fn deletes_ride_along_with_puts() {
+fn deletes_share_a_batch_with_the_next_put() {
     let folder = tempfile::tempdir().unwrap();
     let (mut writer, commands) = writer(&folder.path().join("inbox.db"));
     writer.pace.deletes_linger = Duration::from_secs(3_600);
@@ -148,7 +148,7 @@ fn deletes_ride_along_with_puts() {
         .unwrap();
     let (write, _ticket) = put(&writer, 300);
     commands.send(Command::Write(write)).unwrap();
-    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let collected = writer.collect(Batch::default(), 0, Cleanup::Done);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
     };
@@ -156,7 +156,7 @@ fn deletes_ride_along_with_puts() {
 }
 
 #[test]
-fn a_reader_that_stays_does_not_hold_the_writer_up() {
+fn open_read_transaction_does_not_block_the_writer() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = writer(&path);
@@ -170,7 +170,7 @@ fn a_reader_that_stays_does_not_hold_the_writer_up() {
         .busy_timeout(TIMEOUT + BUSY_TIMEOUT)
         .unwrap();
     let begin = Instant::now();
-    assert!(!writer.wal.empty(&writer.connection));
+    assert!(!writer.wal.truncate(&writer.connection));
     assert!(begin.elapsed() < TIMEOUT);
     let timeout: u32 = writer
         .connection
@@ -188,7 +188,7 @@ fn rows(writer: &Writer) -> u32 {
 }
 
 #[test]
-fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays() {
+fn full_wal_refuses_puts_until_the_external_reader_closes() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = writer(&path);
@@ -201,7 +201,7 @@ fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays()
     let refused = (0..100).find_map(|_| {
         let (write, mut ticket) = put(&writer, 60_000);
         writer.commit(batch_of(write));
-        writer.wal.keep_short(&writer.connection);
+        writer.wal.checkpoint_if_due(&writer.connection);
         ticket.try_outcome().unwrap().err()
     });
     assert_eq!(refused, Some(StoreError::LogFull));
@@ -230,7 +230,7 @@ fn a_foreign_reader_that_stays_bounds_the_log_and_not_for_longer_than_it_stays()
 }
 
 #[test]
-fn deletes_that_failed_leave_a_batch_room_for_puts() {
+fn retried_deletes_do_not_count_toward_the_batch_limit() {
     let folder = tempfile::tempdir().unwrap();
     let (writer, commands) = writer(&folder.path().join("inbox.db"));
     let removed = |id| Removed {
@@ -244,7 +244,7 @@ fn deletes_that_failed_leave_a_batch_room_for_puts() {
         let (write, _) = put(&writer, 300);
         commands.send(Command::Write(write)).unwrap();
     }
-    let Collected::Batch(batch) = writer.collect(retry, 0, Tidiness::Dirty) else {
+    let Collected::Batch(batch) = writer.collect(retry, 0, Cleanup::Due) else {
         panic!("a batch was expected")
     };
     let sizes = (batch.inbox.puts.len(), batch.inbox.removed.len());
@@ -252,7 +252,7 @@ fn deletes_that_failed_leave_a_batch_room_for_puts() {
 }
 
 #[test]
-fn silence_empties_the_log_and_then_the_writer_sleeps() {
+fn idle_cleanup_truncates_the_wal_once_no_reader_blocks_it() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let (mut writer, _commands) = writer(&path);
@@ -262,10 +262,13 @@ fn silence_empties_the_log_and_then_the_writer_sleeps() {
     assert_ne!(wal(), 0);
     let reader = schema::open_reader(&path).unwrap();
     reader.execute_batch("BEGIN; SELECT * FROM meta").unwrap();
-    assert_eq!(writer.tidy(Tidiness::Dirty), Tidiness::Hindered(1));
-    assert_eq!(writer.tidy(Tidiness::Hindered(1)), Tidiness::Hindered(2));
+    assert_eq!(writer.cleanup_step(Cleanup::Due), Cleanup::Blocked(1));
+    assert_eq!(
+        writer.cleanup_step(Cleanup::Blocked(1)),
+        Cleanup::Blocked(2)
+    );
     drop(reader);
-    assert_eq!(writer.tidy(Tidiness::Hindered(2)), Tidiness::Tidy);
+    assert_eq!(writer.cleanup_step(Cleanup::Blocked(2)), Cleanup::Done);
     assert_eq!(wal(), 0);
 }
 

@@ -19,7 +19,7 @@ fn ask(writer: &mut Writer, side: &str, request: Request) -> Result<Answer<Outco
     let command = WormholeCommand::Ask {
         who: (AppId::new("app"), Side::new(side)),
         request,
-        seat: writer.shared_wormholes.visitor().seat(),
+        seat: writer.shared_wormholes.subscriber().seat(),
         answer,
     };
     let rules = Rules {

@@ -1,7 +1,7 @@
 //! A relay whose clock is wrong for a while: nothing that was answered with 201 is lost by it.
 
 use super::client::Request;
-use super::door::{Door, NOW_MS, OTHER_MAILBOX, TOKEN, at};
+use super::door::{NOW_MS, OTHER_MAILBOX, TOKEN, WebRelay, at};
 
 const DAY_MS: u64 = 24 * 3_600_000;
 const YEAR_MS: u64 = 365 * DAY_MS;
@@ -16,43 +16,43 @@ fn sequences(page: &serde_json::Value) -> Vec<u64> {
 #[tokio::test]
 async fn what_was_stored_outlives_a_clock_that_was_set_back() {
     for back_ms in [3_600_000, 31 * DAY_MS, YEAR_MS] {
-        let door = Door::claimed().await;
-        let expires = door.store("a2b", 1).await.number("x-relay-expires");
-        door.clock.set(NOW_MS - back_ms);
-        let claimed = door.claim().await;
+        let server = WebRelay::claimed().await;
+        let expires = server.store("a2b", 1).await.number("x-relay-expires");
+        server.clock.set(NOW_MS - back_ms);
+        let claimed = server.claim().await;
         assert_eq!(
             (claimed.status, claimed.number("x-relay-expires")),
             (204, expires)
         );
-        let stored = door.store("a2b", 2).await;
+        let stored = server.store("a2b", 2).await;
         assert_eq!(
             (stored.status, stored.number("x-relay-expires")),
             (201, expires)
         );
-        let page = at(&["a2b"]).get().send(door.port).await;
+        let page = at(&["a2b"]).get().send(server.port).await;
         assert_eq!(sequences(&page.json()), [1, 2]);
         // It says itself when nothing more than that counts.
-        door.clock.set(NOW_MS + 30 * DAY_MS - 1);
-        let page = at(&["a2b"]).get().send(door.port).await;
+        server.clock.set(NOW_MS + 30 * DAY_MS - 1);
+        let page = at(&["a2b"]).get().send(server.port).await;
         assert_eq!(page.status, 200, "set back by {back_ms} ms");
         assert_eq!(sequences(&page.json()), [1, 2]);
-        door.clock.advance(1);
-        assert_eq!(door.head("a2b").await.status, 404);
+        server.clock.advance(1);
+        assert_eq!(server.head("a2b").await.status, 404);
     }
 }
 
 /// The same with a restart in between: what is written says the same as what was answered.
 #[tokio::test]
 async fn a_restart_in_the_wrong_time_changes_nothing() {
-    let mut door = Door::claimed().await;
-    door.store("a2b", 1).await;
-    door.clock.set(NOW_MS - YEAR_MS);
-    let expires = door.claim().await.number("x-relay-expires");
-    door.store("b2a", 1).await;
-    door.relay.stop().await;
-    let door = Door::open_in(door.relay.directory(), |_| ()).await;
+    let mut server = WebRelay::claimed().await;
+    server.store("a2b", 1).await;
+    server.clock.set(NOW_MS - YEAR_MS);
+    let expires = server.claim().await.number("x-relay-expires");
+    server.store("b2a", 1).await;
+    server.relay.stop().await;
+    let server = WebRelay::open_in(server.relay.directory(), |_| ()).await;
     for direction in ["a2b", "b2a"] {
-        let head = door.head(direction).await;
+        let head = server.head(direction).await;
         assert_eq!((head.status, head.number("x-relay-count")), (200, Some(1)));
         assert_eq!(head.number("x-relay-expires"), expires, "{direction}");
     }
@@ -62,36 +62,36 @@ async fn a_restart_in_the_wrong_time_changes_nothing() {
 /// is in it: its devices find that it is gone, and claim it again.
 #[tokio::test]
 async fn a_mailbox_made_in_the_wrong_time_is_made_again() {
-    let door = Door::open().await;
-    door.clock.set(NOW_MS - YEAR_MS);
-    let made = door.claim().await;
+    let server = WebRelay::open().await;
+    server.clock.set(NOW_MS - YEAR_MS);
+    let made = server.claim().await;
     assert_eq!(
         (made.status, made.number("x-relay-created")),
         (201, Some(NOW_MS - YEAR_MS))
     );
-    door.store("a2b", 1).await;
-    door.clock.set(NOW_MS);
-    assert_eq!(door.head("a2b").await.said().0, 404);
-    let again = door.claim().await;
+    server.store("a2b", 1).await;
+    server.clock.set(NOW_MS);
+    assert_eq!(server.head("a2b").await.said().0, 404);
+    let again = server.claim().await;
     assert_eq!(
         (again.status, again.number("x-relay-created")),
         (201, Some(NOW_MS))
     );
-    assert_eq!(door.store("a2b", 1).await.status, 201);
+    assert_eq!(server.store("a2b", 1).await.status, 201);
 }
 
 /// A clock that leaps a year ahead ends what nobody claims meanwhile; one that isn't touched
 /// then is as it was once the clock is right.
 #[tokio::test]
 async fn a_clock_ahead_ends_only_what_is_looked_at() {
-    let door = Door::claimed().await;
-    door.store("a2b", 1).await;
+    let server = WebRelay::claimed().await;
+    server.store("a2b", 1).await;
     let other = Request::new("PUT", &format!("/v1/mailboxes/{OTHER_MAILBOX}")).bearer(TOKEN);
-    assert_eq!(other.send(door.port).await.status, 201);
-    door.clock.set(NOW_MS + YEAR_MS);
-    let again = other.send(door.port).await;
+    assert_eq!(other.send(server.port).await.status, 201);
+    server.clock.set(NOW_MS + YEAR_MS);
+    let again = other.send(server.port).await;
     assert_eq!(again.number("x-relay-created"), Some(NOW_MS + YEAR_MS));
-    door.clock.set(NOW_MS);
-    assert_eq!(door.head("a2b").await.number("x-relay-count"), Some(1));
-    assert_eq!(other.send(door.port).await.status, 204);
+    server.clock.set(NOW_MS);
+    assert_eq!(server.head("a2b").await.number("x-relay-count"), Some(1));
+    assert_eq!(other.send(server.port).await.status, 204);
 }

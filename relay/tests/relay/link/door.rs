@@ -27,8 +27,8 @@ pub(crate) fn token() -> LinkToken {
     LinkToken::parse(TOKEN).unwrap()
 }
 
-/// A relay whose web door is open.
-pub(crate) struct Door {
+/// A relay whose web port is open.
+pub(crate) struct WebRelay {
     pub(crate) relay: TestRelay,
     pub(crate) port: u16,
     pub(crate) clock: Arc<TestClock>,
@@ -52,7 +52,7 @@ pub(crate) fn config() -> WebConfig {
     config
 }
 
-impl Door {
+impl WebRelay {
     pub(crate) async fn open() -> Self {
         Self::open_with(|_| ()).await
     }
@@ -95,9 +95,9 @@ impl Door {
 
     /// With a mailbox that was claimed.
     pub(crate) async fn claimed() -> Self {
-        let door = Self::open().await;
-        door.claim().await;
-        door
+        let server = Self::open().await;
+        server.claim().await;
+        server
     }
 
     pub(crate) async fn claim(&self) -> Answer {

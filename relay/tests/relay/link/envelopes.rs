@@ -8,18 +8,18 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
 use super::client::{Request, read_answer};
-use super::door::{Door, OTHER_TOKEN, TOKEN, at, envelope};
+use super::door::{OTHER_TOKEN, TOKEN, WebRelay, at, envelope};
 
 #[tokio::test]
 async fn the_shortest_and_the_longest_envelope_come_back_as_they_were() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     for (sequence, bytes) in [(1, 306), (2, 65_536)] {
         let put = at(&["a2b", &sequence.to_string()])
             .put()
             .body(&vec![0xfb; bytes]);
-        assert_eq!(put.send(door.port).await.status, 201);
+        assert_eq!(put.send(server.port).await.status, 201);
     }
-    let page = at(&["a2b"]).get().send(door.port).await.json();
+    let page = at(&["a2b"]).get().send(server.port).await.json();
     let data = |place: usize| {
         page["envelopes"][place]["data"]
             .as_str()
@@ -33,7 +33,7 @@ async fn the_shortest_and_the_longest_envelope_come_back_as_they_were() {
 
 #[tokio::test]
 async fn lengths_outside_of_the_bounds_store_nothing() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     for (bytes, expected) in [
         (0, (400, "bad_envelope")),
         (305, (400, "bad_envelope")),
@@ -41,9 +41,9 @@ async fn lengths_outside_of_the_bounds_store_nothing() {
         (200_000, (413, "envelope_too_large")),
     ] {
         let put = at(&["a2b", "1"]).put().body(&vec![7; bytes]);
-        assert_eq!(put.send(door.port).await.said(), expected, "{bytes}");
+        assert_eq!(put.send(server.port).await.said(), expected, "{bytes}");
     }
-    assert_eq!(door.head("a2b").await.header("x-relay-last"), None);
+    assert_eq!(server.head("a2b").await.header("x-relay-last"), None);
 }
 
 /// A length that is too large is refused without the body; a body without a length as soon as
@@ -57,9 +57,11 @@ async fn whoever_is_refused_in_the_middle_of_a_body_hears_why_and_may_go_on() {
         period: std::time::Duration::from_secs(60),
         burst: 1,
     };
-    let door = Door::open_with(|web| web.limits.put_rate = one).await;
+    let server = WebRelay::open_with(|web| web.limits.put_rate = one).await;
     let path = at(&["a2b", "1"]).0;
-    let mut stream = TcpStream::connect(("127.0.0.1", door.port)).await.unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+        .await
+        .unwrap();
     let start = |token: &str| {
         format!(
             "PUT {path} HTTP/1.1\r\nHost: relay.test\r\nAuthorization: Bearer {token}\r\n\
@@ -74,8 +76,8 @@ async fn whoever_is_refused_in_the_middle_of_a_body_hears_why_and_may_go_on() {
     ];
     for (token, status, word) in refusals {
         if status == 403 {
-            door.claim().await;
-            assert_eq!(door.store("a2b", 9).await.status, 201);
+            server.claim().await;
+            assert_eq!(server.store("a2b", 9).await.status, 201);
         }
         stream.write_all(start(token).as_bytes()).await.unwrap();
         stream.write_all(&[7; 30_000]).await.unwrap();
@@ -93,17 +95,21 @@ async fn whoever_is_refused_in_the_middle_of_a_body_hears_why_and_may_go_on() {
 
 #[tokio::test]
 async fn nobody_has_to_send_what_is_too_large_to_be_told_so() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     let path = at(&["a2b", "1"]).0;
     let start =
         format!("PUT {path} HTTP/1.1\r\nHost: relay.test\r\nAuthorization: Bearer {TOKEN}\r\n");
-    let mut stream = TcpStream::connect(("127.0.0.1", door.port)).await.unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+        .await
+        .unwrap();
     let head = format!("{start}Content-Length: 1000000000\r\n\r\n");
     stream.write_all(head.as_bytes()).await.unwrap();
     let answer = read_answer(&mut stream, false).await.unwrap();
     assert_eq!(answer.said(), (413, "envelope_too_large"));
 
-    let mut stream = TcpStream::connect(("127.0.0.1", door.port)).await.unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+        .await
+        .unwrap();
     let head = format!("{start}Transfer-Encoding: chunked\r\n\r\n");
     stream.write_all(head.as_bytes()).await.unwrap();
     let chunk = format!("8000\r\n{}\r\n", "x".repeat(0x8000));
@@ -117,8 +123,10 @@ async fn nobody_has_to_send_what_is_too_large_to_be_told_so() {
 
 #[tokio::test]
 async fn a_body_in_chunks_is_a_body() {
-    let door = Door::claimed().await;
-    let mut stream = TcpStream::connect(("127.0.0.1", door.port)).await.unwrap();
+    let server = WebRelay::claimed().await;
+    let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+        .await
+        .unwrap();
     let path = at(&["a2b", "1"]).0;
     let head = format!(
         "PUT {path} HTTP/1.1\r\nHost: relay.test\r\nAuthorization: Bearer {TOKEN}\r\n\
@@ -133,7 +141,7 @@ async fn a_body_in_chunks_is_a_body() {
     }
     stream.write_all(b"0\r\n\r\n").await.unwrap();
     assert_eq!(read_answer(&mut stream, false).await.unwrap().status, 201);
-    assert_eq!(door.store("a2b", 1).await.status, 204, "the same bytes");
+    assert_eq!(server.store("a2b", 1).await.status, 204, "the same bytes");
 }
 
 /// The program, with its web port.

@@ -10,7 +10,7 @@ use sealpost_protocol::transfer::TransferId;
 use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles, WebConfig};
 
 use super::client::{Answer, Request};
-use super::door::{Door, MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, mailbox, token};
+use super::door::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox, token};
 
 /// Records each request. Only chunk 0 is there, and the later ones have one obstacle each.
 #[derive(Default)]
@@ -39,15 +39,15 @@ impl PhoneFiles for Host {
 }
 
 /// A port with the default rates and a frozen clock, so that no bucket refills.
-async fn open() -> (Door, Arc<Host>) {
-    let (mut door, host) = (Door::open().await, Arc::<Host>::default());
-    let relay = door.relay.running();
+async fn open() -> (WebRelay, Arc<Host>) {
+    let (mut server, host) = (WebRelay::open().await, Arc::<Host>::default());
+    let relay = server.relay.running();
     relay.close_web().await;
     relay.mailboxes().claim(&mailbox(), &token()).await.unwrap();
     let config = WebConfig::server("127.0.0.1:0".parse().unwrap());
     let files: Arc<dyn PhoneFiles> = Arc::<Host>::clone(&host);
-    door.port = relay.open_web_with_files(config, Some(files)).unwrap();
-    (door, host)
+    server.port = relay.open_web_with_files(config, Some(files)).unwrap();
+    (server, host)
 }
 
 pub(super) fn path(mailbox: &str, rest: &str) -> String {
@@ -60,12 +60,12 @@ pub(super) fn request(method: &str, rest: &str) -> Request {
 
 #[tokio::test]
 async fn requests_reach_the_host_and_its_answers_the_phone() {
-    let (door, host) = open().await;
-    assert_answers_arrive(&door, &host).await;
+    let (server, host) = open().await;
+    assert_answers_arrive(&server, &host).await;
 }
 
-pub(super) async fn assert_answers_arrive(door: &Door, host: &Host) {
-    let send = async |request: Request| -> Answer { request.send(door.port).await };
+pub(super) async fn assert_answers_arrive(server: &WebRelay, host: &Host) {
+    let send = async |request: Request| -> Answer { request.send(server.port).await };
     let chunk = vec![5; CHUNK_BYTES];
     for stored in [request("GET", ""), request("PUT", "/6").body(&chunk)] {
         let answer = send(stored).await;
@@ -86,7 +86,7 @@ pub(super) async fn assert_answers_arrive(door: &Door, host: &Host) {
 
 #[tokio::test]
 async fn malformed_or_unauthorized_request_never_reaches_the_host() {
-    let (door, host) = open().await;
+    let (server, host) = open().await;
     let get = |mailbox| Request::new("GET", &path(mailbox, "/0"));
     for (request, status) in [
         (get(MAILBOX), 401),
@@ -99,7 +99,7 @@ async fn malformed_or_unauthorized_request_never_reaches_the_host() {
         (request("PUT", "/0").body(&vec![0; CHUNK_BYTES + 1]), 413),
     ] {
         assert_eq!(
-            request.send(door.port).await.status,
+            request.send(server.port).await.status,
             status,
             "{}",
             request.head()
@@ -110,36 +110,36 @@ async fn malformed_or_unauthorized_request_never_reaches_the_host() {
 
 #[tokio::test]
 async fn chunk_requests_are_exempt_from_the_rate_but_not_from_a_lockout() {
-    let (door, _) = open().await;
+    let (server, _) = open().await;
     let limits = WebConfig::server("127.0.0.1:0".parse().unwrap()).limits;
     for _ in 0..=limits.request_rate.burst {
-        assert_eq!(request("GET", "/4").send(door.port).await.status, 410);
+        assert_eq!(request("GET", "/4").send(server.port).await.status, 410);
     }
-    assert_eq!(door.head("a2b").await.status, 200);
+    assert_eq!(server.head("a2b").await.status, 200);
     for _ in 0..=limits.failure_rate.burst {
         let guess = Request::new("GET", &path(MAILBOX, "")).bearer(OTHER_TOKEN);
-        assert_eq!(guess.send(door.port).await.status, 403);
+        assert_eq!(guess.send(server.port).await.status, 403);
     }
-    assert_eq!(request("GET", "/0").send(door.port).await.status, 429);
+    assert_eq!(request("GET", "/0").send(server.port).await.status, 429);
 }
 
 #[tokio::test]
 async fn guesses_lead_to_a_lockout_even_if_the_request_rate_is_used_up() {
-    let (door, _) = open().await;
+    let (server, _) = open().await;
     let limits = WebConfig::server("127.0.0.1:0".parse().unwrap()).limits;
     for _ in 0..limits.request_rate.burst {
-        assert_eq!(door.head("a2b").await.status, 200);
+        assert_eq!(server.head("a2b").await.status, 200);
     }
     for _ in 0..=limits.failure_rate.burst {
         let guess = Request::new("GET", &path(MAILBOX, "")).bearer(OTHER_TOKEN);
-        guess.send(door.port).await;
+        guess.send(server.port).await;
     }
-    assert_eq!(request("GET", "/0").send(door.port).await.status, 429);
+    assert_eq!(request("GET", "/0").send(server.port).await.status, 429);
 }
 
 #[tokio::test]
 async fn relay_without_a_host_has_no_chunk_routes() {
-    let door = Door::claimed().await;
-    let answer = request("GET", "/0").send(door.port).await;
+    let server = WebRelay::claimed().await;
+    let answer = request("GET", "/0").send(server.port).await;
     assert_eq!(answer.said(), (404, "not_found"));
 }

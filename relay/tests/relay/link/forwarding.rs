@@ -16,72 +16,72 @@ use tokio::io::DuplexStream;
 use tokio::time::timeout;
 
 use super::client::{Answer, Request};
-use super::door::{Door, MAILBOX, OTHER_TOKEN, TOKEN, mailbox};
+use super::door::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox};
 use super::files::{Host, assert_answers_arrive, path, request};
 use crate::peer::bridge::{Socket, carry, upgrade};
 
-async fn server() -> Door {
-    let door = Door::open_with(|config| config.page = true).await;
-    door.claim().await;
-    door
+async fn server() -> WebRelay {
+    let server = WebRelay::open_with(|config| config.page = true).await;
+    server.claim().await;
+    server
 }
 
-async fn attach(door: &Door, token: Option<&str>) -> Result<Socket, u16> {
-    upgrade(door.port, &format!("/v1/transfers/{MAILBOX}"), token).await
+async fn attach(server: &WebRelay, token: Option<&str>) -> Result<Socket, u16> {
+    upgrade(server.port, &format!("/v1/transfers/{MAILBOX}"), token).await
 }
 
-async fn computers_end(door: &Door) -> DuplexStream {
+async fn computers_end(server: &WebRelay) -> DuplexStream {
     let (near, far) = tokio::io::duplex(4_096);
-    tokio::spawn(carry(attach(door, Some(TOKEN)).await.unwrap(), far));
+    tokio::spawn(carry(attach(server, Some(TOKEN)).await.unwrap(), far));
     near
 }
 
 /// Repeats a request until the server has attached the computer.
-async fn first_forwarded(door: &Door) -> Answer {
+async fn first_forwarded(server: &WebRelay) -> Answer {
     until_some("a forwarded answer", async || {
-        Some(request("GET", "/0").send(door.port).await).filter(|answer| answer.status != 503)
+        Some(request("GET", "/0").send(server.port).await).filter(|answer| answer.status != 503)
     })
     .await
 }
 
 #[tokio::test]
 async fn server_passes_requests_to_the_newest_connection_of_the_computer() {
-    let door = server().await;
-    assert_eq!(request("GET", "/0").send(door.port).await.status, 503);
+    let server = server().await;
+    assert_eq!(request("GET", "/0").send(server.port).await.status, 503);
     let serve = |stream, host: Arc<Host>| tokio::spawn(answer_forwarded(stream, mailbox(), host));
-    let older = serve(computers_end(&door).await, Arc::default());
-    first_forwarded(&door).await;
+    let older = serve(computers_end(&server).await, Arc::default());
+    first_forwarded(&server).await;
     let host = Arc::<Host>::default();
-    serve(computers_end(&door).await, Arc::clone(&host));
+    serve(computers_end(&server).await, Arc::clone(&host));
     within("the older connection's end", older).await.unwrap();
-    assert_answers_arrive(&door, &host).await;
+    assert_answers_arrive(&server, &host).await;
 }
 
 #[tokio::test]
 async fn both_ends_need_the_token_of_the_link() {
-    let door = server().await;
-    assert_eq!(attach(&door, None).await.err(), Some(401));
-    assert_eq!(attach(&door, Some(OTHER_TOKEN)).await.err(), Some(403));
+    let server = server().await;
+    assert_eq!(attach(&server, None).await.err(), Some(401));
+    assert_eq!(attach(&server, Some(OTHER_TOKEN)).await.err(), Some(403));
     let guess = Request::new("GET", &path(MAILBOX, "/0")).bearer(OTHER_TOKEN);
-    assert_eq!(guess.send(door.port).await.status, 403);
+    assert_eq!(guess.send(server.port).await.status, 403);
     let plain = Request::new("GET", &format!("/v1/transfers/{MAILBOX}")).bearer(TOKEN);
     assert_eq!(
-        plain.send(door.port).await.said(),
+        plain.send(server.port).await.said(),
         (426, "upgrade_required")
     );
     let oversized = request("PUT", "/0").body(&vec![0; CHUNK_BYTES + 1]);
     tokio::spawn(answer_forwarded(
-        computers_end(&door).await,
+        computers_end(&server).await,
         mailbox(),
         Arc::<Host>::default(),
     ));
-    first_forwarded(&door).await;
-    assert_eq!(oversized.send(door.port).await.status, 413);
+    first_forwarded(&server).await;
+    assert_eq!(oversized.send(server.port).await.status, 413);
 }
 
 #[tokio::test]
 async fn computer_cannot_serve_a_page_or_a_redirect_from_the_servers_origin() {
-    let door = server().await;
+    let server = server().await;
     let service = service_fn(|request: hyper::Request<_>| {
         let status = if request.uri().path().ends_with("/0") {
             200
@@ -97,9 +97,9 @@ async fn computer_cannot_serve_a_page_or_a_redirect_from_the_servers_origin() {
             response.body(Body::from("<p>hello")).unwrap(),
         ))
     });
-    let stream = TokioIo::new(computers_end(&door).await);
+    let stream = TokioIo::new(computers_end(&server).await);
     tokio::spawn(http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service));
-    let answer = first_forwarded(&door).await;
+    let answer = first_forwarded(&server).await;
     assert_eq!(
         answer.header("content-type"),
         Some("application/octet-stream")
@@ -108,21 +108,21 @@ async fn computer_cannot_serve_a_page_or_a_redirect_from_the_servers_origin() {
         answer.header("set-cookie").or(answer.header("location")),
         None
     );
-    assert_eq!(request("GET", "/1").send(door.port).await.status, 503);
+    assert_eq!(request("GET", "/1").send(server.port).await.status, 503);
 }
 
 #[tokio::test]
 async fn requests_do_not_pile_up_for_a_computer_that_accepts_none() {
-    let door = server().await;
+    let server = server().await;
     let service = service_fn(async |_| Ok::<_, Infallible>(Response::new(Body::empty())));
     let mut builder = http2::Builder::new(TokioExecutor::new());
     builder.max_concurrent_streams(0);
-    let stream = TokioIo::new(computers_end(&door).await);
+    let stream = TokioIo::new(computers_end(&server).await);
     tokio::spawn(builder.serve_connection(stream, service));
     // A queued request isn't answered before its timeout, and its phone gives up long before.
     let is_queued = async || {
         let get = request("GET", "/0");
-        timeout(Duration::from_millis(100), get.send(door.port))
+        timeout(Duration::from_millis(100), get.send(server.port))
             .await
             .is_err()
     };

@@ -1,17 +1,17 @@
 //! Which response takes precedence when several apply.
 
 use super::client::Request;
-use super::door::{Door, MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, envelope};
+use super::door::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, envelope};
 use sealpost_relay::Hosts;
 
 /// Each request has one mistake less than the one before.
 #[tokio::test]
 async fn the_first_mistake_is_the_one_that_is_told() {
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         web.hosts = Hosts::Listed(vec!["relay.test".to_owned()]);
     })
     .await;
-    door.claim().await;
+    server.claim().await;
     let path = |mailbox: &str, rest: &str| format!("/v1/mailboxes/{mailbox}{rest}");
     let foreign = |request: Request| request.header("Origin", "https://evil.test");
     let steps = [
@@ -64,7 +64,7 @@ async fn the_first_mistake_is_the_one_that_is_told() {
     ];
     for (request, expected) in steps {
         assert_eq!(
-            request.send(door.port).await.said(),
+            request.send(server.port).await.said(),
             expected,
             "{request:?}"
         );
@@ -73,7 +73,7 @@ async fn the_first_mistake_is_the_one_that_is_told() {
 
 #[tokio::test]
 async fn a_path_with_other_methods_names_them() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     let mailbox = format!("/v1/mailboxes/{MAILBOX}");
     for (path, allowed) in [
         ("/v1/info".to_owned(), "GET"),
@@ -85,7 +85,7 @@ async fn a_path_with_other_methods_names_them() {
         for method in ["POST", "PATCH", "OPTIONS", "TRACE", "BREW"] {
             let answer = Request::new(method, &path)
                 .bearer(TOKEN)
-                .send(door.port)
+                .send(server.port)
                 .await;
             assert_eq!(
                 answer.said(),
@@ -99,7 +99,7 @@ async fn a_path_with_other_methods_names_them() {
 
 #[tokio::test]
 async fn what_cannot_be_read_is_refused_before_anybody_looks_at_the_token() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     let mailbox = format!("/v1/mailboxes/{MAILBOX}");
     let requests = [
         ("PUT", "/v1/mailboxes/000102030405060708090A0B0C0D0E0F"),
@@ -126,7 +126,7 @@ async fn what_cannot_be_read_is_refused_before_anybody_looks_at_the_token() {
         ("DELETE", &format!("{mailbox}/a2b?through=9007199254740992")),
     ];
     for (method, path) in requests {
-        let answer = Request::new(method, path).send(door.port).await;
+        let answer = Request::new(method, path).send(server.port).await;
         let code = answer.header("x-relay-error");
         assert_eq!(
             (answer.status, code),
@@ -144,7 +144,7 @@ async fn what_cannot_be_read_is_refused_before_anybody_looks_at_the_token() {
     ] {
         let answer = Request::new("GET", path)
             .bearer(TOKEN)
-            .send(door.port)
+            .send(server.port)
             .await;
         assert_eq!(answer.said(), (404, "not_found"), "{path}");
     }
@@ -152,7 +152,7 @@ async fn what_cannot_be_read_is_refused_before_anybody_looks_at_the_token() {
 
 #[tokio::test]
 async fn a_token_is_one_header_of_forty_three_characters() {
-    let door = Door::claimed().await;
+    let server = WebRelay::claimed().await;
     let path = format!("/v1/mailboxes/{MAILBOX}/a2b");
     let with = |value: &str| Request::new("GET", &path).header("Authorization", value);
     let short = TOKEN.strip_prefix('A').unwrap();
@@ -168,38 +168,41 @@ async fn a_token_is_one_header_of_forty_three_characters() {
         // The last two bits of the last character stand for nothing, and are nought.
         format!("Bearer {}F", TOKEN.strip_suffix('E').unwrap()),
     ] {
-        let answer = with(&value).send(door.port).await;
+        let answer = with(&value).send(server.port).await;
         assert_eq!(answer.said(), (401, "unauthorized"), "{value}");
         assert_eq!(answer.header("www-authenticate"), Some("Bearer"));
     }
     let twice = with(&format!("Bearer {TOKEN}")).bearer(TOKEN);
-    assert_eq!(twice.send(door.port).await.status, 401);
+    assert_eq!(twice.send(server.port).await.status, 401);
     let offered =
         Request::new("GET", &path).header("Sec-WebSocket-Protocol", &format!("bearer.{TOKEN}"));
     assert_eq!(
-        offered.send(door.port).await.status,
+        offered.send(server.port).await.status,
         401,
         "only for a watch"
     );
     let any_case = with(&format!("bEARER {TOKEN}"));
-    assert_eq!(any_case.send(door.port).await.status, 200);
+    assert_eq!(any_case.send(server.port).await.status, 200);
 }
 
-/// Exactly these two belong to another door, with a rule of its own for origins.
+/// Exactly these two belong to another endpoint, with a rule of its own for origins.
 #[tokio::test]
-async fn the_two_paths_of_wormholes_are_none_of_this_doors() {
-    let door = Door::open_with(|web| web.page = true).await;
+async fn wormhole_paths_do_not_belong_to_the_link_endpoint() {
+    let server = WebRelay::open_with(|web| web.page = true).await;
     for path in ["/", "/v1"] {
         for method in ["GET", "POST"] {
             let answer = Request::new(method, path)
                 .header("Origin", "https://evil.test")
-                .send(door.port)
+                .send(server.port)
                 .await;
             let code = answer.header("x-relay-error").unwrap_or_default();
-            let of_this_door = ["origin_denied", "method_not_allowed", "unauthorized"];
-            assert!(!of_this_door.contains(&code), "{method} {path}: {code}");
+            let of_this_endpoint = ["origin_denied", "method_not_allowed", "unauthorized"];
+            assert!(!of_this_endpoint.contains(&code), "{method} {path}: {code}");
         }
     }
     let beside = Request::new("GET", "/v1/").header("Origin", "https://evil.test");
-    assert_eq!(beside.send(door.port).await.said(), (403, "origin_denied"));
+    assert_eq!(
+        beside.send(server.port).await.said(),
+        (403, "origin_denied")
+    );
 }

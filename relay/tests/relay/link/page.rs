@@ -1,13 +1,13 @@
 //! The page for phones: its headers, and when it isn't served.
 
 use super::client::Request;
-use super::door::Door;
+use super::door::WebRelay;
 
 #[tokio::test]
 async fn the_page_may_load_nothing_from_elsewhere_and_tell_nobody_where_it_was() {
-    let door = Door::open_with(|web| web.page = true).await;
+    let server = WebRelay::open_with(|web| web.page = true).await;
     for path in ["/p", "/p/index.html"] {
-        let page = Request::new("GET", path).send(door.port).await;
+        let page = Request::new("GET", path).send(server.port).await;
         assert_eq!(page.status, 200);
         assert_eq!(
             page.header("content-type"),
@@ -35,28 +35,30 @@ async fn the_page_may_load_nothing_from_elsewhere_and_tell_nobody_where_it_was()
             page.body.starts_with(b"<!doctype html>") || page.body.starts_with(b"<!DOCTYPE html>")
         );
     }
-    let head = Request::new("HEAD", "/p").send(door.port).await;
+    let head = Request::new("HEAD", "/p").send(server.port).await;
     assert_eq!((head.status, head.body.len()), (200, 0));
-    let posted = Request::new("POST", "/p").send(door.port).await;
+    let posted = Request::new("POST", "/p").send(server.port).await;
     assert_eq!(posted.said(), (405, "method_not_allowed"));
     assert_eq!(posted.header("allow"), Some("GET, HEAD"));
 }
 
 #[tokio::test]
 async fn only_the_service_worker_may_control_the_page() {
-    let door = Door::open_with(|web| web.page = true).await;
-    let worker = Request::new("GET", "/p/worker.js").send(door.port).await;
+    let server = WebRelay::open_with(|web| web.page = true).await;
+    let worker = Request::new("GET", "/p/worker.js").send(server.port).await;
     assert_eq!(worker.status, 200);
     assert_eq!(worker.header("service-worker-allowed"), Some("../p"));
     assert_eq!(worker.header("cache-control"), Some("no-cache"));
-    let script = Request::new("GET", "/p/page.js?v=1").send(door.port).await;
+    let script = Request::new("GET", "/p/page.js?v=1")
+        .send(server.port)
+        .await;
     assert_eq!(script.status, 200);
     assert_eq!(script.header("service-worker-allowed"), None);
 }
 
 #[tokio::test]
 async fn nothing_else_can_be_read_under_its_path() {
-    let door = Door::open_with(|web| web.page = true).await;
+    let server = WebRelay::open_with(|web| web.page = true).await;
     for path in [
         "/p/",
         "/px",
@@ -65,14 +67,14 @@ async fn nothing_else_can_be_read_under_its_path() {
         "/p//index.html",
         "/p/nothing.js",
     ] {
-        let answer = Request::new("GET", path).send(door.port).await;
+        let answer = Request::new("GET", path).send(server.port).await;
         assert_eq!(answer.said(), (404, "not_found"), "{path}");
     }
 }
 
 #[tokio::test]
 async fn a_server_without_a_certificate_serves_no_page() {
-    let door = Door::open().await;
-    let page = Request::new("GET", "/p").send(door.port).await;
+    let server = WebRelay::open().await;
+    let page = Request::new("GET", "/p").send(server.port).await;
     assert_eq!(page.said(), (404, "not_found"));
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::door::{Door, MAILBOX, TOKEN};
+use super::door::{MAILBOX, TOKEN, WebRelay};
 
 const PAGE: &str = include_str!("../../../../docs/wire/link.md");
 
@@ -42,14 +42,14 @@ fn told(output: &[u8]) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn curl_plays_a_device_as_the_page_shows() {
-    let door = Door::open().await;
+    let server = WebRelay::open().await;
     let folder = tempfile::tempdir().unwrap();
     let steps = steps(PAGE);
     assert!(steps.len() > 8, "only {} steps were found", steps.len());
     for step in steps {
         let mut shell = Command::new("sh");
         shell.args(["-c", &step.typed]).current_dir(folder.path());
-        shell.env("RELAY", format!("http://127.0.0.1:{}", door.port));
+        shell.env("RELAY", format!("http://127.0.0.1:{}", server.port));
         shell.env("MAILBOX", MAILBOX).env("TOKEN", TOKEN);
         // A proxy of whoever runs the tests is none of the relay's.
         shell.env("no_proxy", "*");

@@ -14,7 +14,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::client::Request;
-use super::door::{Door, MAILBOX, TOKEN, at, config};
+use super::door::{MAILBOX, TOKEN, WebRelay, at, config};
 
 fn file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -47,9 +47,9 @@ async fn connect(port: u16) -> std::io::Result<TlsStream<TcpStream>> {
 }
 
 #[tokio::test]
-async fn the_door_speaks_tls_with_the_operators_certificate() {
-    let door = Door::open_with(|web| web.tls = Some(files())).await;
-    let mut stream = connect(door.port).await.unwrap();
+async fn web_port_serves_tls_with_the_operators_certificate() {
+    let server = WebRelay::open_with(|web| web.tls = Some(files())).await;
+    let mut stream = connect(server.port).await.unwrap();
     let info = Request::new("GET", "/v1/info").send_on(&mut stream).await;
     assert_eq!(info.said(), (200, ""));
     let again = Request::new("GET", "/v1/info").send_on(&mut stream).await;
@@ -59,8 +59,8 @@ async fn the_door_speaks_tls_with_the_operators_certificate() {
 /// A page that came in clear may be anybody's who is on the way.
 #[tokio::test]
 async fn behind_its_own_tls_a_page_in_clear_is_of_another_site() {
-    let door = Door::open_with(|web| web.tls = Some(files())).await;
-    let mut stream = connect(door.port).await.unwrap();
+    let server = WebRelay::open_with(|web| web.tls = Some(files())).await;
+    let mut stream = connect(server.port).await.unwrap();
     let claim = at(&[]).put().host(Some("relay.test"));
     assert_eq!(claim.send_on(&mut stream).await.status, 201);
     for (origin, status) in [("https://relay.test", 200), ("http://relay.test", 403)] {
@@ -75,14 +75,14 @@ async fn behind_its_own_tls_a_page_in_clear_is_of_another_site() {
 async fn a_watch_goes_through_tls() {
     use futures_util::StreamExt as _;
     use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-    let door = Door::open_with(|web| web.tls = Some(files())).await;
-    let mut stream = connect(door.port).await.unwrap();
+    let server = WebRelay::open_with(|web| web.tls = Some(files())).await;
+    let mut stream = connect(server.port).await.unwrap();
     assert_eq!(at(&[]).put().send_on(&mut stream).await.status, 201);
     let url = format!("wss://relay.test/v1/mailboxes/{MAILBOX}/a2b/watch");
     let mut request = url.into_client_request().unwrap();
     let bearer = format!("Bearer {TOKEN}").parse().unwrap();
     request.headers_mut().insert("authorization", bearer);
-    let stream = connect(door.port).await.unwrap();
+    let stream = connect(server.port).await.unwrap();
     let (mut socket, _) = tokio_tungstenite::client_async(request, stream)
         .await
         .unwrap();
@@ -92,14 +92,16 @@ async fn a_watch_goes_through_tls() {
 
 /// Whoever doesn't speak TLS, or says nothing, is let go.
 #[tokio::test]
-async fn a_handshake_that_does_not_come_is_not_waited_for() {
-    let door = Door::open_with(|web| {
+async fn incomplete_handshake_times_out() {
+    let server = WebRelay::open_with(|web| {
         web.tls = Some(files());
         web.limits.header_read = Duration::from_millis(50);
     })
     .await;
     for said in ["", "GET /v1/info HTTP/1.1\r\n\r\n"] {
-        let mut stream = TcpStream::connect(("127.0.0.1", door.port)).await.unwrap();
+        let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+            .await
+            .unwrap();
         let _ = tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes()).await;
         let _ = tokio::io::AsyncReadExt::read_to_end(&mut stream, &mut Vec::new()).await;
     }
@@ -107,8 +109,8 @@ async fn a_handshake_that_does_not_come_is_not_waited_for() {
 
 #[tokio::test]
 async fn a_certificate_that_is_of_no_use_is_told_and_opens_nothing() {
-    let door = Door::open().await;
-    door.relay.running().close_web().await;
+    let server = WebRelay::open().await;
+    server.relay.running().close_web().await;
     let folder = tempfile::tempdir().unwrap();
     let empty = folder.path().join("empty.pem");
     fs::write(&empty, b"").unwrap();
@@ -141,10 +143,13 @@ async fn a_certificate_that_is_of_no_use_is_told_and_opens_nothing() {
             cert: cert.clone(),
             key: key.clone(),
         });
-        let opened = door.relay.running().open_web(WebConfig { tls, ..config() });
+        let opened = server
+            .relay
+            .running()
+            .open_web(WebConfig { tls, ..config() });
         assert_eq!(opened, Err(StartError::Certificate(expected)));
     }
-    assert_eq!(door.relay.running().ports().web, None);
+    assert_eq!(server.relay.running().ports().web, None);
 }
 
 const OTHER_KEY: &str = include_str!("../../certificate/other_key.pem");

@@ -49,11 +49,11 @@ async fn no_acknowledged_blob_is_lost_when_the_relay_is_killed() {
     let rounds = number_from("SEALPOST_CRASH_ROUNDS").unwrap_or(ROUNDS);
     let seed = number_from("SEALPOST_CRASH_SEED").unwrap_or(1);
     println!("SEALPOST_CRASH_SEED={seed} SEALPOST_CRASH_ROUNDS={rounds}");
-    let mut dice = Dice::new(seed);
+    let mut rng = Rng::new(seed);
     let folder = tempfile::tempdir().unwrap();
     let mut ledger = Ledger::default();
     for round in 0..rounds {
-        run_and_kill(folder.path(), round, &mut dice, &mut ledger).await;
+        run_and_kill(folder.path(), round, &mut rng, &mut ledger).await;
     }
     let acknowledged = count(&ledger.acknowledged);
     println!("{acknowledged} acknowledged in {rounds} rounds");
@@ -66,32 +66,32 @@ async fn no_acknowledged_blob_is_lost_when_the_relay_is_killed() {
     }
 }
 
-async fn run_and_kill(folder: &Path, round: u64, dice: &mut Dice, ledger: &mut Ledger) {
+async fn run_and_kill(folder: &Path, round: u64, rng: &mut Rng, ledger: &mut Ledger) {
     let mut running = start(folder);
     let key = relay_key(folder);
     let answered = Arc::new(AtomicUsize::new(0));
     let senders: Vec<_> = (0..SENDERS)
         .map(|sender| {
             let first = (round * SENDERS + sender) * NUMBERS_PER_SENDER;
-            let dice = Dice::new(dice.next());
+            let rng = Rng::new(rng.next());
             let answered = Arc::clone(&answered);
             tokio::spawn(push_until_killed(
                 running.push_port,
                 key,
                 first,
-                dice,
+                rng,
                 answered,
             ))
         })
         .collect();
     let taker = tokio::spawn(take_until_killed(running.receive_port, key));
     // Wait for a count instead of a time, so that a slow disk is tested just as thoroughly.
-    let enough = ACKNOWLEDGED_PER_ROUND_MIN + dice.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
+    let enough = ACKNOWLEDGED_PER_ROUND_MIN + rng.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
     until("enough is acknowledged", || {
         answered.load(Relaxed) >= enough
     })
     .await;
-    tokio::time::sleep(Duration::from_millis(dice.next() % 300)).await;
+    tokio::time::sleep(Duration::from_millis(rng.next() % 300)).await;
     running.child.kill().unwrap();
     running.child.wait().unwrap();
     for sender in senders {
@@ -124,7 +124,7 @@ async fn push_until_killed(
     port: u16,
     key: NoisePublic,
     first: u64,
-    mut dice: Dice,
+    mut rng: Rng,
     counter: Arc<AtomicUsize>,
 ) -> (Numbers, Numbers) {
     let (mut acknowledged, mut sent) = (Numbers::new(), Numbers::new());
@@ -136,9 +136,9 @@ async fn push_until_killed(
         let to = recipient_of(number);
         sent.entry(to).or_default().insert(number);
         // Mostly small, and now and then as large as they come.
-        let bytes = match dice.next() % 32 {
+        let bytes = match rng.next() % 32 {
             0 => 61_000,
-            _ => dice.next() % 4_000,
+            _ => rng.next() % 4_000,
         };
         let blob = envelope(number, bytes as usize);
         if session.say_push(device(to).public(), &blob).await.is_err() {
@@ -253,9 +253,9 @@ fn count(numbers: &Numbers) -> usize {
 }
 
 /// Xorshift: the same numbers for the same seed everywhere.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn new(seed: u64) -> Self {
         Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
     }

@@ -11,7 +11,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::peer::client::{IO_TIMEOUT, Said, Session, envelope, new_device, number_of};
-use crate::peer::raw_client::{DOORS, Door, PREFIX, RawClient, connect_to, read_to_end, record};
+use crate::peer::raw_client::{PORTS, PREFIX, Port, RawClient, connect_to, read_to_end, record};
 
 /// A deadline that ends within a test, and long enough for an honest handshake on a machine
 /// that is busy.
@@ -48,16 +48,16 @@ async fn wait_until_alone(relay: &TestRelay) {
 
 /// A handshake that arrives byte by byte, for longer than its deadline.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn handshakes_byte_by_byte_are_cut_off_and_hold_nobody_up() {
+async fn slow_handshakes_time_out_without_blocking_others() {
     let relay = TestRelay::start_with(|config| config.sessions.handshake = SHORT).await;
     let mut crowd = Vec::new();
     for number in 0..CROWD {
-        let door = DOORS[number % 2];
-        let bytes = match door {
-            Door::Push => [PREFIX.as_slice(), &record(&[7; 48])].concat(),
-            Door::Receive => [PREFIX.as_slice(), &record(&[7; 32])].concat(),
+        let kind = PORTS[number % 2];
+        let bytes = match kind {
+            Port::Push => [PREFIX.as_slice(), &record(&[7; 48])].concat(),
+            Port::Receive => [PREFIX.as_slice(), &record(&[7; 32])].concat(),
         };
-        let stream = connect_to(&relay, door).await;
+        let stream = connect_to(&relay, kind).await;
         crowd.push(tokio::spawn(drip(stream, bytes)));
     }
     assert_honest_go_on(&relay).await;
@@ -89,7 +89,7 @@ async fn drip(mut stream: TcpStream, bytes: Vec<u8>) -> usize {
 /// Peers stall before the prefix, within it, or after the handshake. Only a timeout distinguishes
 /// them from slow peers.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn peers_that_fell_silent_are_let_go_and_hold_nobody_up() {
+async fn silent_peers_time_out_without_blocking_others() {
     let relay = TestRelay::start_with(|config| {
         config.sessions.handshake = SHORT;
         config.sessions.push_session = SHORT * 3;
@@ -99,9 +99,9 @@ async fn peers_that_fell_silent_are_let_go_and_hold_nobody_up() {
     let mut silent = Vec::new();
     let mut sessions = Vec::new();
     for _ in 0..CROWD / 8 {
-        for door in DOORS {
-            silent.push(connect_to(&relay, door).await);
-            let mut stream = connect_to(&relay, door).await;
+        for kind in PORTS {
+            silent.push(connect_to(&relay, kind).await);
+            let mut stream = connect_to(&relay, kind).await;
             stream.write_all(b"TSR").await.unwrap();
             silent.push(stream);
         }
@@ -119,8 +119,8 @@ async fn connections_that_are_reset_hold_nobody_up() {
     let relay = TestRelay::start().await;
     for number in 0..CROWD {
         let stream = match number % 4 {
-            0 => connect_to(&relay, Door::Push).await,
-            1 => connect_to(&relay, Door::Receive).await,
+            0 => connect_to(&relay, Port::Push).await,
+            1 => connect_to(&relay, Port::Receive).await,
             2 => RawClient::push(&relay).await.stream,
             _ => {
                 let mut client = RawClient::receive(&relay, &new_device()).await;
@@ -138,7 +138,7 @@ async fn connections_that_are_reset_hold_nobody_up() {
 
 /// For a device that doesn't read, the relay buffers one batch of blobs, not the whole inbox.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn devices_that_never_read_hold_nobody_up_and_little_memory() {
+async fn devices_that_never_read_use_little_memory_and_block_no_others() {
     // Other tests in the same process would add to the measured memory.
     if !subprocess::is_child() {
         return subprocess::rerun_current_test();
@@ -237,7 +237,7 @@ async fn push_without_reading(mut session: RawClient) -> io::Result<()> {
 
 /// Silent connections take all slots of one port: registered devices stay, and new sessions get in.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_flood_on_one_port_leaves_the_other_and_those_who_are_in() {
+async fn connection_flood_spares_existing_sessions_and_admits_new_ones() {
     let relay = TestRelay::start_with(|config| {
         config.sessions.connections_max = CROWD;
         config.sessions.handshake = Duration::from_secs(3_600);
@@ -245,7 +245,7 @@ async fn a_flood_on_one_port_leaves_the_other_and_those_who_are_in() {
     .await;
     relay.make_private("home");
     relay.operator().set_private(false).unwrap();
-    for flooded in DOORS {
+    for flooded in PORTS {
         let alice = new_device();
         relay
             .operator()

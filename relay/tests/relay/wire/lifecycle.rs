@@ -73,7 +73,7 @@ async fn two_relays_do_not_share_a_store() {
 }
 
 #[tokio::test]
-async fn a_data_folder_that_cannot_be_written_is_told_and_no_port_stays_open() {
+async fn unwritable_data_folder_fails_the_start() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("file");
     std::fs::write(&file, b"").unwrap();
@@ -106,7 +106,7 @@ async fn the_same_ports_can_be_taken_again_after_a_stop() {
 
 /// During shutdown, pushes that were already read are committed and answered.
 #[tokio::test]
-async fn a_stopping_relay_answers_what_it_has_taken() {
+async fn shutdown_commits_and_answers_pushes_already_read() {
     let mut relay = TestRelay::start_with(|config| config.sessions.push_rate.burst = 10_000).await;
     let alice = device(1);
     let mut sender = Session::push(&relay).await;
@@ -168,7 +168,7 @@ async fn a_dropped_relay_ends_its_sessions() {
 }
 
 #[tokio::test]
-async fn numbers_count_and_name_nobody() {
+async fn stats_count_blobs_and_connections() {
     let mut relay = TestRelay::start().await;
     let (alice, bob) = (device(1), device(2));
     let before_ms = std::time::SystemTime::UNIX_EPOCH

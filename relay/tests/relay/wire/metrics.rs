@@ -248,7 +248,7 @@ async fn a_known_history_is_counted_exactly() {
 
 /// A claim, an envelope, one that is refused, and somebody without a token.
 #[tokio::test]
-async fn the_web_door_is_counted_exactly() {
+async fn web_port_metrics_are_exact() {
     let relay = TestRelay::start().await;
     let port = relay
         .running()

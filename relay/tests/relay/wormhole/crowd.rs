@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::person::Person;
-use crate::link::door::Door;
+use crate::link::door::WebRelay;
 
 fn claim() -> Value {
     json!({"type": "claim", "nameplate": "4"})
@@ -11,15 +11,15 @@ fn claim() -> Value {
 
 #[tokio::test]
 async fn a_third_side_is_refused_and_those_who_count_are_told() {
-    let door = Door::open().await;
-    let mut counting = Person::counting(door.port, "a").await;
+    let server = WebRelay::open().await;
+    let mut counting = Person::counting(server.port, "a").await;
     let mailbox = counting.ask(claim()).await[0]["mailbox"].clone();
     let open = json!({"type": "open", "mailbox": mailbox});
     assert_eq!(counting.ask(open.clone()).await[0]["type"], "opened");
-    let mut old = Person::bound(door.port, "b").await;
+    let mut old = Person::bound(server.port, "b").await;
     old.ask(claim()).await;
     old.ask(open.clone()).await;
-    let mut third = Person::counting(door.port, "c").await;
+    let mut third = Person::counting(server.port, "c").await;
     assert_eq!(third.refused(claim()).await, "crowded");
     let told = counting.next().await.unwrap();
     assert_eq!(
@@ -43,22 +43,22 @@ async fn a_third_side_is_refused_and_those_who_count_are_told() {
 
 #[tokio::test]
 async fn a_crowd_stays_crowded_when_connections_and_the_relay_come_again() {
-    let door = Door::open().await;
+    let server = WebRelay::open().await;
     let mut mailbox = Value::Null;
     for side in ["a", "b"] {
-        let mut person = Person::bound(door.port, side).await;
+        let mut person = Person::bound(server.port, side).await;
         mailbox = person.ask(claim()).await[0]["mailbox"].clone();
     }
-    let mut third = Person::bound(door.port, "c").await;
+    let mut third = Person::bound(server.port, "c").await;
     assert_eq!(third.refused(claim()).await, "crowded");
-    let door = door.restart_after(0).await;
+    let server = server.restart_after(0).await;
     for side in ["a", "b", "c", "d"] {
         for command in [
             claim(),
             json!({"type": "open", "mailbox": mailbox}),
             json!({"type": "close", "mailbox": mailbox}),
         ] {
-            let mut person = Person::bound(door.port, side).await;
+            let mut person = Person::bound(server.port, side).await;
             assert_eq!(person.refused(command).await, "crowded", "{side}");
         }
     }

@@ -7,17 +7,17 @@ use tokio_tungstenite::tungstenite::protocol::frame::coding::{Data, OpCode};
 
 use super::person::{Person, wormhole};
 use crate::link::client::Request;
-use crate::link::door::Door;
+use crate::link::door::WebRelay;
 
 #[tokio::test]
 async fn the_first_frame_is_the_welcome_with_the_address_and_what_is_configured() {
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         let welcome = &mut wormhole(web).welcome;
         welcome.motd = Some("hello".to_owned());
         welcome.current_cli_version = Some("0.24.0".to_owned());
     })
     .await;
-    let welcome = Person::connect(door.port).await.welcomed().await;
+    let welcome = Person::connect(server.port).await.welcomed().await;
     assert_eq!(welcome["motd"], "hello");
     assert_eq!(welcome["current_cli_version"], "0.24.0");
     assert_eq!(welcome["your-address"]["ipv4"], "127.0.0.1");
@@ -29,11 +29,11 @@ async fn the_first_frame_is_the_welcome_with_the_address_and_what_is_configured(
 
 #[tokio::test]
 async fn a_server_that_is_not_to_be_used_says_so_and_serves_all_the_same() {
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         wormhole(web).welcome.error = Some("closed today".to_owned());
     })
     .await;
-    let mut person = Person::connect(door.port).await;
+    let mut person = Person::connect(server.port).await;
     assert_eq!(person.welcomed().await["error"], "closed today");
     let bind = json!({"type": "bind", "appid": "app", "side": "s"});
     assert!(person.ask(bind).await.is_empty());
@@ -41,8 +41,8 @@ async fn a_server_that_is_not_to_be_used_says_so_and_serves_all_the_same() {
 
 #[tokio::test]
 async fn a_person_with_a_browser_reads_a_line_and_a_request_that_is_no_upgrade_is_refused() {
-    let door = Door::open().await;
-    let answer = Request::new("GET", "/").send(door.port).await;
+    let server = WebRelay::open().await;
+    let answer = Request::new("GET", "/").send(server.port).await;
     assert_eq!(answer.status, 200);
     assert!(
         answer
@@ -51,15 +51,21 @@ async fn a_person_with_a_browser_reads_a_line_and_a_request_that_is_no_upgrade_i
             .starts_with("text/plain")
     );
     assert!(answer.header("server").unwrap().contains("Magic Wormhole"));
-    assert_eq!(Request::new("GET", "/v1").send(door.port).await.status, 400);
-    assert_eq!(Request::new("PUT", "/v1").send(door.port).await.status, 405);
+    assert_eq!(
+        Request::new("GET", "/v1").send(server.port).await.status,
+        400
+    );
+    assert_eq!(
+        Request::new("PUT", "/v1").send(server.port).await.status,
+        405
+    );
 }
 
 /// `Person` reads nothing but text; the commands here are binary.
 #[tokio::test]
 async fn frames_in_may_be_binary_and_frames_out_are_text() {
-    let door = Door::open().await;
-    let mut person = Person::connect(door.port).await;
+    let server = WebRelay::open().await;
+    let mut person = Person::connect(server.port).await;
     person.welcomed().await;
     let commands = [
         (r#"{"type":"bind","appid":"app","side":"é"}"#, None),
@@ -79,8 +85,8 @@ async fn frames_in_may_be_binary_and_frames_out_are_text() {
 
 #[tokio::test]
 async fn a_frame_in_pieces_is_one_command() {
-    let door = Door::open().await;
-    let mut person = Person::connect(door.port).await;
+    let server = WebRelay::open().await;
+    let mut person = Person::connect(server.port).await;
     person.welcomed().await;
     let piece = |bytes: &'static [u8], code, is_last| {
         Message::Frame(Frame::message(bytes, OpCode::Data(code), is_last))
@@ -99,8 +105,8 @@ async fn a_frame_in_pieces_is_one_command() {
 
 #[tokio::test]
 async fn a_wrong_type_is_an_error_and_the_connection_goes_on() {
-    let door = Door::open().await;
-    let mut person = Person::connect(door.port).await;
+    let server = WebRelay::open().await;
+    let mut person = Person::connect(server.port).await;
     person.welcomed().await;
     for (command, words) in [
         (
@@ -140,13 +146,13 @@ async fn a_wrong_type_is_an_error_and_the_connection_goes_on() {
 
 #[tokio::test]
 async fn what_is_no_object_is_told_so_without_an_original_and_ends_its_connection() {
-    let door = Door::open().await;
-    let (mut other, _) = Person::opened(door.port, "other", "m").await;
+    let server = WebRelay::open().await;
+    let (mut other, _) = Person::opened(server.port, "other", "m").await;
     let texts = ["", "[]", "7", "\"x\"", "{", "{} {}", "{\"type\":\"ping\",}"];
     let texts = texts.map(|text| Message::text(text.to_owned()));
     let bytes = Message::binary(vec![b'{', 0xff, b'}']);
     for message in texts.into_iter().chain([bytes]) {
-        let (mut person, _) = Person::opened(door.port, "s", "m").await;
+        let (mut person, _) = Person::opened(server.port, "s", "m").await;
         person.send(message.clone()).await;
         let (frames, code) = person.rest().await;
         assert_eq!(code, Some(1007), "{message:?}");
@@ -165,24 +171,24 @@ async fn what_is_no_object_is_told_so_without_an_original_and_ends_its_connectio
 #[tokio::test]
 async fn a_frame_above_the_limit_ends_its_connection_and_no_other() {
     const BYTES: usize = 5_000;
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         wormhole(web).rules.limits.frame_bytes_max = BYTES;
     })
     .await;
-    let (mut other, _) = Person::opened(door.port, "other", "m").await;
+    let (mut other, _) = Person::opened(server.port, "other", "m").await;
     let command = |bytes: usize| {
         let empty = json!({"type": "add", "phase": "p", "body": ""}).to_string();
         let body = "x".repeat(bytes - empty.len());
         json!({"type": "add", "phase": "p", "body": body}).to_string()
     };
-    let (mut person, _) = Person::opened(door.port, "s", "m").await;
+    let (mut person, _) = Person::opened(server.port, "s", "m").await;
     person.send(Message::text(command(BYTES))).await;
     assert_eq!(person.next().await.unwrap()["type"], "ack");
     assert_eq!(person.next().await.unwrap()["type"], "message");
     person.send(Message::text(command(BYTES + 1))).await;
     assert_eq!(person.rest().await, (Vec::new(), Some(1009)));
     // In pieces, each of which is small.
-    let (mut person, sent) = Person::opened(door.port, "s", "m").await;
+    let (mut person, sent) = Person::opened(server.port, "s", "m").await;
     assert_eq!(sent.len(), 1, "what was too large isn't there");
     let text = command(BYTES + 1);
     let (mut code, pieces) = (Data::Text, text.as_bytes().chunks(1_000));

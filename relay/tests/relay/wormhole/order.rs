@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 
 use super::person::{Person, phases, wormhole};
-use crate::link::door::Door;
+use crate::link::door::WebRelay;
 
 /// What a command has to be answered, in this order.
 type Expected = Vec<(&'static str, Value)>;
@@ -99,7 +99,7 @@ fn as_expected(expected: Expected) -> Vec<(String, Value)> {
 async fn many_who_do_not_wait_are_each_answered_in_order() {
     const MAILBOXES: usize = 6;
     const ROUNDS: u64 = 25;
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         wormhole(web).rates.claims.burst = 1_000_000;
     })
     .await;
@@ -107,7 +107,7 @@ async fn many_who_do_not_wait_are_each_answered_in_order() {
     for mailbox in 0..MAILBOXES {
         let mut both = Vec::new();
         for side in ["a", "b"] {
-            let (person, _) = Person::opened(door.port, side, &format!("box {mailbox}")).await;
+            let (person, _) = Person::opened(server.port, side, &format!("box {mailbox}")).await;
             both.push((side, person));
         }
         for (side, mut person) in both {
@@ -135,8 +135,8 @@ async fn many_who_do_not_wait_are_each_answered_in_order() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reader_that_comes_late_finds_its_answers_in_order() {
     const ROUNDS: u64 = 60;
-    let door = Door::open_with(|web| wormhole(web).rates.claims.burst = 1_000_000).await;
-    let mut person = Person::connect_narrow(door.port).await;
+    let server = WebRelay::open_with(|web| wormhole(web).rates.claims.burst = 1_000_000).await;
+    let mut person = Person::connect_narrow(server.port).await;
     person.welcomed().await;
     let bind = json!({"type": "bind", "appid": "app", "side": "a"});
     person.ask(bind).await;
@@ -154,17 +154,17 @@ async fn a_reader_that_comes_late_finds_its_answers_in_order() {
 #[ignore = "slow"]
 async fn a_reader_that_is_too_slow_is_cut_and_gets_everything_at_its_next_open() {
     const MESSAGES: usize = 24;
-    let door = Door::open_with(|web| {
+    let server = WebRelay::open_with(|web| {
         wormhole(web).rules.limits.bytes_max = 64 << 20;
     })
     .await;
-    let mut slow = Person::connect_narrow(door.port).await;
+    let mut slow = Person::connect_narrow(server.port).await;
     slow.welcomed().await;
     slow.ask(json!({"type": "bind", "appid": "app", "side": "b"}))
         .await;
     slow.ask(json!({"type": "open", "mailbox": "box"})).await;
-    let (mut quick, _) = Person::opened(door.port, "b", "box").await;
-    let (mut author, _) = Person::opened(door.port, "a", "box").await;
+    let (mut quick, _) = Person::opened(server.port, "b", "box").await;
+    let (mut author, _) = Person::opened(server.port, "a", "box").await;
     let body = "x".repeat(1_000_000);
     let expected: Vec<String> = (0..MESSAGES).map(|number| number.to_string()).collect();
     for phase in &expected {
@@ -180,7 +180,7 @@ async fn a_reader_that_is_too_slow_is_cut_and_gets_everything_at_its_next_open()
         expected[..heard.len()],
         "what it was sent, it was sent in order"
     );
-    let (_, again) = Person::opened(door.port, "b", "box").await;
+    let (_, again) = Person::opened(server.port, "b", "box").await;
     assert_eq!(phases(&again), expected);
 }
 
@@ -188,8 +188,8 @@ async fn a_reader_that_is_too_slow_is_cut_and_gets_everything_at_its_next_open()
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_slips_between_a_replay_and_what_comes_live() {
     const MESSAGES: usize = 300;
-    let door = Door::open_with(|web| wormhole(web).rates.claims.burst = 1_000_000).await;
-    let port = door.port;
+    let server = WebRelay::open_with(|web| wormhole(web).rates.claims.burst = 1_000_000).await;
+    let port = server.port;
     let (mut author, _) = Person::opened(port, "a", "box").await;
     let readers: Vec<_> = (0..8)
         .map(|_| {
@@ -222,15 +222,15 @@ async fn nothing_slips_between_a_replay_and_what_comes_live() {
 /// Who has sent something and is gone before the answer has still said it.
 #[tokio::test]
 async fn what_was_said_before_a_goodbye_is_done() {
-    let door = Door::open().await;
-    let (mut author, _) = Person::opened(door.port, "a", "box").await;
+    let server = WebRelay::open().await;
+    let (mut author, _) = Person::opened(server.port, "a", "box").await;
     for number in 0..50 {
         let add = json!({"type": "add", "phase": number.to_string(), "body": ""});
         author.say(add).await;
     }
     author.send(Message::Close(None)).await;
     drop(author);
-    let (mut reader, sent) = Person::opened(door.port, "b", "box").await;
+    let (mut reader, sent) = Person::opened(server.port, "b", "box").await;
     let mut heard = sent;
     while heard.len() < 50 {
         heard.push(reader.next().await.unwrap());

@@ -1,4 +1,4 @@
-//! A client of the wormhole door that says what a test says and shows every frame.
+//! A client of the wormhole endpoint that says what a test says and shows every frame.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Error, Message};
 
-/// The wormhole door of a configuration.
+/// The wormhole endpoint of a configuration.
 pub(crate) fn wormhole(web: &mut WebConfig) -> &mut WormholeConfig {
     web.wormhole.as_mut().unwrap()
 }

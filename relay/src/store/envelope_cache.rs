@@ -8,23 +8,23 @@ use bytes::Bytes;
 use crate::limits::charged_bytes;
 
 /// The capacity of the cache for all inboxes together, including the overhead per blob.
-const FRESH_BYTES_MAX: u64 = 8 * 1_024 * 1_024;
+const CACHE_BYTES_MAX: u64 = 8 * 1_024 * 1_024;
 
 #[derive(Default)]
-pub(super) struct FreshBlobs {
+pub(super) struct EnvelopeCache {
     envelopes: BTreeMap<u64, Bytes>,
     /// The size of the cached envelopes with their overhead, which is at most `CACHE_BYTES_MAX`.
     bytes: u64,
 }
 
-impl FreshBlobs {
+impl EnvelopeCache {
     /// Caches an envelope, and evicts the oldest ones if the cache is over capacity.
     pub(super) fn insert(&mut self, id: u64, envelope: Bytes) {
         self.bytes = self.bytes.saturating_add(charge(&envelope));
         if let Some(replaced) = self.envelopes.insert(id, envelope) {
             self.bytes = self.bytes.saturating_sub(charge(&replaced));
         }
-        while self.bytes > FRESH_BYTES_MAX {
+        while self.bytes > CACHE_BYTES_MAX {
             let Some((_, oldest)) = self.envelopes.pop_first() else {
                 break;
             };
@@ -52,34 +52,34 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_oldest_leave_first_and_the_bound_holds() {
-        let mut fresh = FreshBlobs::default();
+    fn full_cache_evicts_the_oldest_envelopes() {
+        let mut cache = EnvelopeCache::default();
         let envelope = Bytes::from(vec![1; 60_000]);
         for id in 1..=200 {
-            fresh.insert(id, envelope.clone());
-            assert!(fresh.bytes <= FRESH_BYTES_MAX);
+            cache.insert(id, envelope.clone());
+            assert!(cache.bytes <= CACHE_BYTES_MAX);
         }
-        assert!(fresh.find(1).is_none());
-        assert!(fresh.find(200).is_some());
+        assert!(cache.find(1).is_none());
+        assert!(cache.find(200).is_some());
     }
 
     #[test]
-    fn empty_envelopes_leave_too() {
-        let mut fresh = FreshBlobs::default();
+    fn empty_envelopes_are_evicted_too() {
+        let mut cache = EnvelopeCache::default();
         for id in 0..100_000 {
-            fresh.insert(id, Bytes::new());
+            cache.insert(id, Bytes::new());
         }
-        assert!(charged_bytes(fresh.envelopes.len() as u64, 0) <= FRESH_BYTES_MAX);
+        assert!(charged_bytes(cache.envelopes.len() as u64, 0) <= CACHE_BYTES_MAX);
     }
 
     #[test]
     fn removed_and_replaced_bytes_are_counted_once() {
-        let mut fresh = FreshBlobs::default();
-        fresh.insert(1, Bytes::from_static(b"abc"));
-        fresh.insert(1, Bytes::from_static(b"abcd"));
-        assert_eq!(fresh.bytes, charged_bytes(1, 4));
-        fresh.remove(1);
-        fresh.remove(1);
-        assert_eq!(fresh.bytes, 0);
+        let mut cache = EnvelopeCache::default();
+        cache.insert(1, Bytes::from_static(b"abc"));
+        cache.insert(1, Bytes::from_static(b"abcd"));
+        assert_eq!(cache.bytes, charged_bytes(1, 4));
+        cache.remove(1);
+        cache.remove(1);
+        assert_eq!(cache.bytes, 0);
     }
 }
