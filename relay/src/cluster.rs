@@ -107,7 +107,8 @@ impl Cluster {
 
     pub(crate) async fn into_backend(
         self,
-        (config, options): (&Config, &Options),
+        config: &Config,
+        options: &Options,
         key: NoisePublic,
         clock: Arc<dyn Clock>,
     ) -> Result<Backend, DatabaseError> {

@@ -19,7 +19,7 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use self::startup::Listeners;
+use self::startup::{Listeners, Setup};
 use crate::announcer::{self, AnnounceError, Announcer};
 use crate::backend::{Inboxes, local};
 use crate::clock::Clock;
@@ -137,13 +137,12 @@ impl Relay {
             let listeners = Listeners::open(&config, &options)?;
             let backend = local::open(&config, &options, Arc::clone(&clock)).await?;
             let store_path = Some(config.store_path.clone());
-            Ok(Self::serve(
-                (config, options),
-                key,
-                clock,
-                (backend, store_path),
+            let setup = Setup {
+                config,
+                options,
                 listeners,
-            ))
+            };
+            Ok(Self::serve(setup, key, clock, backend, store_path))
         };
         starting
             .await
@@ -166,16 +165,14 @@ impl Relay {
     ) -> Result<Self, ClusterError> {
         let starting = async {
             let listeners = Listeners::open(&config, &options)?;
-            let joining =
-                cluster.into_backend((&config, &options), key.public(), Arc::clone(&clock));
+            let joining = cluster.into_backend(&config, &options, key.public(), Arc::clone(&clock));
             let backend = joining.await?;
-            Ok(Self::serve(
-                (config, options),
-                key,
-                clock,
-                (backend, None),
+            let setup = Setup {
+                config,
+                options,
                 listeners,
-            ))
+            };
+            Ok(Self::serve(setup, key, clock, backend, None))
         };
         starting
             .await

@@ -162,7 +162,7 @@ impl Database {
         mode: Mode,
         job: impl FnOnce(&Transaction<'_>) -> Result<T, E>,
     ) -> Result<T, E> {
-        let finished = transaction::run((client, &self.runtime), mode, job);
+        let finished = transaction::run(client, &self.runtime, mode, job);
         self.notifier.publish(&finished.topics);
         if let Some(error) = finished.failure {
             self.note(error);

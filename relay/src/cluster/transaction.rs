@@ -54,7 +54,8 @@ impl Drop for Unfinished {
 
 /// Runs `job`, and commits if it succeeds. This blocks, so async code must not call it.
 pub(super) fn run<T, E: From<SqlError>>(
-    (client, runtime): (Client, &Handle),
+    client: Client,
+    runtime: &Handle,
     mode: Mode,
     job: impl FnOnce(&Transaction<'_>) -> Result<T, E>,
 ) -> Finished<Result<T, E>> {

@@ -91,7 +91,8 @@ impl ClusterTransfers {
     /// Looks the transfer up now and after every change, until `probe` has a result.
     async fn wait_for<T>(
         &self,
-        (id, index): (TransferId, u32),
+        id: TransferId,
+        index: u32,
         probe: impl Fn(Result<Found, Rejection>) -> Option<T>,
     ) -> T {
         let changes = self
@@ -183,12 +184,12 @@ impl Transfers for ClusterTransfers {
 
     async fn created(&self, id: TransferId) {
         let is_known = |found| !matches!(found, Err(Rejection::TransferUnknown));
-        self.wait_for((id, LATEST), |found| is_known(found).then_some(()))
+        self.wait_for(id, LATEST, |found| is_known(found).then_some(()))
             .await;
     }
 
     async fn read(&self, id: TransferId, index: u32) -> Result<(PayloadKey, Buffer), Rejection> {
-        let waiting = self.wait_for((id, index), |found| match found {
+        let waiting = self.wait_for(id, index, |found| match found {
             Ok(Found { record, upload }) => match record.layout.chunk_bytes(index) {
                 Some(length) => (index < record.chunks).then_some(Ok((upload, length))),
                 None => Some(Err(Rejection::Malformed)),
@@ -293,7 +294,7 @@ impl Upload for ClusterUpload {
     async fn revoked(&self) -> Rejection {
         let waiting = self
             .transfers
-            .wait_for((self.id, LATEST), |found| match found {
+            .wait_for(self.id, LATEST, |found| match found {
                 Ok(found) => (found.upload != self.number).then_some(Rejection::Unavailable),
                 Err(rejection) => Some(rejection),
             });

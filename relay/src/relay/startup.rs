@@ -54,15 +54,27 @@ impl Listeners {
     }
 }
 
+/// The validated settings of a relay, and the sockets that were bound for them.
+pub(super) struct Setup {
+    pub(super) config: Config,
+    pub(super) options: Options,
+    pub(super) listeners: Listeners,
+}
+
 impl Relay {
     /// Starts the endpoints and maintenance tasks. `store_path` is the back end's file, if any.
     pub(super) fn serve(
-        (config, options): (Config, Options),
+        setup: Setup,
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
-        (backend, store_path): (Backend, Option<PathBuf>),
-        listeners: Listeners,
+        backend: Backend,
+        store_path: Option<PathBuf>,
     ) -> Self {
+        let Setup {
+            config,
+            options,
+            listeners,
+        } = setup;
         let links = Arc::clone(&backend.links);
         let mut relay = Self {
             public_key: key.public(),

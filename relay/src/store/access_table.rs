@@ -389,7 +389,7 @@ impl<'a> Group<'a> {
                   ORDER BY expires_day DESC LIMIT 1000000 OFFSET ?2)",
             params![self.token, guests_max],
         )?;
-        delete_empty_groups(self.sql, (self.token, self.token))?;
+        delete_empty_groups(self.sql, self.token, self.token)?;
         let query = "SELECT count(*) > ?2 FROM access_groups WHERE token = ?1";
         match self
             .sql
@@ -494,13 +494,13 @@ pub(crate) fn expire(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>
     let today = day(now_ms);
     let statement = "DELETE FROM registrations WHERE expires_day < ?1";
     sql.run(statement, params![today])?;
-    delete_empty_groups(sql, (i64::MIN, i64::MAX))?;
+    delete_empty_groups(sql, i64::MIN, i64::MAX)?;
     let statement = "DELETE FROM devices WHERE seen_day < ?1 RETURNING key";
     Ok(read_keys(sql, statement, params![today - DEVICE_DAYS])?)
 }
 
 /// Deletes the groups without keys, for the access tokens with row ids from `first` to `last`.
-fn delete_empty_groups(sql: &dyn Sql, (first, last): (i64, i64)) -> Result<()> {
+fn delete_empty_groups(sql: &dyn Sql, first: i64, last: i64) -> Result<()> {
     let statement = "DELETE FROM access_groups WHERE token BETWEEN ?1 AND ?2 AND NOT EXISTS
         (SELECT 1 FROM registrations
          WHERE token = access_groups.token AND holder = access_groups.holder)";

@@ -75,7 +75,8 @@ pub struct Capacity {
 pub(crate) fn check_room(
     limits: &StoreLimits,
     usage: InboxUsage,
-    (charged, filled): (u64, u64),
+    charged: u64,
+    filled: u64,
     charge: u64,
 ) -> Result<(), PutRefusal> {
     if usage.blobs >= limits.inbox_blobs_max
@@ -229,11 +230,9 @@ impl Inboxes {
     /// Reserves quota for one blob. The caller must then call [`Self::insert`] or
     /// [`Self::release`].
     pub(super) fn reserve(&mut self, recipient: NoisePublic, bytes: u32) -> Result<(), PutRefusal> {
-        let (totals, charge) = (
-            (self.charged(), self.filled),
-            charged_bytes(1, bytes.into()),
-        );
-        check_room(&self.limits, self.usage(recipient), totals, charge)?;
+        let usage = self.usage(recipient);
+        let charge = charged_bytes(1, bytes.into());
+        check_room(&self.limits, usage, self.charged(), self.filled, charge)?;
         self.reserve_unchecked(recipient, bytes);
         Ok(())
     }

@@ -142,11 +142,11 @@ impl Accounts {
         let (sums, charge) = (self.totals.inboxes, push.charge());
         let stored = || charged_bytes(sums.blobs, sums.bytes);
         registry.check_quota(push.recipient, charge, stored, usage)?;
-        let totals = (self.totals.charged(), sums.inboxes);
         Ok(check_room(
             &self.rules.limits,
             usage(push.recipient),
-            totals,
+            self.totals.charged(),
+            sums.inboxes,
             charge,
         )?)
     }

@@ -100,8 +100,11 @@ impl Session<'_> {
                 recipients,
                 sender,
             }) => {
-                let transfer = (secret.id(), sealed_bytes);
-                match self.begin_upload(transfer, recipients, sender).await {
+                let id = secret.id();
+                match self
+                    .begin_upload(id, sealed_bytes, recipients, sender)
+                    .await
+                {
                     Ok(upload) => return until_stopping(endpoint, self.upload(upload)).await,
                     Err(rejection) => Err(rejection),
                 }

@@ -42,7 +42,8 @@ impl Session<'_> {
     /// Checks an `Upload` request, and creates or resumes its transfer.
     pub(super) async fn begin_upload(
         &self,
-        (id, sealed_bytes): (TransferId, u64),
+        id: TransferId,
+        sealed_bytes: u64,
         recipients: Vec<TokenHash>,
         sender: Option<(NoisePublic, InboxProof)>,
     ) -> Result<Box<dyn Upload>, Rejection> {
@@ -88,10 +89,10 @@ impl Session<'_> {
         let ((written, to_commit), (stored, acknowledged)) =
             (watch::channel(chunks), watch::channel(chunks));
         let receiving = async {
-            let counts = (written, acknowledged);
+            let reading = receive(&mut self.incoming, files, &*upload, written, acknowledged);
             tokio::select! {
                 biased;
-                received = receive(&mut self.incoming, files, &*upload, counts) => Ok(received),
+                received = reading => Ok(received),
                 rejection = upload.revoked() => Ok(Err(rejection.into())),
             }
         };
@@ -126,7 +127,8 @@ async fn receive(
     incoming: &mut Incoming<'_>,
     files: &Files,
     upload: &dyn Upload,
-    (written, mut stored): (watch::Sender<u32>, watch::Receiver<u32>),
+    written: watch::Sender<u32>,
+    mut stored: watch::Receiver<u32>,
 ) -> Result<Option<Decoded>, Stop> {
     let mut next = upload.first();
     while let Some(length) = upload.layout().chunk_bytes(next) {
