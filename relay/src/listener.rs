@@ -1,6 +1,4 @@
-//! Ports: opening them, and telling why one can't be opened.
-//!
-//! Owns: sockets that accept. Never does: keep or format the address of a peer.
+//! Binds TCP listeners and accepts connections. Peer addresses are never stored or logged here.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -11,8 +9,8 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::start_error::{Port, StartError};
 
-/// Connections that may wait to be accepted. The system cuts it to what it allows (4,096 on
-/// Linux); what finds no room tries again only after a second.
+/// The listen backlog, which the OS clamps to its own limit (4,096 on Linux). It is large because a
+/// client that finds the backlog full retries only after a second.
 const BACKLOG: i32 = 16_384;
 
 /// The pause after a failed accept, such as when no file descriptor is left.
@@ -21,13 +19,13 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 /// The shortest time between two warnings that accepting fails.
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Opens a port. The unspecified IPv6 address takes IPv4 connections too, and stands for the
-/// unspecified IPv4 address on a machine without IPv6.
+/// Binds a listener. The IPv6 wildcard `[::]` also accepts IPv4 connections, and falls back to
+/// `0.0.0.0` on a machine without IPv6.
 pub(crate) fn listen(port: Port, address: SocketAddr) -> Result<TcpListener, StartError> {
     bind(address).map_err(|error| start_error(port, address.port(), error.kind()))
 }
 
-/// As [`listen`], for a port that [`Port`] has no name for.
+/// Like [`listen`], but returns the plain I/O error, for ports that have no [`Port`] variant.
 pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
     if !cfg!(target_os = "linux") {
         let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
@@ -35,7 +33,7 @@ pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
         check_overlap(address, &local, |other| bound(other).map(drop))?;
     }
     match open(address) {
-        Err(error) if is_everywhere(address) && is_without_ipv6(&error) => {
+        Err(error) if is_ipv6_wildcard(address) && is_without_ipv6(&error) => {
             open(SocketAddr::from((Ipv4Addr::UNSPECIFIED, address.port())))
         }
         opened => opened,
@@ -55,7 +53,7 @@ fn check_overlap(
     if address.port() == 0 {
         return Ok(());
     }
-    // The IPv6 wildcard takes both families.
+    // The IPv6 wildcard covers both IPv4 and IPv6 addresses.
     let covers =
         |wide: IpAddr, ip: IpAddr| wide.is_unspecified() && (wide.is_ipv6() || ip.is_ipv4());
     let wildcards = [Ipv4Addr::UNSPECIFIED.into(), Ipv6Addr::UNSPECIFIED.into()];
@@ -82,11 +80,11 @@ fn bound(address: SocketAddr) -> io::Result<Socket> {
         Type::STREAM,
         Some(Protocol::TCP),
     )?;
-    if is_everywhere(address) {
+    if is_ipv6_wildcard(address) {
         socket.set_only_v6(false)?;
     }
-    // On Unix this only skips the wait after a restart; on Windows it would let another
-    // program take the port over.
+    // On Unix, `SO_REUSEADDR` only lets a restarted relay bind despite sockets in `TIME_WAIT`. On
+    // Windows, it would let another program take over the port.
     #[cfg(unix)]
     socket.set_reuse_address(true)?;
     socket.set_nonblocking(true)?;
@@ -94,7 +92,7 @@ fn bound(address: SocketAddr) -> io::Result<Socket> {
     Ok(socket)
 }
 
-fn is_everywhere(address: SocketAddr) -> bool {
+fn is_ipv6_wildcard(address: SocketAddr) -> bool {
     address.is_ipv6() && address.ip().is_unspecified()
 }
 
@@ -105,7 +103,7 @@ fn is_without_ipv6(error: &io::Error) -> bool {
     ) || error.raw_os_error() == Some(ADDRESS_FAMILY_NOT_SUPPORTED)
 }
 
-/// Has no [`io::ErrorKind`] of its own.
+/// The OS error code `EAFNOSUPPORT`, which has no [`io::ErrorKind`].
 #[cfg(target_os = "linux")]
 const ADDRESS_FAMILY_NOT_SUPPORTED: i32 = 97;
 #[cfg(windows)]
@@ -122,8 +120,7 @@ fn start_error(port: Port, number: u16, kind: io::ErrorKind) -> StartError {
     }
 }
 
-/// The port a listener got.
-pub(crate) fn number_of(port: Port, listener: &TcpListener) -> Result<u16, StartError> {
+pub(crate) fn local_port(port: Port, listener: &TcpListener) -> Result<u16, StartError> {
     let address = listener.local_addr();
     address
         .map(|address| address.port())
@@ -133,7 +130,6 @@ pub(crate) fn number_of(port: Port, listener: &TcpListener) -> Result<u16, Start
         })
 }
 
-/// Accepts the connections of one port.
 pub(crate) struct Acceptor {
     listener: TcpListener,
     warned_at: Option<Instant>,
@@ -147,21 +143,20 @@ impl Acceptor {
         }
     }
 
-    /// The next connection, however many attempts fail before: a relay that is out of file
-    /// descriptors serves again as soon as one is free.
+    /// Accepts the next connection and discards the peer's address. Errors are retried forever, so
+    /// a relay that runs out of file descriptors recovers as soon as one is free.
     pub(crate) async fn accept(&mut self) -> TcpStream {
-        // The address of the peer ends here.
         self.accept_with_address().await.0
     }
 
-    /// The same, with the address of the peer: the web endpoint keeps rates on it, in memory.
+    /// Like [`Self::accept`], but also returns the peer's address, for per-address rate limits.
     pub(crate) async fn accept_with_address(&mut self) -> (TcpStream, IpAddr) {
         loop {
             match self.listener.accept().await {
                 Ok((stream, peer)) => return (stream, peer.ip()),
-                Err(error) if is_of_one_connection(error.kind()) => {}
+                Err(error) if is_connection_error(error.kind()) => {}
                 Err(error) => {
-                    if self.is_worth_a_warning(Instant::now()) {
+                    if self.should_warn(Instant::now()) {
                         let kind = error.kind();
                         tracing::warn!(%kind, "accepting connections failed; retrying");
                     }
@@ -171,8 +166,8 @@ impl Acceptor {
         }
     }
 
-    /// A relay at the edge of its file descriptors accepts one and fails at the next, for hours.
-    fn is_worth_a_warning(&mut self, now: Instant) -> bool {
+    /// Throttles the warning, because near the file descriptor limit accepts may fail for hours.
+    fn should_warn(&mut self, now: Instant) -> bool {
         let is_recent = |at: Instant| now.saturating_duration_since(at) < WARNING_INTERVAL;
         if self.warned_at.is_some_and(is_recent) {
             return false;
@@ -182,7 +177,7 @@ impl Acceptor {
     }
 }
 
-fn is_of_one_connection(kind: io::ErrorKind) -> bool {
+fn is_connection_error(kind: io::ErrorKind) -> bool {
     use io::ErrorKind::{ConnectionAborted, ConnectionRefused, ConnectionReset, Interrupted};
     matches!(
         kind,
@@ -196,9 +191,9 @@ mod tests {
     use crate::config::everywhere;
 
     #[tokio::test]
-    async fn one_port_takes_both_families() {
+    async fn wildcard_listener_accepts_ipv4_and_ipv6() {
         let listener = listen(Port::Push, everywhere(0)).unwrap();
-        let number = number_of(Port::Push, &listener).unwrap();
+        let number = local_port(Port::Push, &listener).unwrap();
         for host in ["127.0.0.1", "::1"] {
             let connected = TcpStream::connect((host, number)).await;
             let is_missing = host == "::1" && std::fs::read("/proc/net/if_inet6").is_err();
@@ -207,9 +202,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_port_in_use_is_named() {
+    async fn port_in_use_error_names_the_port() {
         let first = listen(Port::Receive, everywhere(0)).unwrap();
-        let number = number_of(Port::Receive, &first).unwrap();
+        let number = local_port(Port::Receive, &first).unwrap();
         for address in [
             everywhere(number),
             SocketAddr::from(([127, 0, 0, 1], number)),
@@ -252,16 +247,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_port_that_fails_now_and_again_warns_once_a_minute() {
+    async fn repeated_accept_failures_warn_once_a_minute() {
         let mut acceptor = Acceptor::new(listen(Port::Push, everywhere(0)).unwrap());
         let start = Instant::now();
-        let warnings = (0..180)
-            .filter(|second| acceptor.is_worth_a_warning(start + Duration::from_secs(*second)));
+        let warnings =
+            (0..180).filter(|second| acceptor.should_warn(start + Duration::from_secs(*second)));
         assert_eq!(warnings.collect::<Vec<_>>(), [0, 60, 120]);
     }
 
     #[tokio::test]
-    async fn an_address_of_another_machine_is_told() {
+    async fn non_local_address_is_reported_as_unavailable() {
         let error = listen(Port::Push, "192.0.2.1:0".parse().unwrap()).unwrap_err();
         assert_eq!(error, StartError::AddressUnavailable { port: Port::Push });
     }

@@ -27,7 +27,7 @@ use crate::backend::{Inboxes, OpenInbox, Registrations as _};
 use crate::config::Config;
 use crate::database_error::DatabaseError;
 use crate::limits::{
-    BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, is_nearly, nearly,
+    BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, full_threshold, is_nearly_full,
 };
 use crate::mutex::lock;
 use crate::store::{
@@ -35,7 +35,7 @@ use crate::store::{
     StoreError, Sums,
 };
 
-/// The inboxes that one search for expired blobs returns, and those that share a transaction.
+/// The limits on inboxes per query for expired blobs, and per transaction that deletes them.
 const EXPIRED_FOUND_MAX: i64 = 4_096;
 const EXPIRED_AT_ONCE: usize = 32;
 
@@ -49,7 +49,7 @@ pub(super) struct ClusterInboxes {
 }
 
 impl ClusterInboxes {
-    /// Starts the writer. Closing or dropping the result drops `closing`.
+    /// Starts the writer. `closing` disconnects the database when the result is closed or dropped.
     pub(super) fn start(
         database: &Arc<Database>,
         config: &Config,
@@ -72,8 +72,8 @@ impl ClusterInboxes {
         let query = "SELECT blobs, bytes FROM recipients WHERE key = $1";
         let mut usage = InboxUsage::default();
         for row in self.database.query(&primary, query, &[&key]).await? {
-            usage.blobs = whole(&row, 0)?;
-            usage.bytes = charged_bytes(usage.blobs, whole(&row, 1)?);
+            usage.blobs = get_u64(&row, 0)?;
+            usage.bytes = charged_bytes(usage.blobs, get_u64(&row, 1)?);
         }
         Ok(usage)
     }
@@ -93,7 +93,7 @@ impl ClusterInboxes {
         Ok(!rows.is_empty())
     }
 
-    /// Reads every row of `recipients`.
+    /// Refreshes the cached statistics, which takes a full scan of `recipients`.
     async fn read_stats(&self) -> Result<(), DatabaseError> {
         let (database, primary) = (&self.database, self.database.primary()?);
         let totals = Totals::of_rows(&database.query(&primary, totals::READ, &[]).await?)?;
@@ -103,7 +103,7 @@ impl ClusterInboxes {
             (SELECT count(*), coalesce(sum(charge), 0)::bigint FROM transfers WHERE charge > 0) AS files";
         let (blobs, bytes) = (
             self.limits.inbox_blobs_max,
-            nearly(self.limits.inbox_bytes_max),
+            full_threshold(self.limits.inbox_bytes_max),
         );
         let [blobs, overhead, bytes] = [blobs, BLOB_OVERHEAD_BYTES, bytes].map(signed);
         for row in database
@@ -112,9 +112,9 @@ impl ClusterInboxes {
         {
             let first_expiry: Option<i64> = row.try_get(1)?;
             let mut stats = lock(&database.stats);
-            (stats.totals, stats.full_inboxes) = (totals, whole(&row, 0)?);
+            (stats.totals, stats.full_inboxes) = (totals, get_u64(&row, 0)?);
             stats.first_expiry_ms = first_expiry.map(|seconds| seconds.cast_unsigned() * 1_000);
-            stats.transfers = (whole(&row, 2)? as usize, whole(&row, 3)?);
+            stats.transfers = (get_u64(&row, 2)? as usize, get_u64(&row, 3)?);
         }
         Ok(())
     }
@@ -131,7 +131,7 @@ impl Inboxes for ClusterInboxes {
             recipient: push.recipient,
             envelope: push.envelope,
             token: push.token.map(|token| token.hash()),
-            expires_at: Seconds::end_of_life(now_ms, self.life_ms),
+            expires_at: Seconds::expiry(now_ms, self.life_ms),
             now_ms,
         };
         self.queue.put(push, answer);
@@ -145,7 +145,7 @@ impl Inboxes for ClusterInboxes {
 
     fn open(&self, device: NoisePublic, notifier: Arc<Notify>) -> Box<dyn OpenInbox> {
         Box::new(ClusterInbox {
-            // Before the primary is looked up, so that its loss is never missed.
+            // Subscribe before getting the primary, so that a failover in between isn't missed.
             changes: self
                 .database
                 .notifier
@@ -173,7 +173,7 @@ impl Inboxes for ClusterInboxes {
         let stats = *lock(&self.database.stats);
         Capacity {
             is_full: stats.totals.inboxes.inboxes >= self.limits.inboxes_max
-                || is_nearly(stats.totals.charged(), self.limits.total_bytes_max),
+                || is_nearly_full(stats.totals.charged(), self.limits.total_bytes_max),
             full_inboxes: stats.full_inboxes,
         }
     }
@@ -195,7 +195,7 @@ impl Inboxes for ClusterInboxes {
         let finishing = async {
             self.queue.close().await;
             if let Ok(primary) = self.database.primary() {
-                // If this fails, the other relays find the changes with their sweep.
+                // If this fails, the other relays find the changes when they next poll.
                 let _ = self.database.notifier.flush(&primary.control).await;
             }
         };
@@ -215,7 +215,7 @@ struct ClusterInbox {
 
 impl ClusterInbox {
     async fn read_chunk(&self, after: BlobId, now: Seconds) -> Result<Chunk, DatabaseError> {
-        // An envelope that is stored outside its row is only fetched if it is returned.
+        // PostgreSQL loads an out-of-line (TOAST) envelope only if the query returns it.
         let query = "SELECT id, envelope FROM (
                 SELECT id, envelope,
                     sum(length(envelope)) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING) AS through
@@ -236,7 +236,7 @@ impl ClusterInbox {
         let mut blobs = Vec::new();
         for row in reading? {
             blobs.push(Blob {
-                id: BlobId::from_u64(whole(&row, 0)?),
+                id: BlobId::from_u64(get_u64(&row, 0)?),
                 envelope: Bytes::copy_from_slice(row.try_get(1)?),
             });
         }
@@ -266,12 +266,12 @@ impl OpenInbox for ClusterInbox {
     }
 }
 
-/// A number as a `bigint`. No id or limit that is too large for one means anything else.
+/// Converts to a `bigint`. Saturating is safe, because no real id or usage reaches `i64::MAX`.
 fn signed(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
-fn whole(row: &Row, index: usize) -> Result<u64, DatabaseError> {
+fn get_u64(row: &Row, index: usize) -> Result<u64, DatabaseError> {
     u64::try_from(row.try_get::<_, i64>(index)?).map_err(|_| DatabaseError::Damaged)
 }
 

@@ -1,15 +1,13 @@
 //! The web endpoint: one port for phones and browsers, HTTP or HTTPS.
 //!
-//! Owns the connections and their timeouts, the checks that every request passes first (host,
-//! origin, rate), and routing: `/v1/transfers/…` goes to [`files`], `/v1/sessions/…` to the native
-//! endpoint, the rest of `/v1/…` to the link endpoint, `/p` to the page for phones, and exactly `/`
-//! and `/v1` to the wormhole endpoint.
-//! Addresses, paths and headers are never logged or stored.
+//! This module enforces connection timeouts, checks each request's host, origin and rate, and
+//! routes it: `/v1/transfers/…` goes to [`files`], `/v1/sessions/…` to the native endpoint, the
+//! rest of `/v1/…` to the link endpoint, `/p` to the page for phones, and exactly `/` and `/v1` to
+//! the wormhole endpoint. Addresses, paths and headers are never logged or stored.
 //!
 //! Invariants:
-//! - a connection that says nothing, says it slowly or doesn't read ends in time, and holds
-//!   nobody else up;
-//! - addresses are in [`addresses`] and in memory only.
+//! - a client that sends nothing, sends slowly or doesn't read times out, and blocks no other;
+//! - client addresses are kept only in memory, in [`addresses`].
 
 mod addresses;
 mod body;
@@ -63,7 +61,7 @@ use crate::clock::Clock;
 use crate::config::{Claims, WebConfig};
 use crate::in_process::Mailboxes;
 use crate::limits::WebLimits;
-use crate::listener::{Acceptor, listen, number_of};
+use crate::listener::{Acceptor, listen, local_port};
 use crate::metrics::WebMetrics;
 use crate::start_error::{Port, StartError};
 
@@ -130,7 +128,7 @@ impl WebPort {
         config.check()?;
         let tls = config.tls.clone().map(Tls::open).transpose()?;
         let listener = listen(Port::Web, config.listen)?;
-        let number = number_of(Port::Web, &listener)?;
+        let number = local_port(Port::Web, &listener)?;
         Ok(Self {
             listener,
             number,
@@ -283,13 +281,13 @@ impl WebEndpoint {
 
     /// What is due now and then.
     async fn tend(self: Arc<Self>) {
-        let mut since_look = std::time::Duration::ZERO;
+        let mut since_reload = std::time::Duration::ZERO;
         loop {
             tokio::time::sleep(SWEEP_INTERVAL).await;
             self.addresses.sweep(self.now_ms());
-            since_look = since_look.saturating_add(SWEEP_INTERVAL);
-            if self.tls.is_some() && since_look >= tls::LOOK_INTERVAL {
-                since_look = std::time::Duration::ZERO;
+            since_reload = since_reload.saturating_add(SWEEP_INTERVAL);
+            if self.tls.is_some() && since_reload >= tls::RELOAD_INTERVAL {
+                since_reload = std::time::Duration::ZERO;
                 let endpoint = Arc::clone(&self);
                 let renewing = move || endpoint.tls.as_ref().map(Tls::renew);
                 let _ = tokio::task::spawn_blocking(renewing).await;

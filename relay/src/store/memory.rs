@@ -1,4 +1,4 @@
-//! A store without a disk, for tests: the same index, the Envelopes in a map.
+//! An in-memory store for tests. It uses the SQLite store's index, and keeps envelopes in a map.
 
 mod mailboxes;
 
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
-use super::inboxes::{Capacity, InboxWatch, Inboxes, Removed, SharedInboxes, Sums, Waiting};
+use super::inboxes::{Capacity, InboxWatch, Inboxes, IndexEntry, Removed, SharedInboxes, Sums};
 use super::mailboxes::SharedMailboxes;
 use super::{
     Blob, BlobId, Chunk, InboxStore, InboxUsage, PutRefusal, PutRoom, PutTicket, Seconds,
@@ -25,7 +25,7 @@ struct Envelopes {
     is_closed: bool,
 }
 
-/// A store that forgets everything with its value, under the same bounds.
+/// An in-memory store with the same quotas as the SQLite store. Dropping it discards its contents.
 pub struct MemoryStore {
     settings: StoreSettings,
     shared: SharedInboxes,
@@ -35,7 +35,7 @@ pub struct MemoryStore {
 }
 
 impl MemoryStore {
-    /// An empty store.
+    /// Creates an empty store.
     pub fn new(settings: StoreSettings) -> Self {
         let shared = SharedInboxes::new(Inboxes::new(settings.limits));
         Self {
@@ -81,10 +81,10 @@ impl InboxStore for MemoryStore {
         envelopes.next_id += 1;
         let id = envelopes.next_id;
         envelopes.stored.insert(id, envelope.clone());
-        let expires_at = Seconds::end_of_life(now_ms, self.settings.life_ms);
+        let expires_at = Seconds::expiry(now_ms, self.settings.life_ms);
         inboxes.insert(
             recipient,
-            Waiting {
+            IndexEntry {
                 id,
                 bytes,
                 expires_at,

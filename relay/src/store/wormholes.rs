@@ -1,13 +1,12 @@
-//! Who has which wormhole mailbox open, and what they haven't been sent yet.
+//! Tracks which connections have a wormhole mailbox open, and queues new messages for them.
 //!
-//! Owns: the seats of connections and their queues. A seat is taken when the commit of its
-//! `open` is done, and everything that commits after that is queued for it: nothing slips
-//! between the replay and the first live message, and nothing comes twice.
+//! A connection is subscribed when its `open` commits, and every later commit is queued for it. So
+//! no message is lost or repeated between the replay and the first live message.
 //!
 //! Invariants:
-//! - a queue is bounded, and so are all together; a connection whose queue is full is cut, and
-//!   gets everything again when it opens the mailbox next time;
-//! - whoever is answered finds what the commands before have caused in its queue.
+//! - each queue and their total are bounded. A connection whose queue is full is closed, and gets a
+//!   full replay when it opens the mailbox again;
+//! - when a command is answered, the messages caused by earlier commands are already queued.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -153,12 +152,12 @@ impl SharedWormholes {
     }
 
     /// A connection that has nothing open.
-    pub(super) fn visitor(&self) -> Visitor {
+    pub(super) fn subscriber(&self) -> Subscriber {
         let seat = Seat {
             total: Arc::clone(&self.total),
             ..Seat::default()
         };
-        Visitor {
+        Subscriber {
             wormholes: self.clone(),
             seat: Arc::new(seat),
         }
@@ -243,12 +242,12 @@ impl Shared {
 }
 
 /// A connection's end of its seat.
-pub(crate) struct Visitor {
+pub(crate) struct Subscriber {
     wormholes: SharedWormholes,
     seat: Arc<Seat>,
 }
 
-impl Visitor {
+impl Subscriber {
     pub(super) fn seat(&self) -> Arc<Seat> {
         Arc::clone(&self.seat)
     }
@@ -270,7 +269,7 @@ impl Visitor {
     }
 }
 
-impl Drop for Visitor {
+impl Drop for Subscriber {
     fn drop(&mut self) {
         let mut shared = self.wormholes.lock();
         shared.stand_up(&self.seat);
@@ -280,4 +279,4 @@ impl Drop for Visitor {
     }
 }
 
-redacted_debug!(Visitor(..));
+redacted_debug!(Subscriber(..));

@@ -1,9 +1,9 @@
-//! What every relay must do (`docs/wire/transport.md`, `docs/wire/sessions.md`), tested over real
-//! sockets, with one verdict per rule.
+//! The conformance suite for any relay (`docs/wire/transport.md`, `docs/wire/sessions.md`). It uses
+//! real sockets, with one test per rule.
 //!
-//! It starts a relay of its own. With `SEALPOST_RELAY=trueseal://…` it asks that one instead,
-//! which must have default settings; checks that need a relay of their own are then ignored,
-//! counted, and say in brackets what they would have needed.
+//! By default it starts its own relay. With `SEALPOST_RELAY=trueseal://…` it tests that relay
+//! instead, which must have default settings. Checks that need other settings are then reported as
+//! ignored, with the requirement in brackets.
 
 #![expect(
     clippy::unwrap_used,
@@ -28,20 +28,19 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_testkit::TestRelay;
 use tokio::runtime::Runtime;
 
-/// The relay to ask instead of one of the suite's own.
+/// The environment variable with the address of an external relay to test.
 const RELAY_VARIABLE: &str = "SEALPOST_RELAY";
 
-/// The suite as it is put together.
 struct Suite {
     runtime: &'static Runtime,
     relay: RelayAddress,
-    /// Whether the relay is somebody's, whose settings aren't ours to choose.
+    /// Whether the relay is external, so that the suite can't change its settings.
     is_foreign: bool,
     trials: Vec<Trial>,
 }
 
 impl Suite {
-    /// Adds a check that any relay can be asked, and repeats it over WebSocket.
+    /// Adds a check that works on any relay, and repeats it over WebSocket.
     fn any<F>(&mut self, name: &str, check: impl FnOnce(RelayAddress) -> F + Copy + Send + 'static)
     where
         F: Future<Output = ()> + Send + 'static,
@@ -67,7 +66,7 @@ impl Suite {
         }
     }
 
-    /// Adds a check that needs a relay of its own, and says for what.
+    /// Adds a check that starts its own relay. `needs` describes the setup that it requires.
     fn own<F>(&mut self, needs: &str, name: &str, check: impl FnOnce() -> F + Send + 'static)
     where
         F: Future<Output = ()> + Send + 'static,
@@ -134,23 +133,23 @@ fn add_sessions(suite: &mut Suite) {
     any!(
         suite,
         greeting,
-        other_versions_and_other_protocols_are_told_what_is_spoken,
+        unknown_prefix_is_answered_with_the_supported_versions,
         every_byte_of_the_prefix_counts,
-        the_answer_to_another_version_outlives_what_is_sent_behind,
+        version_refusal_tolerates_further_input,
         half_a_prefix_and_a_half_close_are_answered,
         both_handshakes_follow_the_wire_format,
         the_prefix_is_bound_into_the_handshake,
-        a_prefix_in_pieces_is_read_like_one_in_a_piece,
-        a_wrong_handshake_is_closed_without_a_word,
+        fragmented_prefix_is_reassembled,
+        invalid_handshake_is_closed_without_a_reply,
         the_third_message_must_prove_the_devices_key,
         a_client_with_another_relays_key_gets_no_session,
-        noise_of_the_other_kind_disturbs_nobody,
+        random_input_does_not_affect_other_sessions,
     );
     own!(
         suite,
         "short deadlines",
         deadlines,
-        a_handshake_that_does_not_come_is_not_waited_for,
+        incomplete_handshake_times_out,
         a_slow_handshake_has_one_deadline_over_all_its_parts,
         a_push_session_ends_in_time_however_busy_it_is,
         silence_closes_a_receive_session_and_a_heartbeat_keeps_it,
@@ -164,7 +163,7 @@ fn add_sessions(suite: &mut Suite) {
         the_sixteenth_malformed_frame_closes_a_push_session,
         the_sixteenth_malformed_frame_closes_a_receive_session,
         a_flood_of_malformed_frames_gets_sixteen_answers,
-        a_push_of_nothing_but_a_key_and_any_bytes_behind_one_are_stored,
+        empty_and_arbitrary_envelopes_are_stored,
         a_heartbeat_is_echoed_as_it_is,
         records_that_are_no_noise_messages_close_the_session,
         a_repeated_record_closes_the_session,
@@ -236,7 +235,7 @@ fn add_storing(suite: &mut Suite) {
         a_pipelined_burst_does_not_go_over_the_quota,
         the_whole_relay_has_one_cap,
         a_disk_below_its_floor_refuses,
-        the_rate_is_counted_per_recipient_and_after_size_and_form,
+        rate_limit_is_per_recipient_and_checked_between_size_and_quota,
         connection_over_the_cap_evicts_the_oldest_and_the_others_go_on,
         connection_is_refused_while_members_hold_every_slot,
     );

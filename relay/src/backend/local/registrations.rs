@@ -21,14 +21,14 @@ use crate::store::{AccessError, Registry, SqliteStore, StoreOpenError};
 pub(super) struct LocalRegistrations {
     store: Arc<SqliteStore>,
     admission: Arc<Admission>,
-    /// Overrides the stored mode.
+    /// The configured access mode, if any, which overrides the mode stored in the database.
     is_private: Option<bool>,
-    /// Held during a request, so that pushes wait behind one of them at most.
-    turn: Mutex<()>,
+    /// Serializes writes to the access tables, so that a push never queues behind more than one.
+    write_lock: Mutex<()>,
 }
 
 impl LocalRegistrations {
-    /// Reads the tables. Without a `mode`, the one in the store applies.
+    /// Loads the access tables. If `mode` is `None`, the mode stored in the database applies.
     pub(super) async fn load(
         store: Arc<SqliteStore>,
         admission: Arc<Admission>,
@@ -38,18 +38,18 @@ impl LocalRegistrations {
             store,
             admission,
             is_private: mode.map(|mode| mode == AccessMode::Private),
-            turn: Mutex::default(),
+            write_lock: Mutex::default(),
         };
         let read = this.run(|connection| Ok(access_table::read_delivery_tokens(connection)?));
         let mut inboxes = read.await.map_err(|error| match error {
             AccessError::Store(error) => error,
             _ => StoreOpenError::Damaged,
         })?;
-        // Unregistered keys stop at half of the shares, whoever holds those, so they go first.
+        // Restore unregistered keys first: they get no share once half of all shares are taken.
         let registry = this.admission.registry();
         inboxes.sort_by_key(|(inbox, _)| registry.is_member(inbox));
         for (inbox, tokens) in inboxes {
-            // The mode or the limits may have changed. The device finds out when it connects.
+            // This can fail if the mode or limits changed. The device finds out when it connects.
             let _ = this.admission.set_delivery_tokens(inbox, &tokens);
         }
         Ok(this)
@@ -59,15 +59,15 @@ impl LocalRegistrations {
         &self,
         change: impl FnOnce(&dyn Sql) -> Result<T, AccessError> + Send + 'static,
     ) -> Result<T, AccessError> {
-        let _turn = self.turn.lock().await;
+        let _guard = self.write_lock.lock().await;
         self.run(|connection| {
             access_table::in_transaction(connection, |sql| access_table::write(sql, change))
         })
         .await
     }
 
-    /// Runs `job` on the store's thread, then brings the registry up to date there, so that
-    /// generations are applied in order.
+    /// Runs `job` on the writer thread, and then reloads the registry if it has changed. Reloading
+    /// on that thread ensures that an older registry never replaces a newer one.
     async fn run<T: Send + 'static>(
         &self,
         job: impl FnOnce(&Connection) -> Result<T, AccessError> + Send + 'static,
@@ -110,7 +110,7 @@ impl Registrations for LocalRegistrations {
         let before = self.admission.delivery_tokens(&inbox);
         let result = self.admission.set_delivery_tokens(inbox, tokens);
         if self.admission.delivery_tokens(&inbox) != before {
-            let _turn = self.turn.lock().await;
+            let _guard = self.write_lock.lock().await;
             let tokens = self.admission.delivery_tokens(&inbox);
             let save = move |to: &Connection| {
                 Ok(access_table::save_delivery_tokens(

@@ -18,12 +18,12 @@ use crate::files::UploadRequest;
 use crate::files::ledger::TOMBSTONES_MAX;
 use crate::files::record::Record;
 use crate::sql::{Result, Row, Sql as _, SqlError};
-use crate::store::Whole;
+use crate::store::SqlU64;
 
-/// An index that belongs to the latest upload.
+/// A chunk index above all real ones, which makes a lookup return the transfer's latest upload.
 pub(super) const LATEST: u32 = u32::MAX;
 
-/// Garbage is deleted at once, and again after this long, when no write can be under way any more.
+/// Discarded chunks are deleted at once, and again after this delay to catch writes in flight.
 const LATE_WRITES_MS: u64 = 600_000;
 
 const LOOK_UP: &str = "SELECT record, (SELECT upload FROM uploads
@@ -54,7 +54,7 @@ impl From<SqlError> for Failure {
     }
 }
 
-/// A transfer, and one of its uploads. A tombstone has none, and 0 in its place.
+/// A transfer's record and the number of one of its uploads, which is 0 if the transfer has ended.
 pub(super) struct Found {
     pub(super) record: Record,
     pub(super) upload: i64,
@@ -68,7 +68,7 @@ impl Found {
         })
     }
 
-    /// A transfer that is due is unknown even before it has been removed.
+    /// Reports a missing or expired transfer as unknown, even if its row hasn't been removed yet.
     fn current(found: Option<Self>, now_ms: u64) -> Result<Self, Rejection> {
         let found = found.filter(|found| !found.record.is_due(now_ms));
         found.ok_or(Rejection::TransferUnknown)
@@ -80,7 +80,7 @@ impl Found {
     }
 }
 
-/// A transfer, with the upload that has the chunk `index`.
+/// Returns a transfer's record, and the number of the upload that holds chunk `index`.
 pub(super) async fn look_up(
     database: &Database,
     id: TransferId,
@@ -93,14 +93,14 @@ pub(super) async fn look_up(
     rows.first().map(|row| Found::of(Row(row))).transpose()
 }
 
-/// A row of `garbage`.
+/// A row of `garbage`: at `due_ms`, the chunk `from` and its upload's later ones are to be deleted.
 #[derive(Clone, Copy)]
 pub(super) struct Garbage {
     due_ms: i64,
     pub(super) from: ChunkKey,
 }
 
-/// The tables, in a transaction at a moment.
+/// Access to the transfer tables within one transaction, with a fixed current time.
 pub(in crate::cluster) struct Records<'a> {
     pub(in crate::cluster) transaction: &'a Transaction<'a>,
     pub(in crate::cluster) now_ms: u64,
@@ -114,7 +114,7 @@ impl Records<'_> {
         upload: i64,
         life_ms: u64,
     ) -> Result<Record, Failure> {
-        // The quotas are exact, because transfers are admitted and grow one at a time.
+        // This cluster-wide lock serializes all quota checks, so that the quotas are exact.
         self.transaction.lock("transfers", 0)?;
         let (id, mut found) = (request.id, self.lock(request.id)?);
         if found
@@ -134,8 +134,8 @@ impl Records<'_> {
         Ok(record)
     }
 
-    /// Records that the first `chunks` chunks are stored, unless `upload` has been replaced.
-    /// `growing` is its request, unless its whole size was reserved when it began.
+    /// Records that the first `chunks` chunks are stored, or fails if `upload` has been replaced.
+    /// If the full size isn't reserved yet, `growing` is the request with the quotas to recheck.
     pub(super) fn advance(
         &self,
         id: TransferId,
@@ -175,7 +175,7 @@ impl Records<'_> {
             let surplus = "DELETE FROM transfers WHERE id = ANY (ARRAY(
                 SELECT id FROM transfers WHERE charge = 0 ORDER BY due_ms DESC OFFSET ?1))";
             self.transaction
-                .run(surplus, params![Whole(TOMBSTONES_MAX as u64)])?;
+                .run(surplus, params![SqlU64(TOMBSTONES_MAX as u64)])?;
         }
         Ok(!record.is_live())
     }
@@ -185,14 +185,14 @@ impl Records<'_> {
         let id = |row: Row<'_>| row.get(0).map(TransferId::from_bytes);
         self.transaction
             .sql()
-            .all(query, params![Whole(self.now_ms)], id)
+            .all(query, params![SqlU64(self.now_ms)], id)
     }
 
-    /// Removes a transfer if it is still due, and returns whether that was a live one.
+    /// Removes a transfer if it has expired, and returns whether a live transfer was removed.
     pub(super) fn expire(&self, id: TransferId) -> Result<bool> {
         let was_live = match self.lock(id) {
             Ok(Some(Found { record, .. })) if record.is_due(self.now_ms) => record.is_live(),
-            // Its row was due, and it would otherwise block the expiry of all others.
+            // Remove a corrupt record too: its row is due, and would block the expiry of others.
             Err(SqlError::Damaged) => false,
             other => return other.map(|_| false),
         };
@@ -204,7 +204,7 @@ impl Records<'_> {
         let query = "SELECT due_ms, upload, first FROM garbage WHERE due_ms <= ?1 LIMIT 1";
         self.transaction
             .sql()
-            .optional(query, params![Whole(self.now_ms)], |row| {
+            .optional(query, params![SqlU64(self.now_ms)], |row| {
                 let (due_ms, upload, index) = (row.get(0)?, row.get(1)?, row.get(2)?);
                 let from = ChunkKey { upload, index };
                 Ok(Garbage { due_ms, from })
@@ -222,7 +222,7 @@ impl Records<'_> {
         let statement = "INSERT INTO transfers VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (id)
             DO UPDATE SET record = ?2, account = ?3, charge = ?4, due_ms = ?5";
         let account = record.account.as_ref().map(TokenHash::as_bytes);
-        let (charge, due_ms) = (Whole(record.charge()), Whole(record.due_ms()));
+        let (charge, due_ms) = (SqlU64(record.charge()), SqlU64(record.due_ms()));
         let values = params![id.as_bytes(), record.encode(), account, charge, due_ms];
         self.transaction.publish(Topic::transfer(&id));
         self.transaction.run(statement, values).map(drop)
@@ -256,7 +256,7 @@ impl Records<'_> {
             .optional(LOOK_UP, params![id.as_bytes(), LATEST], Found::of)
     }
 
-    /// The count and the charge of the other live transfers, for [`UploadRequest::admit`].
+    /// Returns the `usage` function for [`UploadRequest::admit`], over all live transfers but `id`.
     fn usage_without(&self, id: TransferId) -> Result<impl Fn(Option<TokenHash>) -> (usize, u64)> {
         let query = "SELECT account, count(*), sum(charge)::bigint FROM transfers
             WHERE charge > 0 AND id != ?1 GROUP BY account";
@@ -265,7 +265,7 @@ impl Records<'_> {
                 .sql()
                 .all(query, params![id.as_bytes()], |row| {
                     let account = row.get::<Option<[u8; 32]>>(0)?.map(TokenHash::from_bytes);
-                    Ok((account, (row.whole(1)? as usize, row.whole(2)?)))
+                    Ok((account, (row.get_u64(1)? as usize, row.get_u64(2)?)))
                 })?;
         Ok(move |account: Option<TokenHash>| {
             let own = usage
@@ -297,7 +297,7 @@ impl Records<'_> {
     fn discard(&self, upload: i64, first: u32) -> Result<()> {
         let statement =
             "INSERT INTO garbage VALUES (0, ?1, ?2), (?3, ?1, ?2) ON CONFLICT DO NOTHING";
-        let later = Whole(self.now_ms + LATE_WRITES_MS);
+        let later = SqlU64(self.now_ms + LATE_WRITES_MS);
         self.transaction
             .run(statement, params![upload, first, later])
             .map(drop)

@@ -1,7 +1,7 @@
 //! Extension sessions: registration, delivery tokens, pushes with a token
 //! (`docs/wire/extensions.md`) and file transfers (`docs/wire/files.md`).
 //!
-//! Each request is answered before the next is read. Only an upload's chunks overlap.
+//! Each request is answered before the next is read. Only an upload's chunks are pipelined.
 
 mod channel;
 mod download;
@@ -30,17 +30,16 @@ struct Session<'a> {
     handshake_hash: [u8; HASH_BYTES],
     incoming: Incoming<'a>,
     outgoing: Outgoing<'a>,
-    /// Malformed requests so far.
-    strikes: u32,
-    /// Whether a download may still wait for its transfer to be created.
+    malformed_count: u32,
+    /// Whether a download may wait for an unknown transfer to appear. A session does that once.
     has_grace: bool,
     on_transfer: &'a (dyn Fn() + Sync),
-    /// Set from the first accepted upload or download on.
+    /// Counts this session as a file session, from its first accepted upload or download onward.
     transferring: Option<SessionGuard<'a>>,
 }
 
-/// Answers requests until the device closes the session. `on_transfer` is called when it first
-/// uploads or downloads; from then on it ends when it is idle, and needs no other deadline.
+/// Answers requests until the device closes the session. The first upload or download calls
+/// `on_transfer`, so that the caller lifts the session deadline; an idle timeout applies instead.
 pub(super) async fn serve<'a>(
     endpoint: &'a NativeEndpoint,
     stream: &'a Socket,
@@ -66,7 +65,7 @@ pub(super) async fn serve<'a>(
             files: &endpoint.files,
             idle,
         },
-        strikes: 0,
+        malformed_count: 0,
         has_grace: true,
         on_transfer,
         transferring: None,
@@ -80,18 +79,18 @@ impl Session<'_> {
     async fn run(&mut self) -> Result<Ending, Ending> {
         let endpoint = self.endpoint;
         let mut next = None;
-        while self.strikes < MALFORMED_FRAMES_MAX {
+        while self.malformed_count < MALFORMED_FRAMES_MAX {
             let request = match next {
                 Some(request) => request,
                 None => until_stopping(endpoint, self.incoming.request()).await?,
             };
             next = self.answer(request).await?;
         }
-        wire::close_softly(self.outgoing.stream).await;
+        wire::close_gracefully(self.outgoing.stream).await;
         Ok(Ending::Malformed)
     }
 
-    /// Answers one request, and returns the next one if it had to be read for that.
+    /// Answers one request. If the next request interrupts an upload, it is returned unanswered.
     async fn answer(&mut self, request: Decoded) -> Result<Option<Decoded>, Ending> {
         let endpoint = self.endpoint;
         let result = match request {
@@ -101,8 +100,11 @@ impl Session<'_> {
                 recipients,
                 sender,
             }) => {
-                let transfer = (secret.id(), sealed_bytes);
-                match self.begin_upload(transfer, recipients, sender).await {
+                let id = secret.id();
+                match self
+                    .begin_upload(id, sealed_bytes, recipients, sender)
+                    .await
+                {
                     Ok(upload) => return until_stopping(endpoint, self.upload(upload)).await,
                     Err(rejection) => Err(rejection),
                 }
@@ -120,7 +122,7 @@ impl Session<'_> {
             Ok(request) => handle(endpoint, &self.handshake_hash, request).await,
             Err(rejection) => Err(rejection),
         };
-        self.strikes += u32::from(result == Err(Rejection::Malformed));
+        self.malformed_count += u32::from(result == Err(Rejection::Malformed));
         let response = result.unwrap_or_else(Response::Rejected);
         self.outgoing.response(response).await?;
         Ok(None)
@@ -136,12 +138,12 @@ impl Session<'_> {
     }
 }
 
-/// A stopping relay waits neither for a request nor for a transfer, which can be resumed.
+/// Runs `work`, but aborts it when shutdown begins. A device can resume an interrupted transfer.
 async fn until_stopping<T>(
     endpoint: &NativeEndpoint,
     work: impl Future<Output = Result<T, Ending>>,
 ) -> Result<T, Ending> {
-    let result = endpoint.stops.pushing.run_until_cancelled(work).await;
+    let result = endpoint.shutdown.pushing.run_until_cancelled(work).await;
     result.unwrap_or(Err(Ending::Stopping))
 }
 
@@ -256,7 +258,7 @@ async fn store(
         }),
         Err(rejection) => Err(rejection),
     };
-    // A flood uses up the rate before the sender can learn of the lasting cause.
+    // A flood hits the rate limit first. If the inbox is also full, report that more lasting cause.
     if stored == Err(Rejection::RateLimited) && endpoint.inboxes.is_full(recipient).await {
         return Err(Rejection::InboxFull);
     }

@@ -1,4 +1,4 @@
-//! Commands of wormholes where nothing may be added.
+//! Tests of wormhole commands while the store has no room for new data.
 
 use tokio::sync::oneshot;
 
@@ -19,7 +19,7 @@ fn ask(writer: &mut Writer, side: &str, request: Request) -> Result<Answer<Outco
     let command = WormholeCommand::Ask {
         who: (AppId::new("app"), Side::new(side)),
         request,
-        seat: writer.shared_wormholes.visitor().seat(),
+        seat: writer.shared_wormholes.subscriber().seat(),
         answer,
     };
     let rules = Rules {
