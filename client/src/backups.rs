@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_engine::backup::{self, BackupError, Contents, Progress, portable_settings};
-use sealpost_engine::engine::Engine;
+use sealpost_engine::core::history::PAGE_ROWS_MAX;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
-use sealpost_engine::history::PAGE_ROWS_MAX;
-use sealpost_engine::namespace::Namespace;
+use sealpost_engine::group::Engine;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 use zeroize::Zeroizing;

@@ -19,7 +19,7 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use sealpost_engine::backup::clear_unfinished;
-use sealpost_engine::engine::OpenError;
+use sealpost_engine::group::OpenError;
 use sealpost_engine::keys::{KeyStore, KeyStoreError};
 use sealpost_engine::profile::Profile;
 use tokio::time::timeout;

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use sealpost_engine::core::diagnosis::ClockWitnesses;
 use sealpost_engine::core::status::{ConnectFailure, Status};
-use sealpost_engine::engine::Engine;
-use sealpost_engine::link::{LinkFailure, RelayUrl};
-use sealpost_engine::net;
-use sealpost_engine::relay_test::{
+use sealpost_engine::doctor::{
     Cause, Door, MendedAt, Program, RelayExam, RelayStep, RelayStepReport, RelayStepState, System,
 };
+use sealpost_engine::group::Engine;
+use sealpost_engine::link::{LinkFailure, RelayUrl};
+use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface;
 

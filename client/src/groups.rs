@@ -33,9 +33,9 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use sealpost_engine::core::diagnosis::ClockWitnesses;
 use sealpost_engine::core::message::AppMessageId;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Finder;
-use sealpost_engine::engine::{Engine, OpenError};
-use sealpost_engine::namespace::Namespace;
+use sealpost_engine::group::{Engine, OpenError};
 use sealpost_engine::transfer::Transfers;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::DeviceInfo;

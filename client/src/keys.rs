@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{
     KeyFileStore, KeyItem, KeyItemName, KeyStore, KeyStoreError, KeychainStore, PassphraseFileStore,
 };
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
 use crate::error::{Error, ErrorCode};

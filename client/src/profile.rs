@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::KeyStoreError;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
 use sealpost_protocol::name;
 use zeroize::Zeroizing;

@@ -9,8 +9,8 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::phone_feed::Sharing;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::{Profile, ProfileError, stored_setting};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;

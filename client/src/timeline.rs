@@ -3,9 +3,9 @@
 //! [`Content`] is exhaustive, and nothing matches it with a wildcard. A new kind of message is
 //! therefore a compile error in each place that has to handle it.
 
+use sealpost_engine::core::history::{self, Delivery, Details, Progress, Reaction, StoredMessage};
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState as EngineState;
-use sealpost_engine::history::{self, Delivery, Details, Progress, Reaction, StoredMessage};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit;
 use serde::{Deserialize, Serialize};

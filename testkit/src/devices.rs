@@ -11,10 +11,10 @@ use std::sync::{Arc, Mutex};
 use rand_core::OsRng;
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::core::event::Event;
+use sealpost_engine::core::history::Content;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::history::Content;
 use sealpost_engine::keys::{KeyItemName, KeyStore, MemoryStore};
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{Engine, OpenError, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
@@ -136,8 +136,9 @@ impl Device {
     /// The texts of the history, in order: all, and those of others.
     pub async fn history(&self) -> (Vec<String>, Vec<String>) {
         let rows = self.engine.messages_after(0, 1_000).await.unwrap();
-        let text =
-            |row: &sealpost_engine::history::StoredMessage| row.content.text().unwrap().to_owned();
+        let text = |row: &sealpost_engine::core::history::StoredMessage| {
+            row.content.text().unwrap().to_owned()
+        };
         let others = rows.iter().filter(|row| !row.own).map(text).collect();
         (rows.iter().map(text).collect(), others)
     }

@@ -10,8 +10,8 @@ use sealpost_engine::backup::BackupError;
 use sealpost_engine::core::issue::DeliveryIssue;
 use sealpost_engine::core::link::pairing::PairingFailure;
 use sealpost_engine::core::status::ConnectFailure;
+use sealpost_engine::doctor::Cause;
 use sealpost_engine::link::{LinkEnd, LinkFailure, LinkTrouble, LinksError};
-use sealpost_engine::relay_test::Cause;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::link::code::CodeError;
 

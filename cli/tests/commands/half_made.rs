@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use sealpost_engine::clock::SystemClock;
-use sealpost_engine::engine::{Engine, OpenOptions};
+use sealpost_engine::core::namespace::Namespace;
+use sealpost_engine::group::{Engine, OpenOptions};
 use sealpost_engine::keys::KeyFileStore;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::Profile;
 
 use crate::join_prompt::invite;

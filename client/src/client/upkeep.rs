@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_protocol::control_message::DeviceInfo;
 use tokio::time::sleep;
 

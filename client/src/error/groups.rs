@@ -3,7 +3,7 @@
 use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::{EngineError, StorageFault};
 use sealpost_engine::core::status::ConnectFailure;
-use sealpost_engine::engine::OpenError;
+use sealpost_engine::group::OpenError;
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::{RelayInfoError, relay_info};
 use sealpost_protocol::access::{AccessToken, AccessTokenError};

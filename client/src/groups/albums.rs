@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::core::history::StoredMessage;
+use sealpost_engine::group::Engine;
 
 use super::Groups;
 use super::files::file_rows_after;

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_engine::transfer::{
     Destination, Failure, State, Status, TransferError, Transfers, Wait,
 };

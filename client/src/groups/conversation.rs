@@ -4,9 +4,9 @@
 
 use sealpost_engine::core::conversation::{ConversationError, ConversationEvent, Receipts};
 use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::PAGE_ROWS_MAX;
+use sealpost_engine::group::Engine;
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;

@@ -5,9 +5,9 @@
 
 use std::{fs, io};
 
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::keys::KeyItemName;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::database_path;
 
 use super::Groups;

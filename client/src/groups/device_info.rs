@@ -3,7 +3,7 @@
 
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 

@@ -6,7 +6,7 @@ use sealpost_engine::core::event::{AdmissionDropped, Event as EngineEvent, Spent
 use sealpost_engine::core::status::Connection;
 use sealpost_engine::core::status::StatusReason as EngineReason;
 use sealpost_engine::discovery::{Discovery, Finder, FoundAgain};
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 
 use super::{GroupState, Groups};
 use crate::context::blocking;

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Weak;
 
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_engine::profile::Profile;
 use sealpost_engine::transfer::{Destination, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;

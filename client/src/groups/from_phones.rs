@@ -1,9 +1,9 @@
 //! The messages that this device's phones wrote. They are own messages to the group, and incoming
 //! ones to whoever sits at this computer.
 
+use sealpost_engine::core::history::{StoredMessage, UnreadFromPhones};
 use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::{StoredMessage, UnreadFromPhones};
+use sealpost_engine::group::Engine;
 
 use super::Groups;
 use crate::error::Error;

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
-use sealpost_engine::engine::{Engine, IssueSummary};
-use sealpost_engine::history::{PAGE_ROWS_MAX, StoredIssue};
+use sealpost_engine::group::{Engine, IssueSummary};
 
 use super::membership::page_rows;
 use super::{GroupState, Groups};

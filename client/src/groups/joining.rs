@@ -4,9 +4,9 @@
 //! takes its place. Callers of `create` and `join` hold the lifecycle lock.
 
 use rand_core::OsRng;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::engine::Engine;
-use sealpost_engine::namespace::Namespace;
+use sealpost_engine::group::Engine;
 use sealpost_engine::profile::KeyStoreKind;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 
 use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::engine::{Engine, OpenError, OpenOptions};
-use sealpost_engine::namespace::Namespace;
+use sealpost_engine::core::namespace::Namespace;
+use sealpost_engine::group::{Engine, OpenError, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::name;
 

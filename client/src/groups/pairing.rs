@@ -5,7 +5,7 @@
 //! proof are the engine's.
 
 use sealpost_engine::core::event::{JoinRequestId, PairingWindow};
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use sealpost_engine::core::catch_up::InboxState;
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 
 use super::Groups;
 use crate::error::Error;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use sealpost_engine::core::catch_up::InboxState;
+use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::relay_access::RelayState;
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::group::Engine;
 use sealpost_engine::{net, relay_info};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use sealpost_engine::history::{PAGE_ROWS_MAX, SearchHit as Found};
+use sealpost_engine::core::history::{PAGE_ROWS_MAX, SearchHit as Found};
 
 use super::Groups;
 use super::files::files_at;

@@ -6,11 +6,11 @@
 use sealpost_engine::core::event::{
     JoinProgress as EngineProgress, JoinRequest, Member, PairingState, PairingWindow,
 };
+use sealpost_engine::core::history::{StoredMessage, UnreadFromPhones};
 use sealpost_engine::core::membership::Cohesion;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::{StoredMessage, UnreadFromPhones};
-use sealpost_engine::namespace::Namespace;
+use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{Capabilities, RefusalReason};
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_engine::core::history::{self, StoredMessage};
 use sealpost_engine::core::phone_feed::{self, Current};
-use sealpost_engine::history::{self, StoredMessage};
 use sealpost_protocol::link::feed::{
     Annotations, Conversation, Details, Line, Quote as FeedQuote, Reaction, Receipts,
 };

@@ -10,13 +10,13 @@ use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::link::RowFailure;
 use sealpost_engine::core::phone_feed::{
     self, Action, FileAction, HISTORY_MESSAGES_MAX, PhoneFeed, Refusal, Sharing, Standing,
     TAIL_MESSAGES_MAX, WaitingRow,
 };
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::group::Engine;
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };

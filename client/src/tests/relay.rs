@@ -1,5 +1,5 @@
 use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::engine::OpenError;
+use sealpost_engine::group::OpenError;
 use sealpost_protocol::address::RelayAddress;
 
 use super::*;

@@ -2,7 +2,7 @@
 
 use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::core::membership::Cohesion;
-use sealpost_engine::engine::OpenError;
+use sealpost_engine::group::OpenError;
 use sealpost_protocol::key::SigningSecret;
 
 use super::*;

@@ -7,8 +7,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use fluent_bundle::FluentArgs;
-use sealpost_engine::engine::Engine;
-use sealpost_engine::history::StoredMessage;
+use sealpost_engine::core::history::StoredMessage;
+use sealpost_engine::group::Engine;
 use sealpost_protocol::name;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::sync::Notify;

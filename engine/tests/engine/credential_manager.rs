@@ -3,8 +3,8 @@
 
 use keyring_core::Entry;
 use rand_core::OsRng;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{GroupKeys, KeyItem, KeyItemName, KeyStore, KeychainStore};
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 
 fn new_item() -> (KeyItemName, KeyItem) {

@@ -4,8 +4,8 @@
 use std::sync::{Arc, Barrier};
 
 use rand_core::OsRng;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::MemoryStore;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{Engine, OpenError, OpenOptions};
 use sealpost_testkit::{TestClock, subprocess};

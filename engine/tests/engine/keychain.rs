@@ -11,10 +11,10 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use rand_core::OsRng;
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{
     GroupKeys, KeyItem, KeyItemName, KeyStore, KeyStoreError, KeychainStore,
 };
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::ProfileId;
 use sealpost_testkit::subprocess;
 use sealpost_testkit::wait::blocking_until;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::engine::Engine;
+use sealpost_engine::group::Engine;
 use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
 

@@ -1,7 +1,7 @@
 //! A deleted message leaves nothing in either profile.
 
+use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::GroupKeys;
-use sealpost_engine::namespace::Namespace;
 use sealpost_engine::profile::database_path;
 use sealpost_testkit::sqlcipher;
 

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::event::Event;
+use sealpost_engine::core::history::NoteKind;
 use sealpost_engine::core::membership::Cohesion;
 use sealpost_engine::core::status::{Status, StatusReason};
 use sealpost_engine::core::timing::LEAVING_WARNING_MS;
-use sealpost_engine::history::NoteKind;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
 
@@ -114,7 +114,7 @@ async fn who_came_and_went_can_be_read_after_the_end_of_the_group() {
     })
     .await;
 
-    let kinds = |notes: &[sealpost_engine::history::StoredNote]| -> Vec<(NoteKind, String)> {
+    let kinds = |notes: &[sealpost_engine::core::history::StoredNote]| -> Vec<(NoteKind, String)> {
         let lines = notes.iter().map(|stored| {
             let name = stored.note.member.name.as_str().to_owned();
             (stored.note.kind(), name)

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::history::DRAFT_BYTES_MAX;
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState;
-use sealpost_engine::history::DRAFT_BYTES_MAX;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};

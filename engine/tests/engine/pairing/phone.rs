@@ -1,8 +1,8 @@
 //! Texts that were written on a phone of a device, as its engine sends them.
 
 use sealpost_engine::core::error::EngineError;
+use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::history::StoredMessage;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::until;
 

@@ -1,8 +1,8 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use sealpost_protocol::app_message::AppMessageKind;
-use sealpost_protocol::conversation::MessageRef;
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::conversation::{Attributes, MessageRef};
 
 use super::*;
 use crate::core::message::NewMessage;

@@ -1,4 +1,4 @@
-use sealpost_protocol::conversation::Serial;
+use sealpost_protocol::conversation::{Attributes, Serial};
 
 use super::*;
 use crate::core::step::Change;

@@ -1,4 +1,5 @@
-use sealpost_protocol::conversation::hidden_body;
+use sealpost_protocol::app_message::AppMessage;
+use sealpost_protocol::conversation::{Attributes, hidden_body, with_text};
 use sealpost_testkit::sqlcipher;
 
 use super::*;
