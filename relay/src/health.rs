@@ -1,12 +1,9 @@
-//! The health endpoint: whether this relay serves, which Transport Version it speaks, and what
-//! it has counted.
+//! The health endpoint, which reports the relay's status, Transport Version and metrics.
 //!
-//! Owns `/livez`, `/readyz` and `/healthz`, of which the last two respond only after a read from
-//! the store, and `/metrics` (`docs/relay/monitoring.md`). None reveals anything about a single
-//! device, inbox or connection.
-//!
-//! Invariant: no more connections than [`HealthLimits`] says, each with one deadline over
-//! everything that it asks, so that nobody keeps the relay from its file descriptors.
+//! It serves `/livez`, `/readyz`, `/healthz` and `/metrics` (`docs/relay/monitoring.md`). `/readyz`
+//! and `/healthz` check the store first. No response describes an individual device, inbox or
+//! connection. [`HealthLimits`] bounds the number and the lifetime of connections, so that clients
+//! can't exhaust the relay's file descriptors.
 
 mod metrics_page;
 
@@ -189,12 +186,12 @@ mod tests {
     use crate::config::{Config, Options, everywhere};
     use crate::endpoints::native::NativeEndpoint;
     use crate::in_process::Mailboxes;
-    use crate::listener::{listen, number_of};
+    use crate::listener::{listen, local_port};
     use crate::start_error::Port;
 
     async fn start(limits: HealthLimits) -> (u16, tempfile::TempDir) {
         let listener = listen(Port::Health, everywhere(0)).unwrap();
-        let port = number_of(Port::Health, &listener).unwrap();
+        let port = local_port(Port::Health, &listener).unwrap();
         let folder = tempfile::tempdir().unwrap();
         let config = Config {
             store_path: folder.path().join("inbox.db"),

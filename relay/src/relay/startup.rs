@@ -1,4 +1,4 @@
-//! Putting a relay together from its ports and its store.
+//! Assembles a relay from its listening sockets and its back end.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -18,7 +18,7 @@ use crate::endpoints::wormhole::Wormholes;
 use crate::health::{self, Health, Source};
 use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
-use crate::listener::{listen, number_of};
+use crate::listener::{listen, local_port};
 use crate::start_error::{Port, StartError};
 
 /// The sockets of a relay that is about to start.
@@ -31,18 +31,18 @@ pub(super) struct Listeners {
 }
 
 impl Listeners {
-    /// Checks the settings first.
+    /// Validates the settings, and then binds the configured ports.
     pub(super) fn open(config: &Config, options: &Options) -> Result<Self, StartError> {
         options.check(config)?;
         let receive = listen(Port::Receive, config.listen_receive)?;
         let push = listen(Port::Push, config.listen_push)?;
         let health = (config.listen_health).map(|address| listen(Port::Health, address));
         let health = health.transpose()?;
-        let health_port = health.as_ref().map(|one| number_of(Port::Health, one));
+        let health_port = health.as_ref().map(|one| local_port(Port::Health, one));
         Ok(Self {
             ports: Ports {
-                receive: number_of(Port::Receive, &receive)?,
-                push: number_of(Port::Push, &push)?,
+                receive: local_port(Port::Receive, &receive)?,
+                push: local_port(Port::Push, &push)?,
                 health: health_port.transpose()?,
                 web: None,
             },
@@ -54,15 +54,27 @@ impl Listeners {
     }
 }
 
+/// The validated settings of a relay, and the sockets that were bound for them.
+pub(super) struct Setup {
+    pub(super) config: Config,
+    pub(super) options: Options,
+    pub(super) listeners: Listeners,
+}
+
 impl Relay {
-    /// Serves `backend`, whose file is `store_path` if it has one.
+    /// Starts the endpoints and maintenance tasks. `store_path` is the back end's file, if any.
     pub(super) fn serve(
-        (config, options): (Config, Options),
+        setup: Setup,
         key: NoiseSecret,
         clock: Arc<dyn Clock>,
-        (backend, store_path): (Backend, Option<PathBuf>),
-        listeners: Listeners,
+        backend: Backend,
+        store_path: Option<PathBuf>,
     ) -> Self {
+        let Setup {
+            config,
+            options,
+            listeners,
+        } = setup;
         let links = Arc::clone(&backend.links);
         let mut relay = Self {
             public_key: key.public(),
@@ -111,7 +123,7 @@ impl Relay {
         relay.endpoint.serve(SessionKind::Push, listeners.push);
         tracing::info!("relay started");
         *relay.web() = listeners.web.map(|port| relay.serve_port(port));
-        // A network that can't be told of the relay is no reason not to serve those who know it.
+        // A failed announcement isn't fatal, because devices that have the address can connect.
         if config.announce
             && let Err(error) = relay.announce(config.announce_name.as_deref())
         {

@@ -1,11 +1,9 @@
-//! The rows of all inboxes, as the writer sees them.
-//!
-//! Owns: the SQL of `recipients` and `blobs`, the ids given to blobs, and the count and bytes
-//! of all blobs, which change in the transaction of the blobs they count. Never does: commit.
+//! The writer's access to the `recipients` and `blobs` tables. It assigns blob ids, and updates the
+//! stored totals in the same transaction as the blobs. The caller commits.
 //!
 //! Invariants:
 //! - `recipients` has exactly the recipients that have blobs;
-//! - an id is given once: they are reserved in blocks, and a start begins after the last block.
+//! - no id is reused: ids are reserved in blocks, and a restart continues after the last block.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,16 +11,16 @@ use bytes::Bytes;
 use rusqlite::{Connection, Transaction, params};
 use sealpost_protocol::key::NoisePublic;
 
-use super::inboxes::{Inboxes, Removed, SharedInboxes, Waiting};
+use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
-use super::whole::Whole;
+use super::sql_u64::SqlU64;
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
 
-/// Ids per reservation: one extra row is written for so many blobs, and a restart skips no
-/// more than so many.
+/// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
+/// restart skips the unused rest of the block.
 const ID_BLOCK: u64 = 65_536;
 
-/// One Envelope on its way to the disk.
+/// An envelope that is queued for the next commit.
 pub(super) struct Put {
     pub(super) recipient: NoisePublic,
     pub(super) envelope: Bytes,
@@ -45,11 +43,11 @@ struct Recipient {
     blobs: u64,
 }
 
-/// The inboxes while the store is read. Found by their rows: a million searches by key would take
-/// longer than reading the blobs.
-type Queues = BTreeMap<i64, (NoisePublic, VecDeque<Waiting>)>;
+/// The inboxes while the store is loading, keyed by their row id in `recipients`. Looking up a
+/// million blobs by public key would take longer than reading them.
+type Queues = BTreeMap<i64, (NoisePublic, VecDeque<IndexEntry>)>;
 
-/// What a commit changes in memory.
+/// The changes to apply to the in-memory state once the transaction has committed.
 pub(super) struct Applied {
     first_id: u64,
     ids_reserved: u64,
@@ -57,7 +55,7 @@ pub(super) struct Applied {
     spool: SpoolChanges,
 }
 
-/// The tables and what the writer knows of them.
+/// The writer's in-memory state for the inbox tables.
 pub(super) struct InboxTable {
     recipients: BTreeMap<NoisePublic, Recipient>,
     next_recipient: i64,
@@ -80,7 +78,7 @@ impl InboxTable {
         let mut recipients = BTreeMap::new();
         for (row, (key, mut waiting)) in queues {
             let blobs = waiting.len() as u64;
-            // A recipient without blobs has no row.
+            // A recipient without blobs, or with two rows, violates the table's invariant.
             if blobs == 0 || recipients.insert(key, Recipient { row, blobs }).is_some() {
                 return Err(StoreOpenError::Damaged);
             }
@@ -88,7 +86,7 @@ impl InboxTable {
             inboxes.restore(key, waiting);
         }
         let query = "SELECT ids_reserved, blobs, bytes FROM meta";
-        let (Whole(ids_reserved), Whole(blobs), Whole(bytes)) =
+        let (SqlU64(ids_reserved), SqlU64(blobs), SqlU64(bytes)) =
             connection.query_row(query, [], |row| row.try_into())?;
         if (blobs, bytes) != (inboxes.stats().blobs, inboxes.stats().bytes) {
             return Err(StoreOpenError::Damaged);
@@ -120,7 +118,7 @@ impl InboxTable {
         removed.sort_unstable();
         let mut delete = transaction.prepare_cached("DELETE FROM blobs WHERE id = ?1")?;
         for (id, bytes) in removed {
-            delete.execute([Whole(id)])?;
+            delete.execute([SqlU64(id)])?;
             if bytes >= ENVELOPE_BYTES_MIN && !self.spool.is_empty() {
                 spool.remove(transaction, id)?;
             }
@@ -134,7 +132,7 @@ impl InboxTable {
         })
     }
 
-    /// The rows of all touched recipients as they will be; `None` where no blob is left.
+    /// Computes the new state of each recipient in `batch`, which is `None` if it has no blob left.
     fn merge(&mut self, batch: &InboxBatch) -> BTreeMap<NoisePublic, Option<Recipient>> {
         let mut touched: BTreeMap<NoisePublic, Option<Recipient>> = BTreeMap::new();
         for put in &batch.puts {
@@ -160,8 +158,8 @@ impl InboxTable {
         touched
     }
 
-    /// The first of `count` ids, and up to where ids are reserved. They count as given even
-    /// if the commit fails.
+    /// Allocates `count` consecutive blob ids, and returns the first id and the end of the reserved
+    /// block. The ids are used up even if the commit fails.
     fn take_ids(
         &mut self,
         transaction: &Transaction<'_>,
@@ -175,7 +173,7 @@ impl InboxTable {
         let reserved = self.next_id.saturating_add(ID_BLOCK);
         transaction
             .prepare_cached("UPDATE meta SET ids_reserved = ?1")?
-            .execute([Whole(reserved)])?;
+            .execute([SqlU64(reserved)])?;
         Ok((first, reserved))
     }
 
@@ -197,19 +195,19 @@ impl InboxTable {
             "INSERT INTO blobs (id, recipient, expires_at, envelope) VALUES (?1, ?2, ?3, ?4)",
         )?;
         for (id, put) in (first_id..).zip(&batch.puts) {
-            // A blob without its recipient would be a damaged store at the next start.
+            // Fail now, because a blob without a recipient row would break the next startup.
             let recipient = recipients.get(&put.recipient).copied().flatten();
             let Recipient { row, .. } = recipient.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
             let inline: &[u8] = match is_spooled && is_large(put) {
                 true => &[],
                 false => &put.envelope,
             };
-            insert.execute(params![Whole(id), row, put.expires_at.0, inline])?;
+            insert.execute(params![SqlU64(id), row, put.expires_at.0, inline])?;
         }
         Ok(changes)
     }
 
-    /// Takes over what a commit has made durable, then answers every put of the batch.
+    /// Updates the in-memory state after a successful commit, and then confirms each put.
     pub(super) fn committed(
         &mut self,
         mut batch: InboxBatch,
@@ -225,7 +223,7 @@ impl InboxTable {
         self.ids_reserved = applied.ids_reserved;
         let mut inboxes = shared.lock();
         for (id, put) in (applied.first_id..).zip(&mut batch.puts) {
-            let waiting = Waiting {
+            let waiting = IndexEntry {
                 id,
                 bytes: put.bytes,
                 expires_at: put.expires_at,
@@ -242,8 +240,7 @@ impl InboxTable {
 }
 
 impl InboxBatch {
-    /// Gives back the room of every put and answers it; hands out the deletes, which are
-    /// tried again.
+    /// Releases each put's reserved quota and fails it with `error`. Returns the deletes to retry.
     pub(super) fn failed(self, error: StoreError, shared: &SharedInboxes) -> Vec<Removed> {
         let mut inboxes = shared.lock();
         for put in &self.puts {
@@ -272,8 +269,8 @@ fn load_queues(connection: &Connection) -> Result<Queues, StoreOpenError> {
         let (_, waiting) = queues
             .get_mut(&row.get(1)?)
             .ok_or(StoreOpenError::Damaged)?;
-        waiting.push_back(Waiting {
-            id: row.get::<_, Whole>(0)?.0,
+        waiting.push_back(IndexEntry {
+            id: row.get::<_, SqlU64>(0)?.0,
             bytes: row.get(3)?,
             expires_at: Seconds(row.get(2)?),
         });
@@ -322,7 +319,7 @@ mod tests {
 
     const ALICE: NoisePublic = NoisePublic::from_bytes([1; 32]);
 
-    /// A store with one blob for Alice, and what is loaded of it after `change`.
+    /// Creates a store with one blob, runs the SQL in `change`, and loads the store.
     fn load_after(change: &str) -> Result<InboxTable, StoreOpenError> {
         let folder = tempfile::tempdir().unwrap();
         let (connection, _lock) = schema::open(&folder.path().join("inbox.db"), false).unwrap();

@@ -1,13 +1,11 @@
-//! All mailboxes in memory without their Envelopes, and who watches them.
+//! The shared in-memory index of link mailboxes, and the watches that subscribe to them.
 //!
-//! Owns: what endpoints may know without asking the disk, and the news for watches. It mirrors the
-//! database and is changed only after the commit; [`super::mailbox_table`] holds what the next
-//! commit will say.
+//! Endpoints read this index without touching the disk. It is updated only after a commit;
+//! [`super::mailbox_table`] holds the uncommitted state.
 //!
 //! Invariants:
-//! - a watch is told of everything that is committed after its first frame, the latest state
-//!   for all of it;
-//! - at most `WATCHES_PER_DIRECTION_MAX` watches per direction, and in all what the caller allows.
+//! - a watch is notified of every commit after its first frame, coalesced into the latest state;
+//! - a direction has at most `WATCHES_PER_DIRECTION_MAX` watches, and the caller limits the total.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -394,7 +392,7 @@ impl MailboxWatch {
             if self.is_over {
                 return None;
             }
-            if let Some(end) = self.look(|news| news.end) {
+            if let Some(end) = self.with_news(|news| news.end) {
                 self.is_over = true;
                 return Some(WatchFrame::Ended(end));
             }
@@ -411,7 +409,7 @@ impl MailboxWatch {
         }
     }
 
-    fn look<T>(&self, read: impl FnOnce(&mut News) -> T) -> T {
+    fn with_news<T>(&self, read: impl FnOnce(&mut News) -> T) -> T {
         read(&mut lock(&self.seat.news))
     }
 
@@ -421,13 +419,13 @@ impl MailboxWatch {
         let is_due = |quiet: Option<Instant>| quiet.is_none_or(|until| until <= now);
         let next = now.checked_add(WATCH_FRAME_INTERVAL);
         if is_due(self.quiet.stored)
-            && let Some((last, count)) = self.look(|news| news.stored.take())
+            && let Some((last, count)) = self.with_news(|news| news.stored.take())
         {
             self.quiet.stored = next;
             return Some(WatchFrame::Stored { last, count });
         }
         if is_due(self.quiet.pruned)
-            && let Some(count) = self.look(|news| news.pruned.take())
+            && let Some(count) = self.with_news(|news| news.pruned.take())
         {
             self.quiet.pruned = next;
             return Some(WatchFrame::Pruned { count });
@@ -438,7 +436,7 @@ impl MailboxWatch {
     /// When the first of the news that wait may be told.
     fn next_due(&self) -> Option<Instant> {
         let (has_stored, has_pruned) =
-            self.look(|news| (news.stored.is_some(), news.pruned.is_some()));
+            self.with_news(|news| (news.stored.is_some(), news.pruned.is_some()));
         let stored = self.quiet.stored.filter(|_| has_stored);
         let pruned = self.quiet.pruned.filter(|_| has_pruned);
         stored.into_iter().chain(pruned).min()

@@ -1,19 +1,18 @@
-//! Wormhole mailboxes as the writer sees them.
+//! The writer's access to the wormhole tables.
 //!
-//! Owns: running the rules of [`crate::wormhole`] inside the transaction that makes their
-//! changes durable, the numbers that are given out, and the stats. Never does: commit, or answer
-//! before the commit. The rows themselves are on disk only.
+//! It runs the rules of [`crate::wormhole`] inside the writer's transaction, and answers only after
+//! the writer has committed. Only id counters and statistics are kept in memory.
 //!
 //! Invariants:
-//! - what a failed transaction has counted is forgotten with it;
-//! - answers and messages go out in the order in which the commands came.
+//! - a failed transaction's changes to the statistics are discarded;
+//! - answers and messages are sent in the order in which the commands arrived.
 
 use rand_core::OsRng;
 use rusqlite::{Connection, Transaction};
 use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
-use super::whole::Whole;
+use super::sql_u64::SqlU64;
 use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
@@ -250,7 +249,7 @@ impl WormholeTable {
     pub(super) fn load(connection: &Connection) -> Result<Self, StoreOpenError> {
         connection.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         let number = |sql: &str| {
-            let number = connection.query_row(sql, [], |row| row.get::<_, Whole>(0));
+            let number = connection.query_row(sql, [], |row| row.get::<_, SqlU64>(0));
             number.map(|number| number.0)
         };
         let stats = WormholeSums {

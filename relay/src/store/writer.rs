@@ -1,14 +1,11 @@
-//! The one thread that writes: group commit.
+//! The store's only writer thread, which implements group commit.
 //!
-//! Owns: the writing connection and the order of all commits. Everything that is queued goes
-//! into one transaction, and every put in it is answered after that transaction's commit.
-//! Deletes are in no hurry: they ride along with the next puts, or go alone after a short
-//! while. When nothing is queued, deleted space goes back to the file system.
+//! All queued writes go into one transaction, and each put is confirmed only after that commit.
+//! Deletes aren't urgent: they join the next batch of puts, or are committed alone after a short
+//! delay. While idle, the thread returns free pages to the file system. It never reads on behalf of
+//! a session, and never waits for one.
 //!
-//! Never does: answer before the commit, read for a session, wait for a session.
-//!
-//! A later endpoint adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`];
-//! the thread, the batching and the failure handling stay as they are.
+//! A new endpoint adds a variant to [`Write`], a field to [`Batch`] and a table to [`Writer`].
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
@@ -18,7 +15,7 @@ use rusqlite::{Connection, TransactionBehavior};
 
 use super::StoreError;
 use super::disk::DiskFloor;
-use super::free_space::{self, SLICE_WAL_BYTES};
+use super::free_space::{self, STEP_WAL_BYTES};
 use super::inbox_table::{Applied, InboxBatch, InboxTable, Put};
 use super::inboxes::{Removed, SharedInboxes};
 use super::mailbox_table::{MailboxBatch, MailboxCommand, MailboxTable};
@@ -33,28 +30,28 @@ use crate::metrics::StoreMetrics;
 use crate::sql::SqlError;
 use crate::wormhole::Rules;
 
-/// Bytes after which a batch is committed even if more is queued.
+/// A batch is committed once it has this many bytes, even if more writes are queued.
 const BATCH_BYTES_MAX: usize = 16 * 1_024 * 1_024;
 
-/// Writes after which a batch is committed even if more is queued.
+/// A batch is committed once it has this many writes, even if more are queued.
 const BATCH_WRITES_MAX: usize = 4_096;
 
-/// The longest wait for as many puts as the last batch had.
+/// The longest that a commit is delayed so that its batch can grow as large as the previous one.
 const GATHER_MAX: Duration = Duration::from_micros(300);
 
-/// Slices given back at a time while pushes are refused.
-const SLICES_FOR_ROOM: u32 = 16;
+/// The limit on compaction steps, and on vacuum steps, in one attempt to free up a full disk.
+const RECLAIM_STEPS_MAX: u32 = 16;
 
-/// How often the pause before another look doubles while something keeps the WAL from being
-/// emptied: up to a minute with the default pace.
+/// While the WAL can't be truncated, the retry delay doubles up to this many times, which is about
+/// a minute with the default [`WriterPace`].
 const PAUSE_DOUBLINGS_MAX: u32 = 5;
 
-/// How long the writer puts off what nobody waits for.
+/// How long the writer defers work that no client is waiting for.
 #[derive(Clone, Copy, Debug)]
 pub struct WriterPace {
-    /// The longest that deletes wait for puts to ride along with.
+    /// How long deletes wait to share a commit with puts, before they are committed alone.
     pub deletes_linger: Duration,
-    /// The silence after which space is given back.
+    /// How long the writer must be idle before it returns free space to the file system.
     pub tidy_after: Duration,
 }
 
@@ -67,22 +64,20 @@ impl Default for WriterPace {
     }
 }
 
-/// One change, of whichever endpoint.
 pub(super) enum Write {
-    /// Stores a blob, and is waited for.
+    /// Stores a blob. The sender is waiting for the commit.
     Put(Put),
-    /// Deletes blobs, and isn't.
+    /// Deletes blobs. No client waits for this, so the commit may be deferred.
     Remove(Vec<Removed>),
-    /// Asks a mailbox for something, at a moment.
+    /// A command for a link mailbox, with the time of the request in Unix milliseconds.
     Mailbox(MailboxCommand, u64),
-    /// A command to a wormhole mailbox, under these rules, at a moment.
+    /// A command for a wormhole mailbox, with its rules and the time in Unix milliseconds.
     Wormhole(Box<(WormholeCommand, Rules, u64)>),
 }
 
-/// What the writer is told.
 pub(super) enum Command {
     Write(Write),
-    /// Work that is rare enough to have a transaction of its own.
+    /// Runs a closure outside any batch, for work that is too rare to need group commit.
     Run(Job),
     Close,
 }
@@ -96,13 +91,13 @@ struct Batch {
     mailboxes: MailboxBatch,
     wormholes: WormholeBatch,
     bytes: usize,
-    /// Deletes that have failed before. They neither fill the batch nor make it urgent, or
-    /// every put would get a commit of its own that repeats them all.
+    /// The number of deletes carried over from a failed commit. They don't count toward the batch's
+    /// size limit; otherwise every put would get its own commit, which retries all of them.
     retried: usize,
 }
 
 impl Batch {
-    /// Deletes to try again after a while.
+    /// Creates a batch that retries the deletes of a failed commit.
     fn retry(removed: Vec<Removed>) -> Self {
         let retried = removed.len();
         let inbox = InboxBatch {
@@ -133,14 +128,14 @@ impl Batch {
         is_empty && self.mailboxes.is_empty() && self.wormholes.is_empty()
     }
 
-    /// Writes that somebody waits for.
+    /// Returns the number of writes whose result a client is waiting for.
     fn waited_for(&self) -> usize {
         let puts = self.inbox.puts.len();
         puts.saturating_add(self.mailboxes.waited_for())
             .saturating_add(self.wormholes.len())
     }
 
-    /// Writes that make the store larger.
+    /// Returns the number of writes that add data to the store.
     fn additions(&self) -> usize {
         let puts = self.inbox.puts.len();
         puts.saturating_add(self.mailboxes.additions())
@@ -177,20 +172,19 @@ impl Batch {
     }
 }
 
-/// How much free space there may be to give back.
+/// The state of the idle-time cleanup, which reclaims free space and truncates the WAL.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-enum Tidiness {
-    /// Nothing was written since the last look.
-    Tidy,
-    /// Something was.
-    Dirty,
-    /// A slice was given back and there is more.
-    Tidying,
-    /// The WAL couldn't be emptied, so many times in a row.
-    Hindered(u32),
+enum Cleanup {
+    /// Nothing has been written since the last cleanup finished.
+    Done,
+    /// There were writes, so a cleanup starts once the writer is idle.
+    Due,
+    /// A cleanup step has freed space, and more steps may be needed.
+    Running,
+    /// Truncating the WAL has failed this many times in a row.
+    Blocked(u32),
 }
 
-/// The thread's state.
 pub(super) struct Writer {
     pub(super) connection: Connection,
     pub(super) inbox: InboxTable,
@@ -206,14 +200,13 @@ pub(super) struct Writer {
     pub(super) pace: WriterPace,
     /// Whether the last commit failed, so that a full disk is logged once and not per push.
     pub(super) is_failing: bool,
-    /// Held until the last commit is done, even if whoever opened the store is gone by then.
+    /// The store's file lock. The writer owns it, so that it is held until after the last commit.
     pub(super) _lock: StoreLock,
 }
 
-/// What [`Writer::collect`] came back with.
 enum Collected {
     Batch(Batch),
-    Silence,
+    Idle,
     Closed(Batch),
 }
 
@@ -222,20 +215,20 @@ impl Writer {
     pub(super) fn run(mut self) {
         let mut pending = Batch::default();
         let mut waited_last = 0;
-        let mut tidiness = Tidiness::Dirty;
+        let mut cleanup = Cleanup::Due;
         loop {
-            match self.collect(pending, waited_last, tidiness) {
+            match self.collect(pending, waited_last, cleanup) {
                 Collected::Batch(batch) => {
                     waited_last = batch.waited_for();
-                    tidiness = Tidiness::Dirty;
+                    cleanup = Cleanup::Due;
                     let (has_deletes, removed) = (batch.has_deletes(), batch.inbox.removed.len());
                     pending = self.commit(batch);
-                    self.tend(has_deletes && pending.is_empty());
-                    // Keeps up with the deletes, however many a commit has.
+                    self.after_commit(has_deletes && pending.is_empty());
+                    // Compact in proportion to the deletes, so that dead spool space can't pile up.
                     self.compact_steps(removed.div_ceil(COMPACTED_AT_ONCE), false);
                 }
-                Collected::Silence => {
-                    tidiness = self.tidy(tidiness);
+                Collected::Idle => {
+                    cleanup = self.cleanup_step(cleanup);
                     pending = Batch::default();
                 }
                 Collected::Closed(batch) => {
@@ -249,18 +242,18 @@ impl Writer {
         }
     }
 
-    /// Waits for something to commit, then takes what else is queued.
-    fn collect(&self, mut batch: Batch, waited_last: usize, mut tidiness: Tidiness) -> Collected {
+    /// Collects writes until a batch should be committed, a cleanup is due, or the store closes.
+    fn collect(&self, mut batch: Batch, waited_last: usize, mut cleanup: Cleanup) -> Collected {
         let mut linger_until = None;
         while !batch.is_urgent() {
-            let command = match (batch.is_empty(), tidiness) {
-                (true, Tidiness::Tidy) => self
+            let command = match (batch.is_empty(), cleanup) {
+                (true, Cleanup::Done) => self
                     .commands
                     .recv()
                     .map_err(|_| RecvTimeoutError::Disconnected),
-                (true, Tidiness::Dirty) => self.commands.recv_timeout(self.pace.tidy_after),
-                (true, Tidiness::Tidying) => self.commands.recv_timeout(Duration::ZERO),
-                (true, Tidiness::Hindered(times)) => {
+                (true, Cleanup::Due) => self.commands.recv_timeout(self.pace.tidy_after),
+                (true, Cleanup::Running) => self.commands.recv_timeout(Duration::ZERO),
+                (true, Cleanup::Blocked(times)) => {
                     let pause = 1_u32 << times.min(PAUSE_DOUBLINGS_MAX);
                     self.commands
                         .recv_timeout(self.pace.tidy_after.saturating_mul(pause))
@@ -275,21 +268,21 @@ impl Writer {
                 Ok(Command::Write(write)) => batch.add(write),
                 Ok(Command::Run(job)) => {
                     if self.run_job(job) {
-                        tidiness = Tidiness::Dirty;
+                        cleanup = Cleanup::Due;
                     }
                 }
                 Ok(Command::Close) | Err(RecvTimeoutError::Disconnected) => {
                     return Collected::Closed(batch);
                 }
-                Err(RecvTimeoutError::Timeout) if batch.is_empty() => return Collected::Silence,
+                Err(RecvTimeoutError::Timeout) if batch.is_empty() => return Collected::Idle,
                 Err(RecvTimeoutError::Timeout) => return Collected::Batch(batch),
             }
         }
         self.gather(batch, waited_last)
     }
 
-    /// Takes everything queued. After a batch of several, waits a moment for as many again:
-    /// they are on their way, and one sync for all is cheaper than one for the first.
+    /// Adds the queued writes to `batch`. If the previous batch had several awaited writes, this
+    /// waits briefly for as many again, because they are likely to come and can share one sync.
     fn gather(&self, mut batch: Batch, waited_last: usize) -> Collected {
         let gather_until = deadline(GATHER_MAX);
         while !batch.is_full() {
@@ -312,20 +305,20 @@ impl Writer {
         Collected::Batch(batch)
     }
 
-    /// Returns whether the job has written anything.
+    /// Runs `job`, and returns whether it changed any rows.
     fn run_job(&self, job: Job) -> bool {
         let before = self.connection.total_changes();
         job(&self.connection);
         let has_written = self.connection.total_changes() != before;
         if has_written {
-            self.wal.keep_short(&self.connection);
+            self.wal.checkpoint_if_due(&self.connection);
         }
         has_written
     }
 
-    /// Commits a batch and answers it. Returns the deletes that have to be tried again.
+    /// Commits a batch and reports each result. Returns a batch of the deletes to retry.
     fn commit(&mut self, mut batch: Batch) -> Batch {
-        if let Some(error) = self.hindrance_of_puts(&batch) {
+        if let Some(error) = self.space_error(&batch) {
             self.note_failure(error);
             let mailboxes = std::mem::take(&mut batch.mailboxes).without_additions(error);
             let wormholes = std::mem::take(&mut batch.wormholes).without_additions(error);
@@ -367,8 +360,8 @@ impl Writer {
         }
     }
 
-    /// Why the puts of a batch can't even be tried.
-    fn hindrance_of_puts(&mut self, batch: &Batch) -> Option<StoreError> {
+    /// Returns the error to report if the disk or the WAL has no room for `batch`.
+    fn space_error(&mut self, batch: &Batch) -> Option<StoreError> {
         let has_puts = batch.additions() > 0;
         let has_room = |this: &Self| {
             let bytes = charged_bytes(batch.additions() as u64, batch.bytes() as u64);
@@ -406,27 +399,27 @@ impl Writer {
         }
     }
 
-    /// What is due between two commits, whether it succeeds or not.
-    fn tend(&self, has_freed: bool) {
-        self.wal.keep_short(&self.connection);
-        if has_freed && free_space::is_pressing(&self.connection).unwrap_or(false) {
-            self.give_back_slice();
+    /// Checkpoints the WAL if that is due, and vacuums one step if deletes left many free pages.
+    fn after_commit(&self, has_freed: bool) {
+        self.wal.checkpoint_if_due(&self.connection);
+        if has_freed && free_space::needs_vacuum(&self.connection).unwrap_or(false) {
+            self.vacuum_step();
         }
     }
 
-    /// Returns how many steps of compaction it has run.
+    /// Runs up to `steps_max` steps of spool compaction, and returns how many succeeded.
     fn compact_steps(&mut self, steps_max: usize, is_idle: bool) -> usize {
         (0..steps_max)
             .take_while(|_| self.compact_spool(is_idle))
             .count()
     }
 
-    /// Runs one step of compaction; false if none is due, or there is no room for it.
+    /// Runs one step of spool compaction. Returns `false` if none is due or the step can't be done.
     fn compact_spool(&mut self, is_idle: bool) -> bool {
         let Some(segment) = self.inbox.spool.sparse_segment(is_idle) else {
             return false;
         };
-        let has_room = self.wal.keep_short(&self.connection)
+        let has_room = self.wal.checkpoint_if_due(&self.connection)
             && (self.disk).has_room_to_compact(COMPACTION_WAL_BYTES, self.wal.bytes());
         if !has_room {
             return false;
@@ -437,43 +430,43 @@ impl Writer {
         logged.is_ok()
     }
 
-    /// Gives a slice of free pages back, and empties the WAL after the last one: only then the
-    /// file gets shorter, and a relay in silence leaves nothing that a crash would have to redo.
-    fn tidy(&mut self, tidiness: Tidiness) -> Tidiness {
-        if self.compact_spool(true) || self.give_back_slice() {
-            return Tidiness::Tidying;
+    /// Runs one step of idle cleanup. The last step truncates the WAL: only that checkpoint shrinks
+    /// the database file, and it leaves nothing to recover if the idle relay crashes.
+    fn cleanup_step(&mut self, cleanup: Cleanup) -> Cleanup {
+        if self.compact_spool(true) || self.vacuum_step() {
+            return Cleanup::Running;
         }
-        match tidiness {
-            _ if self.wal.empty(&self.connection) => Tidiness::Tidy,
-            Tidiness::Hindered(times) => Tidiness::Hindered(times.saturating_add(1)),
-            _ => Tidiness::Hindered(1),
+        match cleanup {
+            _ if self.wal.truncate(&self.connection) => Cleanup::Done,
+            Cleanup::Blocked(times) => Cleanup::Blocked(times.saturating_add(1)),
+            _ => Cleanup::Blocked(1),
         }
     }
 
-    /// Gives back what can be given back now: silence may not come while pushes are refused,
-    /// and a full disk has room for deletes only once the WAL is gone. True if the WAL is.
-    /// While another program keeps it, slices would only make it longer.
+    /// Frees disk space now, because a relay that refuses pushes may never become idle. Returns
+    /// whether the WAL was truncated, which a full disk needs before it can commit deletes. If
+    /// another process blocks truncation, this skips the vacuum, which would only grow the WAL.
     fn make_room(&mut self) -> bool {
-        if !self.wal.empty(&self.connection) {
+        if !self.wal.truncate(&self.connection) {
             return false;
         }
-        let steps = self.compact_steps(SLICES_FOR_ROOM as usize, true);
-        let slices = (0..SLICES_FOR_ROOM).take_while(|_| {
-            self.wal.keep_short(&self.connection)
-                && free_space::give_back_slice(&self.connection).unwrap_or(false)
+        let steps = self.compact_steps(RECLAIM_STEPS_MAX as usize, true);
+        let vacuumed = (0..RECLAIM_STEPS_MAX).take_while(|_| {
+            self.wal.checkpoint_if_due(&self.connection)
+                && free_space::vacuum_step(&self.connection).unwrap_or(false)
         });
-        steps + slices.count() == 0 || self.wal.empty(&self.connection)
+        steps + vacuumed.count() == 0 || self.wal.truncate(&self.connection)
     }
 
-    /// Gives one slice back; false if there is none, or no room to do it.
-    fn give_back_slice(&self) -> bool {
-        let has_room = self.wal.keep_short(&self.connection)
-            && (self.disk.has_room_for(SLICE_WAL_BYTES, self.wal.bytes())
-                || self.wal.empty(&self.connection));
+    /// Runs one step of incremental vacuum if there is room, and returns whether it freed pages.
+    fn vacuum_step(&self) -> bool {
+        let has_room = self.wal.checkpoint_if_due(&self.connection)
+            && (self.disk.has_room_for(STEP_WAL_BYTES, self.wal.bytes())
+                || self.wal.truncate(&self.connection));
         if !has_room {
             return false;
         }
-        free_space::give_back_slice(&self.connection).unwrap_or_else(|error| {
+        free_space::vacuum_step(&self.connection).unwrap_or_else(|error| {
             let error = StoreError::from(error);
             tracing::debug!(%error, "vacuum postponed");
             false

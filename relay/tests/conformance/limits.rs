@@ -98,7 +98,7 @@ pub(crate) async fn a_relay_that_does_not_know_the_time_stores_nothing() {
     );
 }
 
-pub(crate) async fn the_rate_is_counted_per_recipient_and_after_size_and_form() {
+pub(crate) async fn rate_limit_is_per_recipient_and_checked_between_size_and_quota() {
     let relay = TestRelay::builder().config(|config| {
         config.sessions.push_rate.burst = 2;
         config.sessions.push_rate.per_second = 1;
@@ -158,7 +158,7 @@ pub(crate) async fn the_fifth_session_of_a_device_is_refused_after_the_handshake
     enter_again(&relay, &alice).await;
 }
 
-/// The relay sees in its own time that a session has left.
+/// Reconnects until the relay has noticed that a session closed, and accepts a new one.
 async fn enter_again(relay: &RelayAddress, device: &NoiseSecret) {
     let entering = async {
         while Session::receive(relay, device).await.hear().await.unwrap()

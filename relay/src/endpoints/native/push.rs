@@ -1,8 +1,7 @@
-//! Push Sessions: an anonymous device stores Envelopes for others (`docs/wire/sessions.md`).
+//! Push Sessions, in which an anonymous device sends envelopes to others (`docs/wire/sessions.md`).
 //!
-//! Owns: the order of checks on a push, and one answer per frame in the order of the frames.
-//! Reading and answering are independent, so that many pushes share one commit; how far
-//! reading runs ahead is bounded. Never does: answer `Ack` before the store says durable.
+//! Each frame gets one answer, in order, and `Ack` is sent only once the blob is durable. Reading
+//! runs a bounded number of frames ahead of answering, so that many pushes can share one commit.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -16,7 +15,7 @@ use sealpost_protocol::version::Prefix;
 use tokio::sync::mpsc;
 
 use super::ending::Ending;
-use super::greeting::greet;
+use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
@@ -25,13 +24,13 @@ use crate::admission::Submission;
 use crate::limits::charged_bytes;
 use crate::store::{PutFailure, PutRefusal, PutTicket, StoreError};
 
-/// Frames that are read before the first of them is answered. Devices keep 32 unanswered.
+/// How many frames the relay reads ahead of its answers. Devices pipeline up to 32 pushes.
 const UNANSWERED_MAX: usize = 64;
 
 /// Serves one connection to the push port from accept to close.
 pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slot) -> Ending {
     let is_transfer = AtomicBool::new(false);
-    // Transfers last long, so they would be the first to be evicted.
+    // Eviction picks the oldest session, so long-running file transfers need protection from it.
     let on_transfer = || {
         is_transfer.store(true, Ordering::Relaxed);
         slot.protect_if_room();
@@ -43,7 +42,7 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
         }
     };
     let session = async {
-        let handshake = before_deadline(endpoint, shake_hands(endpoint, stream));
+        let handshake = before_deadline(endpoint, run_handshake(endpoint, stream));
         let (prefix, channel, reader) = match handshake.await {
             Ok(done) => done,
             Err(ending) => return ending,
@@ -69,12 +68,12 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
     }
 }
 
-async fn shake_hands<'a>(
+async fn run_handshake<'a>(
     endpoint: &NativeEndpoint,
     stream: &'a Socket,
 ) -> Result<(Prefix, Channel, RecordReader<'a>), Ending> {
-    let (prefix, mut reader) = greet(stream, &Prefix::ALL).await?;
-    let hello = reader.next_of(PUSH_HELLO_BYTES).await?;
+    let (prefix, mut reader) = read_prefix(stream, &Prefix::ALL).await?;
+    let hello = reader.next_exact(PUSH_HELLO_BYTES).await?;
     let expect = ExpectPushHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
     let (channel, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
@@ -82,7 +81,7 @@ async fn shake_hands<'a>(
     Ok((prefix, channel, reader))
 }
 
-/// Reads and answers until the device closes, and answers what was read before.
+/// Reads pushes and writes answers concurrently. When reading ends, pending answers are still sent.
 async fn exchange(
     endpoint: &NativeEndpoint,
     stream: &Socket,
@@ -102,23 +101,23 @@ async fn exchange(
         return ending;
     }
     if matches!(ending, Ending::Malformed | Ending::Stopping) {
-        wire::close_softly(stream).await;
+        wire::close_gracefully(stream).await;
     }
     ending
 }
 
-/// Takes frames until there is a reason to stop; dropping the sender ends the answering.
+/// Reads frames and queues an answer for each. Returning drops `answers`, which ends the writer.
 async fn read_pushes(
     endpoint: &NativeEndpoint,
     mut reader: RecordReader<'_>,
     mut opener: Opener,
     answers: mpsc::Sender<Answer>,
 ) -> Ending {
-    let mut strikes = 0;
+    let mut malformed_count = 0;
     loop {
         let record = tokio::select! {
             record = reader.next() => record,
-            () = endpoint.stops.pushing.cancelled() => return Ending::Stopping,
+            () = endpoint.shutdown.pushing.cancelled() => return Ending::Stopping,
         };
         let frame = match record {
             Ok(record) => opener.open(&record).map_err(Ending::from),
@@ -129,12 +128,12 @@ async fn read_pushes(
             Err(ending) => return ending,
         };
         if matches!(answer, Answer::Refused(Refusal::Malformed)) {
-            strikes += 1;
+            malformed_count += 1;
         }
         if answers.send(answer).await.is_err() {
             return Ending::Disconnected;
         }
-        if strikes >= MALFORMED_FRAMES_MAX {
+        if malformed_count >= MALFORMED_FRAMES_MAX {
             return Ending::Malformed;
         }
     }
@@ -166,7 +165,7 @@ pub(super) async fn store(
     let bytes = charged_bytes(1, push.envelope.len() as u64);
     let bytes = u32::try_from(bytes).map_err(|_| Rejection::TooLarge)?;
     endpoint.access.refresh().await;
-    let room = endpoint.push_room.clone().acquire_many_owned(bytes).await;
+    let room = endpoint.push_memory.clone().acquire_many_owned(bytes).await;
     let room = room.map_err(|_| Rejection::Unavailable)?;
     if !endpoint.clock.is_set() {
         return Err(Rejection::Unavailable);
@@ -176,7 +175,7 @@ pub(super) async fn store(
     queued.inspect_err(|rejection| count(endpoint, *rejection))
 }
 
-/// Counts a rejected push, whether it was queued or not.
+/// Records a rejected push in the metrics, or wakes the capacity log if space has run out.
 pub(super) fn count(endpoint: &NativeEndpoint, rejection: Rejection) {
     match rejection {
         Rejection::NotRegistered => endpoint.metrics.unregistered.inc(),
@@ -186,15 +185,15 @@ pub(super) fn count(endpoint: &NativeEndpoint, rejection: Rejection) {
     }
 }
 
-/// What a frame is answered with, in its turn.
+/// The answer to one frame, queued so that answers are sent in the order of the frames.
 enum Answer {
     Refused(Refusal),
-    /// Known after the commit.
+    /// The push is queued in the store, and its result is known after the commit.
     Pending(PutTicket),
 }
 
 impl Answer {
-    /// The frame, if it is known by now.
+    /// Returns the response frame without waiting, or `None` if the commit is still pending.
     fn try_frame(&mut self, endpoint: &NativeEndpoint) -> Option<Frame<'static>> {
         match self {
             Self::Refused(refusal) => Some(Frame::Error(*refusal)),
@@ -221,7 +220,7 @@ fn frame_of(endpoint: &NativeEndpoint, result: Result<(), PutFailure>) -> Frame<
     }
 }
 
-/// Answers in order. Answers that are known together go out together.
+/// Writes the answers in order, and combines consecutive ready answers into one socket write.
 async fn write_answers(
     endpoint: &NativeEndpoint,
     stream: &Socket,
@@ -245,7 +244,7 @@ async fn write_answers(
             seal(frame)?;
         }
         wire::write(stream, &records).await?;
-        // The one that isn't known yet goes out with those known when it is.
+        // If `next` holds an answer that wasn't ready, that answer starts the next batch.
         if next.is_none() {
             next = pending.recv().await;
         }
@@ -253,7 +252,7 @@ async fn write_answers(
     Ok(())
 }
 
-/// What a device may learn of a put that wasn't queued.
+/// Maps the store's reason for not queuing a put to the error code that the device receives.
 impl From<PutRefusal> for Refusal {
     fn from(refusal: PutRefusal) -> Self {
         match refusal {
@@ -263,7 +262,7 @@ impl From<PutRefusal> for Refusal {
     }
 }
 
-/// What a device may learn of a put that failed. Both are temporary: it pushes again.
+/// Maps a storage error to the code that the device receives. Devices retry after either code.
 impl From<StoreError> for Refusal {
     fn from(error: StoreError) -> Self {
         match error {

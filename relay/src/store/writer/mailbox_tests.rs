@@ -1,4 +1,4 @@
-//! Requests to mailboxes in the batches of pushes.
+//! Tests of link mailbox requests that share a batch with pushes.
 
 use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
@@ -81,7 +81,7 @@ fn everything_queued_shares_a_commit_and_nothing_is_answered_before_it() {
     }
     let (write, mut ticket) = put(&writer, 300);
     commands.send(Command::Write(write)).unwrap();
-    let collected = writer.collect(Batch::default(), 0, Tidiness::Tidy);
+    let collected = writer.collect(Batch::default(), 0, Cleanup::Done);
     let Collected::Batch(batch) = collected else {
         panic!("a batch was expected")
     };

@@ -1,8 +1,8 @@
-//! The real program, killed at random while pushes and deliveries are in flight: what was
-//! acknowledged is there, for its recipient alone, and in order.
+//! Kills the relay program at random times during pushes and deliveries. Every acknowledged blob
+//! must survive, and be delivered in order and only to its recipient.
 //!
-//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` chooses other moments and
-//! sizes. A seed doesn't determine how the system schedules them.
+//! `SEALPOST_CRASH_ROUNDS` kills more often; `SEALPOST_CRASH_SEED` chooses other moments and sizes.
+//! A seed doesn't determine how the system schedules them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -22,22 +22,21 @@ const ROUNDS: u64 = 8;
 const SENDERS: u64 = 4;
 const RECIPIENTS: u8 = 4;
 
-/// This recipient is there while the relay is killed, and acknowledges half of what it gets.
+/// This recipient is connected when the relay is killed, and acknowledges every other blob.
 const TAKER: u8 = 0;
 
-/// Numbers of one sender in one round.
+/// The size of the range of envelope numbers that each sender gets in each round.
 const NUMBERS_PER_SENDER: u64 = 1_000_000;
 
-/// Acknowledgements of a round; fewer would show little.
+/// The minimum number of acknowledged pushes before a kill, so that each round is meaningful.
 const ACKNOWLEDGED_PER_ROUND_MIN: usize = 250;
 
-/// Unanswered pushes of a sender, as many as a device keeps.
+/// How many pushes a sender pipelines, which is the same as for a real device.
 const IN_FLIGHT: u64 = 32;
 
 type Numbers = BTreeMap<u8, BTreeSet<u64>>;
 
-/// What was acknowledged, what was sent at all, and what its recipient was given, each by
-/// recipient.
+/// The numbers of the envelopes that were acknowledged, sent and delivered, by recipient.
 #[derive(Default)]
 struct Ledger {
     acknowledged: Numbers,
@@ -50,11 +49,11 @@ async fn no_acknowledged_blob_is_lost_when_the_relay_is_killed() {
     let rounds = number_from("SEALPOST_CRASH_ROUNDS").unwrap_or(ROUNDS);
     let seed = number_from("SEALPOST_CRASH_SEED").unwrap_or(1);
     println!("SEALPOST_CRASH_SEED={seed} SEALPOST_CRASH_ROUNDS={rounds}");
-    let mut dice = Dice::new(seed);
+    let mut rng = Rng::new(seed);
     let folder = tempfile::tempdir().unwrap();
     let mut ledger = Ledger::default();
     for round in 0..rounds {
-        run_and_kill(folder.path(), round, &mut dice, &mut ledger).await;
+        run_and_kill(folder.path(), round, &mut rng, &mut ledger).await;
     }
     let acknowledged = count(&ledger.acknowledged);
     println!("{acknowledged} acknowledged in {rounds} rounds");
@@ -67,32 +66,32 @@ async fn no_acknowledged_blob_is_lost_when_the_relay_is_killed() {
     }
 }
 
-async fn run_and_kill(folder: &Path, round: u64, dice: &mut Dice, ledger: &mut Ledger) {
+async fn run_and_kill(folder: &Path, round: u64, rng: &mut Rng, ledger: &mut Ledger) {
     let mut running = start(folder);
     let key = relay_key(folder);
     let answered = Arc::new(AtomicUsize::new(0));
     let senders: Vec<_> = (0..SENDERS)
         .map(|sender| {
             let first = (round * SENDERS + sender) * NUMBERS_PER_SENDER;
-            let dice = Dice::new(dice.next());
+            let rng = Rng::new(rng.next());
             let answered = Arc::clone(&answered);
             tokio::spawn(push_until_killed(
                 running.push_port,
                 key,
                 first,
-                dice,
+                rng,
                 answered,
             ))
         })
         .collect();
     let taker = tokio::spawn(take_until_killed(running.receive_port, key));
-    // A slow disk gets as far as a fast one, only later.
-    let enough = ACKNOWLEDGED_PER_ROUND_MIN + dice.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
+    // Wait for a count instead of a time, so that a slow disk is tested just as thoroughly.
+    let enough = ACKNOWLEDGED_PER_ROUND_MIN + rng.next() as usize % ACKNOWLEDGED_PER_ROUND_MIN;
     until("enough is acknowledged", || {
         answered.load(Relaxed) >= enough
     })
     .await;
-    tokio::time::sleep(Duration::from_millis(dice.next() % 300)).await;
+    tokio::time::sleep(Duration::from_millis(rng.next() % 300)).await;
     running.child.kill().unwrap();
     running.child.wait().unwrap();
     for sender in senders {
@@ -125,7 +124,7 @@ async fn push_until_killed(
     port: u16,
     key: NoisePublic,
     first: u64,
-    mut dice: Dice,
+    mut rng: Rng,
     counter: Arc<AtomicUsize>,
 ) -> (Numbers, Numbers) {
     let (mut acknowledged, mut sent) = (Numbers::new(), Numbers::new());
@@ -137,9 +136,9 @@ async fn push_until_killed(
         let to = recipient_of(number);
         sent.entry(to).or_default().insert(number);
         // Mostly small, and now and then as large as they come.
-        let bytes = match dice.next() % 32 {
+        let bytes = match rng.next() % 32 {
             0 => 61_000,
-            _ => dice.next() % 4_000,
+            _ => rng.next() % 4_000,
         };
         let blob = envelope(number, bytes as usize);
         if session.say_push(device(to).public(), &blob).await.is_err() {
@@ -181,7 +180,7 @@ async fn take_until_killed(port: u16, key: NoisePublic) -> BTreeSet<u64> {
     taken
 }
 
-/// Takes everything that waits, to the last blob, so that also what shouldn't be there shows.
+/// Reads every inbox to its end, so that unexpected blobs are detected too.
 async fn drain(folder: &Path, ledger: &mut Ledger) {
     let running = start(folder);
     let key = relay_key(folder);
@@ -191,8 +190,8 @@ async fn drain(folder: &Path, ledger: &mut Ledger) {
             .unwrap();
         let mut delivered = BTreeSet::new();
         let mut order = Order::default();
-        // A sender whose last push was not answered in time has stored it all the same, so
-        // the end is the end of the inbox and not of the ledger.
+        // A push may have been stored without being acknowledged, so the ledger can't show where
+        // the inbox ends. A sentinel blob marks the end.
         let last = close_inbox(&running, key, to).await;
         loop {
             let (blob_id, blob) = session.hear_blob().await;
@@ -208,7 +207,7 @@ async fn drain(folder: &Path, ledger: &mut Ledger) {
     }
 }
 
-/// Pushes a last blob behind everything that waits.
+/// Pushes a sentinel blob to the end of the inbox, and returns its number.
 async fn close_inbox(running: &Running, key: NoisePublic, to: u8) -> u64 {
     let mut session = Session::push_to(running.push_port, key).await.unwrap();
     let last = envelope(u64::MAX, 8);
@@ -254,9 +253,9 @@ fn count(numbers: &Numbers) -> usize {
 }
 
 /// Xorshift: the same numbers for the same seed everywhere.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn new(seed: u64) -> Self {
         Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
     }

@@ -1,4 +1,4 @@
-//! Uploads: chunks are written as they arrive, while those before them are synced.
+//! Receives uploads. Chunks are written as they arrive, while earlier ones are being synced.
 
 use std::time::Duration;
 
@@ -15,8 +15,8 @@ use crate::endpoints::native::wire;
 use crate::files::record::writable_chunks;
 use crate::files::{Files, Upload, UploadRequest};
 
-/// What a device may have sent before it reads that its upload has stopped, and how long the
-/// relay discards it.
+/// After rejecting an upload, the relay reads and discards the chunks that were already in flight,
+/// up to this many bytes and for at most `DISCARD_TIMEOUT`.
 const DISCARD_BYTES_MAX: usize = (CHUNKS_IN_FLIGHT_MAX as usize + 1) * CHUNK_BYTES;
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -42,7 +42,8 @@ impl Session<'_> {
     /// Checks an `Upload` request, and creates or resumes its transfer.
     pub(super) async fn begin_upload(
         &self,
-        (id, sealed_bytes): (TransferId, u64),
+        id: TransferId,
+        sealed_bytes: u64,
         recipients: Vec<TokenHash>,
         sender: Option<(NoisePublic, InboxProof)>,
     ) -> Result<Box<dyn Upload>, Rejection> {
@@ -76,8 +77,8 @@ impl Session<'_> {
         upload.inspect_err(|rejection| files.count_refusal(*rejection))
     }
 
-    /// Receives chunks until the last one or another request, which is returned. Whatever was
-    /// written is committed and acknowledged first, however the upload stops.
+    /// Receives chunks until the upload is complete or a different request arrives, which is then
+    /// returned. Even if receiving fails, the chunks written so far are committed and acknowledged.
     pub(super) async fn upload(
         &mut self,
         upload: Box<dyn Upload>,
@@ -88,10 +89,10 @@ impl Session<'_> {
         let ((written, to_commit), (stored, acknowledged)) =
             (watch::channel(chunks), watch::channel(chunks));
         let receiving = async {
-            let counts = (written, acknowledged);
+            let reading = receive(&mut self.incoming, files, &*upload, written, acknowledged);
             tokio::select! {
                 biased;
-                received = receive(&mut self.incoming, files, &*upload, counts) => Ok(received),
+                received = reading => Ok(received),
                 rejection = upload.revoked() => Ok(Err(rejection.into())),
             }
         };
@@ -105,7 +106,8 @@ impl Session<'_> {
         }
     }
 
-    /// Rejects and closes, because payloads that can't be skipped may follow.
+    /// Sends `rejection` and closes the session, because raw payloads that the relay can't skip may
+    /// already follow in the stream.
     pub(super) async fn reject_chunks(&mut self, rejection: Rejection) -> Ending {
         self.endpoint.files.count_refusal(rejection);
         if let Err(ending) = self.outgoing.response(Response::Rejected(rejection)).await {
@@ -119,12 +121,14 @@ impl Session<'_> {
     }
 }
 
-/// Writes the chunks in order, and stays within the window even if the device doesn't.
+/// Reads chunks and writes them to storage in order. It pauses while too many chunks are
+/// uncommitted, so the in-flight limit holds even if the device ignores it.
 async fn receive(
     incoming: &mut Incoming<'_>,
     files: &Files,
     upload: &dyn Upload,
-    (written, mut stored): (watch::Sender<u32>, watch::Receiver<u32>),
+    written: watch::Sender<u32>,
+    mut stored: watch::Receiver<u32>,
 ) -> Result<Option<Decoded>, Stop> {
     let mut next = upload.first();
     while let Some(length) = upload.layout().chunk_bytes(next) {
@@ -146,7 +150,7 @@ async fn receive(
     Ok(None)
 }
 
-/// Commits all that was written since the last commit, until the writer is gone.
+/// Commits and acknowledges newly written chunks in batches, until [`receive`] has finished.
 async fn commit(
     outgoing: &mut Outgoing<'_>,
     upload: &dyn Upload,
