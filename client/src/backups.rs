@@ -1,7 +1,7 @@
-//! Backups, restores and exports of a profile. The file formats are the engine's.
+//! Runs a profile's backups, restores and exports. The engine defines the file formats.
 //!
-//! Each job holds the lifecycle lock, because a group that closed meanwhile would be missing. A job
-//! is listed from the moment it is asked for, so that whatever closes the profile can cancel it.
+//! Each job holds the lifecycle lock, so that no group can close and be left out. A job is
+//! registered as soon as it is requested, so that closing the profile can cancel it.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};

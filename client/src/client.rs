@@ -1,12 +1,12 @@
-//! A profile with everything in it: the parts, and what concerns more than one of them.
+//! The client's components, and the operations that involve more than one of them.
 //!
-//! Each part owns its state and knows only the parts below it, in the order of the fields of
-//! [`Client`]. What a lower part's change means for a higher one is done here, or by an event.
+//! Each component owns its state and depends only on those declared before it in [`Client`].
+//! Changes that affect a later component are propagated by this module or through an event.
 //!
 //! Invariants:
-//! - a fresh identity is never created over an existing profile: an unreadable key store leads to
-//!   a stage that says so;
-//! - nothing is reported before the engine has committed it.
+//! - A new identity never replaces an existing profile. If the key store is unreadable, start-up
+//!   stops in a [`Stage`] that reports the problem.
+//! - No change is reported before the engine has committed it.
 
 mod hosting;
 mod joining;
@@ -38,7 +38,7 @@ use crate::settings::{PREFERENCES, stored_groups};
 use crate::view::KeychainTrouble;
 use crate::wormholes::WormholeStore;
 
-/// How long closing waits for an operation that opens or closes something.
+/// How long [`Client::close`] waits for the lifecycle lock before it proceeds without it.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// One profile. Front ends use it through a [`Session`].
@@ -52,14 +52,14 @@ pub(crate) struct Client {
     pub(crate) codes: Arc<Codes>,
     pub(crate) phones: Arc<Phones>,
     pub(crate) server: Server,
-    /// The session that reads each link or wormhole.
+    /// For each link or wormhole, a weak handle to the one session that is reading its messages.
     pub(crate) readers: Mutex<BTreeMap<String, Weak<()>>>,
-    /// Held by [`Self::refresh`].
+    /// Serialises calls to [`Self::refresh`].
     refreshing: tokio::sync::Mutex<()>,
 }
 
 impl Client {
-    /// A client that has opened nothing yet. Must be called inside a tokio runtime.
+    /// Creates a client without opening the profile. Must be called inside a tokio runtime.
     pub(crate) fn new(setup: Setup) -> Arc<Self> {
         let context = Context::new(setup);
         let groups = Groups::new(Arc::clone(&context));
@@ -91,7 +91,7 @@ impl Client {
         client
     }
 
-    /// Takes the profile and opens it, or stops in the stage that says what is missing.
+    /// Acquires the profile's lock and opens it. A failure is reported through the [`Stage`].
     pub(crate) async fn start(&self) {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = match acquire(&self.context.setup).await {
@@ -106,7 +106,7 @@ impl Client {
         self.open_key_store(profile).await;
     }
 
-    /// Opens a profile whose lock and keys the caller has.
+    /// Opens a profile for which the caller already holds the file lock and the key store.
     pub(crate) async fn start_unlocked(
         &self,
         profile: Profile,
@@ -114,7 +114,8 @@ impl Client {
     ) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = self.hold(profile);
-        // A command works without the socket: others then wait for the profile.
+        // A short-lived command can run without the API socket. Other processes then wait for the
+        // profile's lock, so this error is only returned to the app and the daemon.
         let listening = self.server.listen(profile.directory());
         self.open((profile, keys)).await;
         match self.context.stage() {
@@ -125,13 +126,13 @@ impl Client {
         }
     }
 
-    /// Closes everything, so that all of it is on disk, and releases the profile.
+    /// Shuts down all components, flushes their state to disk and releases the profile's lock.
     pub(crate) async fn close(&self) {
         self.backups.cancel();
         self.server.shut_down().await;
-        // The keychain may be asking for its password just now; nothing is open then.
+        // A keychain prompt can hold the lock indefinitely. No store is open then, so proceed.
         let _lifecycle = timeout(CLOSE_TIMEOUT, self.context.lifecycle.lock()).await;
-        // What can't be switched off now stays on, and the settings show it.
+        // On failure, the unused phone port or relay stays enabled, which the settings show.
         let _ = self.switch_off_unused(false).await;
         self.shut(Stage::Closed).await;
         self.stop_relay().await;
@@ -147,14 +148,14 @@ impl Client {
         profile
     }
 
-    /// Makes the keys available. A resident client also opens the relay, the groups and the phones.
+    /// Unlocks the client. In the app and the daemon, this also starts relay, groups and phones.
     pub(crate) async fn open(&self, unlocked: Unlocked) {
         let (profile, keys) = unlocked.clone();
         let namespaces = match stored_groups(&profile) {
             Ok(namespaces) => namespaces,
             Err(error) => return self.context.set_stage(Stage::Failed(error.into())),
         };
-        // What an interrupted restore left. What can't be removed now is in nobody's way.
+        // Remove the leftovers of an interrupted restore. They are harmless, so ignore a failure.
         let _ = blocking(move || clear_unfinished(&profile, &*keys).is_ok()).await;
         self.context.access().keys = Some(Arc::clone(&unlocked.1));
         self.context.publish(&Event::Unlocked);
@@ -164,7 +165,7 @@ impl Client {
         self.resume_relay(&unlocked).await;
         for namespace in namespaces {
             let opened = self.groups.load(&unlocked, namespace).await;
-            // Without its keys no group is usable, and some of them are worse than none.
+            // If the key store fails, close all groups rather than show only some of them.
             if let Some(trouble) = opened.err().and_then(key_trouble) {
                 self.shut(Stage::Keychain(trouble)).await;
                 return self.stop_relay().await;
@@ -176,7 +177,8 @@ impl Client {
         self.follow_address().await;
     }
 
-    /// Goes to a stage without keys. The groups are hidden first, because closing takes a while.
+    /// Drops the keys, enters `stage` and closes the stores. Subscribers are notified first, so
+    /// that they hide the groups without waiting for the stores to close.
     async fn shut(&self, stage: Stage) {
         {
             let mut access = self.context.access();

@@ -1,15 +1,14 @@
-//! The codes that are read out and typed: for an invitation, and for a text.
+//! Short wormhole codes that a user dictates or types to transfer an invitation or a text.
 //!
-//! Owns the hand-overs that go on, and where they are valid. What is said to the other side, and
-//! how it ends, are the engine's ([`sealpost_engine::core::hand_over`]). Nothing of a code is kept:
-//! what was begun and is gone with the program is said at the next start.
+//! This module tracks the running exchanges and their relays, and the engine implements the
+//! protocol ([`sealpost_engine::core::hand_over`]). Codes are never stored. If the program exits
+//! during an exchange, the next start reports that the code was lost.
 //!
 //! Invariants:
-//! - a code that stands for an invitation is gone with the window of that invitation, whoever
-//!   or whatever closes it;
-//! - what a person takes is theirs only while they wait for it: what has arrived behind their
-//!   back leads nowhere, and touches nothing that was begun meanwhile;
-//! - a text that is given and one that is taken have nothing to do with each other.
+//! - An invitation's code is cancelled when the invitation closes, for any reason.
+//! - A result that arrives after the user stopped waiting is discarded, and doesn't affect any
+//!   exchange that was started since.
+//! - Sending a text and receiving a text are independent of each other.
 
 mod invitation;
 mod text;

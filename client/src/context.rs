@@ -1,9 +1,9 @@
-//! What every part of the client shares: the setup, the profile with its keys, and the listeners.
+//! The state that all components of the client share: setup, profile, keys and event listeners.
 //!
 //! Invariants:
-//! - no `std` mutex of the client is held across an await, or while an event is published;
-//! - whatever opens, closes or replaces something (profile, keys, groups, relay) holds
-//!   [`Context::lifecycle`], so that two such operations never interleave.
+//! - No `std` mutex is held across an await, or while an event is published.
+//! - Every operation that opens, closes or replaces the profile, the keys, a group or the relay
+//!   holds [`Context::lifecycle`], so that two such operations never interleave.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -27,49 +27,50 @@ use crate::view::{AppView, KeychainTrouble, LanguageChoice};
 /// How much of a profile a program opens, and whether it lets another program take over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
-    /// The app or the daemon: opens all groups, the relay and the phones, and keeps the profile.
+    /// The app or the daemon. It opens all groups, the relay and the phones, and never hands the
+    /// profile over to another process.
     Resident,
-    /// A command whose state lives in the holder's memory, such as a pairing. Opens a group at
-    /// its first use, and keeps the profile.
+    /// A command with in-memory state, such as a pairing. It opens groups on first use, and never
+    /// hands the profile over to another process.
     Interactive,
-    /// Any other command. Opens a group at its first use, and hands the profile to a program in
-    /// another mode that asks for it.
+    /// Any other command. It opens groups on first use, and hands the profile over when a
+    /// `Resident` or `Interactive` process asks for it.
     Command,
 }
 
-/// What a client is created with.
+/// The configuration and system dependencies of a client.
 #[derive(Clone)]
 pub struct Setup {
-    /// The folder of the profiles.
+    /// The directory that contains one subdirectory for each profile.
     pub data_dir: PathBuf,
     /// The name of the profile.
     pub profile: String,
-    /// How much is opened.
+    /// The kind of program, which determines how much of the profile is opened.
     pub mode: Mode,
-    /// The host that invitations name as this computer; by default its best local address.
+    /// The embedded relay's host in invitations. `None` selects this computer's best local address.
     pub relay_host: Option<String>,
     /// Finds the addresses at which other devices can reach this computer, best first.
     pub local_addresses: Arc<dyn Fn() -> Vec<OwnAddress> + Send + Sync>,
-    /// The browser for relays on the local network.
+    /// The mDNS browser that finds relays on the local network.
     pub discovery: Discovery,
-    /// Whether the embedded relay may announce itself.
+    /// Whether the embedded relay may advertise itself through mDNS.
     pub announces: bool,
-    /// The receive and push ports that the embedded relay tries first; zero for free ones.
+    /// The receive and push ports that the embedded relay tries first. Zero selects any free port.
     pub usual_ports: (u16, u16),
-    /// The web port that is tried first for codes; zero for a free one.
+    /// The web port that the relay tries first to serve short codes. Zero selects any free port.
     pub usual_web_port: u16,
     /// The device's name until the user has chosen one.
     pub suggested_device_name: String,
     /// The system's keychain.
     pub keychain: Arc<dyn Keychain>,
-    /// The time.
+    /// The source of the current time.
     pub clock: Arc<dyn Clock>,
-    /// The texts in the user's language.
+    /// The translated user-facing strings.
     pub catalogue: Arc<CurrentCatalogue>,
 }
 
 impl Setup {
-    /// The setup for this computer. Must be called inside a tokio runtime.
+    /// Creates a setup with the system's defaults. Must be called inside a tokio runtime.
     pub fn new(data_dir: PathBuf, profile: String, mode: Mode) -> Self {
         Self {
             data_dir,
@@ -94,7 +95,7 @@ impl Setup {
     }
 }
 
-/// How far opening the profile has come.
+/// The client's lifecycle state, from start-up through unlocking to shutdown.
 #[derive(Clone, Default)]
 pub(crate) enum Stage {
     #[default]
@@ -104,27 +105,26 @@ pub(crate) enum Stage {
     /// The key file needs its passphrase.
     Passphrase,
     Open,
-    /// Nothing can be opened.
+    /// The profile, or every group in it, failed to open.
     Failed(Error),
     /// The program is about to exit.
     Closed,
 }
 
-/// The profile and how far it is open.
+/// The profile, its key store and the lifecycle state, which share one mutex.
 #[derive(Default)]
 pub(crate) struct Access {
     pub(crate) stage: Stage,
-    /// Counts the calls of [`Context::set_stage`], which follows every opening of the groups.
+    /// Counts the calls to [`Context::set_stage`], so it changes whenever the groups are reopened.
     pub(crate) stage_changes: u64,
     pub(crate) profile: Option<Arc<Profile>>,
-    /// `None` while the client is locked.
+    /// The key store, or `None` while the client is locked.
     pub(crate) keys: Option<Arc<dyn KeyStore>>,
     pub(crate) preferences: Preferences,
-    /// The view to show while all groups are closed to move their keys.
+    /// A snapshot that subscribers see while the groups are closed for a change of key store.
     pub(crate) frozen_view: Option<AppView>,
 }
 
-/// A profile with its key store.
 pub(crate) type Unlocked = (Arc<Profile>, Arc<dyn KeyStore>);
 
 pub(crate) struct Context {
@@ -180,12 +180,12 @@ impl Context {
         chosen.unwrap_or_else(|| self.setup.suggested_device_name.clone())
     }
 
-    /// Whether the contents of groups may be shown.
+    /// Returns whether the keys are available. Group contents must not be shown otherwise.
     pub(crate) fn is_unlocked(&self) -> bool {
         self.access().keys.is_some()
     }
 
-    /// The profile and the key store, once everything is open.
+    /// Returns the profile and its key store. Fails unless the stage is [`Stage::Open`].
     pub(crate) fn opened(&self) -> Result<Unlocked, Error> {
         match self.stage() {
             Stage::Open => self.opened_data(),
@@ -193,7 +193,7 @@ impl Context {
         }
     }
 
-    /// The profile and the key store, also if no group could be opened.
+    /// Like [`Self::opened`], but also succeeds if the keys are available and no group would open.
     pub(crate) fn opened_data(&self) -> Result<Unlocked, Error> {
         let access = self.access();
         let unlocked = access.profile.clone().zip(access.keys.clone());
@@ -232,13 +232,13 @@ impl Context {
         listeners.push(listener);
     }
 
-    /// Calls every listener. Implies [`Self::changed`].
+    /// Sends `event` to every listener and marks the subscribers' views as stale.
     pub(crate) fn publish(&self, event: &Event) {
         self.notify(event);
         self.changed();
     }
 
-    /// Calls every listener, for an event that changes no view.
+    /// Sends `event` to every listener without marking the subscribers' views as stale.
     pub(crate) fn notify(&self, event: &Event) {
         let listeners = lock(&self.listeners).clone();
         for listener in listeners.iter().filter_map(Weak::upgrade) {
@@ -251,18 +251,18 @@ impl Context {
         self.changes.send_replace(());
     }
 
-    /// Wakes once for any number of calls of [`Self::changed`], and ends with the client.
+    /// Subscribes to [`Self::changed`]. Calls are coalesced, and the channel closes on drop.
     pub(crate) fn watch(&self) -> watch::Receiver<()> {
         self.changes.subscribe()
     }
 }
 
-/// Locks a mutex. A panic under a lock leaves no state of the client unusable.
+/// Locks a mutex and ignores poisoning, because the client's state stays usable after a panic.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Runs blocking work (files, the keychain, the bus) off the async threads.
+/// Runs blocking work, such as file, keychain or D-Bus access, on tokio's blocking thread pool.
 pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Error> {

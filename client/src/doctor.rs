@@ -1,4 +1,4 @@
-//! The relay test in named steps. The steps and the diagnosis are the engine's.
+//! Presents the engine's relay diagnostics as a list of named steps.
 
 use std::sync::Arc;
 use std::time::Duration;

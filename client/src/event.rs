@@ -1,4 +1,4 @@
-//! What a client reports to its subscribers. An event follows the commit that it reports.
+//! The events that a client sends to subscribers. Each is emitted after its change is committed.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use crate::view::{
     StatusReason, TransferChanged,
 };
 
-/// Something that happened. On the socket, each is a JSON-RPC notification.
+/// A change in the client's state. On the API socket, each event is a JSON-RPC notification.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(
     tag = "method",
@@ -32,15 +32,16 @@ pub enum Event {
     MessageEdited { group: String, position: u64 },
     /// The reactions to a message changed. On the socket, `params.message` holds the message.
     MessageReacted { group: String, position: u64 },
-    /// A receipt for an own message arrived. No [`Event::Changed`] follows.
+    /// A receipt arrived for a message that this device sent. No [`Event::Changed`] follows.
     MessageConfirmed { group: String, position: u64 },
-    /// Earlier messages that another device passed on were added, from a position on.
+    /// Earlier messages were imported from another member's history, starting at position `from`.
     HistoryAdded { group: String, from: u64 },
     /// A transfer advanced or changed its state. No [`Event::Changed`] follows.
     Transfer(TransferChanged),
-    /// Everything up to a position was read.
+    /// All messages up to `position` were marked as read.
     Read { group: String, position: u64 },
-    /// A delivery issue was raised. Junk is reported once, until it is dismissed.
+    /// A delivery issue was raised. Junk (unreadable or unauthorised envelopes) is reported only
+    /// once until the user dismisses it.
     Issue {
         group: String,
         code: String,
@@ -63,7 +64,7 @@ pub enum Event {
         connection: ConnectionView,
         error: Option<Error>,
     },
-    /// A group's relay began or ceased to reject this device or a recipient's copies.
+    /// A group's relay started or stopped rejecting this device or its messages to some recipient.
     RelayState { group: String },
     /// A group's relay was found at another host of the local network.
     RelayFound { group: String, host: String },
@@ -72,7 +73,7 @@ pub enum Event {
         group: String,
         request: StaleRequestView,
     },
-    /// A device that this one admitted is not in the group after all.
+    /// A device that this one admitted didn't stay a member: it was removed or the group was full.
     AdmissionDropped {
         group: String,
         admission: DroppedAdmissionView,
@@ -83,13 +84,13 @@ pub enum Event {
     RelayTest(RelayTestView),
     /// The settings changed.
     SettingsChanged,
-    /// The keys are available.
+    /// The profile was unlocked, so its keys are available.
     Unlocked,
-    /// The keys are gone: the client was locked or is closing.
+    /// The keys are no longer available, because the client was locked or is shutting down.
     Locked,
-    /// Any state may have changed. Read again what you show.
+    /// Any state may have changed, so subscribers should reload what they display.
     Changed,
-    /// Events were lost, because the subscriber was too slow or the holder changed.
+    /// Events were lost, because the subscriber lagged or another process took over the profile.
     Resync,
 }
 

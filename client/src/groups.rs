@@ -1,7 +1,7 @@
-//! The groups of a profile: one engine each, and what the client remembers beside it.
+//! The groups of a profile, each with its engine, its file transfers and some cached state.
 //!
-//! The rules of delivery, pairing and membership are the engine's. The modules below translate
-//! between them and the API, one topic each.
+//! The engine implements delivery, pairing and membership. Each submodule adapts one of the
+//! engine's topics to the client's API.
 
 mod access;
 mod albums;
@@ -58,33 +58,34 @@ pub(crate) use self::messages::message_at;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;
 
-/// How many bytes of a key are shown for comparing by eye.
+/// The number of leading key bytes in a fingerprint that users compare.
 const SHORT_KEY_BYTES: usize = 8;
 
 pub(crate) struct Groups {
     context: Arc<Context>,
     this: Weak<Self>,
     state: Mutex<State>,
-    /// Held while group ends are written, so that nobody goes on before they are on disk.
+    /// Held during [`Self::save_ends`], so that a concurrent call also waits for the write.
     saving_ends: tokio::sync::Mutex<()>,
-    /// Held while counts are read, so that nobody shows those from before, and while a read mark is
-    /// published.
+    /// Held while cached counts are reloaded or a read position is published, so that a concurrent
+    /// task never sees or stores outdated counts.
     counting: tokio::sync::Mutex<()>,
 }
 
 #[derive(Default)]
 struct State {
-    /// By namespace, which sorts in the order of creation.
+    /// The open groups, keyed by id. Ids sort in the order of creation.
     open: BTreeMap<String, Group>,
     /// The groups that couldn't be opened, and why.
     unopened: BTreeMap<Namespace, OpenError>,
-    /// How groups ended, or that they go on, as far as that isn't on disk yet.
+    /// The reasons why this device's memberships ended, by group, until [`Groups::save_ends`]
+    /// writes them to the profile. `None` removes a stored reason.
     unsaved_ends: BTreeMap<String, Option<StatusReason>>,
-    /// Groups that were joined and whose restored copies are yet to be deleted.
+    /// Recently joined groups, whose duplicates from a restored backup still have to be deleted.
     newly_joined: Vec<String>,
-    /// The embedded relay's key and its owner's token, once they were read.
+    /// The embedded relay's public key and its owner's access token, cached from the key store.
     owner: Option<Grant>,
-    /// When the latest messages from this device's phones were written, by the phones' clocks.
+    /// The times at which recent messages were written on paired phones, by the phones' clocks.
     written_on_phones: VecDeque<(AppMessageId, u64)>,
 }
 
@@ -95,7 +96,7 @@ struct Group {
 }
 
 impl Group {
-    /// Stops the group; all that it holds is on disk then.
+    /// Stops the transfers and the engine. All of the group's state is on disk when this returns.
     async fn close(&self) {
         self.transfers.close().await;
         self.engine.flush_receipts().await;
@@ -103,68 +104,65 @@ impl Group {
     }
 }
 
-/// What the client remembers of an open group, beside its engine.
+/// The client's in-memory state for an open group, much of it cached for building views.
 #[derive(Default)]
 struct GroupState {
-    /// Looks for its relay while that is silent, and whether it does so on the local network.
+    /// The task that searches for the relay while it is unreachable, and whether it uses mDNS.
     finder: Option<(Finder, bool)>,
-    /// Where its relay was found again, until the person has read that.
+    /// The host at which the relay was rediscovered, kept until the user dismisses the notice.
     found_again: Option<String>,
-    /// Why the last pairing window closed.
+    /// The reason why the group last stopped accepting join requests.
     pairing_closed: Option<PairingClosed>,
-    /// What last changed this device's place in the group.
+    /// The reason for the latest change of this device's membership status.
     status_reason: Option<StatusReason>,
-    /// The picture of the open window's code, which is drawn once.
+    /// The current invitation's QR code, cached so that it is rendered only once.
     drawn_code: Option<DrawnCode>,
-    /// The device that last asked with a code that is used up.
+    /// The latest join request that was made with an already used or closed invitation.
     stale_request: Option<StaleRequestView>,
-    /// The device whose admission by this one came to nothing last.
+    /// The latest device that this one admitted but that didn't end up as a member.
     dropped_admission: Option<DroppedAdmissionView>,
-    /// What the times in received messages say of this computer's clock.
+    /// Estimates the error of this computer's clock from the timestamps of received messages.
     clock: ClockWitnesses,
-    /// Whether the window was last told that it is off.
+    /// Whether the latest view warned that this computer's clock is wrong.
     clock_shown_off: bool,
-    /// Whether the draft and the device infos have been read.
+    /// Whether `draft` and `device_infos` have been loaded from the store.
     has_details: bool,
-    /// What was typed and not sent.
     draft: String,
-    /// What was counted in its store.
+    /// The unread counts, the newest message and other values cached from the group's store.
     counted: Counted,
-    /// Whether nothing has happened since it was counted.
+    /// Whether `summary` is up to date. If not, building the next view reloads it.
     counted_is_current: bool,
-    /// What is known of the delivery issues.
     issues: IssueState,
-    /// What the members panel says of each member beside its name.
+    /// For each member, who added it and when, and the time of its latest message.
     members: BTreeMap<MemberId, KnownMember>,
-    /// Whether that was asked for since the members changed.
+    /// Whether `members` is up to date. If not, building the next view reloads it.
     members_known: bool,
-    /// The latest device info of each member.
     device_infos: BTreeMap<MemberId, DeviceInfo>,
-    /// The device info that this device last sent in this run.
+    /// The device info that this process last sent, kept to avoid sending it again unchanged.
     published: Option<Published>,
-    /// The first message that was stored since the view was last built.
+    /// The position of the first message that was stored since the view was last built.
     stored_from: Option<u64>,
-    /// The message handler has a weak reference to this, because a strong one would keep the
-    /// engine from being dropped.
+    /// The engine handle for the message handler. The engine owns the handler, which therefore
+    /// holds only a weak reference to this, to avoid a reference cycle.
     receiver: Option<Arc<Engine>>,
     /// Whether messages and files are fetched even if there is nothing to send.
     is_receiving: bool,
     /// The features that each member has announced.
     features: BTreeMap<MemberId, u64>,
-    /// Counts the reports after which the member history may have a new line.
+    /// Incremented whenever the membership history may have changed, so that the UI can reload it.
     history_revision: u32,
-    /// The earlier messages that are on their way from or to this device.
+    /// The transfer of chat history to a new member that this device is sending or receiving.
     history_transfer: Option<HistoryTransfer>,
-    /// Makes the transfers clean up after deleted messages and removed members.
+    /// Wakes the task that cleans up transfers after a message is deleted or a member is removed.
     transfer_cleanup: Option<tokio::sync::watch::Sender<()>>,
-    /// Whether files are fetched whatever their size.
+    /// Whether incoming files are downloaded automatically regardless of their size.
     fetches_all_files: bool,
-    /// Whether its messages raise no notification.
+    /// Whether notifications are suppressed for this group.
     is_muted: bool,
-    /// Makes the transfers look for new offers. Set while the group is receiving.
+    /// Wakes the task that checks for new files to download. It is set once the group is receiving.
     transfer_refresh: Option<tokio::sync::watch::Sender<()>>,
     auto_save: auto_save::Progress,
-    /// Since when nothing has been waiting on the relay; `None` while offline or catching up.
+    /// When this device finished reading its inbox, or `None` while it is offline or catching up.
     caught_up_at_ms: Option<u64>,
 }
 
@@ -176,7 +174,7 @@ impl GroupState {
     }
 }
 
-/// What is known of a member beside its name.
+/// A member's details for the members panel, derived from the membership and message histories.
 #[derive(Clone, Default)]
 struct KnownMember {
     added_by: Option<String>,
@@ -195,7 +193,6 @@ impl Groups {
         })
     }
 
-    /// The engine of an open group.
     pub(crate) fn engine(&self, group: &str) -> Result<Engine, Error> {
         let engine = self
             .state()
@@ -205,7 +202,6 @@ impl Groups {
         engine.ok_or_else(|| ErrorCode::GroupUnknown.into())
     }
 
-    /// The ids and engines of all open groups.
     pub(crate) fn engines(&self) -> Vec<(String, Engine)> {
         let state = self.state();
         let groups = state.open.iter();
@@ -218,7 +214,7 @@ impl Groups {
         self.state().open.keys().cloned().collect()
     }
 
-    /// Takes this device's part of a group to another relay.
+    /// Switches a group to another relay on this device only.
     pub(crate) async fn set_relay(
         &self,
         group: &str,
@@ -235,7 +231,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Reads or changes what is remembered of a group, if it is open.
+    /// Calls `access` with the group's state. Returns `None` if the group isn't open.
     fn with<T>(&self, group: &str, access: impl FnOnce(&mut GroupState) -> T) -> Option<T> {
         self.state()
             .open
@@ -243,7 +239,7 @@ impl Groups {
             .map(|group| access(&mut group.state))
     }
 
-    /// Sets a flag of an open group, and returns whether it was clear.
+    /// Sets a flag in an open group's state. Returns `true` if the flag wasn't already set.
     fn set_flag(&self, group: &str, flag: fn(&mut GroupState) -> &mut bool) -> bool {
         self.with(group, |group| std::mem::replace(flag(group), true)) == Some(false)
     }
@@ -253,16 +249,16 @@ impl Groups {
     }
 }
 
-/// Reads a relay address, also from the text around it.
+/// Parses a relay address, ignoring any text that was pasted around it.
 ///
 /// # Errors
 ///
-/// `relay-address-invalid`.
+/// Returns `relay-address-invalid` if the text contains no valid address.
 pub fn read_address(text: &str) -> Result<RelayAddress, Error> {
     Ok(RelayAddress::parse(extract_link(text))?)
 }
 
-/// The beginning of a key in groups of four hexadecimal digits.
+/// Formats the first bytes of a key as groups of four hexadecimal digits.
 pub(crate) fn fingerprint(key: &[u8]) -> String {
     let pairs = key.chunks(2).take(SHORT_KEY_BYTES / 2);
     pairs.map(hex::encode).collect::<Vec<_>>().join(" ")

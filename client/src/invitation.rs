@@ -1,4 +1,4 @@
-//! Reads what a person pasted as an invitation.
+//! Parses an invitation from text that the user pasted.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

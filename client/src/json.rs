@@ -1,4 +1,4 @@
-//! The fields that the JSON of the window and the socket has beyond the released Rust types.
+//! Extra JSON fields that the window and the socket receive in addition to the released Rust types.
 //!
 //! A released type in [`crate::view`] can't gain a field, because callers may construct or
 //! destructure it. Its JSON can, because readers ignore the fields that they don't know. To add one:

@@ -1,7 +1,7 @@
 //! A profile's key store: the keychain, or a key file with or without a passphrase.
 //!
-//! Nothing falls back to another store by itself, and nothing is written while a store can't be
-//! read. All functions block.
+//! There is no automatic fallback to another store, and an unreadable store is never written to.
+//! All functions in this module block.
 
 use std::sync::Arc;
 

@@ -1,11 +1,11 @@
-//! A Sealpost profile with its keys, groups, phones and relay, for every front end.
+//! The API to a Sealpost profile (its keys, groups, phones and relay) that all front ends share.
 //!
-//! The window uses a [`window::WindowSession`]. Any other program uses an [`rpc::Connection`], which
-//! reaches whoever holds the profile, or opens it itself. Both have the commands of [`api`], whose
-//! arguments and results are in [`view`] and whose only error type is [`Error`].
+//! The desktop app uses a [`window::WindowSession`]. Other programs use an [`rpc::Connection`],
+//! which connects to the process that has the profile open, or else opens the profile itself. Both
+//! provide the commands in [`api`], which use the types in [`view`] and fail with [`Error`].
 //!
-//! No rule of delivery, pairing, membership or storage is here: those are the engine's and the
-//! relay's. Nothing that identifies anybody is logged.
+//! The rules for delivery, pairing, membership and storage are in the engine and relay crates. This
+//! crate never logs anything that identifies a user or a device.
 
 pub mod api;
 mod backups;

@@ -1,5 +1,5 @@
-//! The profile's links to other devices: their store, and messages that a caller exchanges over
-//! them itself. Phones use the same store; see `phones`.
+//! The store of the profile's links (pairings of two devices), and the commands with which API
+//! callers exchange their own messages over them. The `phones` module uses the same store.
 
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
-//! What the app writes to its error output.
+//! Configures logging to standard error.
 //!
-//! Owns the filter: only Sealpost's own crates speak, because only they promise to write
-//! nothing that identifies anybody. Other libraries put addresses and paths into theirs.
+//! Only Sealpost's own crates are logged, because they never log identifying data. Other libraries
+//! may include addresses and paths in their messages.
 
 use std::io;
 

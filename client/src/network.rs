@@ -1,6 +1,6 @@
 //! A subscriber's list of the relays on the local network.
 //!
-//! The network is asked only while somebody sees the list, and only if the settings allow it.
+//! mDNS queries are sent only while the list is displayed, and only if the settings allow them.
 
 use sealpost_engine::discovery::{FoundRelay, Look, Wish};
 use sealpost_protocol::key::NoisePublic;

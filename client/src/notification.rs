@@ -1,14 +1,14 @@
-//! Which notifications there are, and when.
+//! Decides when desktop notifications are shown, updated and withdrawn.
 //!
-//! Owns the decision only: time is an argument, nothing here shows anything and nothing here
-//! has words (those are in [`words`]). A group has one notification at most, which counts up
-//! while messages come in a burst; all delivery issues that need the person share one.
+//! This module does no I/O and takes the time as an argument. The texts are in [`words`]. Each
+//! group has at most one notification, whose count rises during a burst of messages. All delivery
+//! issues that need the user's attention share one notification.
 //!
 //! Invariants:
-//! - nothing is said of a group whose newest messages the person is looking at;
-//! - a burst costs one notification at once and then one change each [`BURST_MS`];
-//! - what was read, or muted, is never shown later; what is shown is withdrawn once read;
-//! - the text of a message is kept only where the person chose to see it in notifications.
+//! - A group raises no notification while the user is viewing its newest messages.
+//! - A burst raises one notification immediately, then at most one update every [`BURST_MS`].
+//! - Read or muted messages are never shown later, and reading withdraws a notification.
+//! - A message's text is retained only if the user has enabled texts in notifications.
 
 pub mod words;
 

@@ -1,4 +1,4 @@
-//! Which received files may be handed to another program.
+//! Decides which received files are safe to open in another program.
 //!
 //! A passive type is one that its usual programs display or play, and never run. Macro formats
 //! (which include the OpenDocument and the old Office ones), playlists, archives and everything that

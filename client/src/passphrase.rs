@@ -1,4 +1,4 @@
-//! Passphrases as people type and save them.
+//! Normalises passphrases that are typed or read from a file.
 //!
 //! The same visible text can be different bytes: `é` composed or decomposed, with or without the
 //! byte order mark of a file. New secrets use one form. Release 0.1 used the bytes as given, so

@@ -1,9 +1,9 @@
-//! The phones of this profile: pages in a browser that see some of its groups.
+//! The profile's paired phones, which access some of its groups through a web page.
 //!
-//! Owns the profile's links, the setting and the port for phones, the pairing in progress, and
-//! which groups each phone sees. The rules of links and pairing are in [`sealpost_engine::link`],
-//! and [`sealpost_engine::core::phone_feed`] decides what a phone is sent. Phones use the relay on
-//! this computer, or a [server](routes).
+//! This module manages the phones' links, setting and port, the pairing in progress, and which
+//! groups each phone sees. The rules of links and pairing are in [`sealpost_engine::link`], and
+//! [`sealpost_engine::core::phone_feed`] decides what a phone is sent. Phones use the relay on this
+//! computer, or a [server](routes).
 //!
 //! Invariants:
 //! - the port opens only after every known link has claimed its mailbox, and closes with the relay;

@@ -1,4 +1,4 @@
-//! Where profiles are, and how one is created.
+//! Locates and creates profiles.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};

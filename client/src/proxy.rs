@@ -1,4 +1,4 @@
-//! The profile's proxy. Without one, the environment's applies.
+//! The profile's proxy setting. If it is unset, the proxy environment variables apply.
 
 use std::path::Path;
 

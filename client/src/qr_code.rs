@@ -1,8 +1,8 @@
-//! QR codes of invitations: drawn for the window, read from images.
+//! Renders invitations as QR codes, and decodes QR codes from images.
 //!
-//! Owns the look of the code: level M, dark on light whatever the theme, four modules of
-//! quiet zone, square modules, no ornament, because phones fail on anything else. Reading
-//! never trusts the image: its bytes and its size are bounded before it is decoded.
+//! So that phones scan them reliably, codes use error correction level M, plain square modules, a
+//! four-module quiet zone, and dark on light in every theme. Images are untrusted, so their file
+//! size and dimensions are checked before they are decoded.
 
 use std::fmt::Write as _;
 use std::io::Cursor;

@@ -1,8 +1,8 @@
 //! The embedded relay: the stand-alone relay's library, run in this process.
 //!
-//! Its ports are chosen once (the usual ones, or free ones if those are taken) and then stay, because
-//! groups and invitations name them. A relay whose key is gone is reported, and never started with a
-//! new one. Callers of `start` and `stop` hold the lifecycle lock.
+//! Its ports are chosen once (the defaults, or free ones if those are taken) and then kept, because
+//! groups and invitations contain them. If its key is missing, starting fails instead of generating
+//! a new key. Callers of `start` and `stop` hold the lifecycle lock.
 
 mod access;
 mod addresses;

@@ -1,7 +1,7 @@
 //! The API as JSON-RPC 2.0 on a local socket, one message per line. See `docs/api.md`.
 //!
-//! One program holds a profile's lock, and it serves all others. [`Connection`] finds that holder
-//! or becomes it, and does so again when the holder goes away.
+//! The process that holds a profile's lock (the *holder*) serves all others. A [`Connection`]
+//! connects to the holder or becomes it, and does so again when the holder exits.
 
 mod channel;
 mod connection;

@@ -1,7 +1,7 @@
 //! One subscriber of a client: a window, or a connection to the socket.
 //!
-//! It owns what only that subscriber sees: its list of nearby relays, its relay test, the
-//! export that it reads, and its spools.
+//! A session owns the state that is private to its subscriber: the list of nearby relays, the
+//! running relay test, the export being read, and the temporary files (spools) being uploaded.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, Weak};

@@ -1,7 +1,7 @@
 //! The app's own settings in a profile.
 //!
-//! Owns how they are written: each under one key of `profile.json`, as JSON. What can't be
-//! read counts as not there, because a setting is never worth a start that fails.
+//! Each setting is stored as JSON under one key of `profile.json`. An unreadable value is treated
+//! as absent, so that a bad setting never prevents start-up.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;

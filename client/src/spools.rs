@@ -1,6 +1,6 @@
-//! Bytes that a session hands over in pieces, to send them as a file.
+//! Buffers the data that an API caller uploads in pieces, so that it can be sent as a file.
 //!
-//! A spool is an encrypted temporary file without a name, so it goes with its session or process.
+//! A spool is an unnamed, encrypted temporary file, which disappears with its session or process.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;

@@ -1,8 +1,7 @@
-//! The support bundle: what a person can hand to somebody who helps.
+//! The support bundle: diagnostic data that a user can safely share when asking for help.
 //!
-//! Owns what is in it: versions, states and numbers. No name, no key, no id, no address, no
-//! path and no text ever gets in; that is why it is made from the view of the window by
-//! picking, and never by leaving out.
+//! It contains versions, states and counts, but never a name, key, id, address, path or message. To
+//! ensure this, it copies an explicit list of fields from the app's view instead of redacting it.
 
 use std::fmt::Write as _;
 

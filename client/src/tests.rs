@@ -1,5 +1,5 @@
-//! The app without a window: real engines, real relays on free ports of the loopback
-//! address, keys in memory, and a screen that records what it was told.
+//! Tests of the app without a GUI. They use real engines, real relays on loopback ports, in-memory
+//! keys, and a fake window that records its calls.
 
 mod access;
 mod attachments;

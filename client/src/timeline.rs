@@ -1,4 +1,4 @@
-//! Messages as every front end gets them.
+//! Converts stored messages to the views that all front ends display.
 //!
 //! [`Content`] is exhaustive, and nothing matches it with a wildcard. A new kind of message is
 //! therefore a compile error in each place that has to handle it.
@@ -16,7 +16,7 @@ use crate::view::{
     Quote, ReactionView, RecipientView, WithdrawnCopy,
 };
 
-/// More than the list of groups or a quote can show.
+/// The maximum length of a message excerpt, which is enough to fill the group list or a quote.
 const EXCERPT_CHARS_MAX: usize = 120;
 
 /// What a message says.
@@ -84,13 +84,13 @@ pub(crate) fn message_view(row: StoredMessage) -> MessageView {
 }
 
 impl MessageView {
-    /// Whether it came from another device, which may be a phone of this one, and not as part of an
-    /// earlier history.
+    /// Returns whether the message came from another device, including this device's own phones.
+    /// Messages that were imported from another member's history don't count.
     pub const fn is_incoming(&self) -> bool {
         self.passed_on_by.is_none() && (!self.own || self.via.is_some())
     }
 
-    /// Adds what the engine knows beside the row. `me` is this device, if it is in the group.
+    /// Adds receipts, the quote, reactions and other details. `me` is this device, if a member.
     pub(crate) fn add_details(
         &mut self,
         details: Details,
@@ -124,12 +124,12 @@ impl MessageView {
     }
 }
 
-/// Whether a message was written on another device, which may be a phone of this one.
+/// Returns whether a message was written on another device, including this device's own phones.
 pub(crate) const fn is_from_elsewhere(row: &StoredMessage) -> bool {
     !row.own || row.via.is_some()
 }
 
-/// The name under which a message from elsewhere is announced: its computer's, or an own phone's.
+/// Returns the sender name to show: the phone's for this device's own phones, or else the author's.
 pub(crate) fn sender_name(row: &StoredMessage) -> &str {
     let own_phone = row.via.as_deref().filter(|_| row.own);
     own_phone.unwrap_or(&row.author_name)
@@ -153,7 +153,7 @@ fn quote(row: StoredMessage) -> Quote {
 }
 
 fn reaction_views(reactions: Vec<Reaction>, me: Option<&MemberId>) -> Vec<ReactionView> {
-    // Keyboards differ in whether they add the selector for emoji presentation.
+    // Ignore the emoji variation selector when grouping, because only some keyboards add it.
     let plain = |emoji: &str| emoji.replace('\u{fe0f}', "");
     let mut views: Vec<ReactionView> = Vec::new();
     for Reaction {
@@ -200,8 +200,8 @@ fn excerpt(text: &str) -> String {
     characters.skip(1).take(EXCERPT_CHARS_MAX).collect()
 }
 
-/// What is known about a message on its way, or that it goes to nobody; nothing where all copies
-/// were taken back.
+/// Summarises a message's delivery to all recipients. A message without recipients is `Kept`.
+/// Returns `None` if every recipient's copy was withdrawn.
 fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
     if deliveries.is_empty() {
         return Some(DeliveryView {
@@ -224,7 +224,7 @@ fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
         read: 0,
         awaited: 0,
         total: count(progress.total),
-        // The earliest end: none of the copies is promised for longer.
+        // Report when the first of the recipients' copies expires on the relay.
         kept_until_ms: progress
             .on_relay_at_ms
             .map(|at| at.saturating_add(limit::RELAY_LIFE_MS_MAX)),
@@ -233,7 +233,7 @@ fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
     })
 }
 
-/// Nothing of a copy that was taken back.
+/// Converts one recipient's delivery state. Returns `None` if its copy was withdrawn.
 fn state_view(state: EngineState) -> Option<DeliveryState> {
     match state {
         EngineState::Waiting => Some(DeliveryState::Waiting),

@@ -1,13 +1,13 @@
 //! The arguments and results of the API, and the state that subscribers see.
 //!
-//! Shapes only: no rule and no text for people. The TypeScript types in `ui/src/bindings` are
-//! generated from here (`make bindings`); fields that the window doesn't use are left out there.
+//! These are plain data types, without logic or user-facing text. `make bindings` generates the
+//! TypeScript types in `ui/src/bindings` from them, omitting fields that the window doesn't use.
 //!
 //! Invariants:
-//! - camelCase everywhere; every number fits a JavaScript `number`.
-//! - [`AppView`] is the whole state but for the messages, so that a subscriber that has missed
-//!   events needs only the newest one.
-//! - Nothing here derives `Debug` if it can hold a name, a text, an address or a link.
+//! - All JSON names are camelCase, and every number fits in a JavaScript `number`.
+//! - [`AppView`] holds all state except the messages, so a subscriber that has missed events only
+//!   needs the latest view.
+//! - No type derives `Debug` if it can hold a name, a text, an address or a link.
 
 mod access;
 mod arguments;

@@ -1,8 +1,8 @@
-//! The subscriber that has a window: what it owns, and what it can do to the desktop.
+//! The desktop app's session, and its interface to the window and the desktop.
 //!
 //! [`WindowSession`] adds the state and the commands that only a window has (notifications, focus,
-//! file dialogs, the clipboard, the automatic lock) to a [`Session`]. It knows nothing of Tauri: the
-//! app implements [`Window`] on a real window, and the tests on a record of what happened.
+//! file dialogs, the clipboard, the automatic lock) to a [`Session`]. It doesn't depend on Tauri:
+//! the app implements [`Window`] with a real window, and the tests with a fake that records calls.
 
 mod attachments;
 mod attention;

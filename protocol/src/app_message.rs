@@ -1,8 +1,8 @@
-//! What an app puts into the body of a `Sync` message.
+//! Application messages, which form the body of a `Sync` envelope.
 //!
-//! Owns the only registry of its fields (`docs/wire/app-message.md`). A device shows each id once,
-//! even if it receives it twice. Unknown fields are ignored; a message that has only unknown fields
-//! is [`AppMessageKind::Unknown`] and can be shown as such.
+//! The table below assigns the protobuf field numbers (`docs/wire/app-message.md`). A device shows
+//! each message id once, even if it receives it twice. Unknown fields are ignored, and a message
+//! with neither a text nor a group name decodes as [`AppMessageKind::Unknown`].
 //!
 //! | Number | Field | State |
 //! |---|---|---|
@@ -34,33 +34,33 @@ const GROUP_NAME_VERSION_FIELD: u32 = 8;
 const VIA_FIELD: u32 = 9;
 const FIELD_NUMBER_MAX: u32 = (1 << 29) - 1;
 
-/// One message of the app.
+/// An application message, which is the body of a `Sync` envelope.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AppMessage {
-    /// Random, and the same in every copy of the message.
+    /// A random id, used to detect duplicates. It is the same in every copy of the message.
     pub id: [u8; APP_MESSAGE_ID_BYTES],
-    /// What it says.
+    /// The message's content.
     pub kind: AppMessageKind,
-    /// The phone that it was written on, where it wasn't the author's device itself. A label
-    /// by the author, cleaned; it proves nothing.
+    /// The sanitised name of the paired phone on which the message was written, if any. The author
+    /// chooses this label, and it can't be verified.
     pub via: Option<DeviceName>,
 }
 
-/// What a message of the app says.
+/// The content of an [`AppMessage`].
 #[derive(Clone, PartialEq, Eq)]
 pub enum AppMessageKind {
     /// A text.
     Text(String),
-    /// The name of the group: for everybody when it is given, later for each newcomer.
+    /// Sets the group's name. It is sent to all members on a rename, and later to each new member.
     GroupName {
-        /// The name, not cleaned.
+        /// The name as received, which must be sanitised before it is shown.
         name: String,
-        /// Counts the names of the group: a new one is above all that its giver knew.
+        /// Orders renames: a new name has a higher version than any that its sender has seen.
         version: u64,
     },
-    /// Something that this build doesn't know.
+    /// A message with neither a text nor a group name, such as one from a newer release.
     Unknown {
-        /// The number of its field; 0 where there is none.
+        /// The lowest unknown protobuf field number, or 0 if there is no unknown field.
         number: u32,
     },
 }
@@ -78,7 +78,7 @@ impl AppMessage {
         }
     }
 
-    /// The message as bytes. Of an unknown one, its number with an empty value.
+    /// Encodes the message. An `Unknown` kind is encoded as an empty field with its number.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut wire = WireAppMessage {
@@ -118,7 +118,7 @@ impl AppMessage {
             .map_err(|_| AppMessageError::IdLength {
                 bytes: wire.id.len(),
             })?;
-        // A text is never hidden or lost because of a field beside it.
+        // A text takes precedence, so that no other field can hide it or make it fail to decode.
         let kind = match (wire.text, wire.group_name) {
             (Some(text), _) => AppMessageKind::Text(text),
             (None, Some(name)) => AppMessageKind::GroupName {
@@ -146,16 +146,16 @@ impl fmt::Debug for AppMessageKind {
     }
 }
 
-/// Why bytes aren't a message of the app.
+/// The reason why bytes couldn't be decoded as an [`AppMessage`].
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum AppMessageError {
-    /// Not protobuf.
+    /// The input is not valid protobuf.
     #[error("an app message isn't valid protobuf")]
     Protobuf,
-    /// The id is missing or has another length.
+    /// The id is missing or has the wrong length.
     #[error("an app message has an id of {bytes} bytes")]
     IdLength {
-        /// The bytes that it has.
+        /// The actual length in bytes.
         bytes: usize,
     },
 }
@@ -182,7 +182,7 @@ fn is_unknown(number: u32) -> bool {
     !is_known && number <= FIELD_NUMBER_MAX
 }
 
-/// The lowest number among the fields that aren't known; 0 where there is none.
+/// Returns the lowest unknown protobuf field number in a message, or 0 if there is none.
 fn unknown_number(mut bytes: &[u8]) -> u32 {
     let mut lowest = None::<u32>;
     while !bytes.is_empty() {
@@ -205,7 +205,7 @@ mod tests {
     use crate::limit::{BODY_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
     use crate::vectors;
 
-    /// The id of the vectors.
+    /// The message id that the test vectors use.
     const ID: [u8; APP_MESSAGE_ID_BYTES] = [0xab; APP_MESSAGE_ID_BYTES];
 
     fn message(kind: AppMessageKind) -> AppMessage {
@@ -221,7 +221,7 @@ mod tests {
         AppMessageKind::GroupName { name, version }
     }
 
-    /// The id's field, then the rest in hex.
+    /// Builds a body from the id field, followed by the hex-encoded fields in `rest`.
     fn with_id(rest: &str) -> Vec<u8> {
         [&[0x0a, 0x10][..], &ID, &hex::decode(rest).unwrap()].concat()
     }
@@ -253,8 +253,8 @@ mod tests {
             assert_eq!(message.encode(), with_id(rest));
             assert_eq!(AppMessage::decode(&with_id(rest)), Ok(message));
         }
-        // Cleaned like every name: a new line and a sign that turns the text around; then
-        // nothing that can be seen.
+        // The name is sanitised. The first has a line feed and a right-to-left override, and the
+        // second has no visible characters.
         let noisy = AppMessage::decode(&with_id("120268694a084d6f0a746fe280ae")).unwrap();
         assert_eq!(noisy.via, DeviceName::of_phone("Mo to"));
         let empty = AppMessage::decode(&with_id("120268694a03e280ae")).unwrap();
@@ -286,16 +286,16 @@ mod tests {
     #[test]
     fn fields_of_later_versions_are_passed_over() {
         let text = Ok(message(AppMessageKind::Text("hi".to_owned())));
-        // A receipt and a number beside a text.
+        // A receipt field and an unknown varint field don't affect a text.
         assert_eq!(AppMessage::decode(&with_id("3203616263120268695005")), text);
-        // A reaction and, before it, something with a higher number.
+        // Of the unknown fields 10 and 7, the lower number is reported.
         let unknown = Ok(message(AppMessageKind::Unknown { number: 7 }));
         assert_eq!(AppMessage::decode(&with_id("5200380a")), unknown);
-        // The version of a name that isn't there says nothing.
+        // A group name version without a group name is ignored.
         assert_eq!(AppMessage::decode(&with_id("120268694002")), text);
         let nothing = Ok(message(AppMessageKind::Unknown { number: 0 }));
         assert_eq!(AppMessage::decode(&with_id("4002")), nothing);
-        // Of two kinds the last counts.
+        // A text takes precedence over a group name.
         assert_eq!(AppMessage::decode(&with_id("1a014112026869")), text);
     }
 

@@ -19,15 +19,15 @@ use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, END_TO_END_VERS
 use crate::name::DeviceName;
 use crate::token::PairingSecret;
 
-/// A message for the receiving program.
+/// A message that the receiving device processes without showing it in the conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ControlMessage {
-    /// From an inviting device to one that asked to join.
+    /// Sent by the inviting device to reject a join request.
     JoinRefusal(JoinRefusal),
-    /// From a member to the other members.
+    /// Describes the sender's paired phones and embedded relay to the other members.
     DeviceInfo(DeviceInfo),
-    /// From a member to each other member, at admission and whenever it changes.
+    /// States the sender's name, key and capabilities. It is sent on admission and on every change.
     Announcement(MemberAnnouncement),
 }
 
@@ -104,9 +104,9 @@ impl ControlMessage {
 /// Tells a joining device that its request will never be accepted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinRefusal {
-    /// Why not.
+    /// The reason why the request was refused.
     pub reason: RefusalReason,
-    /// Identifies the invitation, so that a late refusal can't end a join with a newer one.
+    /// A hash of the invitation's secret, so that a delayed refusal can't cancel a newer request.
     invitation: [u8; HASH_BYTES],
 }
 
@@ -149,7 +149,7 @@ pub enum RefusalReason {
 }
 
 impl RefusalReason {
-    /// The number on the wire and in the store.
+    /// Returns the code that represents this reason on the wire and in the database.
     #[must_use]
     pub const fn number(self) -> u32 {
         match self {
@@ -159,7 +159,7 @@ impl RefusalReason {
         }
     }
 
-    /// Reads a number. One from a later version counts as [`Self::Closed`].
+    /// Converts a code to a reason. An unknown code from a newer release becomes [`Self::Closed`].
     #[must_use]
     pub const fn from_number(number: u32) -> Self {
         match number {
@@ -170,20 +170,20 @@ impl RefusalReason {
     }
 }
 
-/// What a member says about itself. It proves nothing.
+/// A member's unverified description of its paired phones and embedded relay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct DeviceInfo {
     /// The key of the group's relay, if that runs inside the member's app.
     pub hosted_relay: Option<NoisePublic>,
-    /// The phones that read and write the group through the member.
+    /// The names of the phones that are paired with the member and have access to the group.
     pub phones: Vec<DeviceName>,
     /// Where the hosted relay can be reached from outside its network.
     pub public_address: Option<RelayAddress>,
 }
 
 impl DeviceInfo {
-    /// Cleans the phones' names and keeps the first [`DEVICE_INFO_PHONES_MAX`] visible ones.
+    /// Creates the info from the first [`DEVICE_INFO_PHONES_MAX`] names that survive sanitising.
     #[must_use]
     pub fn new<'a>(
         hosted_relay: Option<NoisePublic>,
@@ -197,8 +197,8 @@ impl DeviceInfo {
         }
     }
 
-    /// Adds the hosted relay's public address. One with another key, or whose host isn't a public
-    /// IP address, is left out: a member mustn't make others connect inside their own networks.
+    /// Sets the hosted relay's public address, but only if it has that relay's key and a public IP
+    /// address. Otherwise a member could make others connect to hosts in their private networks.
     #[must_use]
     pub fn with_public_address(self, address: Option<RelayAddress>) -> Self {
         let public_address = address.filter(|address| {
@@ -211,14 +211,14 @@ impl DeviceInfo {
     }
 }
 
-/// What a member states about itself. The envelope's signature shows that it is the author's own
-/// statement, so it overrides what a manifest says about the author.
+/// A member's own statement of its name, Noise key and capabilities. The member signs the enclosing
+/// envelope, so this overrides its entry in a manifest, which another member may have issued.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MemberAnnouncement {
-    /// What the member's program supports.
+    /// The protocol features that the member supports.
     pub capabilities: Capabilities,
-    /// The key that envelopes for the member are sealed to.
+    /// The public key to which envelopes for the member are encrypted.
     pub noise: NoisePublic,
     /// The member's name.
     pub name: DeviceName,
@@ -239,13 +239,13 @@ impl MemberAnnouncement {
     }
 }
 
-/// What a member's program supports. A member that has announced none runs release 0.1.
+/// The protocol features that a member supports. Release 0.1 doesn't announce any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Capabilities {
-    /// A set of bits, such as [`Self::DELIVERY_TOKENS`]. Unknown bits are ignored.
+    /// The feature flags, such as [`Self::DELIVERY_TOKENS`]. Unknown bits are ignored.
     pub features: u64,
-    /// The highest End-to-End Version that it may send.
+    /// The highest end-to-end protocol version that the member may send.
     pub end_to_end_version: u32,
 }
 
@@ -256,8 +256,8 @@ impl Capabilities {
     /// The member can receive [files](crate::transfer).
     pub const FILES: u64 = 1 << 1;
 
-    /// The member applies [replies, reactions, edits, deletions and timers](crate::conversation),
-    /// and takes a history from its admitter.
+    /// The member supports [replies, reactions, edits, deletions and timers](crate::conversation),
+    /// and can import earlier messages from the device that admitted it.
     pub const CONVERSATION: u64 = 1 << 2;
 
     /// The member sends delivery receipts. Its user can switch that off.
@@ -325,7 +325,7 @@ impl From<&MemberAnnouncement> for WireAnnouncement {
 }
 
 impl WireAnnouncement {
-    /// Returns `None` without a usable key or a visible name.
+    /// Returns `None` if the Noise key is invalid or the name is empty after sanitising.
     fn decoded(self) -> Option<MemberAnnouncement> {
         let noise = NoisePublic::from_bytes(self.noise.try_into().ok()?);
         let relay = self.relay.try_into().ok().map(NoisePublic::from_bytes);

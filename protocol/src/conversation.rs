@@ -1,8 +1,8 @@
 //! Replies, reactions, edits, deletions, timers and receipts.
 //!
-//! All are fields of an [app message](crate::app_message). [`Attributes`] stand beside a text, which
-//! release 0.1 shows as it is. An [`Action`] or a [`ReceiptMessage`] stands beside an empty group
-//! name, which release 0.1 ignores. `docs/wire/conversation.md` has the bytes and the rules.
+//! All are fields of an [app message](crate::app_message). [`Attributes`] accompany a text, which
+//! release 0.1 shows without them. An [`Action`] or a [`ReceiptMessage`] is sent with an empty
+//! group name, so that release 0.1 ignores it. See `docs/wire/conversation.md` for the format.
 
 mod action;
 mod history_notice;
@@ -22,32 +22,32 @@ use crate::limit::{APP_MESSAGE_ID_BYTES, LIFETIME_S_MAX, LIFETIME_S_MIN, SEQUENC
 
 type AppMessageId = [u8; APP_MESSAGE_ID_BYTES];
 
-/// Names a message on every device.
+/// A reference to a message that is valid on every device, such as the target of a reply.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct MessageRef {
-    /// Its author.
+    /// The signing key of the message's author.
     pub author: SigningPublic,
-    /// The id in its body.
+    /// The app message id, which is stored in the message's body.
     pub id: AppMessageId,
 }
 
 redacted_debug!(MessageRef);
 
-/// A message's place among its author's messages, for receipts.
+/// A message's serial number among its author's messages. Receipts acknowledge ranges of these.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Serial {
-    /// Counts from 1, without gaps.
+    /// The serial number, which starts at 1 and has no gaps.
     pub counter: u64,
-    /// The [`checksum`] of the message before. A device that was restored from an old copy uses
-    /// counters again; this keeps a receipt for the old messages from confirming the new ones.
+    /// The [`checksum`] of the previous message. A device that is restored from an old copy reuses
+    /// counters, and this stops a receipt for the old messages from confirming the new ones.
     pub previous: u32,
-    /// The author doesn't read its inbox now, and will ask for a receipt when it does.
+    /// Whether to postpone the receipt: the author isn't receiving now and will request one later.
     pub defers_receipt: bool,
 }
 
 impl Serial {
-    /// The serial after the message with this counter and checksum; (0, 0) for the first.
+    /// Returns the serial that follows a message's counter and checksum. Pass `(0, 0)` to start.
     #[must_use]
     pub const fn after((counter, previous): (u64, u32)) -> Self {
         Self {
@@ -58,27 +58,27 @@ impl Serial {
     }
 }
 
-/// Stands for a message in a [`Serial`] and a [`CounterRange`].
+/// Returns a 32-bit hash of a message id, for use in a [`Serial`] or a [`CounterRange`].
 #[must_use]
 pub fn checksum(id: &AppMessageId) -> u32 {
     let [a, b, c, d, ..]: [u8; 32] = Sha256::digest(id).into();
     u32::from_le_bytes([a, b, c, d])
 }
 
-/// The optional fields of a message. One that is malformed reads as absent.
+/// The optional fields of a message. Malformed attributes are treated as absent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Attributes {
-    /// Present if the author wants a receipt.
+    /// The message's serial number, which is present if the author wants a receipt.
     pub serial: Option<Serial>,
-    /// The message that this one answers.
+    /// The message that this one replies to.
     pub reply_to: Option<MessageRef>,
-    /// How long each device keeps the message after storing it.
+    /// For a disappearing message, the number of seconds that each device keeps it once stored.
     pub lifetime_s: Option<u32>,
-    /// Orders actions on the same thing: the highest wins. In a text it is that of the edit which
-    /// produced it, and 0 for the original.
+    /// Resolves conflicts between actions on the same target: the highest version wins. A text has
+    /// the version of its latest edit, or 0 if it was never edited.
     pub version: u64,
-    /// Marks a file offer as the history for a new device, with this many messages.
+    /// If set, the offered transfer is the chat history for a new device, with this many messages.
     pub history_messages: Option<u32>,
 }
 
@@ -101,7 +101,7 @@ impl Attributes {
         }
     }
 
-    /// `body`, which must have no attributes yet, with these.
+    /// Returns a copy of `body` with these attributes appended. `body` must not have any yet.
     #[must_use]
     pub fn add_to(&self, body: &[u8]) -> Vec<u8> {
         let wire = WireAttributes {
@@ -119,7 +119,7 @@ impl Attributes {
     }
 }
 
-/// An app message that release 0.1 ignores, with `fields` directly after its id.
+/// Builds a body from `id`, the encoded `fields` and an empty group name. Release 0.1 ignores it.
 #[must_use]
 pub fn hidden_body(id: AppMessageId, fields: &[u8]) -> Vec<u8> {
     const ID_HEADER: [u8; 2] = [0x0a, APP_MESSAGE_ID_BYTES as u8];
@@ -133,7 +133,7 @@ pub fn is_hidden(body: &[u8]) -> bool {
     Body::decode(body).kind.is_hidden()
 }
 
-/// 0 means none. Other values are clamped to the limits.
+/// Decodes a disappearing message's lifetime: 0 means no expiry, and other values are clamped.
 fn lifetime(seconds: u32) -> Option<u32> {
     (seconds > 0).then(|| seconds.clamp(LIFETIME_S_MIN, LIFETIME_S_MAX))
 }

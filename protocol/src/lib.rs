@@ -1,16 +1,15 @@
-//! Every wire format, identifier, limit and label of Sealpost, and the Noise channel.
+//! Sealpost's wire formats, identifiers, limits and cryptography, including the Noise channel.
 //!
-//! This crate owns bytes and the cryptography over them. It never opens a socket or a file,
-//! reads no clock and draws no randomness of its own: the time and the random generator are
-//! arguments, so every result can be repeated.
+//! This crate performs no I/O. It never opens a socket or a file, reads a clock or uses the system
+//! RNG. The time and the RNG are passed in as arguments, so every result is reproducible.
 //!
-//! Invariants that hold everywhere in it:
+//! These invariants hold throughout the crate:
 //!
-//! - no input from outside makes a function panic; a decoder answers with a typed error;
-//! - `Debug` of a key, name, address, token or text prints a fixed word, and the `Display` of
-//!   every error carries numbers and fixed words only;
-//! - secrets are wiped from memory when they are dropped;
-//! - a type whose only constructor checks something is the proof that it was checked
+//! - Untrusted input never causes a panic. Decoders return a typed error or `None`.
+//! - The `Debug` output of keys, names, addresses, tokens and texts is redacted, and error messages
+//!   contain only numbers and fixed strings.
+//! - Secrets are zeroized on drop.
+//! - Validated data has its own type, which only the validating function returns
 //!   ([`manifest::SignedManifest`], [`envelope::OpenedEnvelope`], [`name::DeviceName`]).
 //!
 //! The byte formats are described in `docs/wire/`, one page each.

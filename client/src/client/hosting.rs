@@ -1,4 +1,4 @@
-//! Switching the embedded relay, with the phones, codes and groups that depend on it.
+//! Starts, stops and configures the embedded relay, and updates the components that depend on it.
 
 use sealpost_protocol::address::RelayAddress;
 
@@ -12,18 +12,18 @@ use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
 use crate::view::{PhoneRoute, RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
 impl Client {
-    /// Switches the relay on or off; `None` switches it to what it isn't.
+    /// Starts or stops the embedded relay. `None` toggles it.
     pub(crate) async fn switch_relay(&self, on: Option<bool>) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let switched = self
             .run_or_stop(on.unwrap_or_else(|| self.relay.public_key().is_none()))
             .await;
-        // The tray's check mark has moved already, and goes back if this failed.
+        // Refresh even after a failure, to reset the tray's check mark, which has already toggled.
         self.context.changed();
         switched
     }
 
-    /// Moves the relay to other ports. If it can't listen there, it goes on where it was.
+    /// Changes the relay's ports. If it can't listen on the new ones, it restarts on the old ones.
     pub(crate) async fn set_relay_ports(&self, ports: SetRelayPorts) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let SetRelayPorts {
@@ -64,7 +64,7 @@ impl Client {
         moved
     }
 
-    /// Chooses the interface whose address is given out, and moves the relay's groups to it.
+    /// Selects the network interface that the relay advertises, and updates its groups' address.
     pub(crate) async fn set_relay_interface(&self, name: Option<String>) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.relay.set_interface(name).await?;
@@ -74,9 +74,9 @@ impl Client {
         Ok(())
     }
 
-    /// Shows a code to a phone. A code that is shown stays, unless another route is asked for: it
-    /// may be on its way to a phone. For a route to this computer it starts the relay, unless
-    /// something uses it and the user has switched it off.
+    /// Starts pairing a phone. An existing code is kept unless another route is requested, because
+    /// a phone may be about to use it. A local route starts the embedded relay if needed, but fails
+    /// if the relay has users and was switched off deliberately.
     pub(crate) async fn start_phone_pairing(&self, args: StartPhonePairing) -> Result<(), Error> {
         let servers = self.phones.servers().await;
         let _lifecycle = self.context.lifecycle.lock().await;
@@ -125,7 +125,7 @@ impl Client {
         Ok(RelayCode { address, qr_svg })
     }
 
-    /// The address that a choice stands for. Starts the embedded relay if that was chosen.
+    /// Resolves the user's choice of relay to an address, starting the embedded relay if chosen.
     pub(super) async fn chosen_relay(&self, choice: &RelayChoice) -> Result<RelayAddress, Error> {
         match choice {
             RelayChoice::Address { address, .. } => read_address(address),
@@ -145,7 +145,7 @@ impl Client {
         }
     }
 
-    /// Starts the relay if it was on in the last run. The relay's view shows a failure.
+    /// Restarts the relay if it was on in the last run. A failure appears in the relay's status.
     pub(super) async fn resume_relay(&self, unlocked: &Unlocked) {
         let profile = &unlocked.0;
         if self.context.preferences().start_relay_with_app
@@ -161,13 +161,13 @@ impl Client {
         self.relay.stop().await;
     }
 
-    /// Follows a change of this computer's addresses while the relay runs.
+    /// Rereads this computer's IP addresses and applies any change, if the relay is running.
     pub(crate) async fn refresh_addresses(&self) {
         if self.relay.public_key().is_none() {
             return;
         }
         let has_changed = self.relay.refresh_addresses().await;
-        // Also without a change: a group may not have been writable, or open, the last time.
+        // Do this even without a change, because a group may have missed an earlier update.
         self.follow_address().await;
         if has_changed {
             self.phones.end_pairing_at_other_address().await;
@@ -175,8 +175,8 @@ impl Client {
         }
     }
 
-    /// Moves the groups that were started on the relay to its present address. Other devices find
-    /// it there, because it announces itself.
+    /// Points the groups that were created on the embedded relay to its current address. Other
+    /// devices discover the new address through mDNS.
     pub(super) async fn follow_address(&self) {
         self.move_groups(false).await;
     }
@@ -191,7 +191,7 @@ impl Client {
                 .and_then(|known| self.relay.moved_address(&known, is_new_choice))
                 && GROUPS_ON_RELAY_HERE.get(&profile).contains(&group)
             {
-                // The next round tries again.
+                // After a failure, the next periodic address check tries again.
                 let _ = engine.set_relay(address).await;
             }
         }

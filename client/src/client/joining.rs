@@ -1,4 +1,4 @@
-//! Starting and joining a group, with the device's name and the embedded relay.
+//! Creates and joins groups, which may also set the device's name and start the embedded relay.
 
 use sealpost_engine::core::error::EngineError;
 use sealpost_protocol::name;
@@ -10,7 +10,7 @@ use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartGroup};
 
 impl Client {
-    /// Starts a group under a default name and opens its first pairing window.
+    /// Creates a group with a default name and starts accepting join requests.
     pub(crate) async fn start_group(&self, args: StartGroup) -> Result<OpenedGroup, Error> {
         let name = device_name(&args.device_name)?;
         let grant = self.check_choice(&args.relay, true).await?;
@@ -66,10 +66,10 @@ impl Client {
             .map(drop)
     }
 
-    /// Takes this device's part of a group to another relay. The other devices stay where they are.
+    /// Switches a group to another relay on this device only. Other members are not affected.
     pub(crate) async fn set_group_relay(&self, args: SetGroupRelay) -> Result<(), Error> {
         let engine = self.groups.engine(&args.group)?;
-        // Another member may hold the token, and a new address of the same relay needs none.
+        // An access token is optional if another member may hold one, or if the relay is the same.
         let is_same = match (&args.relay, engine.relay()) {
             (RelayChoice::Address { address, .. }, Some(old)) => {
                 read_address(address)?.public_key() == old.public_key()
@@ -85,7 +85,7 @@ impl Client {
         self.groups.set_relay(&args.group, relay, is_embedded).await
     }
 
-    /// Checks the access token of a chosen relay. This waits for the network, so it takes no lock.
+    /// Validates the chosen relay's access token. This uses the network, so call it before locking.
     async fn check_choice(
         &self,
         choice: &RelayChoice,
@@ -102,7 +102,7 @@ impl Client {
         self.groups.check_token(&relay, token, is_required).await
     }
 
-    /// Stores the device's name. A relay that is running is announced under it.
+    /// Stores the device's name and updates the embedded relay's mDNS announcement, which uses it.
     pub(crate) async fn set_device_name(&self, name: &str) -> Result<(), Error> {
         let (name, (profile, _)) = (device_name(name)?, self.context.opened()?);
         if profile.device_name().as_ref() != Some(&name) {
@@ -112,7 +112,7 @@ impl Client {
         Ok(())
     }
 
-    /// Like [`Self::set_device_name`], and also in the groups that this device is in.
+    /// Renames this device in all of its groups and in the profile.
     pub(crate) async fn rename_device(&self, name: &str) -> Result<(), Error> {
         self.groups.rename_device(&device_name(name)?).await?;
         self.set_device_name(name).await?;
@@ -120,8 +120,8 @@ impl Client {
         Ok(())
     }
 
-    /// If the first group fails for the keychain, the window goes back to the screen that offers a
-    /// passphrase instead.
+    /// Runs `add` under the lifecycle lock. If the first group fails with a keychain error, this
+    /// rechecks the key store, so that the UI can offer a passphrase instead.
     async fn add_group(
         &self,
         add: impl Future<Output = Result<String, Error>>,

@@ -9,15 +9,15 @@ use crate::relay::replace_key;
 use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY};
 
 impl Client {
-    /// Gives the relay a new key, moves this device's groups to it, and returns its new address.
-    /// If it is interrupted, calling it again completes it with another new key.
+    /// Gives the relay a new key, updates this device's groups, and returns the new address. After
+    /// an interruption, call it again: it generates another key and finishes the update.
     pub(crate) async fn replace_relay_key(&self) -> Result<String, Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let unlocked = self.context.opened()?;
         let never_ran = || Error::new(ErrorCode::RelayNeeded).with_reason("neverRan");
         let ports = RELAY.get(&unlocked.0).ok_or_else(never_ran)?;
         self.groups.load_all().await?;
-        // Once the old key is gone, only this list says which groups used it.
+        // Record the relay's groups first, because they can't be matched once the old key is gone.
         let users = self.relay.users(&self.groups);
         GROUPS_ON_RELAY_HERE.update(&unlocked.0, |groups| groups.extend(users.clone()))?;
         replace_key(&unlocked).await?;

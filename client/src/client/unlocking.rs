@@ -14,7 +14,6 @@ use crate::passphrase;
 use crate::view::{AppView, ChangePassphrase, KeychainTrouble, Passphrase};
 
 impl Client {
-    /// Asks the keychain once more.
     pub(crate) async fn try_keychain_again(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
@@ -22,7 +21,7 @@ impl Client {
         Ok(())
     }
 
-    /// Uses a key file under a passphrase, for a profile that has no keys yet.
+    /// Creates a passphrase-protected key file for a profile that has no keys yet.
     pub(crate) async fn choose_passphrase(&self, args: Passphrase) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
@@ -46,8 +45,8 @@ impl Client {
         Ok(())
     }
 
-    /// Closes the groups and forgets their keys. The embedded relay goes on: it can read nothing.
-    /// A key file without a passphrase can't be locked, because that would protect nothing.
+    /// Closes the groups and drops their keys. The embedded relay keeps running, because it only
+    /// holds ciphertext. Fails for a key file without a passphrase, which locking can't protect.
     pub(crate) async fn lock(&self) -> Result<(), Error> {
         self.backups.cancel();
         let _lifecycle = self.context.lifecycle.lock().await;
@@ -79,7 +78,7 @@ impl Client {
             Some(KeyStoreKind::KeyFile) => Err(ErrorCode::NotAvailable.into()),
             None | Some(KeyStoreKind::Keychain) => {
                 let path = profile.key_file_path();
-                // Left by an attempt that ended before the profile named it.
+                // Remove any key file left by an interrupted attempt. The profile doesn't use it.
                 let _ = fs::remove_file(&path);
                 let store = PassphraseFileStore::create(&path, &passphrase)?;
                 keys::move_keys(&profile, &*keychain, &store, KeyStoreKind::PassphraseFile)?;
@@ -105,21 +104,20 @@ impl Client {
             keychain.check()?;
             let file = keys::open_passphrase_file(&profile, &args.passphrase)?;
             keys::move_keys(&profile, &file, &*keychain, KeyStoreKind::Keychain)?;
-            // A file that stays still needs its passphrase.
+            // Ignore a failure, because a leftover file is still protected by its passphrase.
             let _ = fs::remove_file(profile.key_file_path());
             Ok(keychain as Arc<dyn KeyStore>)
         })
         .await
     }
 
-    /// Opens the profile's key store, or stops in the stage that says what it needs.
     pub(super) async fn open_key_store(&self, profile: Arc<Profile>) {
         let (asked, keychain) = (
             Arc::clone(&profile),
             Arc::clone(&self.context.setup.keychain),
         );
         if matches!(profile.key_store(), None | Some(KeyStoreKind::Keychain)) {
-            // Known before the user has typed anything, and before anything is written.
+            // Probe the keychain now, to report a problem before any user input or write.
             let checked = Arc::clone(&keychain);
             return match blocking(move || checked.check()).await {
                 Ok(Ok(())) => self.open((profile, keychain)).await,
@@ -139,9 +137,9 @@ impl Client {
         }
     }
 
-    /// Closes the groups, which each hold the key store that they were opened with, and opens them
-    /// with the store that `work` returns, or with the old one if it fails. Subscribers see `shown`
-    /// meanwhile: without groups it would look like a first start.
+    /// Closes the groups, runs `work`, and reopens them with the key store that it returns, or with
+    /// the old one if it fails. Meanwhile, subscribers see the snapshot `shown`, because a view
+    /// without groups would look like a first start.
     async fn reopen_after(
         &self,
         shown: AppView,

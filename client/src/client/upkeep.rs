@@ -1,4 +1,4 @@
-//! What the client does by itself: after every change, and on a timer.
+//! The client's background tasks, which run after state changes and on timers.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -14,16 +14,16 @@ const REFRESH_INTERVAL: Duration = Duration::from_millis(50);
 
 const TICK: Duration = Duration::from_secs(1);
 
-/// Every how many ticks this computer's addresses are read.
+/// The number of ticks between checks of this computer's IP addresses.
 const TICKS_PER_ADDRESSES: u32 = 5;
 
-/// Every how many ticks a database that another program holds is tried again.
+/// The number of ticks between attempts to open a database that another process has locked.
 const TICKS_PER_REOPENING: u32 = 3;
 
-/// A jump of the clock by more than this means that the computer slept.
+/// A gap between two ticks that is longer than this means that the computer was suspended.
 const SLEPT_MS: u64 = 30_000;
 
-/// Starts the tasks, which end with the client.
+/// Spawns the background tasks, which exit once the client is dropped.
 pub(super) fn spawn(client: &Arc<Client>) {
     let (this, mut changes) = (Arc::downgrade(client), client.context.watch());
     tokio::spawn(async move {
@@ -48,7 +48,7 @@ pub(super) fn spawn(client: &Arc<Client>) {
         }
     });
     tokio::spawn(tick(Arc::downgrade(client)));
-    // Apart from the other timer, because each attempt waits for the other program.
+    // This has its own task because each attempt waits for a database lock and would delay `tick`.
     let this = Arc::downgrade(client);
     tokio::spawn(async move {
         loop {
@@ -68,13 +68,13 @@ async fn tick(this: Weak<Client>) {
             .replace(now_ms)
             .is_some_and(|last| now_ms.saturating_sub(last) > SLEPT_MS);
         if slept {
-            // After a sleep the connections are dead and the timers late.
+            // After a system suspend, the connections are dead and the timers are overdue.
             for (_, engine) in client.groups.engines() {
                 engine.wake();
                 engine.reconnect();
             }
         }
-        // An announcement has no event.
+        // Poll the members' capabilities, because the engine emits no event when they change.
         for (group, engine) in client.groups.engines() {
             client.groups.read_capabilities(&group, &engine).await;
         }
@@ -90,14 +90,15 @@ async fn tick(this: Weak<Client>) {
 }
 
 impl Client {
-    /// Does what follows from the changes since the last call.
+    /// Runs the work that state changes have deferred, such as clean-up and sending device info.
     pub(crate) async fn refresh(&self) {
         let _refreshing = self.refreshing.lock().await;
         self.codes.end_stale_invitation();
         self.groups.dismiss_stale_issues().await;
         self.groups.save_ends().await;
         self.groups.delete_copies_of_joined_groups();
-        // Any other client doesn't know its phones and relay, and would report that it has none.
+        // Only the app and the daemon send device info. A CLI command doesn't load the phones or
+        // the relay, so it would wrongly report that there are none.
         if self.context.is_resident() {
             let hosted = self.relay.users(&self.groups);
             let info = |group: &str, engine: &Engine| {
@@ -115,7 +116,7 @@ impl Client {
 
     pub(crate) async fn reopen_groups(&self) {
         self.groups.reopen_held().await;
-        // The relay may have moved while they were held.
+        // The relay's address may have changed while another process had the groups locked.
         self.follow_address().await;
     }
 }

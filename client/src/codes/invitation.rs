@@ -1,4 +1,4 @@
-//! A code that stands for the invitation of a group, on both sides.
+//! Sends and receives a group invitation through a short code.
 
 use sealpost_engine::core::hand_over::{Contents, Parcel};
 use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;

@@ -1,6 +1,6 @@
-//! A text that is handed over by a code, to or from every Magic Wormhole client.
+//! Sends and receives a text through a short code. The peer may be any Magic Wormhole client.
 //!
-//! Stores nothing. A text that was received is shown, and only then is the other side told.
+//! The text is never stored. A received text is acknowledged only after it has been shown.
 
 use sealpost_engine::core::hand_over::{Contents, Parcel};
 use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;

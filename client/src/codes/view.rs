@@ -1,4 +1,4 @@
-//! The codes as the window shows them.
+//! Builds the UI's view of the running short-code exchanges.
 
 use std::collections::BTreeSet;
 

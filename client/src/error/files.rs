@@ -1,4 +1,4 @@
-//! Errors of file transfers. Their `kind` and their reason are the same word.
+//! Errors of file transfers. Each uses the same string as its `kind` argument and its reason.
 
 use std::io;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! Failures that a proxy or a reverse proxy explains.
+//! Connection errors that are caused by a proxy or a reverse proxy.
 
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::{PathFault, path_fault};

@@ -20,13 +20,11 @@ use crate::view::SetAccessToken;
 pub(crate) type Grant = (NoisePublic, AccessToken);
 
 impl Groups {
-    /// Reads a token that the user gave, and asks the relay about it. A relay that can't be
-    /// reached is no error: the group's status shows a rejection later.
+    /// Parses an access token and asks the relay whether it is valid. An unreachable relay is not
+    /// an error, because the group's status will show any rejection later.
     ///
-    /// # Errors
-    ///
-    /// `access-token-invalid`, `access-token-unknown`; `access-token-needed` if the relay is
-    /// private and a token `is_required`.
+    /// Fails with `access-token-invalid` or `access-token-unknown` for a bad token, and with
+    /// `access-token-needed` if the relay is private, `is_required` is set and there is no token.
     pub(crate) async fn check_token(
         &self,
         relay: &RelayAddress,
@@ -59,7 +57,6 @@ impl Groups {
         self.grant(&args.group, grant.await?).await
     }
 
-    /// Stores a token that [`Self::check_token`] has returned.
     pub(crate) async fn grant(&self, group: &str, grant: Option<Grant>) -> Result<(), Error> {
         if let Some((relay, token)) = grant {
             self.engine(group)?.set_access_token(relay, token).await?;
@@ -67,7 +64,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Moves a group to a relay, with the owner's token if that is the embedded one.
+    /// Switches an engine to `relay`, and gives it the owner's token if that is the embedded relay.
     pub(super) async fn move_engine(
         &self,
         engine: &Engine,
@@ -78,8 +75,8 @@ impl Groups {
         Ok(())
     }
 
-    /// Gives the owner's token to a group on the embedded relay. After a failure, opening the
-    /// group tries again.
+    /// Gives the owner's access token to a group that uses the embedded relay. A failure is
+    /// ignored, because this runs again whenever the group is opened.
     pub(super) async fn grant_as_owner(&self, unlocked: &Unlocked, engine: &Engine) {
         if let Some((key, token)) = self.owner_grant(unlocked).await
             && engine.relay().is_some_and(|at| *at.public_key() == key)
@@ -88,7 +85,7 @@ impl Groups {
         }
     }
 
-    /// The embedded relay's key and its owner's token, if it has ever run.
+    /// Returns the embedded relay's key and its owner's token, or `None` if the relay never ran.
     pub(crate) async fn owner_grant(&self, (profile, keys): &Unlocked) -> Option<Grant> {
         let cached = self.state().owner.clone();
         if cached.is_some() || RELAY.get(profile).is_none() {
@@ -112,7 +109,7 @@ impl Groups {
         self.state().owner = None;
     }
 
-    /// The embedded relay's key, once a group was opened.
+    /// Returns the embedded relay's public key from the cache, which opening any group fills.
     pub(crate) fn own_relay_key(&self) -> Option<NoisePublic> {
         self.state().owner.as_ref().map(|(key, _)| *key)
     }

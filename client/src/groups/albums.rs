@@ -1,8 +1,8 @@
-//! A group's images, and which of them were sent together.
+//! Finds a group's images, and combines those that were sent together into albums.
 //!
-//! Each photo is a message of its own, so that it has a thumbnail and can be answered, deleted and
-//! shown by an older version. An album is a run of such messages from one device, sent in quick
-//! succession. Only its first photo may have a caption or answer a message.
+//! Each photo is a separate message, so it has its own thumbnail, can be replied to or deleted, and
+//! is shown by older releases. An album is a run of such messages that one device sent in quick
+//! succession. Only its first photo may have a caption or be a reply.
 
 use std::collections::BTreeSet;
 
@@ -17,16 +17,16 @@ use crate::error::Error;
 /// The longest time between two photos of an album.
 const GAP_MS_MAX: u64 = 5_000;
 
-/// The same for a phone, whose photos get the time at which they reach its computer. They share a
-/// slow connection with the uploads of the earlier ones.
+/// The longest time between two photos of an album from a phone. It is longer because each photo is
+/// timestamped on reaching the computer, over a slow connection that earlier uploads also use.
 const PHONE_GAP_MS_MAX: u64 = 60_000;
 
 /// How many messages are read at once.
 const PAGE_ROWS: usize = 100;
 
 impl Groups {
-    /// Of the `count` messages up to position `last`, those that continue the album of the message
-    /// before them.
+    /// Examines the `count` messages up to position `last`, and returns the positions of those that
+    /// belong to the same album as their predecessor.
     pub(crate) async fn album_continuations(
         &self,
         group: &str,
@@ -40,7 +40,7 @@ impl Groups {
         continuations(&engine, &rows).await
     }
 
-    /// The positions of the album that has the message at `position`, in order.
+    /// Returns the positions of all messages in the album that contains `position`, in order.
     pub(crate) async fn album(&self, group: &str, position: u64) -> Result<Vec<u64>, Error> {
         let engine = self.engine(group)?;
         let mut first = message_at(&engine, position).await?.position;
@@ -75,7 +75,7 @@ impl Groups {
         let engine = self.engine(group)?;
         let rows = file_rows_after(&engine, from.saturating_sub(1)).await?;
         let mut images = Vec::new();
-        // In pages, because each offer holds its thumbnail.
+        // Load one page at a time to bound memory use, because each offer includes its thumbnail.
         for page in rows.rchunks(PAGE_ROWS) {
             let mut offers = engine.file_offers(positions(page)).await?;
             offers.retain(|_, offer| offer.thumbnail.is_some());
@@ -85,7 +85,7 @@ impl Groups {
     }
 }
 
-/// The positions among consecutive `rows` that continue the album of the row before them.
+/// Returns the positions of the `rows` that belong to the same album as the preceding row.
 async fn continuations(engine: &Engine, rows: &[StoredMessage]) -> Result<BTreeSet<u64>, Error> {
     let mut photos = engine.file_offers(positions(rows)).await?;
     photos.retain(|_, offer| offer.thumbnail.is_some() && offer.item_count == 1);

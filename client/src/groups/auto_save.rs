@@ -1,14 +1,14 @@
-//! Saves a group's incoming files in a folder, in the app and the daemon.
+//! Automatically saves a group's incoming files to a folder while the app or the daemon runs.
 //!
-//! This only decides when to request a save; the transfers do the rest, as for `tail --save-to`.
+//! This module only decides when to request a save. [`Transfers`] downloads and writes the files.
 //!
 //! Invariants:
-//! - A transfer is saved once. It records that its save was requested and that it finished, and only
-//!   one with neither record is requested here. A save that the user cancels stays cancelled.
-//! - A message is on the stored list from its discovery until its save has ended, so a restart, a
-//!   missing folder or a full disk loses none.
-//! - No save is requested while the folder is missing, because it would create the folder, whose
-//!   drive may only be disconnected.
+//! - Each transfer is saved once. A save is requested only if the transfer has no record of a
+//!   requested or finished save. A save that the user cancels is not restarted.
+//! - A message stays on the persistent [`AutoSave`] list until its save has ended, so no file is
+//!   skipped because of a restart, a missing folder or a full disk.
+//! - No save is requested while the folder is missing. Saving would recreate the folder, although
+//!   its drive may only be disconnected.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -29,22 +29,22 @@ use crate::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
 use crate::timeline::is_from_elsewhere;
 use crate::view::AutoSaveView;
 
-/// How much automatic saving leaves free on a disk.
+/// The amount of disk space that automatic saving always leaves free.
 const RESERVED_BYTES: u64 = 1 << 30;
 
-/// The shortest time between two passes over the list.
+/// The minimum time between two passes over a group's list of pending saves.
 const PASS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How often a folder that couldn't be used is tried again.
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// What an open group remembers about automatic saving, beside the stored list.
+/// A group's in-memory auto-save state. The persistent state is in [`AutoSave`].
 #[derive(Default)]
 pub(super) struct Progress {
-    /// Wakes the group's task, which ends when this is dropped.
+    /// Wakes the group's auto-save task. Dropping the sender stops the task.
     requests: Option<watch::Sender<()>>,
-    /// Held while the list is read, acted on and written back. Each group has its own, because a
-    /// folder on a network drive may not answer for minutes.
+    /// Held while the list of pending saves is read, processed and written back. Each group has its
+    /// own lock, because a folder on a network drive may block for minutes.
     list_lock: Arc<Mutex<()>>,
     trouble: Option<Trouble>,
 }
@@ -57,7 +57,7 @@ impl Progress {
     }
 }
 
-/// Why files wait.
+/// A problem with the destination folder that delays saving.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Trouble {
     Missing,
@@ -75,15 +75,16 @@ impl From<Trouble> for Error {
     }
 }
 
-/// One pass over a group's list.
+/// The state of one pass over a group's list of pending saves.
 struct Pass<'a> {
     transfers: &'a Transfers,
     list: &'a mut AutoSave,
-    /// How many more bytes the folder may take; `None` if it is missing.
+    /// The number of bytes that may still be saved in the folder, or `None` if it is missing.
     room: Option<u64>,
-    /// The same for the profile, which keeps what has to wait.
+    /// The space available in the profile's directory, which caches files that can't be saved yet.
     profile_room: Option<u64>,
-    /// Whether saves that couldn't write are requested again. Each failure causes another pass.
+    /// Whether to retry saves that failed to write. This is `false` for a pass that an event
+    /// triggered, because each failure is itself an event and retrying would loop.
     retries: bool,
     trouble: Option<Trouble>,
 }
@@ -99,8 +100,8 @@ impl Groups {
         })
     }
 
-    /// Saves in `folder` what waits already, and the files from position `from` on, or else those
-    /// that arrive from now on. Without a folder, it turns automatic saving off.
+    /// Sets the auto-save folder, or turns auto-save off if it is `None`. Pending saves are kept.
+    /// When first enabled, saving starts at position `from`, or else with the next message.
     pub(crate) async fn set_auto_save(
         &self,
         group: &str,
@@ -133,7 +134,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Follows a group until it is closed.
+    /// Spawns the group's auto-save task, which runs until the group is closed.
     pub(super) fn start_auto_save(&self, group: &str) {
         let (sender, mut requests) = watch::channel(());
         self.with(group, |group| group.auto_save.requests = Some(sender));
@@ -157,14 +158,14 @@ impl Groups {
         });
     }
 
-    /// Wakes the group's task for any change of a transfer but the progress of a download or save.
+    /// Wakes the auto-save task when a transfer changes, unless the change is only progress.
     pub(super) fn note_transfer_for_auto_save(&self, group: &str, status: &Status) {
         if !matches!(status.state, State::Downloading | State::Saving) {
             self.with(group, |group| group.auto_save.wake());
         }
     }
 
-    /// Requests the saves that are due, and returns whether some have to wait.
+    /// Requests the pending saves. Returns whether a problem with the folder is delaying any.
     async fn save_due_files(&self, group: &str, retries: bool) -> Result<bool, Error> {
         let _saving = self.lock_auto_save_list(group).await?;
         let (Some(mut list), Some(transfers)) = (self.auto_save_list(group), self.limited(group))
@@ -189,7 +190,7 @@ impl Groups {
             };
             trouble = pass.run().await?;
         }
-        // Only a finished save shows that the folder takes files again.
+        // Keep reporting an unwritable folder during a retry, because the retry may still fail.
         let is_unproven = known == Some(Trouble::Unwritable) && !list.running.is_empty();
         let trouble = trouble.or(known.filter(|_| is_unproven));
         self.with(group, |group| group.auto_save.trouble = trouble);
@@ -212,7 +213,8 @@ impl Groups {
     }
 
     async fn store_auto_save_list(&self, group: &str, list: Option<AutoSave>) -> Result<(), Error> {
-        // A group that was deleted meanwhile must not leave a list for the next one with its id.
+        // Fail if the group was deleted meanwhile. Otherwise, a new group that reuses its id would
+        // inherit the list.
         self.engine(group)?;
         let profile = self.context.profile().ok_or(ErrorCode::Closed)?;
         let group = group.to_owned();
@@ -231,7 +233,7 @@ impl Pass<'_> {
     async fn run(mut self) -> Result<Option<Trouble>, TransferError> {
         let running = std::mem::take(&mut self.list.running);
         let waiting = std::mem::take(&mut self.list.waiting);
-        // The running ones come first, because they have a claim on the room.
+        // Handle running saves first, to reserve the space that they need before starting others.
         for &position in running.iter().chain(&waiting) {
             match self.advance(position, running.contains(&position)).await {
                 Ok(()) | Err(TransferError::Unknown | TransferError::Failed(_)) => {}
@@ -243,14 +245,14 @@ impl Pass<'_> {
         Ok(self.trouble)
     }
 
-    /// Puts a message back on the list, unless its save has ended.
+    /// Starts or checks one message's save, and puts it back on the list unless the save has ended.
     async fn advance(&mut self, position: u64, was_requested: bool) -> Result<(), TransferError> {
         let status = self.transfers.status(position).await?;
         let could_not_write = status.state == State::Failed(Failure::Destination);
         if !status.saved.is_empty() {
             return Ok(());
         }
-        // The user may have chosen another folder because of this save's trouble.
+        // If the user has since chosen another folder, a blocked save is restarted there.
         let is_moved = status.saving_to.as_ref() != Some(&self.list.folder);
         match status.saving_to {
             Some(_) if could_not_write => {}
@@ -263,7 +265,7 @@ impl Pass<'_> {
             None if matches!(status.state, State::Failed(_)) && !status.is_readable => {
                 return Ok(());
             }
-            // A phone can take minutes, in which the folder may fill up or go away.
+            // Wait for the phone's upload, during which the folder could fill up or disappear.
             None if status.state == State::Waiting(Wait::Phone) => {
                 self.list.waiting.insert(position);
                 return Ok(());
@@ -308,7 +310,7 @@ impl Pass<'_> {
         self.trouble.get_or_insert(trouble);
     }
 
-    /// Fetches what has to wait into the profile, because the relay won't keep it for ever.
+    /// Downloads files that can't be saved yet into the profile, before they expire on the relay.
     async fn keep_copy(&mut self, position: u64, status: &Status) -> Result<(), TransferError> {
         let left = self
             .profile_room
@@ -321,7 +323,7 @@ impl Pass<'_> {
     }
 }
 
-/// Lists the file messages that have arrived, but for those with a timer and passed-on ones.
+/// Adds new incoming file messages to the list, except disappearing ones and imported history.
 async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error> {
     let rows = file_rows_after(engine, list.seen_to).await?;
     list.seen_to = rows.first().map_or(list.seen_to, |row| row.position);
@@ -335,16 +337,16 @@ async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error>
     Ok(())
 }
 
-/// How many bytes may be saved in a folder; `None` if it isn't there. Blocks.
+/// Returns how many bytes may be saved in a folder, or `None` if it is missing. This blocks.
 fn room_in(folder: &Path) -> Option<u64> {
-    // Some network drives don't say how much they have free.
+    // Some network drives don't report their free space, so assume that there is enough.
     let free = || fs4::available_space(folder).unwrap_or(u64::MAX);
     folder
         .is_dir()
         .then(|| free().saturating_sub(RESERVED_BYTES))
 }
 
-/// Blocks.
+/// Checks that `folder` is an existing directory with an absolute Unicode path. This blocks.
 fn checked(folder: PathBuf) -> Result<PathBuf, Error> {
     let folder = absolute(folder)?;
     folder.to_str().ok_or_else(destination_not_unicode)?;

@@ -1,6 +1,6 @@
 //! Reactions, edits, deletions, timers, receipts and the history for a new device.
 //!
-//! The engine reports every change, whoever made it, so the commands here publish nothing themselves.
+//! These commands publish no events, because the engine reports both local and remote changes.
 
 use sealpost_engine::core::conversation::{ConversationError, ConversationEvent, Receipts};
 use sealpost_engine::core::error::EngineError;
@@ -41,7 +41,7 @@ impl Groups {
         mut args: ReadProvenance,
     ) -> Result<Vec<Provenance>, Error> {
         let engine = self.engine(&args.group)?;
-        // Most pages quote nothing, and needn't wait for the group's thread again.
+        // Most pages quote no messages, so skip the round trip to the engine's thread.
         if args.positions.is_empty() {
             return Ok(Vec::new());
         }
@@ -72,7 +72,7 @@ impl Groups {
         edited.map_err(|error| too_large(error, size, &engine, true))
     }
 
-    /// Deletes a message on this device, with its transfer. Files that were saved stay.
+    /// Deletes a message and its transfer on this device. Files that the user saved are kept.
     pub(crate) async fn delete_message(&self, args: MessageIn) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         if_any(self.transfers(&args.group)?.delete(args.position).await)?;
@@ -81,10 +81,10 @@ impl Groups {
         Ok(())
     }
 
-    /// Deletes an own message on all devices, and its files on the relay.
+    /// Deletes a message that this device wrote from all devices, and its files from the relay.
     pub(crate) async fn delete_for_everyone(&self, args: MessageIn) -> Result<(), Error> {
         let (engine, transfers) = (self.engine(&args.group)?, self.transfers(&args.group)?);
-        // The files go first, so what would make the engine refuse is checked here.
+        // The files are deleted first, so check now that the engine will accept the deletion.
         check_may_write(&engine)?;
         if message_at(&engine, args.position).await?.author != engine.me().id {
             return Err(ConversationError::NotAuthor.into());
@@ -119,7 +119,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Brings a group in line with the profile's choice of receipts.
+    /// Applies the profile's receipt setting to a group's engine.
     pub(super) async fn apply_receipts(&self, engine: &Engine) -> Result<(), EngineError> {
         let receipts = match self.context.preferences().receipts {
             ReceiptChoice::Off => Receipts::Off,
@@ -132,7 +132,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Renames this device in every group, or in none if a member of one has that name.
+    /// Renames this device in every group. If the name is taken in any group, nothing changes.
     pub(crate) async fn rename_device(&self, name: &str) -> Result<(), Error> {
         self.ensure_all_open().await?;
         for (_, engine) in self.engines() {
@@ -148,7 +148,7 @@ impl Groups {
         Ok(self.transfers(group)?.check_history().await?)
     }
 
-    /// Passes earlier messages on to a device that this one has just admitted.
+    /// Sends earlier messages to a device that this one has just admitted.
     pub(super) async fn send_history(
         &self,
         group: &str,
@@ -169,7 +169,7 @@ impl Groups {
         }
     }
 
-    /// The oldest history that is on its way.
+    /// Returns the oldest unfinished transfer of chat history to or from this device.
     pub(super) async fn history_transfer(&self, group: &str) -> Option<HistoryTransfer> {
         let histories = self.transfers(group).ok()?.histories().await.ok()?;
         histories.into_iter().next().map(|history| HistoryTransfer {
@@ -188,7 +188,8 @@ impl Groups {
                 id: message,
                 ..
             } => {
-                // Also for a text, which a prepared history may hold.
+                // Clean up even after deleting a text, because a pending transfer of the chat
+                // history to a new member may contain it.
                 self.clean_up_transfers(id);
                 Event::MessageDeleted {
                     group,
@@ -217,7 +218,7 @@ impl Groups {
     }
 }
 
-/// Succeeds also for a message without files.
+/// Treats an unknown transfer as success, because it only means that the message has no files.
 fn if_any(done: Result<(), TransferError>) -> Result<(), Error> {
     match done {
         Ok(()) | Err(TransferError::Unknown) => Ok(()),
@@ -225,8 +226,8 @@ fn if_any(done: Result<(), TransferError>) -> Result<(), Error> {
     }
 }
 
-/// Fails for a device that is no member. Such a device has new keys, so a check of the author would
-/// wrongly say that another device wrote its messages.
+/// Fails if this device is not a member. Call this before comparing authors: a former member has
+/// new keys, so its own messages would be misreported as another device's.
 fn check_may_write(engine: &Engine) -> Result<(), EngineError> {
     match engine.status() {
         Status::Member => Ok(()),

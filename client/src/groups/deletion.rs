@@ -1,7 +1,7 @@
-//! The end of a group's data on this computer.
+//! Permanently deletes a group's data from this computer.
 //!
-//! Owns the one place in the app that deletes messages for good. The data goes first and the
-//! key after it: a crash between the two leaves a key of nothing, never data without a key.
+//! The data is deleted before its key. A crash in between therefore leaves an unused key, rather
+//! than a database that can't be decrypted.
 
 use std::{fs, io};
 
@@ -18,21 +18,18 @@ use crate::event::Event;
 use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 
-/// What SQLite keeps beside a database.
+/// The suffixes of the auxiliary files that SQLite creates next to a database.
 const BESIDE: [&str; 3] = ["-wal", "-shm", "-journal"];
 
 impl Groups {
-    /// Deletes all that this computer keeps of a group that is over.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`; `group-not-over` while this device is in the group; `storage`.
+    /// Deletes a group's messages, files, keys and settings from this computer. Fails with
+    /// `group-not-over` while this device is still in the group, `group-unknown` or `storage`.
     pub(crate) async fn delete_group_history(&self, args: InGroup) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.delete_ended_group(args.group).await
     }
 
-    /// The same for a caller that holds the lifecycle lock.
+    /// Like [`Self::delete_group_history`], for a caller that already holds the lifecycle lock.
     pub(crate) async fn delete_ended_group(&self, group: String) -> Result<(), Error> {
         let (profile, keys) = self.context.opened()?;
         let engine = self.engine(&group)?;

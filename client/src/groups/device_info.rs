@@ -1,5 +1,5 @@
-//! Exchanges device info with the other members: which phones go through each computer, whose
-//! app runs the group's relay, and who receives files.
+//! Exchanges device info with the other members: which phones are paired with each computer, whose
+//! app hosts the group's relay, and which features each member supports.
 
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::status::Status;
@@ -9,13 +9,13 @@ use sealpost_protocol::key::MemberId;
 
 use super::{Group, GroupState, Groups};
 
-/// This device's info and the members that have it, this device included: its id changes when
-/// it joins again.
+/// The device info that was last sent, and the group's members at that time. The list includes this
+/// device, whose id changes when it rejoins, so that rejoining sends the info again.
 pub(crate) type Published = (DeviceInfo, Vec<MemberId>);
 
 impl Groups {
-    /// Sends this device's info in each group where it or the members have changed.
-    /// `info_of` returns nothing while the info isn't known.
+    /// Sends this device's info to each group in which the info or the member list has changed.
+    /// Groups for which `info_of` returns `None` are skipped.
     pub(crate) async fn publish_device_info(
         &self,
         info_of: impl Fn(&str, &Engine) -> Option<DeviceInfo>,
@@ -27,7 +27,7 @@ impl Groups {
             };
             let others = engine.members().into_iter().map(|one| one.id);
             let due = Some((info.clone(), others.chain([engine.me().id]).collect()));
-            // After a failure, the next change tries again.
+            // Record only a successful send, so that the next call retries a failed one.
             if self.with(&group, |group| group.published != due) == Some(true)
                 && engine.publish_device_info(info).await.is_ok()
             {
@@ -41,15 +41,15 @@ impl Groups {
         self.state().open.get(group)?.relay_owner()
     }
 
-    /// Stores the device info in a received message, if it is one. Delivery works without it, so a
-    /// failure is no reason to hold up the inbox.
+    /// Stores the sender's device info if `message` contains one. Errors are ignored, because the
+    /// info isn't needed for delivery and must not block the inbox.
     pub(crate) async fn record_device_info(&self, group: &str, engine: &Engine, message: Message) {
         if engine.record_device_info(message).await == Ok(true) {
             self.load_device_infos(group, engine).await;
         }
     }
 
-    /// Asks what the members support, as long as one isn't known to be up to date.
+    /// Reloads the members' features, unless all of them are known to support `CONVERSATION`.
     pub(crate) async fn read_capabilities(&self, group: &str, engine: &Engine) {
         let members = engine.members();
         let is_known = |group: &mut GroupState| {
@@ -75,7 +75,6 @@ impl Groups {
         }
     }
 
-    /// Loads the latest device info of each member.
     pub(crate) async fn load_device_infos(&self, group: &str, engine: &Engine) {
         if let Ok(infos) = engine.device_infos().await {
             self.with(group, |group| group.device_infos = infos);
@@ -85,7 +84,6 @@ impl Groups {
 }
 
 impl Group {
-    /// The name of the other member whose app runs the group's relay, if one does.
     pub(crate) fn relay_owner(&self) -> Option<String> {
         let key = *self.engine.relay()?.public_key();
         let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);
@@ -96,7 +94,7 @@ impl Group {
 }
 
 impl GroupState {
-    /// The names of the phones that go through another member.
+    /// Returns the names of the phones that `member` has reported as paired with it.
     pub(crate) fn phones_of(&self, member: &MemberId) -> Vec<String> {
         let phones = self
             .device_infos

@@ -1,4 +1,4 @@
-//! What the engines report: remembered for the views, and published as the client's events.
+//! Handles engine events by updating the cached group state and publishing client events.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::settings::ENDED_GROUPS;
 use crate::view::{DroppedAdmissionView, DroppedReason, SpentCode, StaleRequestView, StatusReason};
 
 impl GroupState {
-    /// Whether its finder looks on the local network.
+    /// Returns whether the group uses mDNS to search for its relay when that is unreachable.
     pub(super) fn browses(&self) -> bool {
         self.finder.as_ref().is_some_and(|(_, browses)| *browses)
     }
@@ -24,7 +24,7 @@ impl GroupState {
 
 impl Groups {
     pub(super) fn listen(&self, group: &str, engine: &Engine) {
-        // Dropping a subscription ends nothing; closing the engine does.
+        // The subscription handles can be dropped: callbacks stay active until the engine closes.
         engine.on_event(self.callback(group, Self::handle_event));
         engine.on_conversation_event(self.callback(group, Self::handle_conversation_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
@@ -37,8 +37,8 @@ impl Groups {
         self.handle_messages(group, engine);
     }
 
-    /// Looks for a group's relay while it is silent: at its other known addresses, and on the local
-    /// network if the user allows it. Returns the finder and whether it does the latter.
+    /// Starts a task that searches for an unreachable relay at its other known addresses and, if
+    /// the user allows it, through mDNS. Returns the task and whether it uses mDNS.
     pub(super) fn finder(&self, group: &str, engine: &Engine) -> (Finder, bool) {
         let (setup, browses) = (&self.context.setup, self.context.preferences().find_relays);
         let discovery = match browses {
@@ -50,7 +50,7 @@ impl Groups {
         (finder, browses)
     }
 
-    /// Replaces the finders after the setting has changed.
+    /// Restarts each group's relay search after the `find_relays` preference has changed.
     pub(crate) fn update_finders(&self) {
         let is_wanted = self.context.preferences().find_relays;
         for (group, engine) in self.engines() {
@@ -61,7 +61,7 @@ impl Groups {
         }
     }
 
-    /// The user has read that a group's relay was found again.
+    /// Dismisses the notice that a group's relay was found at a new address.
     pub(crate) fn note_found_again(&self, group: &str) -> Result<(), Error> {
         self.with(group, |group| group.found_again = None)
             .ok_or(ErrorCode::GroupUnknown)?;
@@ -69,7 +69,7 @@ impl Groups {
         Ok(())
     }
 
-    /// A callback for an engine that doesn't keep the client alive.
+    /// Wraps `handle` as an engine callback. It holds `self` weakly, to avoid a reference cycle.
     fn callback<T>(&self, group: &str, handle: fn(&Self, &str, T)) -> impl Fn(T) + use<T> {
         let (this, group) = (self.this.clone(), group.to_owned());
         move |value| {
@@ -82,7 +82,8 @@ impl Groups {
     fn handle_relay_found(&self, id: &str, found: FoundAgain) {
         let host = found.places.current().host().to_owned();
         self.with(id, |group| {
-            // Leaving home and coming back is routine, and needs no notice.
+            // Show no notice if the relay has a public address, because switching between that and
+            // its local address is routine.
             let mut infos = group.device_infos.values();
             let has_public = infos.any(|info| info.public_address.is_some());
             group.found_again = (!has_public).then(|| host.clone());
@@ -123,7 +124,7 @@ impl Groups {
                     self.note_status_reason(id, reason);
                 }
                 self.clean_up_transfers(id);
-                // A restored group gets a relay when it is joined again.
+                // A group restored from a backup has no relay until it rejoins, so check again.
                 self.refresh_transfers(id);
                 Event::Status {
                     group,
@@ -169,7 +170,8 @@ impl Groups {
         self.context.publish(&event);
     }
 
-    /// Called by the engine, which must not wait for a file: [`Self::save_ends`] writes it.
+    /// Records why the status changed. This runs in an engine callback, which must not block, so
+    /// [`Self::save_ends`] writes the reason to disk later.
     fn note_status_reason(&self, group: &str, reason: StatusReason) {
         self.with(group, |group| group.status_reason = Some(reason));
         let mut state = self.state();
@@ -180,12 +182,12 @@ impl Groups {
         state.unsaved_ends.insert(group.to_owned(), end);
     }
 
-    /// Stores how groups ended. After a restart the engine only knows that the device is in none.
+    /// Persists why this device's memberships ended, which the engine forgets on a restart.
     pub(crate) async fn save_ends(&self) {
         let _saving = self.saving_ends.lock().await;
         let ends = std::mem::take(&mut self.state().unsaved_ends);
         if let Some(profile) = self.context.profile().filter(|_| !ends.is_empty()) {
-            // What can't be stored is still shown until the program exits.
+            // Ignore write errors: the reason is still shown from memory until the program exits.
             let _ = blocking(move || {
                 for (group, end) in ends {
                     let _ = ENDED_GROUPS.update(&profile, |ends| match end {
@@ -200,7 +202,7 @@ impl Groups {
 }
 
 impl StatusReason {
-    /// Whether the device was in the group before and isn't any more.
+    /// Returns whether this reason means that the device's membership has ended.
     pub fn is_end(self) -> bool {
         match self {
             Self::Left

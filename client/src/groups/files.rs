@@ -1,7 +1,7 @@
-//! A group's transfers: when they run, what they report, and the space that they take.
+//! Starts a group's file transfers, publishes their progress and reports their disk usage.
 //!
-//! Unfinished work resumes, and new offers are fetched, only in a group that is receiving. In any
-//! other, only a transfer that a command names runs, so that sending a text downloads nothing.
+//! Transfers resume and new files are downloaded only while the group is receiving. Otherwise, a
+//! transfer runs only if a command asks for it, so that sending a text never starts a download.
 
 mod reading;
 mod sending;
@@ -31,23 +31,20 @@ pub(super) use self::view::{add_files, files_at, transfer_view, upload_state};
 /// The folder in the profile that holds one folder of transfers for each group.
 const FILES_FOLDER: &str = "files";
 
-/// How many reports of changes are merged at most.
+/// The maximum number of transfer change notifications that are coalesced into one batch.
 const CHANGES_PER_ROUND: usize = 1_024;
 
-/// Where a group's transfers are stored.
 pub(super) fn files_folder(profile: &Profile, group: &str) -> PathBuf {
     profile.directory().join(FILES_FOLDER).join(group)
 }
 
 impl Groups {
-    /// The transfers of an open group.
     pub(crate) fn transfers(&self, group: &str) -> Result<Transfers, Error> {
         let state = self.state();
         let group = state.open.get(group).ok_or(ErrorCode::GroupUnknown)?;
         Ok(group.transfers.clone())
     }
 
-    /// The ids and transfers of all open groups.
     pub(crate) fn all_transfers(&self) -> Vec<(String, Transfers)> {
         let state = self.state();
         let groups = state.open.iter();
@@ -56,7 +53,7 @@ impl Groups {
             .collect()
     }
 
-    /// Creates a group's transfers, whose changes are published. Starts none of them.
+    /// Creates a group's [`Transfers`] and a task that publishes changes. No transfer starts yet.
     pub(super) fn open_transfers(
         &self,
         profile: &Profile,
@@ -76,7 +73,7 @@ impl Groups {
         })
     }
 
-    /// Resumes a group's unfinished transfers, and from now on fetches what the settings allow.
+    /// Spawns a task that resumes unfinished transfers and fetches new files as the settings allow.
     pub(super) fn start_transfers(&self, group: &str) {
         let (sender, mut requests) = watch::channel(());
         requests.mark_changed();
@@ -91,7 +88,7 @@ impl Groups {
         });
     }
 
-    /// Looks for offers to fetch, if the group is receiving.
+    /// Wakes the tasks that download and auto-save new files, if they are running.
     pub(super) fn refresh_transfers(&self, group: &str) {
         self.with(group, |group| {
             if let Some(requests) = &group.transfer_refresh {
@@ -101,7 +98,8 @@ impl Groups {
         });
     }
 
-    /// Follows offers that were passed on from `position` on, or replaced by their author's.
+    /// Rescans the file offers from `position` on, after they were imported from another member's
+    /// history or replaced by their authors' originals.
     pub(super) fn revisit_transfers(&self, group: &str, position: u64) {
         if let Ok(transfers) = self.transfers(group) {
             transfers.revisit(position);
@@ -110,7 +108,7 @@ impl Groups {
         self.refresh_transfers(group);
     }
 
-    /// Cleans up a group's transfers now, and from now on when asked to.
+    /// Spawns a task that cleans up transfers now and after each [`Self::clean_up_transfers`] call.
     pub(super) fn follow_deletions(&self, group: &str) {
         let (sender, mut requests) = watch::channel(());
         requests.mark_changed();
@@ -134,7 +132,7 @@ impl Groups {
         });
     }
 
-    /// A group's transfers, with the present limit for automatic fetching applied.
+    /// Returns a group's transfers after updating their size limit for automatic downloads.
     pub(super) fn limited(&self, group: &str) -> Option<Transfers> {
         let (transfers, engine) = (self.transfers(group).ok()?, self.engine(group).ok()?);
         transfers.set_auto_fetch(match self.with(group, |group| group.fetches_all_files)? {
@@ -189,8 +187,8 @@ impl Groups {
         Ok(transfers.save(position, destination).await?)
     }
 
-    /// The group's transfers, unless a download would wait forever: a backup holds no relay's
-    /// address, so a restored group has none until it is joined again.
+    /// Returns the group's transfers, or fails if the files at `position` aren't stored locally and
+    /// there is no relay to fetch them from. A group restored from backup has none until rejoined.
     async fn obtainable(&self, group: &str, position: u64) -> Result<Transfers, Error> {
         let transfers = self.transfers(group)?;
         if self.engine(group)?.relay().is_none() && !transfers.status(position).await?.is_readable {
@@ -199,7 +197,7 @@ impl Groups {
         Ok(transfers)
     }
 
-    /// The space that all groups' files take, after removing the kept copies if `free` is set.
+    /// Returns the disk usage of all groups' files. If `free` is set, deletes cached copies first.
     pub(crate) async fn file_space(&self, free: bool) -> Result<FileSpace, Error> {
         self.ensure_all_open().await?;
         let (mut used_bytes, mut freed_bytes) = (0, 0);
@@ -216,18 +214,18 @@ impl Groups {
     }
 }
 
-/// Gives up the unfinished saves, whose partial files lie outside the profile.
+/// Cancels unfinished saves, to remove the partial files that they wrote outside the profile.
 pub(super) async fn discard_saves(engine: &Engine, transfers: &Transfers) {
     for position in file_positions(engine).await {
         let status = transfers.status(position).await;
         if status.is_ok_and(|status| status.saving_to.is_some()) {
-            // A folder that can't be cleaned up is no reason to keep a history.
+            // Failing to remove a partial file must not prevent deleting the group.
             let _ = transfers.cancel_download(position).await;
         }
     }
 }
 
-/// The holder's working directory isn't the caller's, so a relative path would name another file.
+/// Rejects relative paths, because an API caller may have a different working directory.
 pub(super) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
     Some(path.into())
         .filter(|path| path.is_absolute())
@@ -247,13 +245,13 @@ async fn publish_changes(
             return;
         };
         let mut changed: BTreeSet<u64> = positions.drain(..).collect();
-        // A history has no message. The group's view shows it.
+        // A history transfer has no visible message, so its progress is part of the group's view.
         for history in transfers.histories().await.unwrap_or_default() {
             changed.remove(&history.position);
             this.context.changed();
         }
         for position in changed {
-            // A deleted message has no status, and its own event.
+            // Skip deleted messages, which have no status and are reported by a separate event.
             let Ok(status) = transfers.status(position).await else {
                 continue;
             };

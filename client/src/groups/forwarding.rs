@@ -1,7 +1,7 @@
-//! Sends messages again, as this device's own, to any of its groups.
+//! Forwards messages to any of this device's groups, as new messages from this device.
 //!
-//! Files are sealed anew under a new key, so the other group learns nothing about the original
-//! transfer. They pass through spools, and never touch the disk unencrypted.
+//! Files are re-encrypted under a new key, so the other group learns nothing about the original
+//! transfer. They are copied through encrypted temporary files (spools), never as plaintext.
 
 use std::ops::Range;
 
@@ -16,13 +16,10 @@ use crate::spools::SPOOLS_MAX;
 use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};
 
 impl Groups {
-    /// Forwards the messages at `positions` in their order. Sends none if one of them is known not
-    /// to be forwardable.
+    /// Forwards the messages at `positions`, oldest first. All are checked before any is sent.
     ///
-    /// # Errors
-    ///
-    /// `message-unknown`; `file-unavailable` for a folder, for too many files, and for files that
-    /// aren't on this device; those of sending.
+    /// Fails with `message-unknown`, with any error of sending, or with `file-unavailable` if a
+    /// message has a folder, too many files, or files that aren't on this device.
     pub(crate) async fn forward(
         &self,
         from: &str,
@@ -82,7 +79,7 @@ impl Groups {
     }
 }
 
-/// The listing of a transfer that can be forwarded.
+/// Returns a transfer's listing, or an error if the transfer can't be forwarded.
 async fn forwardable(transfers: &Transfers, position: u64) -> Result<Listing, Error> {
     if !transfers.status(position).await?.is_readable {
         return Err(not_forwarded("forwardNotHere"));

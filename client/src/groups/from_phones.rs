@@ -1,5 +1,5 @@
-//! The messages that this device's phones wrote. They are own messages to the group, and incoming
-//! ones to whoever sits at this computer.
+//! Tracks the messages written on this device's paired phones. The group sees them as sent by this
+//! device, but on this computer they count as incoming and unread.
 
 use sealpost_engine::core::history::{StoredMessage, UnreadFromPhones};
 use sealpost_engine::core::message::AppMessageId;
@@ -10,16 +10,17 @@ use crate::error::Error;
 use crate::event::Event;
 use crate::view::MarkRead;
 
-/// For how many messages the time of writing is remembered.
+/// The number of recent phone messages whose original timestamps are kept in memory.
 const WRITTEN_MAX: usize = 64;
 
 impl Groups {
-    /// Marks everything up to a position as read, but for what the phones wrote themselves.
+    /// Marks messages up to a position as read, except those written on this device's phones.
     pub(crate) async fn mark_read_on_phone(&self, args: MarkRead) -> Result<(), Error> {
         let MarkRead { group, position } = args;
         let engine = self.engine(&group)?;
         engine.mark_read(position).await?;
-        // The event's listeners ask for this count, so an older count must not overwrite it.
+        // Listeners of `Event::Read` read the cached unread count. Hold the lock, so that a
+        // concurrent reload can't overwrite the count with an older value.
         let _counting = self.counting.lock().await;
         let left = engine.unread_from_phones().await?;
         self.with(&group, |group| group.counted.from_phones = left);
@@ -46,7 +47,7 @@ impl Groups {
         handle(rows);
     }
 
-    /// The unread messages from this device's phones, as of the group's last view or read mark.
+    /// Returns the cached count and first position of unread messages from this device's phones.
     pub(crate) fn unread_from_phones(&self, group: &str) -> UnreadFromPhones {
         self.with(group, |group| group.counted.from_phones)
             .unwrap_or_default()
@@ -59,8 +60,8 @@ impl Groups {
         written.truncate(WRITTEN_MAX);
     }
 
-    /// When a new message was written, by its author's clock. The row of an own phone's message has
-    /// the time of its arrival instead.
+    /// Returns when a new message was written, by its author's clock. For a paired phone's message
+    /// this comes from memory, because the row holds the time at which it reached this computer.
     pub(crate) fn written_at_ms(&self, row: &StoredMessage) -> Option<u64> {
         if !row.own {
             return Some(row.sent_at_ms);

@@ -1,8 +1,8 @@
-//! The delivery issues of all groups in one list.
+//! Merges the delivery issues of all groups into one list, and suggests an action for each.
 //!
-//! Owns the order (newest first over all groups) and the one action that each issue has.
-//! What is an issue is the engine's decision. A group's junk is one entry and one event, and costs
-//! a lock per blob; so are the blobs that wait for a version that a member has announced.
+//! Anyone can flood an inbox with *junk*: envelopes that are unreadable, unauthorised, or of a
+//! version that no member has announced. A group's junk therefore yields one entry and one event.
+//! So do its *held* envelopes, which have a newer version that a member has announced.
 
 use std::collections::BTreeMap;
 
@@ -17,38 +17,38 @@ use crate::event::Event;
 use crate::timeline::Content;
 use crate::view::{IssueAction, IssuePage, IssueView, JUNK_CODE, JUNK_ID, ReadIssues};
 
-/// What is remembered of a group's issues.
+/// The cached count of a group's delivery issues, and flags that suppress repeated events.
 #[derive(Default)]
 pub(crate) struct IssueState {
-    /// The entries of the list.
+    /// The number of entries in the group's list of issues.
     pub(super) count: u64,
-    /// Whether nothing has changed since they were counted.
+    /// Whether `count` is up to date.
     pub(super) is_counted: bool,
-    /// The highest End-to-End Version of the members, when the issues were last counted.
+    /// The highest end-to-end protocol version that any member had announced at the last count.
     announced_version: u32,
     is_junk_reported: bool,
     is_held_reported: bool,
-    /// Whether some junk may be a held blob.
+    /// Whether any junk has a newer protocol version. It stops being junk if a member announces it.
     has_held_junk: bool,
-    /// The engine follows each stale request with the issue `unauthorized`. The window reports the
-    /// request by name, so the issue is dismissed instead of alarming the person.
+    /// The number of `Unauthorized` issues still expected for join requests with an outdated
+    /// invitation. The UI already shows such a request, so its issue is dismissed automatically.
     stale_expected: u64,
     stale_stored: u64,
 }
 
 impl IssueState {
-    /// Notes a stale request, whose issue comes next.
+    /// Records that the next `Unauthorized` issue comes from a request with an outdated invitation.
     pub(super) const fn expect_stale(&mut self) {
         self.stale_expected = self.stale_expected.saturating_add(1);
     }
 
-    /// Has the issues counted again if some junk may be a held blob, and returns whether so.
+    /// Invalidates the count if any junk may need reclassifying, and returns whether it did so.
     pub(super) const fn expire_held_junk(&mut self) -> bool {
         self.is_counted &= !self.has_held_junk;
         self.has_held_junk
     }
 
-    /// Notes an issue. If it is to be reported, returns whether it is junk.
+    /// Records an issue. Returns `Some(is_junk)` if it needs an event, or `None` for a repeat.
     fn note(&mut self, issue: &DeliveryIssue) -> Option<bool> {
         let (is_junk, was_reported) = match issue {
             DeliveryIssue::Unauthorized if self.stale_expected > 0 => {
@@ -75,7 +75,8 @@ impl IssueState {
         let repeated = [&summary.junk, &summary.held].map(|entry| u64::from(entry.is_some()));
         self.count = summary.individual + repeated.iter().sum::<u64>();
         self.announced_version = summary.announced_version;
-        // A removed member's message is reported but not stored, and must not hide later junk.
+        // A removed member's message is reported as junk but not stored. Reset the flag in that
+        // case, so that later junk is still reported.
         if summary.junk.is_none() && std::mem::take(&mut self.is_junk_reported) {
             self.is_counted = false;
         }
@@ -95,7 +96,7 @@ impl Groups {
         }
     }
 
-    /// Dismisses the issues that only repeat a stale request.
+    /// Dismisses the `Unauthorized` issues caused by join requests with outdated invitations.
     pub(crate) async fn dismiss_stale_issues(&self) {
         for (group, engine) in self.engines() {
             self.dismiss_stale(&group, &engine).await;
@@ -107,17 +108,14 @@ impl Groups {
             std::mem::take(&mut group.issues.stale_stored)
         });
         if let Some(count @ 1..) = stored {
-            // What stays is listed as junk.
+            // If this fails, the issues are merely listed as junk.
             let _ = engine.dismiss_unauthorized(count).await;
             self.with(group, |group| group.issues.is_counted = false);
             self.context.changed();
         }
     }
 
-    /// The delivery issues of all groups, newest first.
-    ///
-    /// # Errors
-    ///
+    /// Returns a page of the delivery issues of one or all groups, newest first. Fails with
     /// `storage`.
     pub(crate) async fn delivery_issues(&self, args: ReadIssues) -> Result<IssuePage, Error> {
         let skipped = usize::try_from(args.before.unwrap_or_default()).unwrap_or(PAGE_ROWS_MAX);
@@ -134,7 +132,7 @@ impl Groups {
                 found.push((group.clone(), engine.clone(), entry));
             }
         }
-        // Two issues of one moment stay in the order in which they were raised.
+        // Sort newest first, using the id to order issues that have the same timestamp.
         found.sort_by_key(|(_, _, one)| std::cmp::Reverse((one.stored.at_ms, one.stored.id)));
         let next = (found.len() > end).then(|| u64::try_from(end).unwrap_or(u64::MAX));
         let mut issues = Vec::new();
@@ -144,7 +142,7 @@ impl Groups {
         Ok(IssuePage { issues, next })
     }
 
-    /// Takes one issue off the list, or all of a group. Returns whether the issue was there.
+    /// Dismisses one issue, or all of a group's for `None`. Returns `false` for an unknown issue.
     pub(crate) async fn dismiss_issues(
         &self,
         group: &str,
@@ -189,7 +187,7 @@ impl Groups {
     }
 }
 
-/// One entry of the list: an issue, or the newest of `count` that are shown as one.
+/// A list entry: either a single issue, or the newest of `count` issues that are shown as one.
 struct Entry {
     stored: StoredIssue,
     count: Option<u64>,
@@ -226,7 +224,7 @@ async fn entry_view(group: String, engine: &Engine, entry: &Entry) -> IssueView 
     view
 }
 
-/// Shows an issue with the message that it is about, as far as that is still there.
+/// Builds an issue's view, including the affected message if that still exists.
 async fn issue_view(group: String, engine: &Engine, stored: &StoredIssue) -> IssueView {
     let message = match stored.issue.message() {
         Some(id) => engine.message(*id).await.ok().flatten(),
@@ -258,7 +256,7 @@ async fn issue_view(group: String, engine: &Engine, stored: &StoredIssue) -> Iss
     }
 }
 
-/// The one thing to do about an issue. Without its message there is nothing to send again.
+/// Chooses the action to suggest for an issue. Retrying and copying require the message's text.
 fn action(issue: &DeliveryIssue, has_text: bool) -> IssueAction {
     match issue {
         DeliveryIssue::SendFailed { failure, .. } if has_text => match failure {

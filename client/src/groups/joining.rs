@@ -1,7 +1,7 @@
-//! Creating a group, asking to join one, and giving a join up.
+//! Creates groups, and sends and cancels join requests.
 //!
-//! A group in which nothing ever happened is not deleted but kept as spare, and the next new group
-//! takes its place. Callers of `create` and `join` hold the lifecycle lock.
+//! A group that was never used is not deleted but *retired*: it is hidden and marked as spare, and
+//! the next new group reuses its store. Callers of `create` and `join` hold the lifecycle lock.
 
 use rand_core::OsRng;
 use sealpost_engine::core::namespace::Namespace;
@@ -23,16 +23,15 @@ impl Groups {
     pub(crate) async fn create(&self, name: String, relay: RelayAddress) -> Result<String, Error> {
         let group = self.open_new(relay).await?;
         if let Err(error) = self.engine(&group)?.rename_group(name).await {
-            // The first error says more than a second one.
+            // Report the rename error, even if the clean-up fails too.
             let _ = self.retire_group(&group).await;
             return Err(error.into());
         }
         Ok(group)
     }
 
-    /// Stores a request to join, in place of one that waits for the same inviter.
-    ///
-    /// Two pending joins for one inviter would both ask to be admitted.
+    /// Queues a join request and returns the group's id. It replaces any pending request to the
+    /// same inviter, so that this device doesn't ask to be admitted twice.
     pub(crate) async fn join(
         &self,
         relay: RelayAddress,
@@ -56,7 +55,7 @@ impl Groups {
         Ok(group)
     }
 
-    /// What an invitation names, for the user to confirm. Connects to nothing.
+    /// Returns an invitation's relay details for the user to confirm, without connecting to it.
     pub(crate) fn read_invitation(&self, text: &str) -> Result<InvitationPreview, Error> {
         let invitation = parse_invitation(text)?;
         if self.is_own_token(&invitation.token) {
@@ -71,7 +70,7 @@ impl Groups {
         })
     }
 
-    /// Takes a group off the list if this device isn't in it and it has no message.
+    /// Removes a group from the list if this device isn't a member and the group has no messages.
     pub(crate) async fn discard(&self, group: &str) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         if is_unused(&self.engine(group)?).await? {
@@ -82,7 +81,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Retires the groups that a killed program had created and not yet used.
+    /// Hides the empty groups that a killed process left behind, and marks them for reuse.
     pub(super) async fn retire_blank(&self) -> Result<(), Error> {
         self.load_all().await?;
         for (group, engine) in self.engines() {
@@ -99,13 +98,13 @@ impl Groups {
         Ok(())
     }
 
-    /// Opens an engine under a spare or a fresh namespace. With the first group the choice of the
-    /// keychain is stored, because there are keys in it from then on.
+    /// Opens the engine for a new group, reusing a spare namespace if there is one. If the profile
+    /// has no key store yet, this records the keychain, which now holds the group's keys.
     async fn open_new(&self, relay: RelayAddress) -> Result<String, Error> {
         let unlocked = self.context.opened()?;
         let profile = &unlocked.0;
-        // The groups that are retired next are no candidates: they have been open in this program,
-        // and a caller would mistake their events for those of the new group.
+        // Read the spare list before `retire_blank` adds to it. This process has opened those
+        // groups, so a caller could mistake their events for the new group's.
         let spare = SPARE_GROUPS.get(profile);
         if !self.context.is_resident() {
             self.retire_blank().await?;
@@ -115,7 +114,7 @@ impl Groups {
             None => profile.new_namespace(&mut OsRng)?,
         };
         let group = namespace.as_str().to_owned();
-        // It is spare until its relay is stored, so that a crash lists no group without a relay.
+        // Keep the group hidden until its relay is stored, so a crash can't list it without one.
         if !spare.contains(&group) {
             SPARE_GROUPS.update(profile, |all| all.insert(group.clone()))?;
         }
@@ -130,8 +129,8 @@ impl Groups {
         Ok(group)
     }
 
-    /// Reads an invitation that this device can ask to join with. `address` is the relay for one
-    /// that names none.
+    /// Parses an invitation and checks that this device can use it. `address` supplies the relay if
+    /// the invitation doesn't include one.
     pub(crate) fn check_invitation(
         &self,
         text: &str,
@@ -152,40 +151,30 @@ impl Groups {
         Ok((relay, token))
     }
 
-    /// Takes the request to join back.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Cancels a pending join request. Fails with `group-unknown` or `storage`.
     pub(crate) async fn cancel_join(&self, args: InGroup) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.engine(&args.group)?.cancel_join().await?;
         self.retire_if_unused(&args.group).await
     }
 
-    /// Keeps that the words are the same on both screens.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Records that the user saw the same pairing words on both devices. Fails with `group-unknown`
+    /// or `storage`.
     pub(crate) async fn words_same(&self, args: InGroup) -> Result<(), Error> {
         self.engine(&args.group)?.confirm_words().await?;
         self.context.changed();
         Ok(())
     }
 
-    /// Takes the request to join back, or leaves the group, because the words differ.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Cancels the join request, or leaves the group, because the user saw different pairing words
+    /// on the two devices. Fails with `group-unknown` or `storage`.
     pub(crate) async fn words_different(&self, args: InGroup) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.engine(&args.group)?.refuse_words().await?;
         self.retire_if_unused(&args.group).await
     }
 
-    /// Whether a token is that of a pairing window of this device.
+    /// Returns whether this device issued `token`.
     fn is_own_token(&self, token: &PairingToken) -> bool {
         self.state()
             .open
@@ -193,8 +182,8 @@ impl Groups {
             .any(|group| group.engine.me().keys == token.keys())
     }
 
-    /// Whether the device that made a token is in a group with this one already. Devices
-    /// have other keys in each group, so it is that very group.
+    /// Returns whether this device is already in the group that `token` invites to. A device has
+    /// different keys in each group, so finding the inviter's keys identifies the group.
     fn is_in_group_of(&self, token: &PairingToken) -> bool {
         let keys = token.keys();
         self.engines()
@@ -202,7 +191,7 @@ impl Groups {
             .any(|(_, engine)| engine.members().iter().any(|member| member.keys == keys))
     }
 
-    /// The group whose join waits for the device that made a token.
+    /// Returns the group that has a pending join request to the device that issued `token`.
     fn waiting_for(&self, token: &PairingToken) -> Option<String> {
         let keys = token.keys();
         let waits = |engine: &Engine| {
@@ -213,7 +202,7 @@ impl Groups {
         Some(group)
     }
 
-    /// Puts a group aside that this device is in no more, if nothing ever happened in it.
+    /// Hides a group after a cancelled join, unless it has messages or an earlier membership.
     async fn retire_if_unused(&self, group: &str) -> Result<(), Error> {
         let engine = self.engine(group)?;
         let (profile, _) = self.context.opened()?;
@@ -225,7 +214,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Closes a group and keeps it as spare.
+    /// Closes an unused group and marks it as spare, so that the next new group reuses its store.
     pub(super) async fn retire_group(&self, group: &str) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
         SPARE_GROUPS.update(&profile, |all| all.insert(group.to_owned()))?;

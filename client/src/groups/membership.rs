@@ -1,7 +1,6 @@
-//! Who is in a group, and the ends of it.
+//! Commands that list membership changes, remove members, and leave or destroy a group.
 //!
-//! Owns the translation only. Who may remove whom, when leaving is done and what counts as a
-//! member are the engine's rules.
+//! This module only adapts the engine's API. The engine enforces the rules of membership.
 
 use std::collections::BTreeMap;
 
@@ -19,12 +18,8 @@ use crate::view::{
 };
 
 impl Groups {
-    /// Removes a member.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `member-unknown`, `not-member`, `not-listed`, `manifest-awaited`,
-    /// `storage`.
+    /// Removes a member from a group. Fails with `group-unknown`, `member-unknown`, `not-member`,
+    /// `not-listed`, `manifest-awaited` or `storage`.
     pub(crate) async fn remove_member(&self, args: MemberIn) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         engine.remove(member_id(&args.member)?).await?;
@@ -32,22 +27,16 @@ impl Groups {
         Ok(())
     }
 
-    /// Leaves a group; the other members learn of it through the relay.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `not-member`, `manifest-awaited`, `storage`.
+    /// Leaves a group and notifies the other members through the relay. Fails with `group-unknown`,
+    /// `not-member`, `manifest-awaited` or `storage`.
     pub(crate) async fn leave_group(&self, args: InGroup) -> Result<(), Error> {
         self.engine(&args.group)?.leave().await?;
         self.context.changed();
         Ok(())
     }
 
-    /// What speaks against leaving a group now, so that the window can say it first.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Returns a warning for the UI if a device joined so recently that leaving now could split the
+    /// group. Fails with `group-unknown` or `storage`.
     pub(crate) async fn leaving_warning(&self, args: InGroup) -> Result<LeavingWarning, Error> {
         let warning = self.engine(&args.group)?.leaving_warning().await?;
         let newcomer = warning.map(|warning| Newcomer {
@@ -58,49 +47,36 @@ impl Groups {
         Ok(LeavingWarning { newcomer })
     }
 
-    /// Ends a group for all its members.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `not-member`, `storage`.
+    /// Destroys a group for all its members. Fails with `group-unknown`, `not-member` or `storage`.
     pub(crate) async fn destroy_group(&self, args: InGroup) -> Result<(), Error> {
         self.engine(&args.group)?.destroy_group().await?;
         self.context.changed();
         Ok(())
     }
 
-    /// Ends the group on this device without waiting for the relay.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `not-member` unless the group is ending, `storage`.
+    /// Finishes leaving or destroying a group locally, without waiting for the relay. Fails with
+    /// `not-member` if neither is in progress, `group-unknown` or `storage`.
     pub(crate) async fn forget_group(&self, args: InGroup) -> Result<(), Error> {
         self.engine(&args.group)?.forget().await?;
         self.context.changed();
         Ok(())
     }
 
-    /// Gives a group another name, for every member.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `group-name-invalid`, `storage`.
+    /// Renames a group for all its members. Fails with `group-unknown`, `group-name-invalid` or
+    /// `storage`.
     pub(crate) async fn rename_group(&self, args: RenameGroup) -> Result<(), Error> {
         self.engine(&args.group)?.rename_group(args.name).await?;
         self.context.changed();
         Ok(())
     }
 
-    /// Who came and went, newest first. The changes of keys and names in a page's span of time come
-    /// on top of its limit.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Returns a page of joins and departures, newest first. Key and name changes from the same
+    /// period are merged in, and don't count towards the page's limit. Fails with `group-unknown`
+    /// or `storage`.
     pub(crate) async fn membership_history(&self, args: ReadHistory) -> Result<HistoryPage, Error> {
         let engine = self.engine(&args.group)?;
         let limit = page_rows(args.limit);
-        // One more than asked for says whether there are older ones.
+        // Fetch one extra row to find out whether there is another page.
         let mut notes = engine.membership_history(args.before, limit + 1).await?;
         let more = notes.len() > limit;
         notes.truncate(limit);
@@ -125,11 +101,8 @@ impl Groups {
         Ok(HistoryPage { entries, next })
     }
 
-    /// The code that this device and a member's both show for each other.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `member-unknown`.
+    /// Returns the code that users compare to verify the keys of this device and another member.
+    /// Fails with `group-unknown` or `member-unknown`.
     pub(crate) fn compare_code(&self, args: &MemberIn) -> Result<CompareCode, Error> {
         let engine = self.engine(&args.group)?;
         let member = member_id(&args.member)?;
@@ -141,13 +114,13 @@ impl Groups {
     }
 }
 
-/// How many lines of a history are looked at for what is known of the members.
+/// The number of recent membership records, and of messages, that [`known_members`] scans.
 const KNOWN_ROWS: usize = 500;
 
 pub(super) async fn known_members(engine: &Engine) -> BTreeMap<MemberId, KnownMember> {
     let mut members: BTreeMap<MemberId, KnownMember> = BTreeMap::new();
     let notes = engine.membership_history(None, KNOWN_ROWS).await;
-    // Oldest first, so that the last admission counts.
+    // Iterate oldest first, so that a member's latest admission overwrites earlier ones.
     for stored in notes.unwrap_or_default().into_iter().rev() {
         let note = stored.note;
         if note.is_added {
@@ -171,7 +144,7 @@ fn member_id(text: &str) -> Result<MemberId, Error> {
     MemberId::parse(text).ok_or_else(|| ErrorCode::MemberUnknown.into())
 }
 
-/// How many rows a page has, so that one more can be asked for.
+/// Clamps a requested page size, leaving room for the extra row that detects another page.
 pub(crate) fn page_rows(limit: u32) -> usize {
     let limit = usize::try_from(limit).unwrap_or(PAGE_ROWS_MAX);
     limit.clamp(1, PAGE_ROWS_MAX - 1)
@@ -212,7 +185,8 @@ fn history_entry(stored: StoredNote) -> HistoryEntry {
     }
 }
 
-/// The time of the line at the position `before`, with which the newer page ended.
+/// Returns the upper time bound of a membership history page. This is the time of the entry at
+/// position `before`, which was the oldest on the previous page.
 async fn page_end_ms(engine: &Engine, before: Option<u64>) -> Result<u64, Error> {
     let Some(position) = before else {
         return Ok(u64::MAX);

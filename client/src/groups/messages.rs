@@ -1,4 +1,4 @@
-//! The messages of a group, in the order of their arrival.
+//! Sends and reads a group's messages, which are ordered by their arrival on this device.
 
 use rand_core::OsRng;
 use sealpost_engine::core::conversation::ConversationError;
@@ -24,7 +24,7 @@ use crate::view::{
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
 const TEXT_OVERHEAD_BYTES: usize = 22;
 
-/// The most that a reply's or an edit's own fields add to that.
+/// The maximum number of extra bytes in the body of a reply or an edit.
 const ATTRIBUTE_BYTES_MAX: usize = 170;
 
 /// Adds the size and the limit to the error for a text that is too large.
@@ -62,7 +62,7 @@ pub(crate) async fn message_at(engine: &Engine, position: u64) -> Result<StoredM
 }
 
 impl SendMessage {
-    /// A new text that answers nothing.
+    /// Creates the arguments for sending a text that is not a reply.
     pub(crate) fn plain(group: &str, text: String) -> Self {
         Self {
             group: group.to_owned(),
@@ -74,7 +74,6 @@ impl SendMessage {
 }
 
 impl Groups {
-    /// The views of an open group's messages.
     pub(crate) async fn message_views(
         &self,
         group: &str,
@@ -85,13 +84,14 @@ impl Groups {
         let received = views.iter().filter(|view| !view.own);
         let received: Vec<u64> = received.map(|view| view.position).collect();
         if !received.is_empty() {
-            // Messages can be read on a full disk, too. A later listing then starts their timers.
+            // Listing starts the deferred timers of disappearing messages. Ignore a failure, so
+            // that messages stay readable on a full disk. A later listing then starts the timers.
             let _ = engine.mark_listed(received).await;
         }
         let positions = views.iter().map(|view| view.position).collect();
         let (mut details, announced) =
             tokio::try_join!(engine.details(positions), engine.capabilities())?;
-        // A member that has announced nothing runs release 0.1.
+        // A member without announced capabilities runs release 0.1, which sends no receipts.
         let sends_receipts = |member: &str| {
             let found = announced.iter().find(|(id, _)| id.as_str() == member);
             found.is_some_and(|(_, one)| one.features & Capabilities::RECEIPTS != 0)
@@ -105,11 +105,8 @@ impl Groups {
         Ok(views)
     }
 
-    /// Queues a text to every other member, or keeps it as long as there was none.
-    ///
-    /// # Errors
-    ///
-    /// `message-empty`, `message-too-large`, `not-member`, `group-unknown`, `storage`.
+    /// Queues a text for every other member, or only stores it if nobody has joined the group yet.
+    /// Fails with `message-empty`, `message-too-large`, `not-member`, `group-unknown` or `storage`.
     pub(crate) async fn send_message(&self, args: SendMessage) -> Result<SentMessage, Error> {
         if args.text.trim().is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
@@ -129,15 +126,12 @@ impl Groups {
         Ok(SentMessage { id: id.to_text() })
     }
 
-    /// Some consecutive messages, oldest first.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Returns a page of the messages before a position, oldest first. Fails with `group-unknown`
+    /// or `storage`.
     pub(crate) async fn messages(&self, args: ReadMessages) -> Result<MessagePage, Error> {
         let limit = page_rows(args.limit);
         let engine = self.engine(&args.group)?;
-        // One more than asked for says whether there are older ones.
+        // Fetch one extra row to find out whether there is another page.
         let mut rows = engine.messages_before(args.before, limit + 1).await?;
         let more = rows.len() > limit;
         if more {
@@ -161,7 +155,7 @@ impl Groups {
         self.message_views(&args.group, rows).await
     }
 
-    /// What waits for the relay, and why.
+    /// Returns the outbox's size, any reason why it is stalled, and optionally one message's state.
     pub(crate) async fn outbox(&self, args: ReadOutbox) -> Result<OutboxView, Error> {
         let engine = self.engine(&args.group)?;
         let message = async {
@@ -181,11 +175,8 @@ impl Groups {
         })
     }
 
-    /// The whole text of a message, to be copied.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`; `message-unknown` when it is gone or can't be shown.
+    /// Returns a message's full text, for copying. Fails with `message-unknown` if the message was
+    /// deleted or is of an unknown kind, `group-unknown` or `storage`.
     pub(crate) async fn message_text(&self, args: MessageIn) -> Result<MessageText, Error> {
         let engine = self.engine(&args.group)?;
         let content = Content::from(message_at(&engine, args.position).await?.content);
@@ -196,12 +187,10 @@ impl Groups {
         Ok(MessageText { text })
     }
 
-    /// Sends a message once more to those at whom it failed, and retries a failed upload.
+    /// Resends a message to the recipients for which it failed, and retries a failed upload.
     ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `not-member`, `storage`; `message-unknown` when it is gone or failed
-    /// at nobody.
+    /// Fails with `message-unknown` if the message was deleted or there is nothing to retry, and
+    /// otherwise with `group-unknown`, `not-member` or `storage`.
     pub(crate) async fn retry_message(&self, args: RetryMessage) -> Result<(), Error> {
         let id = MessageId::parse(&args.id).ok_or(ErrorCode::MessageUnknown)?;
         let (engine, transfers) = (self.engine(&args.group)?, self.transfers(&args.group)?);
@@ -221,11 +210,8 @@ impl Groups {
         Ok(())
     }
 
-    /// Keeps what was typed and not sent.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Stores the text that the user has typed but not sent. Fails with `group-unknown` or
+    /// `storage`.
     pub(crate) async fn save_draft(&self, args: SaveDraft) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         engine.set_draft(args.text).await?;
@@ -233,7 +219,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Takes over the draft as the engine keeps it, which may be shorter than it was typed.
+    /// Caches the draft from the engine, which may have truncated it.
     pub(crate) async fn load_draft(&self, group: &str, engine: &Engine) {
         let Ok(draft) = engine.draft().await else {
             return;
@@ -242,11 +228,7 @@ impl Groups {
         self.context.changed();
     }
 
-    /// Keeps that everything up to a position was seen.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `storage`.
+    /// Marks all messages up to a position as read. Fails with `group-unknown` or `storage`.
     pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         engine.mark_read_from_phones(args.position).await?;

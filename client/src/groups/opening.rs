@@ -1,8 +1,8 @@
-//! Opening and closing groups, and those that can't be opened.
+//! Opens and closes groups, and tracks those that fail to open.
 //!
-//! A resident client opens every group at its start; any other opens a group at its first use.
-//! A group whose database another program holds is tried again every few seconds, and a damaged
-//! one can be retired.
+//! The app and the daemon open every group at start-up, and commands open a group on first use. A
+//! database that another process has locked is retried every few seconds. The user can remove a
+//! group with a corrupt database from the list.
 
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ impl Groups {
         Ok(groups.iter().map(|id| id.as_str().to_owned()).collect())
     }
 
-    /// The id of the group with this id, number or name; without one, of the only group.
+    /// Resolves a group's id, number or name to its id. `None` selects the profile's only group.
     pub(crate) async fn find(&self, wanted: Option<&str>) -> Result<String, Error> {
         if wanted.is_none() && self.list()?.len() > 1 {
             let _lifecycle = self.context.lifecycle.lock().await;
@@ -64,7 +64,7 @@ impl Groups {
         }
     }
 
-    /// Opens a group of the profile unless it is open. An unknown id is left to the caller.
+    /// Opens a group if it isn't open yet. An unknown id returns `Ok`, for the caller to report.
     pub(crate) async fn ensure_open(&self, group: &str) -> Result<(), Error> {
         if self.engine(group).is_ok() {
             return Ok(());
@@ -96,14 +96,14 @@ impl Groups {
         if !self.context.is_resident() {
             let unlocked = self.context.opened_data()?;
             for namespace in stored_groups(&unlocked.0)? {
-                // The error is remembered, and reported to whoever asks for that group.
+                // `load` records the error, and a command that uses this group will report it.
                 let _ = self.load(&unlocked, namespace).await;
             }
         }
         Ok(())
     }
 
-    /// Opens a stored group unless it is open, and remembers why it can't be.
+    /// Opens a stored group if it isn't open yet, and records any failure in `State::unopened`.
     pub(crate) async fn load(
         &self,
         unlocked: &Unlocked,
@@ -142,7 +142,7 @@ impl Groups {
         })
         .await?;
         self.grant_as_owner(unlocked, &engine).await;
-        // On a full disk the group opens all the same, with the choice that it has stored.
+        // Ignore a failure, so that the group opens on a full disk with its old receipt setting.
         let _ = self.apply_receipts(&engine).await;
         let state = GroupState {
             status_reason: ENDED_GROUPS.get(profile).remove(&id),
@@ -168,7 +168,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Closes every group; all that they hold is on disk then.
+    /// Closes every group. All of their state is on disk when this returns.
     pub(crate) async fn close(&self) {
         self.state().unopened.clear();
         self.state().owner = None;
@@ -179,7 +179,7 @@ impl Groups {
         self.context.changed();
     }
 
-    /// Why a group is missing, if one is.
+    /// Returns the error of the newest group that failed to open, if any did.
     pub(crate) fn failure(&self) -> Option<Error> {
         self.state()
             .unopened
@@ -188,18 +188,18 @@ impl Groups {
             .map(|&error| error.into())
     }
 
-    /// Everything is open, unless there is nothing but a failure to show.
+    /// Returns `Failed` if a group failed to open and no other group is open, and otherwise `Open`.
     pub(crate) fn stage(&self) -> Stage {
         let alone = self.failure().filter(|_| self.state().open.is_empty());
         alone.map_or(Stage::Open, Stage::Failed)
     }
 
-    /// Goes on without the groups that are damaged beyond repair. Their files and keys are kept.
+    /// Removes the groups with corrupt databases from the list. Their files and keys are kept.
     pub(crate) async fn retire_damaged(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         for namespace in self.unopened_for(DAMAGED) {
             let unlocked = self.context.opened_data()?;
-            // Somebody may have put a good copy in its place meanwhile.
+            // Try once more, because the user may have replaced the database with a good copy.
             if self.load(&unlocked, namespace.clone()).await == Err(DAMAGED) {
                 let (profile, retired) = (unlocked.0, namespace.clone());
                 blocking(move || -> Result<(), Error> {
@@ -215,7 +215,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Tries again to open the groups that another program held.
+    /// Retries opening the groups whose databases another process had locked.
     pub(crate) async fn reopen_held(&self) {
         if self.unopened_for(HELD).is_empty() {
             return;
@@ -228,7 +228,7 @@ impl Groups {
         }
     }
 
-    /// Leaves the stage `Failed` once there is something else to show.
+    /// Re-evaluates a `Failed` stage, which ends once a group opens or no failed group remains.
     pub(crate) fn update_stage(&self) {
         if matches!(self.context.stage(), Stage::Failed(_)) {
             self.context.set_stage(self.stage());

@@ -1,8 +1,7 @@
-//! The pairing window of a group, on the admitting side.
+//! The inviting side of pairing. A *pairing window* is the period in which an invitation is valid.
 //!
-//! Owns its end: ten minutes after it opened, when a device was accepted, or when the person
-//! left its screen; the reason stays to be shown. Who may be admitted, the words and the
-//! proof are the engine's.
+//! The window closes after ten minutes, when a device is accepted, or when the user leaves the
+//! pairing screen. This module records the reason for the UI. The engine validates join requests.
 
 use sealpost_engine::core::event::{JoinRequestId, PairingWindow};
 use sealpost_engine::group::Engine;
@@ -14,14 +13,14 @@ use crate::error::{Error, ErrorCode};
 use crate::qr_code;
 use crate::view::{AcceptRequest, Accepted, InGroup, JoinRequestIn, PairingClosed};
 
-/// The code of an open window and its picture.
+/// A pairing link and its QR code, rendered as SVG.
 pub(crate) struct DrawnCode {
     pub(crate) link: String,
     pub(crate) svg: String,
 }
 
 impl DrawnCode {
-    /// The link of a window. Nothing without a relay to name in it.
+    /// Returns the invitation link for an open pairing, or `None` if the group has no relay.
     pub(crate) fn link(window: &PairingWindow, relay: Option<RelayAddress>) -> Option<String> {
         Invitation {
             relay,
@@ -30,7 +29,6 @@ impl DrawnCode {
         .to_link()
     }
 
-    /// Draws the code of a link.
     pub(crate) fn new(link: String) -> Option<Self> {
         let svg = qr_code::draw(&link)?;
         Some(Self { link, svg })
@@ -38,11 +36,8 @@ impl DrawnCode {
 }
 
 impl Groups {
-    /// Closes the pairing window, because the person did or left its screen.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`.
+    /// Stops accepting join requests, because the user cancelled or left the pairing screen. Fails
+    /// with `group-unknown`.
     pub(crate) async fn cancel_pairing(&self, args: InGroup) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         if engine.pairing().window.is_some() {
@@ -52,12 +47,9 @@ impl Groups {
         Ok(())
     }
 
-    /// Admits the device that made a request.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `request-unknown`, `pairing-closed`, `removed-before`, `keys-mismatch`,
-    /// `group-full`.
+    /// Admits the device that made a join request, and sends it the chosen part of the history.
+    /// Fails with `group-unknown`, `request-unknown`, `pairing-closed`, `removed-before`,
+    /// `keys-mismatch` or `group-full`.
     pub(crate) async fn accept_request(&self, args: AcceptRequest) -> Result<Accepted, Error> {
         let engine = self.engine(&args.group)?;
         let member = engine.admit(request_id(&engine, &args.request)?).await?;
@@ -70,11 +62,7 @@ impl Groups {
         })
     }
 
-    /// Declines a request.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, `request-unknown`.
+    /// Declines a join request. Fails with `group-unknown` or `request-unknown`.
     pub(crate) async fn dismiss_request(&self, args: JoinRequestIn) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         engine.dismiss(request_id(&engine, &args.request)?).await?;
@@ -82,14 +70,14 @@ impl Groups {
         Ok(())
     }
 
-    /// The invitation of a group's open pairing window.
+    /// Returns the group's current invitation link. Fails if no pairing is in progress.
     pub(crate) fn invitation(&self, group: &str) -> Result<String, Error> {
         let engine = self.engine(group)?;
         let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
         DrawnCode::link(&window, engine.relay()).ok_or_else(|| ErrorCode::RelayNeeded.into())
     }
 
-    /// Opens a pairing window. One that is open stays: its code may be on its way to somebody.
+    /// Starts accepting join requests. A valid invitation is kept, because it may have been shared.
     pub(crate) async fn start_pairing(&self, group: &str) -> Result<(), Error> {
         let engine = self.engine(group)?;
         let now_ms = self.context.now_ms();
@@ -106,7 +94,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Closes the windows whose time is over, also those of an earlier run.
+    /// Ends the pairings whose invitations have expired, including those from before a restart.
     pub(crate) async fn close_expired_windows(&self) {
         let now_ms = self.context.now_ms();
         let is_over = |engine: &Engine| {
@@ -115,7 +103,7 @@ impl Groups {
         };
         for (group, engine) in self.engines() {
             if is_over(&engine) {
-                // An engine that is closed has closed its window.
+                // Ignore the error of a closed engine, which accepts no join requests anyway.
                 let _ = self
                     .close_window(&group, &engine, PairingClosed::Expired)
                     .await;
@@ -140,7 +128,7 @@ impl Groups {
     }
 }
 
-/// The request that the window means; only one that is still on the screen.
+/// Resolves a request id from the API. Fails unless that join request is still pending.
 fn request_id(engine: &Engine, text: &str) -> Result<JoinRequestId, Error> {
     let requests = engine
         .pairing()
@@ -154,7 +142,6 @@ fn request_id(engine: &Engine, text: &str) -> Result<JoinRequestId, Error> {
         .ok_or_else(|| ErrorCode::RequestUnknown.into())
 }
 
-/// A request's id as the window knows it.
 pub(crate) fn request_text(id: JoinRequestId) -> String {
     id.0.to_string()
 }

@@ -1,4 +1,4 @@
-//! What the user chose for one group on this device. Other members never learn it.
+//! Per-group preferences. They are local to this device and never sent to other members.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ impl Groups {
         self.with(group, |group| group.is_muted) == Some(true)
     }
 
-    /// Whether `key` lists the group.
+    /// Returns whether the per-group setting `key` is enabled for `group`.
     pub(crate) fn is_on(&self, key: Key<BTreeSet<String>>, group: &str) -> bool {
         let profile = self.context.profile();
         profile.is_some_and(|profile| key.get(&profile).contains(group))
@@ -49,7 +49,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Sets whether a device's new messages land on the clipboard.
+    /// Sets whether new messages from `sender` are copied to the clipboard automatically.
     pub(crate) async fn set_clipboard_sender(
         &self,
         group: String,
@@ -69,8 +69,8 @@ impl Groups {
         Ok(())
     }
 
-    /// Opts out for this device's phones called `name`. A message names its phone by nothing else,
-    /// so a new phone would inherit what the user allowed another one.
+    /// Stops copying messages from this device's phone `name` to the clipboard. Messages identify a
+    /// phone only by name, so a new phone with that name would otherwise inherit the permission.
     pub(crate) async fn forget_clipboard_phone(&self, name: &str) -> Result<(), Error> {
         for (group, engine) in self.engines() {
             let sender = ClipboardSender {
@@ -94,7 +94,7 @@ impl Groups {
         chosen.unwrap_or_default()
     }
 
-    /// The group's present computers and phones whose new messages land on the clipboard.
+    /// Returns the group's current devices whose new messages are copied to the clipboard.
     pub(crate) fn clipboard_senders(&self, group: &GroupView) -> Vec<ClipboardSender> {
         let devices = group.members.iter().chain([&group.me]).flat_map(|member| {
             let phones = member.phones.iter().cloned().map(Some);
@@ -109,7 +109,7 @@ impl Groups {
             .collect()
     }
 
-    /// `key` lists the groups for which the switch is on.
+    /// Enables or disables a per-group setting. `key` stores the set of groups that have it on.
     pub(super) async fn save_switch(
         &self,
         key: Key<BTreeSet<String>>,

@@ -1,7 +1,7 @@
-//! When a group fetches its messages.
+//! Controls when a group fetches messages from its relay.
 //!
-//! The app and the daemon always do. A command does when it asks to, or before it writes. The
-//! latter starts neither downloads nor timers, because nobody is reading.
+//! The app and the daemon always receive. A command fetches on request, and before it sends. A
+//! fetch before sending starts no downloads or disappearing-message timers, as nobody is reading.
 
 use std::sync::Arc;
 
@@ -27,13 +27,13 @@ impl Groups {
         Ok(())
     }
 
-    /// Receives, and returns whether all that the relay held is stored.
+    /// Starts receiving and waits for the backlog. Returns whether the whole inbox was stored.
     pub(crate) async fn catch_up(&self, group: &str) -> Result<bool, Error> {
         self.receive(Some(group)).await?;
         Ok(self.engine(group)?.catch_up().await)
     }
 
-    /// Asks the relay for what waits, even if the group is connected or is backing off.
+    /// Checks the inbox before a send, even if the group is already connected or is backing off.
     pub(crate) async fn prepare_to_write(&self, group: &str) -> Result<Freshness, Error> {
         Ok(match self.engine(group)?.recheck_inbox().await {
             InboxState::Current => Freshness::Current,
@@ -42,16 +42,17 @@ impl Groups {
         })
     }
 
-    /// Whether a group sends although it hasn't read its whole inbox.
+    /// Returns whether catching up took so long that the group sends without having read its inbox.
     pub(crate) fn is_inbox_overdue(&self, group: &str) -> bool {
         let engine = self.engine(group);
         engine.is_ok_and(|engine| engine.relay_state().inbox == InboxState::Overdue)
     }
 
-    /// Waits until a group knows its current members and timer, unless it is offline.
+    /// Waits until a group has read its inbox or is offline, so a send uses the current members and
+    /// disappearing-message timer.
     pub(crate) async fn wait_for_inbox(&self, group: &str) -> Result<(), Error> {
         self.ensure_open(group).await?;
-        // The command itself reports an unknown group.
+        // Ignore an unknown group here, because the command that runs next reports it.
         if let Ok(engine) = self.engine(group) {
             engine.wait_for_inbox().await;
         }
@@ -71,11 +72,13 @@ impl Groups {
         let receiver = Arc::downgrade(&strong);
         self.with(group, |group| group.receiver = Some(strong));
         let (this, group) = (self.this.clone(), group.to_owned());
-        // The engine stores the message itself. This fails only if the engine is closed.
+        // The engine stores messages itself, so the handler only records device info. Registering
+        // it fails only if the engine is closed.
         let _ = engine.on_message(move |message| {
             let (this, group, receiver) = (this.clone(), group.clone(), receiver.clone());
             Box::pin(async move {
-                // A group that is closing is no longer listed, but its engine still receives.
+                // Use the handler's own engine handle. A group that is closing has already been
+                // removed from the open groups, but its engine may still receive messages.
                 if let (Some(this), Some(engine)) = (this.upgrade(), receiver.upgrade()) {
                     this.record_device_info(&group, &engine, message).await;
                 }

@@ -1,7 +1,7 @@
-//! Joining a group again in the entry that holds its history.
+//! Rejoins a group that this device was in before, reusing the local group that holds its history.
 //!
-//! A restored backup may hold part of the same history in a second entry. Entries are matched by
-//! their message ids, and only a restored one is ever deleted.
+//! Restoring a backup can create a second local group with part of the same history. Such
+//! duplicates are detected by their message ids, and only the restored copy is ever deleted.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use crate::error::{Error, ErrorCode};
 use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
 
-/// The history of a group that has ended on this device.
+/// The message ids of a group of which this device is no longer a member.
 struct EndedHistory {
     group: String,
     is_restored: bool,
@@ -23,19 +23,17 @@ struct EndedHistory {
 }
 
 impl EndedHistory {
-    /// An empty history is part of every other one, so it is taken for a copy of none.
+    /// Returns whether this history was restored from a backup and is contained in `messages`. An
+    /// empty history never matches, because it would be a subset of every group's.
     fn is_restored_copy_of(&self, messages: &BTreeSet<MessageId>) -> bool {
         self.is_restored && !self.messages.is_empty() && self.messages.is_subset(messages)
     }
 }
 
 impl Groups {
-    /// Asks to join with a new invitation, in a group that has ended here or whose join is pending.
-    /// For a restored copy, the join uses the entry that holds more of the same history.
-    ///
-    /// # Errors
-    ///
-    /// `group-unknown`, and those of `join_group`.
+    /// Sends a join request with a new invitation, for a group that has ended or is still pending.
+    /// If the group is a restored duplicate, the local group with the fuller history joins instead.
+    /// Fails with `group-unknown` or any error of `join_group`.
     pub(crate) async fn rejoin_group(&self, args: RejoinGroup) -> Result<OpenedGroup, Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.load_all().await?;
@@ -60,7 +58,8 @@ impl Groups {
         Ok(OpenedGroup { group })
     }
 
-    /// Starts deleting the restored copies of each group that was joined since the last call.
+    /// For each group joined since the last call, spawns a task that deletes any duplicate of that
+    /// group that was restored from a backup.
     pub(crate) fn delete_copies_of_joined_groups(&self) {
         for group in std::mem::take(&mut self.state().newly_joined) {
             let Some(this) = self.this.upgrade() else {
@@ -86,7 +85,7 @@ impl Groups {
         Ok(())
     }
 
-    /// The entry with the most messages of which `group` is a restored copy.
+    /// If `group` was restored from a backup, finds the ended group that best covers its history.
     async fn original_of(&self, group: &str) -> Result<Option<String>, Error> {
         let ended = self.ended_histories().await?;
         let Some(copy) = ended.iter().find(|one| one.group == group) else {
@@ -99,7 +98,7 @@ impl Groups {
         Ok(original.map(|one| one.group.clone()))
     }
 
-    /// The histories of all ended groups, or none unless one of them was restored.
+    /// Loads the histories of all ended groups. Returns none if no such group came from a backup.
     async fn ended_histories(&self) -> Result<Vec<EndedHistory>, Error> {
         let (profile, _) = self.context.opened()?;
         let is_restored =

@@ -1,4 +1,4 @@
-//! Why a relay that answers doesn't take a group's copies.
+//! Reports why a reachable relay rejects a group's messages.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use crate::event::Event;
 use crate::timeline::message_view;
 use crate::view::{DeliveryState, MessageView, Obstacle, RelayCheck, RelayRejection, WaitingView};
 
-/// How long a check waits for the relay's answer to the copies in the outbox.
+/// How long [`check_relay`] waits for the relay to accept or reject the queued messages.
 const PUSH_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -55,7 +55,7 @@ impl Groups {
         });
     }
 
-    /// Whether a message that was stored at this time may have been waiting on the relay.
+    /// Returns whether a message was stored while catching up on the inbox, rather than live.
     pub(crate) fn is_backlog(&self, group: &str, stored_at_ms: u64) -> bool {
         let since_ms = self.with(group, |group| group.caught_up_at_ms).flatten();
         since_ms.is_none_or(|since_ms| stored_at_ms <= since_ms)
@@ -68,7 +68,7 @@ impl Groups {
     }
 }
 
-/// Asks a relay for its state, and for what it rejects of a group.
+/// Queries a relay's status and, if `group` is given, whether it rejects that group's messages.
 pub(crate) async fn check_relay(relay: &RelayAddress, group: Option<&Engine>) -> RelayCheck {
     let Ok(info) = relay_info(relay, None).await else {
         return RelayCheck::default();
@@ -94,7 +94,8 @@ pub(crate) async fn check_relay(relay: &RelayAddress, group: Option<&Engine>) ->
     check
 }
 
-/// Rejections aren't stored, so a group that was just opened has to push before it knows any.
+/// Waits until the relay rejects a push or nothing is left to push. Rejections aren't persisted, so
+/// a newly opened group only learns of them by pushing.
 async fn until_answered(engine: &Engine) {
     while obstacle(&engine.relay_state()).is_none()
         && engine.pairing().join.is_none_or(|join| join.confirmed)
@@ -113,7 +114,7 @@ fn obstacle(state: &RelayState) -> Option<Obstacle> {
 }
 
 pub(super) fn waiting_views(state: &RelayState) -> Vec<WaitingView> {
-    // If the group's token is the cause, that says more than an unregistered recipient.
+    // If the relay rejects the group's token, report that root cause instead of `NotRegistered`.
     let explain = |rejection| match rejection {
         Rejection::NotRegistered => state.rejection.unwrap_or(rejection),
         other => other,
@@ -127,7 +128,7 @@ pub(super) fn waiting_views(state: &RelayState) -> Vec<WaitingView> {
     views.collect()
 }
 
-/// The views of stored messages, each waiting copy with its recipient's rejection.
+/// Builds message views, adding the relay's rejection to each recipient whose copy is still queued.
 pub(super) fn views_with_rejections(
     engine: &Engine,
     rows: impl IntoIterator<Item = StoredMessage>,

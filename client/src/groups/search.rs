@@ -1,7 +1,6 @@
-//! Looking for words in the messages of all groups.
+//! Searches the messages of all groups.
 //!
-//! Owns the order over the groups (newest first) and the part of a text that is shown. What a
-//! text holds is found by the engine.
+//! Each engine finds its own matches. This module merges them, newest first, and builds snippets.
 
 use std::ops::Range;
 
@@ -14,15 +13,11 @@ use crate::error::Error;
 use crate::timeline::Content;
 use crate::view::{MatchRange, Search, SearchHit, SearchPage};
 
-/// How much of a text is shown on each side of what was found first, in characters.
+/// The number of characters that a snippet shows before the first match. Twice as many follow.
 const AROUND: usize = 60;
 
 impl Groups {
-    /// The messages of all groups that hold the words, newest first.
-    ///
-    /// # Errors
-    ///
-    /// `storage`.
+    /// Returns a page of matching messages from all groups, newest first. Fails with `storage`.
     pub(crate) async fn search(&self, args: Search) -> Result<SearchPage, Error> {
         self.ensure_all_open().await?;
         let skipped = usize::try_from(args.before.unwrap_or_default()).unwrap_or(PAGE_ROWS_MAX);
@@ -72,7 +67,8 @@ fn hit_view(group: String, group_name: String, hit: Found) -> SearchHit {
     }
 }
 
-/// The part of a text around the first place, on one line, and the places within it.
+/// Returns a one-line excerpt around the first match, and the matches in it as UTF-16 ranges.
+/// `places` holds the byte ranges of the matches in `text`.
 fn snippet(text: &str, places: &[Range<usize>]) -> (String, Vec<MatchRange>) {
     let first = places.first().map_or(0, |place| place.start);
     let begin = back(text, first, AROUND);
@@ -88,7 +84,7 @@ fn snippet(text: &str, places: &[Range<usize>]) -> (String, Vec<MatchRange>) {
         }
         let is_found = places.iter().any(|place| place.contains(&at));
         let start = utf16_length(&snippet);
-        // A line break has no width in one line.
+        // Replace line breaks and other control characters, to keep the snippet on one line.
         let shown = if character.is_control() {
             ' '
         } else {
@@ -113,7 +109,7 @@ fn utf16_length(text: &str) -> u32 {
     u32::try_from(text.encode_utf16().count()).unwrap_or(u32::MAX)
 }
 
-/// The place some characters before another one.
+/// Returns the byte offset that is `characters` characters before `from`, or the start of `text`.
 fn back(text: &str, from: usize, characters: usize) -> usize {
     let before = text.get(..from).unwrap_or_default();
     let place = before
@@ -123,7 +119,7 @@ fn back(text: &str, from: usize, characters: usize) -> usize {
     place.map_or(0, |(at, _)| at)
 }
 
-/// The place some characters behind another one.
+/// Returns the byte offset that is `characters` characters after `from`, or the end of `text`.
 fn forth(text: &str, from: usize, characters: usize) -> usize {
     let behind = text.get(from..).unwrap_or_default();
     let place = behind.char_indices().nth(characters);
@@ -134,7 +130,7 @@ fn forth(text: &str, from: usize, characters: usize) -> usize {
 mod tests {
     use super::*;
 
-    /// What a window marks: the parts of the snippet, cut as JavaScript cuts.
+    /// Returns the snippet and its highlighted parts, sliced by UTF-16 offsets as in JavaScript.
     fn marked(text: &str, places: &[Range<usize>]) -> (String, Vec<String>) {
         let (snippet, matches) = snippet(text, places);
         let units: Vec<u16> = snippet.encode_utf16().collect();

@@ -1,4 +1,4 @@
-//! States of the groups that tests can't reach through the API.
+//! Test hooks that put groups into states which the API can't produce.
 
 use sealpost_engine::core::diagnosis::ClockWitnesses;
 
@@ -7,7 +7,7 @@ use super::*;
 pub(crate) use super::view::cohesion_view;
 
 impl Groups {
-    /// Takes the open groups out of the list, as closing does. The result puts them back.
+    /// Removes the open groups from the list, as closing does. The returned closure restores them.
     pub(crate) fn take_out(&self) -> impl FnOnce() {
         let taken = std::mem::take(&mut self.state().open);
         move || self.state().open.extend(taken)
@@ -18,7 +18,7 @@ impl Groups {
         self.state().unopened.insert(namespace, error);
     }
 
-    /// Plays a start at which a group can't be opened.
+    /// Simulates a start-up at which a group fails to open.
     pub(crate) async fn fail_to_open(&self, group: &str, error: OpenError) {
         self.close().await;
         self.note_unopened(group, error);

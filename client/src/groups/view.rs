@@ -1,7 +1,7 @@
-//! The groups as subscribers see them, built from the engines each time.
+//! Builds the [`GroupView`] snapshots that subscribers see.
 //!
-//! What has to be read from a store is cached until it changes: counting fifty thousand unread
-//! messages takes longer than all the rest.
+//! Values that need a database query are cached until they change, because counting 50,000 unread
+//! messages takes longer than building the rest of the view.
 
 use sealpost_engine::core::event::{
     JoinProgress as EngineProgress, JoinRequest, Member, PairingState, PairingWindow,
@@ -27,10 +27,10 @@ use crate::view::{
     PairingView, StatusReason,
 };
 
-/// How many of the newest messages are looked at after a burst.
+/// The maximum number of new messages that one view scans for member activity and clock skew.
 const NEW_MESSAGES_MAX: usize = 500;
 
-/// What of a group has to be asked from its store.
+/// The parts of a group's view that need database queries, and are therefore cached.
 #[derive(Clone, Default)]
 pub(crate) struct Counted {
     unread: u64,
@@ -45,7 +45,6 @@ pub(crate) struct Counted {
 }
 
 impl Groups {
-    /// The views of all open groups.
     pub(crate) async fn views(&self) -> Vec<GroupView> {
         let mut views = Vec::new();
         for group in self.ids() {
@@ -62,18 +61,18 @@ impl Groups {
         Ok(group_view(id.to_owned(), group, now_ms))
     }
 
-    /// The device that passed on the newest message of a group's last view.
+    /// If the newest message came from a shared history, returns the name of the sharing device.
     pub(crate) fn last_passed_on_by(&self, id: &str) -> Option<String> {
         self.with(id, |group| group.counted.last_passed_on_by.clone())?
     }
 
-    /// Marks what was counted in a group's store as stale.
+    /// Invalidates a group's cached [`StoreSummary`], so that the next view reloads it.
     pub(super) fn recount(&self, group: &str) {
         self.with(group, |group| group.counted_is_current = false);
         self.context.changed();
     }
 
-    /// Notices what changes without an event: a group's cohesion, and a clock that was corrected.
+    /// Rechecks the warnings that can end without an event: membership problems and a wrong clock.
     pub(crate) fn poll(&self) {
         let now_ms = self.context.now_ms();
         for id in self.ids() {
@@ -81,7 +80,8 @@ impl Groups {
                 group.counted.cohesion != CohesionView::Whole
                     || (group.clock_shown_off && group.clock.off_ms(now_ms).is_none())
             };
-            // A member's announcement can turn junk into a held blob, and has no event.
+            // An envelope of a newer version stops counting as junk once a member announces that
+            // version. The engine emits no event for this, so count such issues again.
             let has_held_junk = self.with(&id, |group| group.issues.expire_held_junk());
             if has_held_junk == Some(true) || self.with(&id, is_stale) == Some(true) {
                 self.recount(&id);
@@ -89,7 +89,7 @@ impl Groups {
         }
     }
 
-    /// Reads, once, what is kept up to date from then on. A command that shows no view needs none of it.
+    /// Loads the draft and the device infos on first use, so commands without a view skip the work.
     pub(super) async fn load_details(&self, id: &str, engine: &Engine) {
         if self.set_flag(id, |group| &mut group.has_details) {
             self.load_draft(id, engine).await;
@@ -97,7 +97,8 @@ impl Groups {
         }
     }
 
-    /// Each flag is set before its read, so that a change during the read clears it again.
+    /// Reloads the stale parts of a group's cache. Each "current" flag is set before its query
+    /// runs, so that a concurrent change clears the flag again and isn't missed.
     async fn read_store(&self, id: &str, engine: &Engine) {
         let _counting = self.counting.lock().await;
         self.load_details(id, engine).await;
@@ -117,7 +118,7 @@ impl Groups {
                 rows.iter().flatten().for_each(|row| group.observe(row))
             });
         }
-        // The engine reports an expiry only once it has deleted the message.
+        // Always reload if the newest message can expire, because its deletion event may lag.
         let may_expire = self.with(id, |group| group.counted.last_has_timer) == Some(true);
         if self.set_flag(id, |group| &mut group.counted_is_current) || may_expire {
             let counted = count(engine).await;
@@ -187,8 +188,8 @@ impl From<Status> for GroupStatus {
     }
 }
 
-/// A device that is in no group has either started this one and admitted nobody yet, or was in it
-/// before. A group that an earlier version restored is recognised by its reason.
+/// Distinguishes a new group that has no other members yet from one that this device has left. A
+/// group restored by an earlier release looks new to the engine, but has a `reason`.
 fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
     match engine.status() {
         Status::NotJoined if reason.is_none() && engine.is_group_of_one() => GroupStatus::New,
@@ -196,9 +197,10 @@ fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
     }
 }
 
-/// A store that can't be read now counts as having nothing new; its error shows elsewhere.
+/// Queries the store for a group's summary. Errors yield defaults, and are reported elsewhere.
 async fn count(engine: &Engine) -> Counted {
-    // In this order, so that reading up to `last_position` clears every message that was counted.
+    // Count the unread messages before reading the newest one, so that marking everything up to
+    // `last_position` as read always clears the count.
     let unread = engine.unread().await.unwrap_or_default();
     let from_phones = engine.unread_from_phones().await.unwrap_or_default();
     let newest = engine
@@ -222,7 +224,7 @@ async fn count(engine: &Engine) -> Counted {
     }
 }
 
-/// Nothing is wrong outside a group.
+/// Converts the membership's health. `None` (not in a group) is shown as having no problem.
 pub(crate) fn cohesion_view(cohesion: Option<Cohesion>) -> CohesionView {
     match cohesion {
         None | Some(Cohesion::Whole) => CohesionView::Whole,
@@ -232,7 +234,7 @@ pub(crate) fn cohesion_view(cohesion: Option<Cohesion>) -> CohesionView {
     }
 }
 
-/// The client adds what the relay and the phones contribute.
+/// Builds a group's view. The fields for the embedded relay and own phones are filled in later.
 fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
     let relay_owner = group.relay_owner();
     let Group {
@@ -303,7 +305,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
     }
 }
 
-/// Shows the open window; its code is drawn again only when it is another one.
+/// Builds the view of an open pairing. The QR code is rendered again only if the link has changed.
 fn pairing_view(
     drawn: &mut Option<DrawnCode>,
     window: &PairingWindow,
@@ -379,7 +381,7 @@ fn connect_reason(failure: ConnectFailure) -> Option<ConnectReason> {
         ConnectFailure::Unavailable => Some(ConnectReason::Unavailable),
         ConnectFailure::Lost => Some(ConnectReason::Lost),
         ConnectFailure::NoRelay => Some(ConnectReason::NoRelay),
-        // The group isn't receiving, which is no fault.
+        // The group hasn't started receiving, which is not an error to show.
         ConnectFailure::NoHandler => None,
     }
 }

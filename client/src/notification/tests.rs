@@ -1,4 +1,4 @@
-//! When a notification comes, changes and goes, with the time as an argument.
+//! Tests when notifications are shown, updated and withdrawn, using simulated time.
 
 use super::words::words;
 use super::*;

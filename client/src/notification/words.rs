@@ -1,8 +1,7 @@
-//! The words of a notification.
+//! Builds a notification's text, with as much detail as the privacy setting allows.
 //!
-//! Owns how much of a summary is said at each level of privacy. Names and texts of other
-//! people are cut to a length that a notification can show; what an old or clever
-//! notification server might read as markup is the desktop's to escape.
+//! Names and message texts are truncated to fit. The platform code must escape anything that a
+//! notification server might interpret as markup.
 
 use fluent_bundle::FluentArgs;
 use sealpost_protocol::name;

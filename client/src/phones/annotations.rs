@@ -1,5 +1,5 @@
-//! Reads what a phone is shown beside the texts: quotes, reactions, receipts, the timer and who
-//! came and went. The window's views are the source, so both show the same.
+//! Collects the quotes, reactions, receipts, timer and membership changes that a phone displays.
+//! They are derived from the desktop's views, so that both devices show the same.
 
 use std::collections::BTreeMap;
 

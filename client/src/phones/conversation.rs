@@ -1,6 +1,6 @@
-//! Does a phone's replies, reactions, edits, deletions and checks.
+//! Handles a phone's replies, reactions, edits, deletions and checks.
 //!
-//! A request may be handled again after a crash, so each first looks whether it is done.
+//! A request may be redelivered after a crash, so each handler first checks whether it already ran.
 
 use sealpost_engine::core::phone_feed::{self, Refusal, Verdict};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};

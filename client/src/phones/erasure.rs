@@ -1,7 +1,7 @@
 //! Erases messages from `links.db`, where they wait until a phone acknowledges them.
 //!
-//! It happens when a message is deleted or edited, and when the feed starts or stops, since a
-//! command may delete messages in between. The phone is then sent a new tail.
+//! This runs when a message is deleted or edited, and when the feed starts or stops, because a
+//! command may delete messages in between. The phone is then sent the newest messages again.
 
 use std::time::{Duration, Instant};
 

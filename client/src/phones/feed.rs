@@ -1,8 +1,8 @@
-//! Telling the phones what they see, and doing what they ask.
+//! Sends group updates to the paired phones and handles their requests.
 //!
-//! Owns one task for as long as the links are open: it reads what the groups hold, hands it to
-//! the feed of each phone ([`sealpost_engine::core::phone_feed`]) and carries out what comes
-//! back. Says that something of a phone was handled only after it is durable where it belongs.
+//! One task runs while the links are open. It passes the groups' state to each phone's state
+//! machine ([`sealpost_engine::core::phone_feed`]) and runs the resulting effects. A phone's
+//! request is acknowledged only after its result is durable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};

@@ -1,8 +1,8 @@
-//! The pairing with a phone, on this computer's side.
+//! The computer's side of pairing a phone.
 //!
-//! Owns its beginning and how its end is told: five minutes after it began, when the person
-//! answered or left its screen, when the phone did, or when the code leads nowhere any more.
-//! Who may be paired, the digits and the keys are the engine's.
+//! This module starts a pairing and reports why it ended: five minutes passed, the user answered or
+//! cancelled on either device, or the address in the code is no longer valid. The engine
+//! authenticates the phone and derives the confirmation digits and the keys.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};

@@ -1,9 +1,8 @@
 //! The port that phones connect to: the web port of the relay on this computer.
 //!
-//! Owns the on/off setting, the port and the start-up order: the links claim their mailboxes,
-//! mailboxes without a link are removed, then the port opens. The port is chosen at first use and
-//! then kept, because a phone's browser treats another port as another origin, which has none of
-//! the stored keys.
+//! At start-up, the links first claim their mailboxes, then mailboxes without a link are removed,
+//! and only then does the port open. The port number is chosen on first use and then kept, because
+//! a phone's browser treats another port as another origin, which has none of the stored keys.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Where a phone's code leads: to this computer's address, to its `.local` name, or to a server.
+//! The routes by which a phone connects: this computer's IP address or `.local` name, or a server.
 //!
 //! A server delivers the page, so it could read whatever the phone sees. A phone that is paired
 //! through one therefore starts with that server's groups only.

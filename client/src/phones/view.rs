@@ -1,4 +1,4 @@
-//! The phones as the window shows them.
+//! Builds the UI's view of the paired phones.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Removes location data from photos without changing their size or their pixels.
 //!
-//! Overwritten are the EXIF GPS directory, XMP and IPTC coordinates and place names, and the
-//! position in a motion photo's video. Camera makers' private notes are left alone.
+//! It overwrites the EXIF GPS directory, XMP and IPTC coordinates and place names, and the position
+//! in a motion photo's video. Proprietary maker notes are not changed.
 //!
 //! Except in PNG, metadata is found by its signatures instead of by walking the container. That
 //! also finds it in the previews, depth maps and videos that cameras embed or append.

@@ -1,6 +1,6 @@
-//! Who may use the embedded relay. All of it works whether the relay runs or not.
+//! Access control for the embedded relay, which can be managed whether or not the relay is running.
 //!
-//! The profile remembers whether the relay is private, so that a lost store doesn't open it.
+//! The profile records that the relay is private, so losing the relay's store can't make it public.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

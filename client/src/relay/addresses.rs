@@ -1,4 +1,4 @@
-//! Which of this computer's addresses invitations and phone codes name.
+//! Selects which of this computer's addresses goes into invitations and phone pairing codes.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! A program's connection to a profile, whoever holds it.
+//! A connection to a profile, which works the same whether this process or another has it open.
 //!
 //! If another program holds the profile, calls go to its socket. Otherwise this process opens the
 //! profile, serves others, and calls itself over the same protocol. When a holder goes away, the

@@ -1,4 +1,4 @@
-//! The holder's side: accepts connections, checks access, runs requests and forwards events.
+//! The API server, which accepts connections, checks access, runs requests and forwards events.
 //!
 //! Invariants:
 //! - a locked client runs nothing, and locking ends every connection;

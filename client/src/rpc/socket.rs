@@ -1,6 +1,6 @@
 //! The socket of a profile: a Unix socket or a named pipe that only its user can open.
 //!
-//! The holder checks who calls, and the caller checks who listens.
+//! The server and the client each verify the identity of their peer.
 
 use std::path::{Path, PathBuf};
 

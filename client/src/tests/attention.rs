@@ -1,4 +1,4 @@
-//! Notifications and the places that something outside of the window leads to.
+//! Tests of notifications, and of navigation that is triggered from outside the window.
 
 use super::*;
 use crate::view::{Arrived, IssueIn, MarkRead, NotificationPrivacy, Place, SetSettings, Showing};

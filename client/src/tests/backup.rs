@@ -1,4 +1,4 @@
-//! Backups of a profile, and what they bring back.
+//! Tests of backing up and restoring a profile.
 
 use super::*;
 use crate::view::{ChosenFile, GroupStatus, Passphrase, SetSettings, StatusReason};

@@ -1,4 +1,4 @@
-//! Codes that are read out and typed, between two apps on the relay inside the first.
+//! Tests of short codes between two apps, using the first app's embedded relay.
 
 use std::net::TcpStream;
 

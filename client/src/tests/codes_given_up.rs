@@ -1,4 +1,4 @@
-//! Codes that somebody gives up in the middle, or that what they stood for is gone from.
+//! Tests of short codes that are cancelled midway, or whose invitation has closed.
 
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};

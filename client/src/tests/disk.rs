@@ -1,8 +1,8 @@
-//! An app whose disk is full, takes no writes, or holds what can't be opened.
+//! Tests of an app whose disk is full or read-only, or holds data that can't be opened.
 //!
-//! The small disk is one in memory, in namespaces of the test's own, so that no rights are
-//! needed where the system lets everybody make such: the test starts itself anew inside. It
-//! is larger than what the relay leaves free for others.
+//! The small disk is an in-memory file system. The test re-executes itself in its own namespaces to
+//! mount it, which needs no privileges if the system allows user namespaces. The disk is larger
+//! than the free space that the relay reserves.
 
 use std::fs;
 #[cfg(target_os = "linux")]

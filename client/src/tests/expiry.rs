@@ -1,4 +1,4 @@
-//! An expired text can't be read on any path, also before the group has deleted it.
+//! Checks that no API returns an expired text, even before the group has deleted it.
 
 use serde_json::{Value, json};
 

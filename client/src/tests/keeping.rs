@@ -1,4 +1,4 @@
-//! A group that has no other device yet: what is written in it, here and on a phone, is kept.
+//! Checks that a group without other members stores the messages from this device and its phones.
 
 use sealpost_protocol::link::feed::{DeliveryState as ToldState, Message};
 

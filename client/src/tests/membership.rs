@@ -1,4 +1,4 @@
-//! Members, codes, the ends of a group, and what a person hands to somebody who helps.
+//! Tests of members, verification codes, leaving and destroying groups, and the support bundle.
 
 use super::*;
 use crate::view::{

@@ -1,5 +1,5 @@
-//! What the app says to the local network and hears from it, as far as the person wants it.
-//! Here nothing is heard at all; what is announced and found is tried on a network of its own.
+//! Checks that relay announcement and discovery follow the user's settings. These tests receive no
+//! mDNS traffic. Real discovery is tested separately, on an isolated network.
 
 use super::*;
 use crate::view::{LookForRelays, NetworkState, SetSettings};

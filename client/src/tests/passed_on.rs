@@ -1,4 +1,4 @@
-//! A passed-on text is marked wherever it is shown with its author's name.
+//! Checks that a text from a shared history is marked as such wherever its author's name is shown.
 
 use sealpost_testkit::wait::until_async;
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! Phones, played by the other role of a link over the web door as a browser would use it.
+//! Tests with simulated phones, which use a link over the web port as a browser would.
 
 mod conversation;
 mod files;

@@ -1,4 +1,4 @@
-//! What the person chooses about the app, and when it counts.
+//! Tests of the user's preferences and of when they take effect.
 
 use super::*;
 use crate::view::{

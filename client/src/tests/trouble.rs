@@ -1,4 +1,4 @@
-//! What keeps a group from being whole, or from being open, and how that is shown.
+//! Tests how membership problems and groups that fail to open are reported.
 
 use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::core::membership::Cohesion;

@@ -1,4 +1,4 @@
-//! What the window's commands take and answer.
+//! The argument and result types of the API's commands.
 
 use rand_core::{OsRng, RngCore as _};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! Backups, as the window knows them.
+//! The API types for backups.
 
 use std::ffi::OsString;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! The codes that are read out and typed, as the window shows them.
+//! The API types for short codes, which users dictate or type.
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;

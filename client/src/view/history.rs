@@ -1,8 +1,6 @@
-//! The lists beside the messages, as the window shows them: who came and went, delivery
-//! issues, what a search found.
+//! The API types for the membership history, delivery issues and search results.
 //!
-//! Owns the shapes. Each list comes in pages; `next` of a page is handed back as `before`
-//! for the page after it and means nothing else to the window.
+//! Each list is paginated. A page's `next` is an opaque cursor, to be passed back as `before`.
 
 use std::collections::BTreeMap;
 

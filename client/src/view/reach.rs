@@ -1,4 +1,4 @@
-//! How this computer reaches relays, and how other devices reach its own.
+//! The API types for how this computer reaches relays, and how others reach its embedded relay.
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;

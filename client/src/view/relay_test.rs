@@ -1,4 +1,4 @@
-//! The test of a relay, as the window shows it while it runs.
+//! The API types for the progress and result of a relay test.
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;

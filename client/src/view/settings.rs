@@ -1,6 +1,4 @@
-//! The settings of the app, as the window shows and changes them.
-//!
-//! Owns the shapes and their names in `profile.json`, which are the same.
+//! The API types for the app's settings. `profile.json` stores them under the same names.
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;

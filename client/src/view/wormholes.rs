@@ -1,4 +1,4 @@
-//! Lasting wormholes.
+//! The API types for lasting wormholes, which are kept for later messages.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
-//! What was dropped, picked or pasted, until it is sent.
+//! Holds the files that the user has dropped, picked or pasted until they are sent.
 //!
-//! The page never names a path. It can only attach what the user has just chosen outside of the
-//! page, and from then on refers to it by an id.
+//! The web view never supplies a path. It can only attach a file that the user has just chosen
+//! through the operating system, and from then on refers to it by an id.
 
 mod held;
 mod preview;

@@ -1,4 +1,4 @@
-//! What the user looks at, and the places in the window that something outside of it points at.
+//! Tracks what the user is viewing, and handles requests from outside the window to navigate in it.
 
 use std::collections::VecDeque;
 

@@ -1,7 +1,4 @@
-//! When the app locks by itself.
-//!
-//! Owns the time of the last use. Use is what the person does in the window; what arrives
-//! from others is none.
+//! Locks the app after a period without user input. Incoming messages don't count as activity.
 
 use std::sync::Weak;
 use std::time::Duration;

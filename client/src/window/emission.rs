@@ -1,8 +1,7 @@
-//! Telling the window what changed.
+//! Sends state updates to the window, at a limited rate.
 //!
-//! Owns the pace: news come together in one view at most every [`PACE`], so that two
-//! thousand messages in a row cost the window a few updates and not two thousand. The first
-//! change after a quiet time is told at once.
+//! Changes are coalesced into at most one update every [`PACE`], so that a burst of thousands of
+//! messages causes only a few. The first change after an idle period is sent immediately.
 
 use std::collections::BTreeSet;
 use std::sync::Weak;

@@ -1,4 +1,4 @@
-//! Links in messages: what may be opened outside of the app.
+//! Decides which URLs in messages may be opened outside the app.
 
 use super::session::WindowSession;
 use crate::error::{Error, ErrorCode};

@@ -1,6 +1,4 @@
-//! Shows notifications in time, and does what the user answers.
-//!
-//! When there is one is decided in [`crate::notification`].
+//! Shows the notifications that [`crate::notification`] schedules, and handles the user's response.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};

@@ -1,7 +1,7 @@
-//! What the person chose about the app itself.
+//! Changes the user's app-wide preferences.
 //!
-//! Owns how a choice takes effect: it is kept first, then it counts. What can't take effect,
-//! such as an entry for the login that can't be written, isn't kept either.
+//! A preference is stored before it takes effect. A change that can't be applied, such as an
+//! autostart entry that can't be written, is not stored.
 
 use super::LoginStart;
 use super::session::WindowSession;

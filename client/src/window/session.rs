@@ -1,4 +1,4 @@
-//! The state of a window, and its life: start, hide, quit.
+//! The state and lifecycle of a window: starting, hiding and quitting.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;

@@ -1,7 +1,7 @@
 //! Frees the web view of a window that stays in the tray.
 //!
-//! The page is asked first, and answers with what it needs to look the same when it comes back. A
-//! page that is in the middle of something doesn't answer, and is asked again later.
+//! The web page is first asked for the state that it needs to restore itself later. A page that is
+//! busy doesn't respond, and is asked again later.
 
 use super::session::WindowSession;
 use super::view::PageState;

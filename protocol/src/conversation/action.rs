@@ -10,33 +10,33 @@ use crate::body::{Body, BodyKind};
 use crate::key::SigningPublic;
 use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
 
-/// A change to the conversation. An edit and a deletion name no author, so they can only reach a
-/// message of their sender.
+/// A change to the conversation. Edits and deletions have no author field, so a member can only
+/// apply them to its own messages.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Action {
-    /// Sets the sender's one reaction to a message.
+    /// Sets or removes the sender's reaction to a message. Each member has at most one per message.
     React {
-        /// The message.
+        /// The message that the sender reacts to.
         target: MessageRef,
-        /// One [emoji](is_emoji), or `None` to take the reaction back.
+        /// A single [emoji](is_emoji), or `None` to remove the reaction.
         emoji: Option<String>,
     },
     /// Replaces the text of one of the sender's messages.
     Edit {
-        /// The id in that message's body.
+        /// The app message id of the message to edit.
         id: AppMessageId,
         /// The new text.
         text: String,
     },
     /// Deletes one of the sender's messages for everyone.
     Delete {
-        /// The id in that message's body.
+        /// The app message id of the message to delete.
         id: AppMessageId,
     },
     /// Sets the lifetime of the group's future messages.
     SetTimer {
-        /// `None` switches disappearing messages off.
+        /// The lifetime in seconds, or `None` to turn disappearing messages off.
         lifetime_s: Option<u32>,
     },
 }
@@ -62,7 +62,7 @@ impl Action {
         hidden_body(id, &WireAction { kind: Some(kind) }.encode_to_vec())
     }
 
-    /// The action in an app message; `None` if it has none, or a malformed one.
+    /// Extracts the action from a message body. Returns `None` if it is absent or malformed.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
         match Body::decode(body).kind {
@@ -93,7 +93,7 @@ impl Action {
         })
     }
 
-    /// The message that the action concerns, if `sender` sent it.
+    /// Returns the message that the action applies to, if any. `sender` is the action's author.
     #[must_use]
     pub const fn target(&self, sender: SigningPublic) -> Option<MessageRef> {
         match self {
@@ -112,7 +112,7 @@ impl Action {
 pub fn is_emoji(text: &str) -> bool {
     let is_future = |c: char| ('\u{1f900}'..='\u{1faff}').contains(&c);
     let is_part = |c: char| c.is_emoji_char_or_emoji_component() || is_future(c);
-    // Digits count as emoji characters.
+    // Unicode classes digits as emoji, so accept an ASCII character only in a keycap sequence.
     let is_base = |c: char| match c.is_ascii() {
         true => text.ends_with('\u{20e3}'),
         false => c.is_emoji_char() || is_future(c),
@@ -123,8 +123,8 @@ pub fn is_emoji(text: &str) -> bool {
         && text.graphemes(true).count() == 1
 }
 
-/// The body of a text message after an edit with `version`. `None` if the message isn't a text, or
-/// would exceed the size limit.
+/// Applies an edit by returning `body` with its text and version replaced. Returns `None` if the
+/// message isn't a text, or if the result would exceed the size limit.
 #[must_use]
 pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
     let mut body = Body::decode(body);

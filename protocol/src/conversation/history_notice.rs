@@ -1,4 +1,4 @@
-//! What an admitter tells an author about the history that it has passed on.
+//! Notifies an author that its earlier messages were shared with a newly admitted member.
 
 use prost::Message as _;
 
@@ -7,7 +7,7 @@ use crate::body::{Body, BodyKind};
 use crate::key::SigningPublic;
 use crate::limit::HISTORY_NOTICE_MESSAGES_MAX;
 
-/// Says that its sender has passed some of an author's messages on to a member.
+/// Lists the messages of one author that the sender has shared with a new member as chat history.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct HistoryNotice {
@@ -15,14 +15,14 @@ pub struct HistoryNotice {
     pub author: SigningPublic,
     /// The member that was offered the history.
     pub member: SigningPublic,
-    /// The id and the version of each message, at most [`HISTORY_NOTICE_MESSAGES_MAX`].
+    /// The id and edit version of each message, for up to [`HISTORY_NOTICE_MESSAGES_MAX`] messages.
     pub messages: Vec<(AppMessageId, u64)>,
 }
 
 redacted_debug!(HistoryNotice);
 
 impl HistoryNotice {
-    /// As many notices as it takes to list `messages`.
+    /// Splits `messages` into as many notices as the size limit requires.
     pub fn listing(
         author: SigningPublic,
         member: SigningPublic,
@@ -36,7 +36,7 @@ impl HistoryNotice {
         })
     }
 
-    /// The app message that carries the notice, without attributes.
+    /// Encodes the notice as a message body, without attributes.
     #[must_use]
     pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
         let entry = |(id, version): &(AppMessageId, u64)| WireEntry {
@@ -51,7 +51,7 @@ impl HistoryNotice {
         hidden_body(id, &WireBody { notice }.encode_to_vec())
     }
 
-    /// The notice in an app message; `None` if it has none, or one that is malformed or too long.
+    /// Extracts the notice from a body. Returns `None` if it is absent, malformed or too long.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
         match Body::decode(body).kind {

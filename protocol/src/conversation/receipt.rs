@@ -1,4 +1,4 @@
-//! Receipts, and the request for one.
+//! Delivery and read receipts, and requests for them.
 
 use prost::Message as _;
 
@@ -6,27 +6,27 @@ use super::{AppMessageId, hidden_body};
 use crate::body::{Body, BodyKind};
 use crate::limit::{RECEIPT_RANGES_MAX, SEQUENCE_MAX};
 
-/// A message between an author and one recipient about what has arrived.
+/// A receipt or a request for one, exchanged between an author and one recipient.
 #[derive(Clone, PartialEq, Eq, prost::Oneof)]
 #[non_exhaustive]
 pub enum ReceiptMessage {
-    /// From the recipient.
+    /// The recipient reports which of the author's messages it has stored.
     #[prost(message, tag = "6")]
     Receipt(Receipt),
-    /// From the author.
+    /// The author asks the recipient for a receipt.
     #[prost(message, tag = "20")]
     Request(ReceiptRequest),
 }
 
-/// What a device has stored of one author's messages.
+/// Reports which of one author's messages a device has stored and read.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[non_exhaustive]
 pub struct Receipt {
-    /// The ranges that changed last, at most [`RECEIPT_RANGES_MAX`]. They may overlap, and
-    /// repeat those of earlier receipts.
+    /// The most recently changed ranges of stored messages, at most [`RECEIPT_RANGES_MAX`]. They
+    /// may overlap, and may repeat ranges from earlier receipts.
     #[prost(message, repeated, tag = "1")]
     pub ranges: Vec<CounterRange>,
-    /// The stored messages up to this counter were read; 0 if none was, or that isn't disclosed.
+    /// The counter up to which stored messages were read, or 0 if none were or that isn't shared.
     #[prost(uint64, tag = "2")]
     pub read: u64,
     /// The request that this answers.
@@ -34,34 +34,34 @@ pub struct Receipt {
     pub request: Option<ReceiptRequest>,
 }
 
-/// Consecutive messages, each of which names the checksum of the one before.
+/// An inclusive range of one author's messages, each of which holds its predecessor's checksum.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct CounterRange {
-    /// The counter of the first.
+    /// The counter of the first message in the range.
     #[prost(uint64, tag = "1")]
     pub first: u64,
-    /// The counter of the last.
+    /// The counter of the last message in the range.
     #[prost(uint64, tag = "2")]
     pub last: u64,
-    /// The [checksum](super::checksum) of the last.
+    /// The [checksum](super::checksum) of the last message in the range.
     #[prost(fixed32, tag = "3")]
     pub checksum: u32,
 }
 
-/// Asks for a receipt. It follows all earlier messages into the inbox, so whatever the answer
-/// lacks is lost.
+/// Asks a recipient for a receipt. The request arrives after all of the author's earlier messages,
+/// so any message that the receipt doesn't cover has been lost.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct ReceiptRequest {
-    /// The author's last counter.
+    /// The serial counter of the author's latest message.
     #[prost(uint64, tag = "1")]
     pub counter: u64,
-    /// The author's last sequence number.
+    /// The author's latest envelope sequence number.
     #[prost(uint64, tag = "2")]
     pub sequence: u64,
 }
 
 impl ReceiptMessage {
-    /// The app message that carries it.
+    /// Encodes the receipt or request as a message body.
     #[must_use]
     pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
         let mut fields = Vec::new();
@@ -69,7 +69,7 @@ impl ReceiptMessage {
         hidden_body(id, &fields)
     }
 
-    /// Reads an app message; `None` if it is something else, or exceeds a limit.
+    /// Decodes a message body. Returns `None` if it is of another kind or exceeds a limit.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
         match Body::decode(body).kind {

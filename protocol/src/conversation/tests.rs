@@ -126,7 +126,7 @@ fn actions_round_trip_and_old_devices_ignore_them() {
         let body = attributes().add_to(&action.to_body(ID));
         assert_eq!(Action::of_body(&body), Some(action));
         assert_ignored_by_old_devices(&body);
-        // A text wins over an action beside it.
+        // If a body has both a text and an action, the action is ignored.
         assert_eq!(Action::of_body(&[body, text("hi").encode()].concat()), None);
     }
 }

@@ -16,30 +16,30 @@ use crate::limit::{
 };
 use crate::name::DeviceName;
 
-/// The id's field with its key and length.
+/// The encoded size of the message id field, including its protobuf key and length.
 const ID_FIELD_BYTES: usize = 2 + APP_MESSAGE_ID_BYTES;
 
-/// The protobuf key of field 4.
+/// The protobuf key byte of field 4, which holds the offer.
 const OFFER_KEY: u8 = 0x22;
 
-/// How many items the text for older devices names.
+/// The maximum number of items listed in the fallback text for devices without file support.
 const FALLBACK_ITEMS: usize = 5;
 
-/// Offers files and folders.
+/// A message that describes a transfer's files and gives the recipients the keys to download them.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FileOffer {
-    /// How to fetch and open them.
+    /// The id, keys and sizes needed to download and decrypt the transfer.
     pub access: TransferAccess,
-    /// The first top-level items; at least one.
+    /// The top-level files and folders, truncated to [`OFFER_ITEMS_MAX`]. There is at least one.
     pub items: Vec<OfferItem>,
-    /// How many top-level items there are.
+    /// The total number of top-level items, including any that `items` omits.
     pub item_count: u32,
     /// How many files there are, at any depth.
     pub file_count: u32,
     /// The sender's text, of at most [`CAPTION_BYTES_MAX`]. It may be empty.
     pub caption: String,
-    /// A small picture of the first item.
+    /// A preview image of the first item.
     pub thumbnail: Option<Thumbnail>,
     /// When the sender expects the relay to delete the transfer.
     pub expires_at_ms: u64,
@@ -49,7 +49,7 @@ pub struct FileOffer {
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OfferItem {
-    /// Its name, after [`safe_name`].
+    /// The item's name, sanitised by [`safe_name`].
     pub name: String,
     /// The size of the file, or of all files in the folder.
     pub bytes: u64,
@@ -57,7 +57,7 @@ pub struct OfferItem {
     pub is_folder: bool,
 }
 
-/// A small picture. Nothing about it is checked but its length.
+/// A preview image. This crate checks only its length, so treat the data as untrusted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Thumbnail {
     /// A JPEG of at most [`THUMBNAIL_BYTES_MAX`].
@@ -75,7 +75,7 @@ redacted_debug!(OfferItem);
 redacted_debug!(Thumbnail);
 
 impl FileOffer {
-    /// The offer of `listing`, without caption and thumbnail.
+    /// Creates an offer that summarises `listing`, with no caption or thumbnail.
     #[must_use]
     pub fn new(access: TransferAccess, listing: &Listing, expires_at_ms: u64) -> Self {
         let (mut items, mut item_count, mut file_count) = (Vec::new(), 0_u32, 0_u32);
@@ -109,8 +109,8 @@ impl FileOffer {
         }
     }
 
-    /// Whether `listing` holds what this offer shows. A sender could otherwise show one name and
-    /// have another saved.
+    /// Returns whether `listing` matches this offer's names, sizes and counts. Without this check,
+    /// a sender could advertise one file name and make the recipient save another.
     #[must_use]
     pub fn describes(&self, listing: &Listing) -> bool {
         let actual = Self::new(self.access.clone(), listing, 0);
@@ -125,7 +125,7 @@ impl FileOffer {
         self.lines(OFFER_ITEMS_MAX)
     }
 
-    /// The app message that carries the offer.
+    /// Encodes the offer as a message body, with a fallback text for devices without file support.
     #[must_use]
     pub fn to_body(&self, id: [u8; APP_MESSAGE_ID_BYTES], via: Option<DeviceName>) -> Vec<u8> {
         let text = format!(
@@ -141,14 +141,14 @@ impl FileOffer {
         body
     }
 
-    /// An app message with the offer that release 0.1 ignores.
+    /// Encodes the offer as a message body without a fallback text, so release 0.1 ignores it.
     #[must_use]
     pub fn to_hidden_body(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
         let offer = self.encode();
         hidden_body(id, &WireBody { offer }.encode_to_vec())
     }
 
-    /// The offer in an app message; `None` if it has none, or a malformed one.
+    /// Extracts the offer from a message body. Returns `None` if it is absent or malformed.
     #[must_use]
     pub fn of_body(body: &[u8]) -> Option<Self> {
         Body::decode(body).kind.into_offer()
@@ -161,7 +161,7 @@ impl FileOffer {
         Self::decode(&WireBody::decode(body).ok()?.offer)
     }
 
-    /// The offer alone, as the value of its field.
+    /// Encodes only the offer, without the enclosing app message.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let items = self.items.iter().map(|item| WireItem {
@@ -190,7 +190,7 @@ impl FileOffer {
         wire.encode_to_vec()
     }
 
-    /// Reads what [`Self::encode`] wrote; `None` if it is malformed or exceeds a limit.
+    /// Decodes the output of [`Self::encode`]. Returns `None` if it is malformed or over a limit.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let wire = WireOffer::decode(bytes).ok()?;

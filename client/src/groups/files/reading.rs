@@ -20,7 +20,8 @@ impl Groups {
     pub(crate) async fn files(&self, args: ReadMessages) -> Result<MessagePage, Error> {
         let (engine, limit) = (self.engine(&args.group)?, page_rows(args.limit));
         let (mut messages, mut before) = (Vec::new(), args.before);
-        // One more than asked for says whether there are older ones. A malformed offer is a text.
+        // Fetch one extra message to detect another page. Malformed offers are shown as texts and
+        // filtered out here, so this may take several queries.
         while messages.len() <= limit {
             let rows = engine.file_messages(before, limit + 1).await?;
             let Some(oldest) = rows.last() else { break };
@@ -65,7 +66,7 @@ impl Groups {
     }
 }
 
-/// How many messages of these groups offer files. A group that can't be read counts as none.
+/// Counts the file messages in these groups, skipping any group that can't be read.
 pub(crate) async fn count_file_messages(engines: &[Engine]) -> u64 {
     let mut count = 0;
     for engine in engines {
@@ -74,7 +75,7 @@ pub(crate) async fn count_file_messages(engines: &[Engine]) -> u64 {
     count
 }
 
-/// The positions of a group's file messages, unless they can't be read.
+/// Returns the positions of a group's file messages, or an empty list on a storage error.
 pub(super) async fn file_positions(engine: &Engine) -> Vec<u64> {
     let rows = file_rows_after(engine, 0).await.unwrap_or_default();
     rows.iter().map(|row| row.position).collect()
@@ -87,7 +88,7 @@ pub(in crate::groups) async fn file_rows_after(
 ) -> Result<Vec<StoredMessage>, Error> {
     let mut rows: Vec<StoredMessage> = Vec::new();
     loop {
-        // Most calls find few, so the pages begin small.
+        // Most calls find only a few messages, so start with a small page and grow it.
         let limit = (2 * rows.len() + 1).min(PAGE_ROWS_MAX);
         let before = rows.last().map(|row| row.position);
         let mut page = engine.file_messages(before, limit).await?;

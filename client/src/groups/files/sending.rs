@@ -1,4 +1,4 @@
-//! Sending files: paths and spools become the engine's items, with a thumbnail and patches.
+//! Prepares files for sending, which includes making a thumbnail and removing location data.
 
 use std::io;
 use std::path::Path;
@@ -14,12 +14,12 @@ use crate::spools::Spools;
 use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
 
 impl Groups {
-    /// Fails if the group's relay is known to take no files.
+    /// Fails if the group's relay is known not to accept files.
     pub(crate) async fn check_files(&self, group: &str) -> Result<(), Error> {
         Ok(self.transfers(group)?.check_relay().await?)
     }
 
-    /// Queues files for the other members. `spools` are those of the caller's session.
+    /// Queues files for the other members. `spools` holds the data that the caller has uploaded.
     pub(crate) async fn send_files(
         &self,
         args: SendFiles,
@@ -29,7 +29,7 @@ impl Groups {
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
         let (sources, remove_location) = (args.items, args.remove_location);
         if remove_location {
-            // Searching reads every photo.
+            // Check the relay first, because searching for location data reads every photo.
             self.check_files(&args.group).await?;
         }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
@@ -41,7 +41,8 @@ impl Groups {
             Ok((items, thumbnail))
         })
         .await??;
-        // A retry finds its spools used up. Without items, the engine answers only to a known id.
+        // If this call is a retry, the first attempt has consumed the spools. Send no items then:
+        // the engine returns the earlier result if it knows the id, and fails otherwise.
         let is_spool_lost = items.is_none();
         let outgoing = Outgoing {
             id,
@@ -57,7 +58,7 @@ impl Groups {
         }
     }
 
-    /// Queues files that are ready to be read. They are on disk on return.
+    /// Queues prepared files for sending. The request is durable when this returns.
     pub(crate) async fn send_outgoing(
         &self,
         group: &str,
@@ -76,14 +77,14 @@ impl Groups {
         })
     }
 
-    /// An empty spool on the profile's disk. Blocks briefly.
+    /// Creates a spool (an encrypted temporary file) in the profile's directory. Blocks briefly.
     pub(crate) fn new_spool(&self) -> Result<Spool, Error> {
         let (profile, _) = self.context.opened()?;
         Spool::new(profile.directory()).map_err(write_error)
     }
 }
 
-/// `None` if a spool is missing. Blocks.
+/// Converts `sources` to transfer items. Returns `None` if a spool is missing. This blocks.
 fn read_sources(
     sources: Vec<FileSource>,
     spools: &Spools,
@@ -97,7 +98,7 @@ fn read_sources(
                 false => Item::unpatched(path),
             }))
         }
-        // A spool can't be read before it is sent, and ignoring the option would leak a location.
+        // Location data can't be removed from a spool, so fail rather than silently leak it.
         FileSource::Spooled { .. } if remove_location => {
             Err(Error::new(ErrorCode::InvalidRequest).with_reason("removeLocation"))
         }
@@ -109,7 +110,8 @@ fn read_sources(
     items.collect()
 }
 
-/// Nobody sees a preview here, so a photo that can't be searched is an error.
+/// Prepares `path` for sending without location data. A photo that is too large to scan is an
+/// error, because there is no preview in which to warn the user.
 fn without_location(path: &Path) -> Result<Item, SourceError> {
     let found = Locations::search(path, u64::MAX)?;
     match found.too_large {

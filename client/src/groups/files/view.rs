@@ -1,4 +1,4 @@
-//! Offers and the status of their transfers, as subscribers see them.
+//! Converts file offers and their transfer status to the API's view types.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -18,11 +18,10 @@ use crate::view::{
     TransferState, TransferView, TransferWait,
 };
 
-/// The end of the year 9999. The sender chooses the expiry, and a later one is no valid date in
-/// some front ends.
+/// The end of the year 9999. Untrusted expiry times are capped here, for front ends' date types.
 const DATE_MS_MAX: u64 = 253_402_300_799_000;
 
-/// Gives the offers among `views` their content, which the engine reports as a text.
+/// Replaces the plain-text content of each file message in `views` with its file details.
 pub(crate) async fn add_files(
     engine: &Engine,
     transfers: &Transfers,
@@ -42,7 +41,7 @@ pub(crate) async fn add_files(
     Ok(())
 }
 
-/// The offers among some messages, each with its [`upload_state`].
+/// Returns the view and the [`upload_state`] of each file message among `positions`.
 pub(in crate::groups) async fn files_at(
     engine: &Engine,
     transfers: &Transfers,
@@ -53,7 +52,7 @@ pub(in crate::groups) async fn files_at(
         for (position, offer) in engine.file_offers(positions).await? {
             match transfers.status(position).await {
                 Ok(status) => found.push((position, offer, status)),
-                // It was deleted meanwhile.
+                // The message was deleted after its offer was read.
                 Err(TransferError::Unknown) => {}
                 Err(error) => return Err(error.into()),
             }
@@ -62,7 +61,7 @@ pub(in crate::groups) async fn files_at(
     if found.is_empty() {
         return Ok(BTreeMap::new());
     }
-    // Checking a thumbnail decodes it.
+    // Use a blocking thread, because validating a thumbnail decodes the JPEG.
     blocking(move || {
         let views = found.into_iter().map(|(position, offer, status)| {
             let upload = upload_state(&status);
@@ -93,7 +92,7 @@ fn files_view(offer: FileOffer, status: Status) -> FilesView {
     }
 }
 
-/// `None` unless it is a small JPEG of an image that has pixels.
+/// Returns `None` unless the thumbnail is a valid, small JPEG with non-zero declared dimensions.
 fn thumbnail_view(thumbnail: &Thumbnail) -> Option<ThumbnailView> {
     let Thumbnail {
         jpeg,
@@ -122,7 +121,7 @@ pub(crate) fn transfer_view(status: Status) -> TransferView {
         }
         State::Waiting(cause) => {
             wait = Some(wait_view(cause));
-            // `TransferWait` can't grow.
+            // The released `TransferWait` enum has no variant for this cause, so report it here.
             failure = (cause == Wait::RelayStorage).then(Error::relay_storage);
             TransferState::Waiting
         }
@@ -154,7 +153,8 @@ fn wait_view(wait: Wait) -> TransferWait {
     }
 }
 
-/// The furthest that an own message may claim to be while its files aren't on the relay.
+/// If this device sent the transfer and its upload is unfinished, returns the most advanced
+/// delivery state that the message may show. Otherwise returns `None`.
 pub(in crate::groups) fn upload_state(status: &Status) -> Option<DeliveryState> {
     (status.is_own && !status.is_uploaded).then_some(match status.state {
         State::Uploading => DeliveryState::Sending,
@@ -163,7 +163,8 @@ pub(in crate::groups) fn upload_state(status: &Status) -> Option<DeliveryState> 
     })
 }
 
-/// Limits what a delivery claims to the state of its upload. The offer itself goes first.
+/// Caps a message's delivery state at the state of its upload. The offer is sent before the files,
+/// so the message would otherwise appear to be on the relay too early.
 fn hold_back(delivery: &mut DeliveryView, upload: DeliveryState) {
     let limit = |state: &mut DeliveryState, reason: &mut Option<FailureReason>| match *state {
         DeliveryState::Kept | DeliveryState::Failed => {}

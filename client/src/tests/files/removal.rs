@@ -1,4 +1,4 @@
-//! What a removal leaves behind on the relay and on the remover.
+//! Checks which file data remains on the relay and the removing device after a member is removed.
 
 use super::*;
 

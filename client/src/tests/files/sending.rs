@@ -1,4 +1,4 @@
-//! What can be sent, what is refused, and what a sender's message claims.
+//! Tests which files can be sent, and the delivery state that the sender sees.
 
 use sealpost_engine::transfer::{Item, Outgoing};
 use sealpost_protocol::limit::CAPTION_BYTES_MAX;

@@ -1,4 +1,4 @@
-//! What the window shows of an attachment before it is sent.
+//! Builds the preview of an attachment that hasn't been sent yet.
 
 use sealpost_engine::transfer::measure;
 use sealpost_protocol::transfer::Thumbnail;

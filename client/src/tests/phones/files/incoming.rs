@@ -1,4 +1,4 @@
-//! What a phone sends is incoming on its own computer.
+//! Checks that a phone's files count as incoming on the computer that it is paired with.
 
 use std::fs;
 
