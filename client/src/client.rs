@@ -134,7 +134,7 @@ impl Client {
         let _lifecycle = timeout(CLOSE_TIMEOUT, self.context.lifecycle.lock()).await;
         // On failure, the unused phone port or relay stays enabled, which the settings show.
         let _ = self.switch_off_unused(false).await;
-        self.shut(Stage::Closed).await;
+        self.drop_keys(Stage::Closed).await;
         self.stop_relay().await;
         self.groups.save_ends().await;
         self.context.access().profile = None;
@@ -167,7 +167,7 @@ impl Client {
             let opened = self.groups.load(&unlocked, namespace).await;
             // If the key store fails, close all groups rather than show only some of them.
             if let Some(trouble) = opened.err().and_then(key_trouble) {
-                self.shut(Stage::Keychain(trouble)).await;
+                self.drop_keys(Stage::Keychain(trouble)).await;
                 return self.stop_relay().await;
             }
         }
@@ -179,7 +179,7 @@ impl Client {
 
     /// Drops the keys, enters `stage` and closes the stores. Subscribers are notified first, so
     /// that they hide the groups without waiting for the stores to close.
-    async fn shut(&self, stage: Stage) {
+    async fn drop_keys(&self, stage: Stage) {
         {
             let mut access = self.context.access();
             (access.stage, access.keys, access.frozen_view) = (stage, None, None);

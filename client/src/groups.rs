@@ -44,7 +44,7 @@ use sealpost_protocol::key::MemberId;
 
 use self::device_info::Published;
 use self::issues::IssueState;
-use self::view::Counted;
+use self::view::StoreSummary;
 use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::settings::GROUPS_ON_RELAY_HERE;
@@ -124,19 +124,19 @@ struct GroupState {
     /// Estimates the error of this computer's clock from the timestamps of received messages.
     clock: ClockWitnesses,
     /// Whether the latest view warned that this computer's clock is wrong.
-    clock_shown_off: bool,
+    shows_clock_warning: bool,
     /// Whether `draft` and `device_infos` have been loaded from the store.
     has_details: bool,
     draft: String,
     /// The unread counts, the newest message and other values cached from the group's store.
-    counted: Counted,
+    summary: StoreSummary,
     /// Whether `summary` is up to date. If not, building the next view reloads it.
-    counted_is_current: bool,
+    summary_is_current: bool,
     issues: IssueState,
     /// For each member, who added it and when, and the time of its latest message.
     members: BTreeMap<MemberId, KnownMember>,
     /// Whether `members` is up to date. If not, building the next view reloads it.
-    members_known: bool,
+    members_are_current: bool,
     device_infos: BTreeMap<MemberId, DeviceInfo>,
     /// The device info that this process last sent, kept to avoid sending it again unchanged.
     published: Option<Published>,

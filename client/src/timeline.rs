@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_is_as_far_as_its_least_advanced_recipient() {
+    fn delivery_state_is_that_of_the_least_advanced_recipient() {
         let day = 24 * 60 * 60 * 1000;
         let view = delivery_view(&[
             to(EngineState::OnRelay { at_ms: 2 * day }),
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_is_shown_before_everything_else() {
+    fn one_failed_copy_marks_the_message_as_failed() {
         let view = delivery_view(&[
             to(EngineState::Waiting),
             to(EngineState::Failed(SendFailure::TooLarge)),
@@ -329,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_claimed_of_a_message_to_nobody() {
+    fn message_without_recipients_reports_no_delivery_progress() {
         let kept = delivery_view(&[]).expect("it is kept");
         assert_eq!((kept.state, kept.total), (DeliveryState::Kept, 0));
         assert_eq!((kept.kept_until_ms, kept.reason), (None, None));

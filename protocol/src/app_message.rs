@@ -108,7 +108,7 @@ impl AppMessage {
     ///
     /// # Errors
     ///
-    /// The bytes aren't a message of the app.
+    /// Fails if the bytes are not valid protobuf or lack a valid id.
     pub fn decode(bytes: &[u8]) -> Result<Self, AppMessageError> {
         let wire = WireAppMessage::decode(bytes).map_err(|_| AppMessageError::Protobuf)?;
         let id = wire
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn each_kind_has_its_bytes() {
+    fn each_kind_matches_its_expected_encoding() {
         for (kind, rest) in [
             (AppMessageKind::Text("hello".to_owned()), "120568656c6c6f"),
             (AppMessageKind::Text(String::new()), "1200"),
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn the_phone_that_it_was_written_on_stands_beside_it() {
+    fn phone_name_round_trips_and_is_sanitised() {
         for (via, rest) in [
             ("Moto", "120268694a044d6f746f"),
             ("手机", "120268694a06e6898be69cba"),
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn the_vectors_are_met() {
+    fn encoding_matches_the_test_vectors() {
         for (kind, place) in [
             (AppMessageKind::Text("hello".to_owned()), "text"),
             (group_name("Home", 2), "group_name"),
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_of_later_versions_are_passed_over() {
+    fn unknown_fields_are_ignored() {
         let text = Ok(message(AppMessageKind::Text("hi".to_owned())));
         // A receipt field and an unknown varint field don't affect a text.
         assert_eq!(AppMessage::decode(&with_id("3203616263120268695005")), text);
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_message_is_refused() {
+    fn bad_ids_and_malformed_protobuf_are_rejected() {
         assert_eq!(
             AppMessage::decode(&[]),
             Err(AppMessageError::IdLength { bytes: 0 })
@@ -322,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_of_a_message_is_printed() {
+    fn debug_output_redacts_the_message() {
         let printed = format!("{:?}", message(AppMessageKind::Text("secret".to_owned())));
         assert_eq!(printed, "AppMessage { kind: Text, .. }");
     }

@@ -55,7 +55,7 @@ impl Client {
             Some(KeyStoreKind::PassphraseFile) => Stage::Passphrase,
             None | Some(KeyStoreKind::Keychain) => Stage::Keychain(KeychainTrouble::Locked),
         };
-        self.shut(stage).await;
+        self.drop_keys(stage).await;
         Ok(())
     }
 

@@ -21,7 +21,7 @@ const TICKS_PER_ADDRESSES: u32 = 5;
 const TICKS_PER_REOPENING: u32 = 3;
 
 /// A gap between two ticks that is longer than this means that the computer was suspended.
-const SLEPT_MS: u64 = 30_000;
+const SUSPEND_THRESHOLD_MS: u64 = 30_000;
 
 /// Spawns the background tasks, which exit once the client is dropped.
 pub(super) fn spawn(client: &Arc<Client>) {
@@ -66,7 +66,7 @@ async fn tick(this: Weak<Client>) {
         let now_ms = client.context.now_ms();
         let slept = last_ms
             .replace(now_ms)
-            .is_some_and(|last| now_ms.saturating_sub(last) > SLEPT_MS);
+            .is_some_and(|last| now_ms.saturating_sub(last) > SUSPEND_THRESHOLD_MS);
         if slept {
             // After a system suspend, the connections are dead and the timers are overdue.
             for (_, engine) in client.groups.engines() {

@@ -46,7 +46,7 @@ pub(super) struct Progress {
     /// Held while the list of pending saves is read, processed and written back. Each group has its
     /// own lock, because a folder on a network drive may block for minutes.
     list_lock: Arc<Mutex<()>>,
-    trouble: Option<Trouble>,
+    trouble: Option<FolderProblem>,
 }
 
 impl Progress {
@@ -59,18 +59,18 @@ impl Progress {
 
 /// A problem with the destination folder that delays saving.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Trouble {
+enum FolderProblem {
     Missing,
     Full,
     Unwritable,
 }
 
-impl From<Trouble> for Error {
-    fn from(trouble: Trouble) -> Self {
+impl From<FolderProblem> for Error {
+    fn from(trouble: FolderProblem) -> Self {
         folder_unusable(match trouble {
-            Trouble::Missing => "folderMissing",
-            Trouble::Full => "folderFull",
-            Trouble::Unwritable => "folderUnwritable",
+            FolderProblem::Missing => "folderMissing",
+            FolderProblem::Full => "folderFull",
+            FolderProblem::Unwritable => "folderUnwritable",
         })
     }
 }
@@ -86,7 +86,7 @@ struct Pass<'a> {
     /// Whether to retry saves that failed to write. This is `false` for a pass that an event
     /// triggered, because each failure is itself an event and retrying would loop.
     retries: bool,
-    trouble: Option<Trouble>,
+    trouble: Option<FolderProblem>,
 }
 
 impl Groups {
@@ -119,7 +119,7 @@ impl Groups {
                     }),
                     ..AutoSave::default()
                 });
-                list.folder = blocking(move || checked(folder)).await??;
+                list.folder = blocking(move || validate_folder(folder)).await??;
                 Some(list)
             }
         };
@@ -168,7 +168,8 @@ impl Groups {
     /// Requests the pending saves. Returns whether a problem with the folder is delaying any.
     async fn save_due_files(&self, group: &str, retries: bool) -> Result<bool, Error> {
         let _saving = self.lock_auto_save_list(group).await?;
-        let (Some(mut list), Some(transfers)) = (self.auto_save_list(group), self.limited(group))
+        let (Some(mut list), Some(transfers)) =
+            (self.auto_save_list(group), self.with_fetch_limit(group))
         else {
             return Ok(false);
         };
@@ -179,7 +180,7 @@ impl Groups {
         if !list.waiting.is_empty() || !list.running.is_empty() {
             let folders = [list.folder.clone(), self.context.setup.directory()];
             let [room, profile_room] =
-                blocking(move || folders.map(|folder| room_in(&folder))).await?;
+                blocking(move || folders.map(|folder| available_bytes(&folder))).await?;
             let pass = Pass {
                 transfers: &transfers,
                 list: &mut list,
@@ -191,7 +192,7 @@ impl Groups {
             trouble = pass.run().await?;
         }
         // Keep reporting an unwritable folder during a retry, because the retry may still fail.
-        let is_unproven = known == Some(Trouble::Unwritable) && !list.running.is_empty();
+        let is_unproven = known == Some(FolderProblem::Unwritable) && !list.running.is_empty();
         let trouble = trouble.or(known.filter(|_| is_unproven));
         self.with(group, |group| group.auto_save.trouble = trouble);
         if trouble != known || (trouble.is_some() && list.waiting != before.waiting) {
@@ -230,7 +231,7 @@ impl Groups {
 }
 
 impl Pass<'_> {
-    async fn run(mut self) -> Result<Option<Trouble>, TransferError> {
+    async fn run(mut self) -> Result<Option<FolderProblem>, TransferError> {
         let running = std::mem::take(&mut self.list.running);
         let waiting = std::mem::take(&mut self.list.waiting);
         // Handle running saves first, to reserve the space that they need before starting others.
@@ -238,8 +239,8 @@ impl Pass<'_> {
             match self.advance(position, running.contains(&position)).await {
                 Ok(()) | Err(TransferError::Unknown | TransferError::Failed(_)) => {}
                 Err(TransferError::Engine(error)) => return Err(error.into()),
-                Err(TransferError::DiskFull) => self.hold(position, Trouble::Full),
-                Err(_) => self.hold(position, Trouble::Unwritable),
+                Err(TransferError::DiskFull) => self.hold(position, FolderProblem::Full),
+                Err(_) => self.hold(position, FolderProblem::Unwritable),
             }
         }
         Ok(self.trouble)
@@ -273,9 +274,9 @@ impl Pass<'_> {
             None => {}
         }
         let trouble = match self.room {
-            None => Trouble::Missing,
-            Some(room) if room < status.total_bytes => Trouble::Full,
-            Some(_) if could_not_write && !is_moved && !self.retries => Trouble::Unwritable,
+            None => FolderProblem::Missing,
+            Some(room) if room < status.total_bytes => FolderProblem::Full,
+            Some(_) if could_not_write && !is_moved && !self.retries => FolderProblem::Unwritable,
             Some(_) => return self.request(position, &status).await,
         };
         self.hold(position, trouble);
@@ -301,11 +302,11 @@ impl Pass<'_> {
         self.room = self.room.map(|room| room.saturating_sub(left));
         self.list.running.insert(position);
         if status.state == State::Waiting(Wait::DiskFull) {
-            self.trouble.get_or_insert(Trouble::Full);
+            self.trouble.get_or_insert(FolderProblem::Full);
         }
     }
 
-    fn hold(&mut self, position: u64, trouble: Trouble) {
+    fn hold(&mut self, position: u64, trouble: FolderProblem) {
         self.list.waiting.insert(position);
         self.trouble.get_or_insert(trouble);
     }
@@ -338,7 +339,7 @@ async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error>
 }
 
 /// Returns how many bytes may be saved in a folder, or `None` if it is missing. This blocks.
-fn room_in(folder: &Path) -> Option<u64> {
+fn available_bytes(folder: &Path) -> Option<u64> {
     // Some network drives don't report their free space, so assume that there is enough.
     let free = || fs4::available_space(folder).unwrap_or(u64::MAX);
     folder
@@ -347,11 +348,11 @@ fn room_in(folder: &Path) -> Option<u64> {
 }
 
 /// Checks that `folder` is an existing directory with an absolute Unicode path. This blocks.
-fn checked(folder: PathBuf) -> Result<PathBuf, Error> {
+fn validate_folder(folder: PathBuf) -> Result<PathBuf, Error> {
     let folder = absolute(folder)?;
     folder.to_str().ok_or_else(destination_not_unicode)?;
     match folder.is_dir() {
         true => Ok(folder),
-        false => Err(Trouble::Missing.into()),
+        false => Err(FolderProblem::Missing.into()),
     }
 }

@@ -75,9 +75,9 @@ impl Groups {
     /// Deletes a message and its transfer on this device. Files that the user saved are kept.
     pub(crate) async fn delete_message(&self, args: MessageIn) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
-        if_any(self.transfers(&args.group)?.delete(args.position).await)?;
+        ignore_unknown_transfer(self.transfers(&args.group)?.delete(args.position).await)?;
         engine.delete_message(args.position).await?;
-        self.recount(&args.group);
+        self.invalidate_summary(&args.group);
         Ok(())
     }
 
@@ -89,17 +89,17 @@ impl Groups {
         if message_at(&engine, args.position).await?.author != engine.me().id {
             return Err(ConversationError::NotAuthor.into());
         }
-        if_any(transfers.withdraw(args.position).await)?;
+        ignore_unknown_transfer(transfers.withdraw(args.position).await)?;
         engine.delete_for_everyone(args.position).await?;
-        self.recount(&args.group);
+        self.invalidate_summary(&args.group);
         Ok(())
     }
 
     pub(crate) async fn clear_history(&self, group: &str) -> Result<(), Error> {
         self.engine(group)?.clear_history().await?;
         self.transfers(group)?.clean_up().await;
-        self.with(group, |group| group.members_known = false);
-        self.recount(group);
+        self.with(group, |group| group.members_are_current = false);
+        self.invalidate_summary(group);
         Ok(())
     }
 
@@ -213,13 +213,13 @@ impl Groups {
                 return self.context.changed();
             }
         };
-        self.with(id, |group| group.counted_is_current = false);
+        self.with(id, |group| group.summary_is_current = false);
         self.context.publish(&event);
     }
 }
 
 /// Treats an unknown transfer as success, because it only means that the message has no files.
-fn if_any(done: Result<(), TransferError>) -> Result<(), Error> {
+fn ignore_unknown_transfer(done: Result<(), TransferError>) -> Result<(), Error> {
     match done {
         Ok(()) | Err(TransferError::Unknown) => Ok(()),
         Err(error) => Err(error.into()),

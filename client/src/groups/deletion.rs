@@ -19,7 +19,7 @@ use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 
 /// The suffixes of the auxiliary files that SQLite creates next to a database.
-const BESIDE: [&str; 3] = ["-wal", "-shm", "-journal"];
+const SQLITE_SUFFIXES: [&str; 3] = ["-wal", "-shm", "-journal"];
 
 impl Groups {
     /// Deletes a group's messages, files, keys and settings from this computer. Fails with
@@ -52,7 +52,7 @@ impl Groups {
         blocking(move || -> Result<(), Error> {
             removed_or_absent(fs::remove_dir_all(files_folder(&profile, &group)))?;
             let database = database_path(profile.directory(), &namespace);
-            for end in BESIDE {
+            for end in SQLITE_SUFFIXES {
                 let mut path = database.clone().into_os_string();
                 path.push(end);
                 removed_or_absent(fs::remove_file(path))?;

@@ -29,7 +29,7 @@ impl Groups {
         engine.on_conversation_event(self.callback(group, Self::handle_conversation_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
         self.follow_relay_state(group, engine);
-        self.follow_deletions(group);
+        self.start_transfer_cleanup(group);
         if self.context.is_resident() {
             self.start_receiving(group, engine);
             self.start_auto_save(group);
@@ -108,7 +108,7 @@ impl Groups {
         let event = match event {
             EngineEvent::MessageStored { position } => {
                 self.with(id, |group| {
-                    group.counted_is_current = false;
+                    group.summary_is_current = false;
                     group.stored_from.get_or_insert(position);
                 });
                 self.refresh_transfers(id);
@@ -156,12 +156,12 @@ impl Groups {
             }
             EngineEvent::MembersChanged(_) => {
                 self.with(id, |group| {
-                    group.members_known = false;
+                    group.members_are_current = false;
                     group.history_revision = group.history_revision.wrapping_add(1);
                     group.issues.is_counted = false;
                 });
                 self.clean_up_transfers(id);
-                return self.recount(id);
+                return self.invalidate_summary(id);
             }
             EngineEvent::PairingChanged
             | EngineEvent::JoinRequested(_)

@@ -81,7 +81,9 @@ impl Groups {
         let (this, group) = (self.this.clone(), group.to_owned());
         tokio::spawn(async move {
             while requests.changed().await.is_ok()
-                && let Some(transfers) = this.upgrade().and_then(|this| this.limited(&group))
+                && let Some(transfers) = this
+                    .upgrade()
+                    .and_then(|this| this.with_fetch_limit(&group))
             {
                 transfers.refresh().await;
             }
@@ -109,7 +111,7 @@ impl Groups {
     }
 
     /// Spawns a task that cleans up transfers now and after each [`Self::clean_up_transfers`] call.
-    pub(super) fn follow_deletions(&self, group: &str) {
+    pub(super) fn start_transfer_cleanup(&self, group: &str) {
         let (sender, mut requests) = watch::channel(());
         requests.mark_changed();
         self.with(group, |group| group.transfer_cleanup = Some(sender));
@@ -133,7 +135,7 @@ impl Groups {
     }
 
     /// Returns a group's transfers after updating their size limit for automatic downloads.
-    pub(super) fn limited(&self, group: &str) -> Option<Transfers> {
+    pub(super) fn with_fetch_limit(&self, group: &str) -> Option<Transfers> {
         let (transfers, engine) = (self.transfers(group).ok()?, self.engine(group).ok()?);
         transfers.set_auto_fetch(match self.with(group, |group| group.fetches_all_files)? {
             _ if engine.relay().is_none() => 0,
@@ -160,7 +162,9 @@ impl Groups {
     }
 
     pub(crate) async fn fetch_file(&self, args: MessageIn) -> Result<(), Error> {
-        let transfers = self.obtainable(&args.group, args.position).await?;
+        let transfers = self
+            .transfers_for_download(&args.group, args.position)
+            .await?;
         Ok(transfers.fetch(args.position).await?)
     }
 
@@ -183,13 +187,13 @@ impl Groups {
         if destination.folder.to_str().is_none() {
             return Err(destination_not_unicode());
         }
-        let transfers = self.obtainable(group, position).await?;
+        let transfers = self.transfers_for_download(group, position).await?;
         Ok(transfers.save(position, destination).await?)
     }
 
     /// Returns the group's transfers, or fails if the files at `position` aren't stored locally and
     /// there is no relay to fetch them from. A group restored from backup has none until rejoined.
-    async fn obtainable(&self, group: &str, position: u64) -> Result<Transfers, Error> {
+    async fn transfers_for_download(&self, group: &str, position: u64) -> Result<Transfers, Error> {
         let transfers = self.transfers(group)?;
         if self.engine(group)?.relay().is_none() && !transfers.status(position).await?.is_readable {
             return Err(no_relay());

@@ -23,8 +23,8 @@ impl Groups {
         // concurrent reload can't overwrite the count with an older value.
         let _counting = self.counting.lock().await;
         let left = engine.unread_from_phones().await?;
-        self.with(&group, |group| group.counted.from_phones = left);
-        self.recount(&group);
+        self.with(&group, |group| group.summary.from_phones = left);
+        self.invalidate_summary(&group);
         self.context.publish(&Event::Read { group, position });
         Ok(())
     }
@@ -49,7 +49,7 @@ impl Groups {
 
     /// Returns the cached count and first position of unread messages from this device's phones.
     pub(crate) fn unread_from_phones(&self, group: &str) -> UnreadFromPhones {
-        self.with(group, |group| group.counted.from_phones)
+        self.with(group, |group| group.summary.from_phones)
             .unwrap_or_default()
     }
 

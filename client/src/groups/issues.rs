@@ -291,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn each_issue_has_the_action_that_helps() {
+    fn held_blob_suggests_update_and_repair_suggests_dismiss() {
         let held = DeliveryIssue::HeldForUpgrade { version: 2 };
         assert_eq!(action(&held, false), IssueAction::Update);
         assert_eq!(

@@ -115,11 +115,11 @@ impl Groups {
 }
 
 /// The number of recent membership records, and of messages, that [`known_members`] scans.
-const KNOWN_ROWS: usize = 500;
+const SCANNED_ROWS_MAX: usize = 500;
 
 pub(super) async fn known_members(engine: &Engine) -> BTreeMap<MemberId, KnownMember> {
     let mut members: BTreeMap<MemberId, KnownMember> = BTreeMap::new();
-    let notes = engine.membership_history(None, KNOWN_ROWS).await;
+    let notes = engine.membership_history(None, SCANNED_ROWS_MAX).await;
     // Iterate oldest first, so that a member's latest admission overwrites earlier ones.
     for stored in notes.unwrap_or_default().into_iter().rev() {
         let note = stored.note;
@@ -132,7 +132,7 @@ pub(super) async fn known_members(engine: &Engine) -> BTreeMap<MemberId, KnownMe
             known.added_by = by.map(|name| name.as_str().to_owned());
         }
     }
-    let messages = engine.messages_before(None, KNOWN_ROWS).await;
+    let messages = engine.messages_before(None, SCANNED_ROWS_MAX).await;
     for row in messages.unwrap_or_default() {
         let known = members.entry(row.author).or_default();
         known.last_message_at_ms = Some(row.stored_at_ms);

@@ -14,7 +14,7 @@ use crate::timeline::Content;
 use crate::view::{MatchRange, Search, SearchHit, SearchPage};
 
 /// The number of characters that a snippet shows before the first match. Twice as many follow.
-const AROUND: usize = 60;
+const CONTEXT_CHARS: usize = 60;
 
 impl Groups {
     /// Returns a page of matching messages from all groups, newest first. Fails with `storage`.
@@ -71,8 +71,8 @@ fn hit_view(group: String, group_name: String, hit: Found) -> SearchHit {
 /// `places` holds the byte ranges of the matches in `text`.
 fn snippet(text: &str, places: &[Range<usize>]) -> (String, Vec<MatchRange>) {
     let first = places.first().map_or(0, |place| place.start);
-    let begin = back(text, first, AROUND);
-    let end = forth(text, first, AROUND.saturating_mul(2));
+    let begin = offset_before(text, first, CONTEXT_CHARS);
+    let end = offset_after(text, first, CONTEXT_CHARS.saturating_mul(2));
     let mut snippet = String::new();
     let mut matches: Vec<MatchRange> = Vec::new();
     if begin > 0 {
@@ -110,7 +110,7 @@ fn utf16_length(text: &str) -> u32 {
 }
 
 /// Returns the byte offset that is `characters` characters before `from`, or the start of `text`.
-fn back(text: &str, from: usize, characters: usize) -> usize {
+fn offset_before(text: &str, from: usize, characters: usize) -> usize {
     let before = text.get(..from).unwrap_or_default();
     let place = before
         .char_indices()
@@ -120,9 +120,9 @@ fn back(text: &str, from: usize, characters: usize) -> usize {
 }
 
 /// Returns the byte offset that is `characters` characters after `from`, or the end of `text`.
-fn forth(text: &str, from: usize, characters: usize) -> usize {
-    let behind = text.get(from..).unwrap_or_default();
-    let place = behind.char_indices().nth(characters);
+fn offset_after(text: &str, from: usize, characters: usize) -> usize {
+    let after = text.get(from..).unwrap_or_default();
+    let place = after.char_indices().nth(characters);
     place.map_or(text.len(), |(at, _)| from.saturating_add(at))
 }
 
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_found_is_marked_whatever_stands_before_it() {
+    fn match_ranges_are_correct_after_multibyte_characters() {
         for before in ["", "é", "𝄞𝄞 ", "日本語 ", "👩‍👩‍👧 "] {
             let text = format!("{before}Nadel und nadel");
             let first = before.len()..before.len() + 5;
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_text_is_cut_around_what_was_found() {
+    fn long_text_is_truncated_around_the_first_match() {
         let text = format!("{}needle{}", "ö".repeat(500), "ü".repeat(500));
         let at = "ö".len() * 500;
         let (snippet, parts) = marked(&text, &one(at..at + 6));
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn places_that_touch_are_one_and_odd_ones_harm_nothing() {
+    fn adjacent_matches_merge_and_invalid_ranges_are_tolerated() {
         assert_eq!(marked("abcd", &[0..2, 2..4]).1, ["abcd"]);
         assert_eq!(marked("ab", &one(1..900)).1, ["b"]);
         assert_eq!(marked("é", &one(1..2)).0, "é");

@@ -32,7 +32,7 @@ const NEW_MESSAGES_MAX: usize = 500;
 
 /// The parts of a group's view that need database queries, and are therefore cached.
 #[derive(Clone, Default)]
-pub(crate) struct Counted {
+pub(crate) struct StoreSummary {
     unread: u64,
     pub(super) from_phones: UnreadFromPhones,
     read_position: u64,
@@ -63,12 +63,12 @@ impl Groups {
 
     /// If the newest message came from a shared history, returns the name of the sharing device.
     pub(crate) fn last_passed_on_by(&self, id: &str) -> Option<String> {
-        self.with(id, |group| group.counted.last_passed_on_by.clone())?
+        self.with(id, |group| group.summary.last_passed_on_by.clone())?
     }
 
     /// Invalidates a group's cached [`StoreSummary`], so that the next view reloads it.
-    pub(super) fn recount(&self, group: &str) {
-        self.with(group, |group| group.counted_is_current = false);
+    pub(super) fn invalidate_summary(&self, group: &str) {
+        self.with(group, |group| group.summary_is_current = false);
         self.context.changed();
     }
 
@@ -77,14 +77,14 @@ impl Groups {
         let now_ms = self.context.now_ms();
         for id in self.ids() {
             let is_stale = |group: &mut GroupState| {
-                group.counted.cohesion != CohesionView::Whole
-                    || (group.clock_shown_off && group.clock.off_ms(now_ms).is_none())
+                group.summary.cohesion != CohesionView::Whole
+                    || (group.shows_clock_warning && group.clock.off_ms(now_ms).is_none())
             };
             // An envelope of a newer version stops counting as junk once a member announces that
             // version. The engine emits no event for this, so count such issues again.
             let has_held_junk = self.with(&id, |group| group.issues.expire_held_junk());
             if has_held_junk == Some(true) || self.with(&id, is_stale) == Some(true) {
-                self.recount(&id);
+                self.invalidate_summary(&id);
             }
         }
     }
@@ -106,7 +106,7 @@ impl Groups {
         self.read_capabilities(id, engine).await;
         let history = self.history_transfer(id).await;
         self.with(id, |group| group.history_transfer = history);
-        if self.set_flag(id, |group| &mut group.members_known) {
+        if self.set_flag(id, |group| &mut group.members_are_current) {
             let members = known_members(engine).await;
             self.with(id, |group| group.members = members);
         }
@@ -119,10 +119,10 @@ impl Groups {
             });
         }
         // Always reload if the newest message can expire, because its deletion event may lag.
-        let may_expire = self.with(id, |group| group.counted.last_has_timer) == Some(true);
-        if self.set_flag(id, |group| &mut group.counted_is_current) || may_expire {
-            let counted = count(engine).await;
-            self.with(id, |group| group.counted = counted);
+        let may_expire = self.with(id, |group| group.summary.last_has_timer) == Some(true);
+        if self.set_flag(id, |group| &mut group.summary_is_current) || may_expire {
+            let summary = load_summary(engine).await;
+            self.with(id, |group| group.summary = summary);
         }
     }
 }
@@ -198,7 +198,7 @@ fn group_status(engine: &Engine, reason: Option<StatusReason>) -> GroupStatus {
 }
 
 /// Queries the store for a group's summary. Errors yield defaults, and are reported elsewhere.
-async fn count(engine: &Engine) -> Counted {
+async fn load_summary(engine: &Engine) -> StoreSummary {
     // Count the unread messages before reading the newest one, so that marking everything up to
     // `last_position` as read always clears the count.
     let unread = engine.unread().await.unwrap_or_default();
@@ -211,7 +211,7 @@ async fn count(engine: &Engine) -> Counted {
     let details = engine.details(newest.iter().map(|row| row.position).collect());
     let details = details.await.unwrap_or_default().into_values().next();
     let details = details.unwrap_or_default();
-    Counted {
+    StoreSummary {
         unread,
         from_phones,
         last_has_timer: details.expires_at_ms.is_some(),
@@ -243,8 +243,8 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
         ..
     } = group;
     let clock_off_ms = group.clock.off_ms(now_ms);
-    group.clock_shown_off = clock_off_ms.is_some();
-    let counted = group.counted.clone();
+    group.shows_clock_warning = clock_off_ms.is_some();
+    let summary = group.summary.clone();
     let (relay, relay_state) = (engine.relay(), engine.relay_state());
     let PairingState { window, join } = engine.pairing();
     GroupView {
@@ -278,20 +278,20 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
             .map(|member| member_view(member, false, group))
             .collect(),
         max_body_bytes: u32::try_from(max_text_bytes(engine)).unwrap_or(u32::MAX),
-        unread: counted.unread,
-        last_position: counted.last_position,
-        last_message: counted.last_message,
-        read_position: counted.read_position,
+        unread: summary.unread,
+        last_position: summary.last_position,
+        last_message: summary.last_message,
+        read_position: summary.read_position,
         issue_count: group.issues.count,
         draft: group.draft.clone(),
         clock_off_ms,
         fetches_all_files: group.fetches_all_files,
         muted: group.is_muted,
         timer_seconds: engine.options().lifetime_s,
-        cleared_at_ms: counted.cleared_at_ms,
+        cleared_at_ms: summary.cleared_at_ms,
         history_revision: group.history_revision,
         history_transfer: group.history_transfer.clone(),
-        cohesion: counted.cohesion,
+        cohesion: summary.cohesion,
         pairing_closed: group.pairing_closed,
         stale_request: group.stale_request.clone(),
         dropped_admission: group.dropped_admission.clone(),

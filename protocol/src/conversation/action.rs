@@ -44,7 +44,7 @@ pub enum Action {
 redacted_debug!(Action);
 
 impl Action {
-    /// The app message that carries the action, without attributes.
+    /// Encodes the action as a message body, without attributes.
     #[must_use]
     pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
         let kind = match self.clone() {

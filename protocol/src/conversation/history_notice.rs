@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_notice_has_these_bytes() {
+    fn notice_matches_its_expected_encoding() {
         let fields = [
             &[0xb2, 0x01, 90, 0x0a, 32][..],
             &[1; 32],

@@ -202,7 +202,7 @@ fn an_edit_changes_only_text_and_version() {
 
 proptest! {
     #[test]
-    fn no_body_panics(fields in proptest::collection::vec(any::<u8>(), 0..80)) {
+    fn decoding_never_panics(fields in proptest::collection::vec(any::<u8>(), 0..80)) {
         let body = hidden_body(ID, &fields);
         let _ = (Attributes::of_body(&body), Action::of_body(&body));
         let _ = (ReceiptMessage::of_body(&body), with_text(&body, "new", 1));

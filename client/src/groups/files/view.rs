@@ -35,7 +35,7 @@ pub(crate) async fn add_files(
         };
         view.content = Content::Files(files);
         if let Some((delivery, upload)) = view.delivery.as_mut().zip(upload) {
-            hold_back(delivery, upload);
+            cap_at_upload_state(delivery, upload);
         }
     }
     Ok(())
@@ -165,7 +165,7 @@ pub(in crate::groups) fn upload_state(status: &Status) -> Option<DeliveryState> 
 
 /// Caps a message's delivery state at the state of its upload. The offer is sent before the files,
 /// so the message would otherwise appear to be on the relay too early.
-fn hold_back(delivery: &mut DeliveryView, upload: DeliveryState) {
+fn cap_at_upload_state(delivery: &mut DeliveryView, upload: DeliveryState) {
     let limit = |state: &mut DeliveryState, reason: &mut Option<FailureReason>| match *state {
         DeliveryState::Kept | DeliveryState::Failed => {}
         _ if upload == DeliveryState::Failed => {
