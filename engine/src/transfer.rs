@@ -1,8 +1,9 @@
 //! Sends and receives a group's files (`docs/wire/files.md`).
 //!
-//! A transfer is named by the position of its offer in the history. Its chunks travel on
-//! connections of their own and its state is in files of its own, so messages never wait for it.
-//! [`crate::core::transfer`] makes the decisions.
+//! A *transfer* is a set of files sent together. Its *offer* is the message that carries its key,
+//! and the offer's position in the history identifies the transfer. Chunks use separate connections
+//! and are stored outside the database, so messages never wait for a transfer.
+//! [`crate::core::transfer`] makes the decisions, and this module does the I/O.
 //!
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.
@@ -59,25 +60,25 @@ use crate::os::mutex::lock;
 /// a larger one.
 const SMALL_BYTES_MAX: u64 = 25 << 20;
 
-/// How many small transfers of one sender move at once, and how many large ones.
+/// The limit on concurrent transfers per sender. Small and large ones are counted separately.
 const RUNNING_MAX: usize = 4;
 
-/// How many more downloads from one sender keep a connection because they have had to wait for it.
+/// How many more downloads per sender may stay connected to follow an upload that is in progress.
 const FOLLOWING_MAX: usize = 8;
 
-/// How far one transfer is on this device.
+/// The state and progress of one transfer on this device.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Status {
-    /// Where it stands.
+    /// Whether the transfer is running, waiting, paused or finished.
     pub state: State,
     /// Whether this device or its phone is the sender.
     pub is_own: bool,
-    /// `false` for an own transfer that the relay lacks, wholly or in part.
+    /// `false` if this device is the sender and its upload is incomplete or was withdrawn.
     pub is_uploaded: bool,
-    /// How much of the contents the current task has finished.
+    /// How many bytes the current upload, download or save has completed.
     pub done_bytes: u64,
-    /// The size of the contents.
+    /// The total size of the files.
     pub total_bytes: u64,
     /// The recent speed, while chunks are moving.
     pub bytes_per_second: Option<u64>,
@@ -85,9 +86,9 @@ pub struct Status {
     pub is_kept: bool,
     /// Whether the contents can be read without the relay.
     pub is_readable: bool,
-    /// The top-level items as they were last saved: as many as the offer names.
+    /// The paths from the last completed save, one for each top-level item that the offer names.
     pub saved: Vec<PathBuf>,
-    /// The folder of a save that isn't finished.
+    /// The destination folder of an unfinished save.
     pub saving_to: Option<PathBuf>,
 }
 
@@ -98,31 +99,32 @@ redacted_debug!(Status { state, done_bytes });
 pub struct Transfers {
     group: Arc<Group>,
     loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
-    /// The ids of the transfers that were read but not kept loaded, by position.
+    /// The ids of transfers that were read from disk but not cached in `loaded`, by position.
     unloaded: Arc<Mutex<BTreeMap<u64, TransferId>>>,
-    /// The first position that [`Self::refresh`] hasn't looked at.
+    /// The first history position that [`Self::refresh`] hasn't scanned for offers yet.
     unseen: Arc<AtomicU64>,
 }
 
 redacted_debug!(Transfers);
 
-/// What the transfers of a group share.
+/// The state shared by all transfers of a group.
 struct Group {
     engine: Engine,
     folder: PathBuf,
     on_change: Box<dyn Fn(u64) + Send + Sync>,
-    /// Changes whenever `on_change` is called, and when a transfer is removed.
+    /// Notified whenever `on_change` is called, and when a transfer is removed.
     changes: watch::Sender<()>,
-    /// The positions of the histories that a task sees through.
+    /// The positions of the history transfers for which a background task has been spawned.
     followed: Mutex<BTreeSet<u64>>,
     auto_fetch_bytes: AtomicU64,
-    /// Until when a relay that didn't answer isn't asked for its limits again. Otherwise each photo
-    /// of an album would wait for it in turn.
+    /// After a request for the relay's limits times out, sends skip that request until this time.
+    /// Otherwise each photo of an album would wait for the same timeout.
     silent_until: Mutex<Option<Instant>>,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
-    /// A send holds it, because its files exist before its message and would look like orphans.
+    /// Held during a send and while orphaned files are removed. A send writes its files before its
+    /// message, so they would otherwise be mistaken for orphans.
     creating: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
     refreshing: tokio::sync::Mutex<()>,
@@ -130,14 +132,15 @@ struct Group {
     cleaning: tokio::sync::Mutex<()>,
     closing: CancellationToken,
     requests: RequestTasks,
-    /// The running sends.
+    /// Tracks the sends in progress, so that closing can wait for them.
     background: TaskTracker,
 }
 
 impl Transfers {
-    /// Starts nothing by itself. `folder` belongs to this group alone, and is created when it is
-    /// needed. `on_change` gets the position of a transfer whose [`Status`] has changed, and must
-    /// not block.
+    /// Creates the handle without starting any work; [`Self::refresh`] does that.
+    ///
+    /// `folder` must be exclusive to this group, and is created on demand. `on_change` is called
+    /// with the position of a transfer whose [`Status`] has changed, and must not block.
     pub fn new(
         engine: Engine,
         folder: PathBuf,
@@ -169,7 +172,7 @@ impl Transfers {
         }
     }
 
-    /// Makes [`Self::refresh`] fetch the offers of up to `bytes_max` that are still open; 0 for none.
+    /// Sets the size up to which [`Self::refresh`] downloads offers automatically; 0 disables that.
     pub fn set_auto_fetch(&self, bytes_max: u64) {
         if self
             .group
@@ -181,14 +184,14 @@ impl Transfers {
         }
     }
 
-    /// Makes the next [`Self::refresh`] look again at the offers from `position` on, after
-    /// [`PassedOn`](crate::core::conversation::ConversationEvent::PassedOn).
+    /// Makes the next [`Self::refresh`] rescan the offers from `position` on. Call it after a
+    /// [`PassedOn`](crate::core::conversation::ConversationEvent::PassedOn) event.
     pub fn revisit(&self, position: u64) {
         self.unseen.fetch_min(position, Ordering::Relaxed);
     }
 
-    /// Starts the work for the offers that have arrived. The first call also continues what an
-    /// earlier run left unfinished. It begins with [`Self::clean_up`].
+    /// Runs [`Self::clean_up`], then starts the automatic downloads of newly arrived offers. The
+    /// first call also resumes the transfers that an earlier run left unfinished.
     pub async fn refresh(&self) {
         self.clean_up().await;
         let _only = self.group.refreshing.lock().await;
@@ -219,7 +222,7 @@ impl Transfers {
                 unless_gone(self.start(row).await)?;
             }
         }
-        // A higher limit meanwhile has reset it, and that must hold.
+        // If `set_auto_fetch` or `revisit` has rewound the scan meanwhile, keep their position.
         let next = rows.last().map_or(from.max(1), |row| row.position + 1);
         let _ = self
             .unseen
@@ -227,12 +230,13 @@ impl Transfers {
         self.follow_histories().await
     }
 
-    /// Starts a transfer's work. A received one without any doesn't stay in memory, because a group
-    /// can have thousands.
+    /// Loads a transfer and starts its pending work. An idle incoming transfer is unloaded again,
+    /// because a group can have thousands.
     async fn start(&self, row: &OfferRow) -> Result<(), TransferError> {
         let is_new = !lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
-        // The files of a passed-on offer can be here before its author's own copy is.
+        // The files may have been fetched through a passed-on offer before the author's own message
+        // arrived. No job would then start the disappearing-message timer.
         let (plan, held) = transfer.plan();
         if row.has_timer && !held.is_own && plan.is_settled(held) {
             transfer.start_timer().await;
@@ -248,14 +252,14 @@ impl Transfers {
         let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
         let is_deleted = transfer.live().is_deleted;
         let mut loaded = lock(&self.loaded);
-        // Only the map and this call hold it.
+        // A count of 2 means that only the map and this function refer to the transfer.
         if is_idle && !is_deleted && Arc::strong_count(&transfer) == 2 {
             self.note_unloaded(&transfer);
             loaded.remove(&transfer.position);
         }
     }
 
-    /// Stops all work. What is unfinished continues after the next start.
+    /// Stops all work. Unfinished transfers resume when the group is next opened and refreshed.
     pub async fn close(&self) {
         let _ = timeout(CLEANUP_GRACE, self.clean_up()).await;
         let loaded: Vec<_> = lock(&self.loaded).values().cloned().collect();
@@ -276,11 +280,11 @@ impl Transfers {
         }
     }
 
-    /// How far the transfer at `position` is.
+    /// Returns the state and progress of the transfer at `position`.
     ///
     /// # Errors
     ///
-    /// That message is no offer, or the group is closed.
+    /// Fails if the message at `position` is not an offer, or the group is closed.
     pub async fn status(&self, position: u64) -> Result<Status, TransferError> {
         self.group.check_open()?;
         if let Some(transfer) = self.find_current(position).await? {
@@ -290,7 +294,7 @@ impl Transfers {
         if stored.needs_cleanup() {
             return Ok(self.keep(stored).status());
         }
-        // It isn't kept, because scrolling through a history asks for thousands.
+        // Don't cache the transfer: scrolling through a history queries thousands of them.
         self.note_unloaded(&stored);
         let loaded = self.find_loaded(position);
         Ok(loaded.as_deref().unwrap_or(&stored).status())
@@ -317,14 +321,15 @@ impl Transfers {
         }
     }
 
-    /// The position of the first offer with this id, among those that have been refreshed or
-    /// asked for since the start.
+    /// Returns the position of the first offer with this transfer id. Only offers that have been
+    /// refreshed or queried since [`Self::new`] are searched.
     #[must_use]
     pub fn position_of(&self, id: &TransferId) -> Option<u64> {
         self.positions_of(id).pop_first()
     }
 
-    /// Like [`Self::position_of`], for all such offers. A member can copy an id into its own offer.
+    /// Like [`Self::position_of`], but returns every match. There can be several, because a member
+    /// can copy another transfer's id into its own offer.
     #[must_use]
     pub fn positions_of(&self, id: &TransferId) -> BTreeSet<u64> {
         let (loaded, unloaded) = (lock(&self.loaded), lock(&self.unloaded));
@@ -341,13 +346,14 @@ impl Transfers {
         Ok(self.keep(self.read_stored(position).await?))
     }
 
-    /// Another call may have loaded and changed the transfer meanwhile; that one counts.
+    /// Caches a transfer that was read from disk. If a concurrent call has cached it first, that
+    /// instance is returned, because it may have changed since.
     fn keep(&self, stored: Transfer) -> Arc<Transfer> {
         let mut loaded = lock(&self.loaded);
         Arc::clone(loaded.entry(stored.position).or_insert(Arc::new(stored)))
     }
 
-    /// The loaded transfer, unless its offer has been deleted or replaced. It is then removed.
+    /// Returns the cached transfer. If its offer was deleted or replaced, removes the transfer.
     async fn find_current(&self, position: u64) -> Result<Option<Arc<Transfer>>, TransferError> {
         let Some(transfer) = self.find_loaded(position) else {
             return Ok(None);
@@ -404,13 +410,14 @@ impl Group {
     }
 }
 
-/// An offer that replaces another gets files of its own, and those of the other become orphans.
+/// Returns the stem of a transfer's file names. An offer that replaces a passed-on one gets a
+/// different stem, so that the old offer's files are removed as orphans.
 fn label_of(row: &OfferRow) -> String {
     let suffix = if row.replaces_offer { "-2" } else { "" };
     storage::label(&row.author, &row.app_id) + suffix
 }
 
-/// Succeeds also if another call has removed the transfer meanwhile.
+/// Treats [`TransferError::Unknown`] as success: a concurrent call has removed the transfer.
 fn unless_gone(result: Result<(), TransferError>) -> Result<(), TransferError> {
     match result {
         Err(TransferError::Unknown) => Ok(()),
@@ -418,12 +425,13 @@ fn unless_gone(result: Result<(), TransferError>) -> Result<(), TransferError> {
     }
 }
 
-/// Runs disk work off the runtime's threads.
+/// Runs disk I/O on the blocking thread pool.
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
     joined(tokio::task::spawn_blocking(work)).await
 }
 
-/// A task is only ever cancelled with its runtime, which then drops the caller too.
+/// Awaits a spawned task and propagates its panic. Never returns if the task was cancelled, which
+/// happens only when the runtime shuts down and drops the caller too.
 async fn joined<T>(task: impl Future<Output = Result<T, JoinError>>) -> T {
     match task.await.map_err(JoinError::try_into_panic) {
         Ok(value) => value,

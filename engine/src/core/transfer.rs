@@ -1,7 +1,7 @@
-//! The decisions of a file transfer.
+//! The state machines of a file transfer, without I/O.
 //!
-//! A [`Plan`] says which [`Task`] comes next, [`Upload`] and [`Download`] move the chunks of one
-//! attempt, and [`Retries`] decides what follows a [`Fault`].
+//! A [`Plan`] selects the next [`Task`], [`Upload`] and [`Download`] track the chunks in flight
+//! during one attempt, and [`Retries`] decides whether to retry after a [`Fault`].
 //!
 //! Chunks move in order, so the state of every copy is one number: how many leading chunks are
 //! durable. After a crash, a transfer continues from that number.
@@ -17,25 +17,25 @@ pub use retries::{Fault, Next, Retries};
 use serde::{Deserialize, Serialize};
 pub(crate) use speed::Speed;
 
-/// Where a transfer stands on this device.
+/// The state of a transfer on this device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum State {
-    /// It isn't here, and nobody has asked for it.
+    /// The files are on offer, and no download has been requested.
     Offered,
-    /// It is going to the relay.
+    /// Chunks are being uploaded to the relay.
     Uploading,
-    /// It is coming from the relay.
+    /// Chunks are being downloaded from the relay.
     Downloading,
-    /// It is being saved from what this device has.
+    /// The files are being saved from local data, without the relay.
     Saving,
-    /// It continues by itself when it can.
+    /// The transfer is blocked, and will resume automatically.
     Waiting(Wait),
-    /// The user has paused it.
+    /// The user has paused the transfer.
     Paused,
-    /// It is uploaded, kept or saved.
+    /// The files have been uploaded, downloaded into the profile, or saved.
     Done,
-    /// It has stopped.
+    /// The transfer has failed, and won't be retried automatically.
     Failed(Failure),
 }
 
@@ -47,7 +47,7 @@ pub enum Wait {
     Relay,
     /// The sender hasn't uploaded the next chunk.
     Sender,
-    /// This device's phone hasn't handed over all chunks.
+    /// This device's phone is the sender, and hasn't delivered all chunks yet.
     Phone,
     /// The relay's disk or quota is full.
     RelayFull,
@@ -59,7 +59,7 @@ pub enum Wait {
     RelayStorage,
 }
 
-/// Why a transfer has stopped. The names of the variants are stored.
+/// Why a transfer has failed. The variant names are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[non_exhaustive]
 pub enum Failure {
@@ -72,28 +72,28 @@ pub enum Failure {
     /// A file to be sent can't be read.
     #[error("a file can't be read")]
     SourceUnreadable,
-    /// A chunk isn't the sender's, or the contents aren't what was offered.
+    /// A chunk fails verification, or the contents don't match the offer.
     #[error("the transfer is damaged")]
     Damaged,
-    /// Its lifetime on the relay is over.
+    /// The transfer's lifetime on the relay is over.
     #[error("the transfer has expired")]
     Expired,
-    /// The sender has cancelled it.
+    /// The sender has cancelled the transfer.
     #[error("the transfer was cancelled")]
     Cancelled,
-    /// The relay deleted it after every recipient had fetched it.
+    /// The relay deleted the transfer after every recipient had fetched it.
     #[error("the transfer is no longer on the relay")]
     Released,
-    /// The relay is of a version without files.
+    /// The relay's version doesn't support file transfers.
     #[error("the relay doesn't support files")]
     RelayTooOld,
     /// The relay's operator hasn't allowed files.
     #[error("the relay stores no files")]
     FilesDisabled,
-    /// It is larger than the relay allows.
+    /// The transfer is larger than the relay allows.
     #[error("the transfer is too large for the relay")]
     TooLarge,
-    /// The folder to save it in can't be written.
+    /// The destination folder can't be written.
     #[error("the destination can't be written")]
     Destination,
     /// The profile's folder can't be read or written.

@@ -1,7 +1,7 @@
-//! Brings the transfers in line with the store after messages or members have gone.
+//! Cleans up transfers after messages are deleted or members are removed.
 //!
-//! The store counts those changes in the transaction that makes them. So no crash loses one, and
-//! finding that there is nothing to do is cheap enough for every command.
+//! The store increments a counter in the same transaction as each such change. A crash therefore
+//! never loses a cleanup, and checking the counter is cheap enough for every command.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +12,8 @@ use super::{
 use crate::os::mutex::lock;
 
 impl Transfers {
-    /// Removes what is left of deleted messages, ends the transfers from and to removed members,
-    /// and starts to tell the relay. It begins no upload or download.
+    /// Removes the files of deleted messages, ends transfers from and to removed members, and
+    /// notifies the relay in the background. Starts no upload or download.
     ///
     /// Call it after opening the group, and whenever a message is deleted or the members change.
     pub async fn clean_up(&self) {
@@ -30,7 +30,7 @@ impl Transfers {
         let due = actor.query(|store, _| store.cleanups_due()).await?;
         if due > 0 {
             let ended = self.end_removed().await;
-            // The relay needn't wait for the next step, which a running send holds up.
+            // Notify the relay now, because the next step waits for any send in progress.
             self.group.start_requests();
             self.try_delete_orphans().await.and(ended)?;
             actor
@@ -45,14 +45,14 @@ impl Transfers {
         Ok(())
     }
 
-    /// Does what [`Self::delete`] does for all transfers whose messages are gone. What can't be
-    /// removed now is removed by the next [`Self::clean_up`].
+    /// Applies [`Self::delete`] to every transfer whose message has been deleted. Anything that
+    /// can't be removed now is left for the next [`Self::clean_up`].
     pub async fn delete_orphans(&self) {
         drop(self.try_delete_orphans().await);
     }
 
     async fn try_delete_orphans(&self) -> Result<(), TransferError> {
-        // Neither a download nor a send begins meanwhile, whose files would look like orphans.
+        // Block new downloads and sends, because their files would be mistaken for orphans.
         let _refreshing = self.group.refreshing.lock().await;
         let _creating = self.group.creating.lock().await;
         let (loaded, actor) = (lock(&self.loaded).clone(), self.group.engine.actor());
@@ -88,7 +88,7 @@ impl Transfers {
             name: None,
             replace: false,
         };
-        // A folder that can't be written now is tried again after the next deletion.
+        // If the partial folder can't be removed, its row stays and the next cleanup tries again.
         if blocking(move || folder::discard(&destination, &partial_label))
             .await
             .is_ok()
@@ -103,8 +103,8 @@ impl Transfers {
 }
 
 impl Transfer {
-    /// Reads again who stands behind its offer. Fails with [`TransferError::Unknown`] if that has
-    /// been deleted or replaced.
+    /// Reloads whether the offer is passed on and whether its author is still a member. Fails with
+    /// [`TransferError::Unknown`] if the offer has been deleted or replaced.
     pub(super) async fn check_current(&self) -> Result<(), TransferError> {
         let (actor, position) = (self.group.engine.actor(), self.position);
         let row = actor
@@ -117,7 +117,8 @@ impl Transfer {
         Ok(())
     }
 
-    /// Records the partial folder in the store, since the record can't be read without the offer.
+    /// Stores the location of the partial folder in the database, so that it can be removed after
+    /// the message is deleted. The transfer's own record can't be decrypted without the offer.
     pub(super) async fn note_save(&self, destination: &Destination) -> Result<(), TransferError> {
         let (label, partial_label) = (self.storage.label().to_owned(), self.record().partial_label);
         let folder = destination.folder.to_string_lossy().into_owned();

@@ -1,5 +1,5 @@
-//! What a user does with a transfer. Each command is durable on return, and its work then
-//! continues in the background.
+//! The user's commands on a transfer, such as save, pause and cancel. A command is durable when it
+//! returns, and its work continues in the background.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -15,7 +15,7 @@ impl Transfers {
     ///
     /// # Errors
     ///
-    /// The message is no offer, or the profile can't be written.
+    /// Fails if the message is not an offer, or the profile can't be written.
     pub async fn fetch(&self, position: u64) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let (plan, held) = transfer.plan();
@@ -34,13 +34,13 @@ impl Transfers {
         .await
     }
 
-    /// Saves a transfer's files, from the profile or else straight from the relay. A save to
-    /// the same destination continues, and one to another destination is given up.
+    /// Saves a transfer's files, from the profile's copy or else directly from the relay. An
+    /// unfinished save is resumed if it has the same destination, and discarded otherwise.
     ///
     /// # Errors
     ///
-    /// As [`Self::fetch`], the destination can't be used, or it was saved before and is gone from
-    /// the relay.
+    /// As [`Self::fetch`]. Also fails if the destination is unusable, or if the transfer was saved
+    /// before and neither this device nor the relay still has it.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let record = transfer.record();
@@ -48,11 +48,11 @@ impl Transfers {
             transfer.ensure_running().await;
             return Ok(());
         }
-        // A transfer that is saved must not end as a failed one because it can't be saved again.
+        // Refuse an impossible second save now, or it would mark a saved transfer as failed.
         if record.plan.is_saved && !record.plan.is_readable(transfer.plan().1) {
             transfer.check_not_gone().await?;
         }
-        // Stopping a running download would waste the chunks that are on their way.
+        // Add the save to a running download without stopping it, to keep the chunks in flight.
         let (job, wanted) = (transfer.job.lock().await, destination.clone());
         let is_added = transfer.on_disk(move |transfer| {
             let _updating = lock(&transfer.updating);
@@ -69,7 +69,7 @@ impl Transfers {
                 .await;
         }
         if transfer.plan().1.is_kept() {
-            // The job may have ended without seeing the request.
+            // The download may have finished before it saw the save request, so restart the job.
             drop(transfer.stop().await?);
         }
         transfer.ensure_running().await;
@@ -89,7 +89,7 @@ impl Transfers {
         .await
     }
 
-    /// Continues after a pause, or tries again at once after a failure or during a wait.
+    /// Resumes a paused transfer, or immediately retries one that has failed or is waiting.
     ///
     /// # Errors
     ///
@@ -99,7 +99,8 @@ impl Transfers {
             .await
     }
 
-    /// Gives up a download or a save. Otherwise, an own transfer is deleted on the relay.
+    /// Cancels a download or a save. If there is neither and this device is the sender, deletes the
+    /// transfer on the relay.
     ///
     /// # Errors
     ///
@@ -112,7 +113,7 @@ impl Transfers {
         .await
     }
 
-    /// Gives up a download or a save, and never deletes the transfer on the relay.
+    /// Cancels a download or a save. Never deletes the transfer on the relay.
     ///
     /// # Errors
     ///
@@ -125,8 +126,8 @@ impl Transfers {
         .await
     }
 
-    /// Removes the copy in the profile, unless an upload or a save needs it. It isn't fetched
-    /// again by itself.
+    /// Removes the copy in the profile, unless an upload or a save needs it. The transfer is not
+    /// downloaded again automatically.
     ///
     /// # Errors
     ///
@@ -143,8 +144,10 @@ impl Transfers {
         .await
     }
 
-    /// Removes all that the profile has of a transfer, before its message is deleted. An
-    /// unfinished upload is withdrawn, and a recipient releases the transfer, once the relay answers.
+    /// Removes a transfer's data from the profile. Call it before deleting the message.
+    ///
+    /// In the background, a sender deletes its unfinished upload on the relay, and a recipient
+    /// notifies the relay that it no longer needs the chunks.
     ///
     /// # Errors
     ///
@@ -160,7 +163,7 @@ impl Transfers {
     ///
     /// As [`Self::fetch`].
     pub async fn withdraw(&self, position: u64) -> Result<(), TransferError> {
-        // The first gives up a download of the own transfer, if there is one.
+        // `cancel` withdraws the upload only if no download is running, so cancel that first.
         self.cancel_download(position).await?;
         self.cancel(position).await?;
         self.delete(position).await
@@ -169,7 +172,7 @@ impl Transfers {
     pub(super) async fn remove(&self, transfer: Arc<Transfer>) -> Result<(), TransferError> {
         let _stopped = transfer.stop().await?;
         let (plan, held) = transfer.plan();
-        // This comes first, because it makes room for the request on a full disk.
+        // Remove the chunks first, so that a full disk has room to store the relay request.
         transfer.on_disk(Transfer::remove_chunks).await?;
         if matches!(plan.upload, UploadState::Pending | UploadState::Withdrawing) {
             transfer.withdraw().await?;
@@ -192,7 +195,7 @@ impl Transfers {
         Ok(())
     }
 
-    /// The bytes that the group's copies take in the profile.
+    /// Returns the disk space, in bytes, that the group's copies use in the profile.
     pub async fn space_used(&self) -> u64 {
         self.copies().await.values().sum()
     }
@@ -264,7 +267,7 @@ impl Transfer {
         !plan.wants_save && plan.next_task(held) == Some(Task::Fetch(held.chunks))
     }
 
-    /// It blocks.
+    /// Creates the destination folder and records the save in the plan. Blocks on disk I/O.
     fn request_save(&self, destination: Destination) -> Result<(), TransferError> {
         let is_name_usable = destination.name.is_none() || self.offer.item_count == 1;
         if destination.folder.to_str().is_none() || !is_name_usable {

@@ -1,4 +1,4 @@
-//! One attempt to bring a transfer's chunks into the profile, or its files into a folder.
+//! One attempt to download a transfer into the profile, or to save its files in a folder.
 
 use std::io::ErrorKind;
 use std::ops::Range;
@@ -23,24 +23,23 @@ const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 
-/// Where chunks go, with the buffer that they pass through.
+/// The target that chunks are written to, with a reusable chunk buffer.
 struct Sink {
-    /// `None` for the copy in the profile.
+    /// `None` if the chunks are stored, still sealed, in the profile.
     folder: Option<FolderWriter>,
     chunk: Vec<u8>,
 }
 
-/// A session that fetches chunks.
 struct Fetcher<'a> {
     session: ExtensionSession,
     slot: Slot<'a>,
-    /// Whether the sender has kept it waiting. It then has another kind of slot, so that other
-    /// transfers can move.
+    /// Whether the download has had to wait for the sender's upload. It then holds one of the
+    /// `following_slots`, which frees its regular slot for another transfer.
     is_following: bool,
 }
 
 impl Transfer {
-    /// Fetches chunks into the profile until it has `end`.
+    /// Downloads chunks until the profile holds the first `end` of them.
     pub(super) async fn fetch(self: &Arc<Self>, end: u32) -> Result<(), Fault> {
         let room = self.on_disk(move |transfer| transfer.storage.check_room(end));
         room.await.map_err(TransferError::storage)?;
@@ -54,7 +53,8 @@ impl Transfer {
             .map(drop)
     }
 
-    /// Writes the files from what is here and then from the relay, and gives them their names.
+    /// Writes the files into the partial folder, from local chunks first and then from the relay,
+    /// and moves them to their final names.
     pub(super) async fn save(self: &Arc<Self>) -> Result<(), Fault> {
         let record = self.record();
         let destination = record.destination.ok_or(Failure::Destination)?;
@@ -97,8 +97,8 @@ impl Transfer {
         Ok(())
     }
 
-    /// Gives up the sender's own files or a damaged copy after a save couldn't read them, since
-    /// the relay may still have the chunks. Returns whether the save is worth another attempt.
+    /// Stops using the source files or a damaged local copy after a save failed to read them, so
+    /// that the next attempt uses the relay. Returns whether the save should be retried.
     fn forget_unreadable(&self, failure: Failure) -> Result<bool, TransferError> {
         let mut chunk = Vec::new();
         let is_unreadable = match failure {
@@ -130,7 +130,7 @@ impl Transfer {
         })
     }
 
-    /// Moves `chunks` into `sink`: from the relay, or without one from what this device has.
+    /// Copies `chunks` into `sink`, from the relay or, if `relay` is `None`, from local data.
     async fn transfer<'a>(
         self: &'a Arc<Self>,
         chunks: Range<u32>,
@@ -185,7 +185,7 @@ impl Transfer {
         Ok(sink)
     }
 
-    /// The key and size of the next chunk. Loses nothing when it is cancelled.
+    /// Waits for the next chunk's header, and returns its key and size. This is cancel safe.
     async fn chunk_header<'a>(
         &'a self,
         relay: &mut Fetcher<'a>,
@@ -196,13 +196,13 @@ impl Transfer {
                 Response::Pending if self.is_expired() => return Err(Failure::Expired.into()),
                 Response::Pending => {
                     if !std::mem::replace(&mut relay.is_following, true) {
-                        // Without a slot, it asks again later, as if the upload hadn't begun.
+                        // If no slot is free, disconnect and retry as if the upload hadn't begun.
                         let slot = self.group.following_slots.try_acquire(self.origin());
                         relay.slot = slot.ok_or(Fault::Rejected(Rejection::TransferUnknown))?;
                     }
                     self.set_wait(Some(Wait::Sender));
                 }
-                // Nobody else is going to upload an own transfer.
+                // This device is the sender, so there is no upload to wait for.
                 Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
                     return Err(Failure::Released.into());
                 }
@@ -216,7 +216,8 @@ impl Transfer {
         }
     }
 
-    /// Writes the payload in the sink's buffer or, without a key, the chunk that this device has.
+    /// Verifies chunk `index` and writes it to the sink. With a `key`, the sink's buffer holds the
+    /// payload from the relay; without one, the chunk is read locally.
     fn write(&self, index: u32, key: Option<PayloadKey>, mut sink: Sink) -> Result<Sink, Fault> {
         let (access, chunk) = (&self.offer.access, &mut sink.chunk);
         match key {
@@ -238,7 +239,8 @@ impl Transfer {
         Ok(sink)
     }
 
-    /// Keeps syncing while a payload is read, which a slow connection may take long for.
+    /// Awaits `reading` while earlier chunks are synced to disk, so that a slow connection doesn't
+    /// delay their checkpoint.
     async fn sync_during<T>(
         self: &Arc<Self>,
         reading: impl Future<Output = T>,
@@ -261,7 +263,7 @@ impl Transfer {
         }
     }
 
-    /// Starts to make what was written durable and to record its count, if that is due.
+    /// If a sync is due, spawns a task that syncs the written chunks and records their count.
     fn start_sync(
         self: &Arc<Self>,
         download: &mut Download,
@@ -289,10 +291,11 @@ impl Transfer {
         Ok(Some(joined(task).boxed()))
     }
 
-    /// Continues the partial folder, or starts it again if what it held is gone.
+    /// Reopens the partial folder at its last checkpoint, or starts over if files are missing.
     fn open_folder(&self, destination: &Destination) -> Result<FolderWriter, TransferError> {
         let (access, label) = (&self.offer.access, &self.record().partial_label);
-        // Resuming removes the empty files and folders at the end, and the last chunk adds them.
+        // Always redo the last chunk: resuming removes trailing empty files and folders, and only
+        // writing the last chunk creates them again.
         let saved = self.live().saved.min(access.layout().chunks() - 1);
         self.live().saved = saved;
         let offset = access.parts(saved).content.start;
@@ -313,7 +316,7 @@ impl Transfer {
                 (writer.map_err(TransferError::destination)?, 0)
             }
         };
-        // What follows the last checkpoint may be on the disk already.
+        // Chunks written after the last checkpoint may already occupy disk space.
         let missing = (access.content_bytes() - offset).saturating_sub(if offset > 0 {
             IN_FLIGHT_BYTES
         } else {
@@ -323,7 +326,8 @@ impl Transfer {
         Ok(writer)
     }
 
-    /// The names are recorded first, so that a crash between two renames is continued.
+    /// Moves the saved items to their final names. The names are recorded first, so that the move
+    /// can be completed after a crash between two renames.
     fn publish(&self, destination: &Destination) -> Result<(), Fault> {
         let Record {
             mut names,
@@ -336,7 +340,7 @@ impl Transfer {
             self.update(|record| record.names.clone_from(&names))?;
         }
         match folder::publish(destination, &partial_label, &mut names) {
-            // What was written is gone, so the next attempt writes it again.
+            // The written files have been deleted, so make the next attempt write them again.
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 self.update(|record| record.names.clear())?;
                 return Err(Fault::Connection);

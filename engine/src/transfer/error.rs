@@ -1,4 +1,4 @@
-//! The errors of calls, and how those of disks and connections become a job's [`Fault`].
+//! [`TransferError`], and the conversion of disk and connection errors into a job's [`Fault`].
 
 use std::io;
 
@@ -10,20 +10,20 @@ use crate::core::status::ConnectFailure;
 use crate::core::transfer::{Failure, Fault};
 use crate::net::session::SessionFault;
 
-/// Why a call about a transfer failed. The text is safe to log.
+/// The error of a transfer operation. Its text is safe to log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum TransferError {
     /// The message is gone, or offers no files.
     #[error("no such transfer")]
     Unknown,
-    /// The transfer can't be made.
+    /// The transfer has failed or can't be started.
     #[error(transparent)]
     Failed(#[from] Failure),
     /// A file to be sent can't be read.
     #[error(transparent)]
     Source(#[from] SourceError),
-    /// The folder to save in can't be written, or the name doesn't suit the transfer.
+    /// The destination folder can't be written, or the chosen name is invalid for this transfer.
     #[error("the destination can't be written: {0}")]
     Destination(io::ErrorKind),
     /// A disk of this device is full.
@@ -38,13 +38,13 @@ pub enum TransferError {
     /// The group refuses the offer, or is closed.
     #[error(transparent)]
     Engine(#[from] EngineError),
-    /// The message that the files answer is gone.
+    /// The message that is being replied to no longer exists.
     #[error("no such message")]
     RepliedMessageUnknown,
 }
 
 impl TransferError {
-    /// An error in the profile's folder.
+    /// Converts an I/O error that occurred in the profile's folder.
     pub(super) fn storage(error: io::Error) -> Self {
         if is_full(&error) {
             Self::DiskFull
@@ -53,7 +53,7 @@ impl TransferError {
         }
     }
 
-    /// An error in the folder to save in.
+    /// Converts an I/O error that occurred in a save's destination folder.
     pub(super) fn destination(error: io::Error) -> Self {
         if is_full(&error) {
             Self::DiskFull
@@ -85,7 +85,7 @@ impl From<TransferError> for Fault {
             TransferError::Source(_) => Failure::SourceUnreadable.into(),
             TransferError::Destination(_) => Failure::Destination.into(),
             TransferError::DiskFull => Self::DiskFull,
-            // The group closes, or its store is briefly unavailable.
+            // The group is closing or its store is briefly unavailable, so retry later.
             TransferError::Engine(_) => Self::Connection,
             TransferError::Unknown
             | TransferError::CaptionTooLong

@@ -1,7 +1,7 @@
 //! Unique names on disk for the entries of a listing.
 //!
-//! [`safe_name`] makes one name harmless. This module keeps two names from meaning the same
-//! file, on any file system, by numbering the later one: `a.txt`, `A (2).txt`.
+//! [`safe_name`] sanitises a single name. This module prevents two names from colliding on any file
+//! system, by numbering the later one: `a.txt`, `A (2).txt`.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,14 +10,14 @@ use sealpost_protocol::transfer::{Entry, Listing, safe_item_name, safe_name};
 use sha2::{Digest, Sha256};
 use unicode_normalization::UnicodeNormalization;
 
-/// The room that a numbered name keeps for ` (4294967295)`.
+/// The bytes reserved in a name for the longest number suffix, ` (4294967295)`.
 const NUMBER_BYTES_MAX: usize = 13;
-/// What follows the last dot is not an extension if it is longer.
+/// The longest suffix, from the last dot on, that is treated as a file extension.
 const EXTENSION_BYTES_MAX: usize = 64;
-/// The number of a name that is used as it is.
+/// The number that stands for a name without a suffix. The first duplicate gets ` (2)`.
 pub(super) const UNNUMBERED: u32 = 1;
 
-/// A hash of a folder and a folded name. Hashing bounds the memory for long names.
+/// A hash of the parent's index and the case-folded name. Hashing bounds memory for long names.
 type Key = [u8; 16];
 
 /// A safe name, before numbering.
@@ -28,9 +28,9 @@ pub(super) struct Name {
 }
 
 impl Name {
-    /// The name of an entry.
+    /// Returns the sanitised name of an entry.
     ///
-    /// A top-level item is never hidden, so it can't take the name of a partial folder either.
+    /// A top-level name never starts with a dot, so it can't collide with a partial folder.
     pub(super) fn of(entry: &Entry) -> Self {
         let text = match entry.parent {
             Some(_) => safe_name(&entry.name),
@@ -86,7 +86,7 @@ impl Name {
     }
 }
 
-/// One spelling for names that some file system treats as equal.
+/// Folds case and Unicode form, so that names which a file system may treat as equal are equal.
 fn fold(name: &str) -> String {
     if name.is_ascii() {
         return name.to_ascii_uppercase();
@@ -96,7 +96,7 @@ fn fold(name: &str) -> String {
     visible.to_lowercase().to_uppercase().nfd().collect()
 }
 
-/// HFS+, or ext4 with case folding, skips these when it compares names.
+/// Whether HFS+, or ext4 with case folding, ignores this character when it compares names.
 const fn is_ignorable(letter: char) -> bool {
     matches!(
         letter,
@@ -115,7 +115,7 @@ const fn is_ignorable(letter: char) -> bool {
     )
 }
 
-/// The names that have been given out.
+/// The names that are already assigned.
 #[derive(Default)]
 pub(super) struct Taken {
     names: HashSet<Key>,
@@ -125,12 +125,12 @@ pub(super) struct Taken {
 }
 
 impl Taken {
-    /// Takes the name as it is. Returns whether it was free.
+    /// Reserves the name without a number. Returns whether it was free.
     pub(super) fn claim(&mut self, name: &Name) -> bool {
         self.names.insert(name.key(UNNUMBERED))
     }
 
-    /// Takes the next free number for the name.
+    /// Reserves and returns the next free number for the name.
     pub(super) fn claim_number(&mut self, name: &Name) -> u32 {
         let family = name.key(UNNUMBERED + 1);
         let number = self.last_numbers.entry(family).or_insert(UNNUMBERED);
@@ -151,14 +151,14 @@ pub(super) struct UniqueNames {
 }
 
 impl UniqueNames {
-    /// Top-level items are named 0, 1, 2 and so on, until they are published.
+    /// Assigns the names. Top-level items are called 0, 1, 2 and so on in the partial folder.
     pub(super) fn new(listing: Listing) -> Self {
         let entries = listing.entries();
         let mut taken = Taken::default();
         let mut numbers = vec![UNNUMBERED; entries.len()];
         let mut duplicates = Vec::new();
         let mut items = 0;
-        // Numbers are given out last, so that they never displace a name that is unique.
+        // Number the duplicates last, so that `a (2)` never displaces a file of that name.
         for (index, entry) in entries.iter().enumerate() {
             if entry.parent.is_none() {
                 numbers[index] = items;
@@ -177,7 +177,6 @@ impl UniqueNames {
         self.listing.entries()
     }
 
-    /// The name of the entry at `index`.
     pub(super) fn get(&self, index: usize) -> String {
         let (entry, number) = (&self.entries()[index], self.numbers[index]);
         match entry.parent {
@@ -204,7 +203,7 @@ mod tests {
         }
     }
 
-    /// The names that files get inside one folder.
+    /// Returns the names assigned to files called `names` that share one folder.
     fn unique(names: &[impl AsRef<str>]) -> Vec<String> {
         let files = names.iter().map(|n| entry(Some(0), n.as_ref(), Some(0)));
         let entries = std::iter::once(entry(None, "folder", None)).chain(files);

@@ -1,4 +1,4 @@
-//! Saves a transfer's contents into a folder. All of it blocks.
+//! Saves a transfer's contents into a folder. All I/O in this module is blocking.
 //!
 //! Everything is first written into a hidden partial folder inside the destination, through
 //! `cap-std`, which confines each path to it. [`publish`] then renames the top-level items, so a
@@ -65,7 +65,7 @@ impl Destination {
     }
 }
 
-/// Makes everything durable that was written before it was created.
+/// A closure that syncs to disk everything written before the checkpoint was taken.
 pub(crate) type Checkpoint = Box<dyn FnOnce() -> io::Result<()> + Send>;
 
 /// Writes a transfer's content stream into its partial folder.
@@ -76,9 +76,9 @@ pub(crate) struct FolderWriter {
     tree: Arc<Tree>,
     cursor: Cursor,
     syncer: Arc<Syncer>,
-    /// The first entry that doesn't exist yet.
+    /// The index of the first listing entry that hasn't been created yet.
     next: usize,
-    /// The entry before `next`, while it lacks bytes.
+    /// The partly written file, if any. It is the entry before `next`.
     current: Option<OpenFile>,
 }
 
@@ -92,8 +92,8 @@ impl FolderWriter {
     ///
     /// # Errors
     ///
-    /// `NotFound` if what was written before is missing or short; start again at 0 then.
-    /// `InvalidInput` if the destination's name doesn't suit the listing. Any I/O error.
+    /// `NotFound` if earlier output is missing or truncated; the caller must then restart at 0.
+    /// `InvalidInput` if the destination's name is invalid for the listing. Any I/O error.
     pub(crate) fn open(
         destination: &Destination,
         label: &str,
@@ -147,15 +147,15 @@ impl FolderWriter {
         Ok(())
     }
 
-    /// Returns the work that makes everything written so far durable. It may run on another
-    /// thread while writing goes on.
+    /// Returns a closure that makes everything written so far durable. It may run on another thread
+    /// while writing continues.
     pub(crate) fn checkpoint(&mut self) -> io::Result<Checkpoint> {
         let (syncer, whole, end) = (Arc::clone(&self.syncer), self.whole_entries(), self.next);
         Ok(Box::new(move || syncer.sync(whole, end)))
     }
 
-    /// Creates the empty files and folders that follow the last byte, and dates the folders.
-    /// Call it before the last checkpoint.
+    /// Creates the empty files and folders that follow the last content byte, and sets the folders'
+    /// modification times. Call it before the last checkpoint.
     ///
     /// # Errors
     ///
@@ -182,7 +182,7 @@ impl FolderWriter {
         Ok(())
     }
 
-    /// How many leading entries won't be written to again.
+    /// Returns how many entries at the start of the listing are completely written.
     fn whole_entries(&self) -> usize {
         self.next - usize::from(self.current.is_some())
     }
@@ -193,7 +193,7 @@ impl FolderWriter {
         let size = entry.ok_or(io::ErrorKind::InvalidInput)?.size;
         let (parent, name) = self.cursor.locate(index)?;
         if let Some(missing_bytes) = size {
-            // The default mode has no execute bits, and `create_new` follows no link.
+            // The default mode has no execute bits, and `create_new` doesn't follow symlinks.
             let file = parent.open_with(name, OpenOptions::new().write(true).create_new(true))?;
             let file = file.into_std();
             mark::as_downloaded(&file, || self.tree.path_of(index));
@@ -225,8 +225,8 @@ impl FolderWriter {
             end += entries[self.next].size.unwrap_or(0);
             self.next += 1;
         }
-        // What followed the checkpoint may have survived in part. It goes before the rest is
-        // checked, in case the file system takes one of its names for an earlier one.
+        // Remove the entries created after the checkpoint. Do so before checking the earlier ones,
+        // in case the file system treats a removed name as equal to an earlier name.
         for (index, entry) in entries.iter().enumerate().skip(self.next) {
             if entry.parent.is_none_or(|at| (at as usize) < self.next) {
                 let (parent, name) = self.cursor.locate(index)?;
@@ -294,7 +294,7 @@ fn create_partial(folder: &Dir, name: &str) -> io::Result<()> {
     sync::folder(folder)
 }
 
-/// Fails with `NotFound` if a link or a file is in the partial folder's place.
+/// Opens the partial folder. Fails with `NotFound` if a symlink or a file has replaced it.
 fn open_partial(folder: &Dir, name: &str) -> io::Result<Dir> {
     if !folder.symlink_metadata(name)?.is_dir() {
         return Err(io::ErrorKind::NotFound.into());
@@ -302,7 +302,7 @@ fn open_partial(folder: &Dir, name: &str) -> io::Result<Dir> {
     folder.open_dir(name)
 }
 
-/// Removes whatever has this name, without following links.
+/// Removes the file or folder `name` if it exists, without following symlinks.
 fn remove(folder: &Dir, name: &str) -> io::Result<()> {
     match if_found(folder.symlink_metadata(name))? {
         Some(found) if found.is_dir() => folder.remove_dir_all(name),
@@ -318,7 +318,7 @@ fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// Best effort. An unknown time (0) or one in the future leaves the time of writing.
+/// Sets the modification time, unless it is unknown (0) or in the future. Errors are ignored.
 fn set_modified(file: &File, modified_s: u64) {
     let time = SystemTime::UNIX_EPOCH.checked_add(Duration::from_secs(modified_s));
     if let Some(time) = time.filter(|time| modified_s > 0 && *time <= SystemTime::now()) {

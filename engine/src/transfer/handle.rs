@@ -23,24 +23,24 @@ pub(super) struct Transfer {
     pub(super) position: u64,
     pub(super) author: MemberId,
     pub(super) is_history: bool,
-    /// For an own history, how many of the store's deletions its file reflects.
+    /// For an outgoing history, the store's deletion count when its file was last updated.
     pub(super) erased_deletions: Arc<tokio::sync::Mutex<u64>>,
-    /// Without its caption and thumbnail.
+    /// The offer, with its caption and thumbnail dropped to save memory.
     pub(super) offer: FileOffer,
     pub(super) storage: Storage,
-    /// Whoever holds it may change the transfer, once the job is stopped.
+    /// The background job. To change the transfer, hold this lock and stop the job.
     pub(super) job: tokio::sync::Mutex<Option<Job>>,
-    /// Disk work goes on when its job is stopped, so stopping waits for it.
+    /// Tracks blocking disk tasks. They outlive a cancelled job, so `stop` waits for them.
     pub(super) disk_work: TaskTracker,
     pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
-    /// Held while the record is changed beside a running job.
+    /// Serialises record updates between the running job and a command that doesn't stop it.
     pub(super) updating: Mutex<()>,
     live: Mutex<Live>,
 }
 
-/// Never locked across disk work.
+/// A transfer's mutable state. Its lock is never held during disk I/O.
 pub(super) struct Live {
-    /// As it is on disk; `None` until the first decision.
+    /// The cached record; `None` for an offer that nothing has been done with yet.
     pub(super) record: Option<Record>,
     pub(super) held: Holdings,
     /// How many chunks the running save has made durable.
@@ -48,9 +48,9 @@ pub(super) struct Live {
     /// How many chunks the relay is known to have.
     pub(super) uploaded: u32,
     pub(super) is_deleted: bool,
-    /// Whether the offer came from this device's admitter, which can have forged it.
+    /// Whether the offer came from the member that admitted this device, which could forge it.
     pub(super) is_passed_on: bool,
-    /// Set if its author is no longer a member.
+    /// Set if the offer's author is no longer a member.
     pub(super) departure: Option<Departure>,
     wait: Option<Wait>,
     speed: Speed,
@@ -64,7 +64,7 @@ impl Live {
             .unwrap_or_default()
     }
 
-    /// The chunks that the current task has finished.
+    /// Returns how many chunks the current upload, download or save has completed.
     fn done_chunks(&self) -> u32 {
         match self.plan() {
             plan if plan.awaits_phone(self.held) => self.held.kept,
@@ -77,14 +77,15 @@ impl Live {
 }
 
 impl Transfer {
-    /// Reads what the profile has of an offer. It blocks.
+    /// Loads a transfer's record and chunk counts from the profile. Blocks on disk I/O.
     pub(super) fn load(
         group: Arc<Group>,
         row: OfferRow,
         mut offer: FileOffer,
     ) -> Result<Self, TransferError> {
         (offer.caption, offer.thumbnail) = (String::new(), None);
-        // The admitter chose the time of a passed-on offer, and the author's own copy may follow.
+        // Cap the expiry that the sender claims. For a passed-on offer, count from now: the
+        // admitter chose its timestamp, and the author's own message may still arrive.
         let since_ms = if row.is_passed_on {
             group.engine.now_ms()
         } else {
@@ -152,23 +153,22 @@ impl Transfer {
         self.group.engine.now_ms() >= self.offer.expires_at_ms
     }
 
-    /// Whether deleting its message takes more than removing its files from the profile: an upload
-    /// to withdraw, or a partly saved folder. Such a transfer stays loaded, because it can't be
-    /// loaded once its message is gone.
+    /// Whether deleting the message may also require withdrawing an upload or removing a partial
+    /// folder. Such a transfer stays in memory, because it can't be loaded without its message.
     pub(super) fn needs_cleanup(&self) -> bool {
         let live = self.live();
         let record = live.record.as_ref();
         live.held.is_own || record.is_some_and(|record| record.destination.is_some())
     }
 
-    /// Whether it is new, and to be fetched without asking.
+    /// Whether this is a new incoming offer that qualifies for automatic download.
     pub(super) fn is_fetched_by_itself(&self) -> bool {
         let (live, bytes_max) = (
             self.live(),
             self.group.auto_fetch_bytes.load(Ordering::Relaxed),
         );
         let is_new = live.record.is_none() && !live.held.is_own && !self.is_expired();
-        // A listing alone can be large, and the sender chooses it.
+        // Limit the listing too: a sender can attach a huge one to tiny contents.
         let access = &self.offer.access;
         is_new
             && !self.is_cut_off(&live)
@@ -214,7 +214,7 @@ impl Transfer {
         (self.group.on_change)(self.position);
     }
 
-    /// Applies progress, and reports it unless that was done a moment ago.
+    /// Applies a progress update and notifies the listeners, at a limited rate.
     pub(super) fn advance(&self, change: impl FnOnce(&mut Live)) {
         let mut live = self.live();
         change(&mut live);
@@ -237,7 +237,7 @@ impl Transfer {
         }
     }
 
-    /// Starts disk work that stopping the job waits for.
+    /// Spawns blocking disk I/O, and tracks it so that [`Self::stop`] waits for it.
     pub(super) fn spawn<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> T + Send + 'static,
@@ -253,7 +253,7 @@ impl Transfer {
         joined(self.spawn(work)).await
     }
 
-    /// Changes the record durably, and removes what it no longer needs. It blocks.
+    /// Changes the record durably, and deletes data that is no longer needed. Blocks on disk I/O.
     pub(super) fn update(&self, change: impl FnOnce(&mut Record)) -> Result<(), TransferError> {
         let (before, held) = (self.record(), self.live().held);
         let mut record = before.clone();
@@ -262,7 +262,7 @@ impl Transfer {
         if !record.plan.wants_save {
             record.destination = None;
         }
-        // Removing comes first, because it makes room for the record on a full disk.
+        // Delete obsolete data first, so that a full disk has room for the new record.
         if record.destination != before.destination {
             record.names.clear();
             record.partial_label = format!("{:016x}", OsRng.next_u64());
@@ -285,7 +285,7 @@ impl Transfer {
         Ok(())
     }
 
-    /// Takes `record` as the current one.
+    /// Replaces the record in memory, without writing it to disk, and notifies the listeners.
     pub(super) fn show(&self, record: Record) {
         let mut live = self.live();
         (live.record, live.wait, live.speed) = (Some(record), None, Speed::default());
@@ -293,7 +293,7 @@ impl Transfer {
         self.report();
     }
 
-    /// It blocks.
+    /// Deletes the profile's copy of the chunks. Blocks on disk I/O.
     pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
         self.live().held.kept = 0;
         self.storage.remove_chunks().map_err(TransferError::storage)

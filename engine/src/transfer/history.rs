@@ -1,7 +1,7 @@
 //! Passes a group's history on to a new device, as a transfer that only that device can open.
 //!
-//! Its one file holds length-delimited [`MessagePart`]s, oldest first. Both sides delete their copy
-//! when they are done with it, so that it keeps no message that is deleted later.
+//! The transfer is one file of length-delimited [`MessagePart`]s, oldest first. Both devices delete
+//! that file when they are done, so that it can't preserve a message that is deleted later.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,39 +22,39 @@ use crate::core::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::group::store::HistoryOffer;
 
-/// How much of the file is read at once, and so the longest record.
+/// The size of each read from the history file, which also limits the size of a record.
 pub(super) const READ_BYTES: u64 = 1 << 20;
 
-/// How many messages share a commit. A query of the window may have to wait for one.
+/// The most messages imported per transaction. UI queries wait while a transaction runs.
 const MESSAGES_AT_ONCE: usize = 500;
 
-/// The most that an admitter can make this device download unasked.
+/// The largest history that is accepted. It is downloaded without asking the user.
 const HISTORY_BYTES_MAX: u64 = 2 << 30;
 
-/// How long a history waits after the disk has failed or filled up.
+/// The delay before a history transfer is retried after a storage error or a full disk.
 const STORAGE_RETRY: Duration = Duration::from_secs(10);
 
 const _: () = assert!(READ_BYTES > 2 * BODY_BYTES_MAX as u64);
 
-/// A history on its way from or to this device.
+/// The status of a message history that this device is sending or receiving.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct HistoryStatus {
-    /// The position of its transfer, which no message has.
+    /// The position that identifies the transfer. No visible message has this position.
     pub position: u64,
     /// The other device's name.
     pub name: DeviceName,
-    /// How many messages it has.
+    /// The number of messages in the history.
     pub messages: u32,
-    /// Its transfer.
+    /// The progress of the underlying file transfer.
     pub transfer: Status,
 }
 
 redacted_debug!(HistoryStatus { transfer });
 
 impl Transfers {
-    /// Offers the messages that were stored since `since_ms` to a device that this one has
-    /// admitted. Durable on return; [`Self::refresh`] finishes it. Returns how many there are.
+    /// Offers the messages stored since `since_ms` to a device that this one has admitted, and
+    /// returns their number. The offer is durable on return, and uploads in the background.
     ///
     /// The member accepts one history, and only from its admitter. Release 0.1 ignores it.
     ///
@@ -100,7 +100,7 @@ impl Transfers {
         joined(send).await
     }
 
-    /// The histories that are on their way.
+    /// Returns the histories that are being sent or received.
     ///
     /// # Errors
     ///
@@ -135,7 +135,7 @@ impl Transfers {
             .await?)
     }
 
-    /// Starts to see each history through that nobody follows yet.
+    /// Spawns a task for each pending history that has none, to drive it to completion.
     pub(super) async fn follow_histories(&self) -> Result<(), TransferError> {
         for offer in self.history_offers().await? {
             if crate::os::mutex::lock(&self.group.followed).insert(offer.position) {
@@ -169,7 +169,7 @@ impl Transfers {
         self.finish_history(offer, kind).await
     }
 
-    /// Replaces a history's offer by a line of the member history, and removes its file.
+    /// Replaces a history's offer with a membership change of `kind`, and deletes its file.
     pub(super) async fn finish_history(
         &self,
         offer: &HistoryOffer,
@@ -205,7 +205,7 @@ impl Transfers {
                         .await
                         .map(MemberChangeKind::HistoryReceived);
                 }
-                // The group holds the sender.
+                // `changed` can't fail, because `self.group` owns the channel's sender.
                 _ => drop(changes.changed().await),
             }
         }
@@ -230,7 +230,7 @@ impl Transfers {
             };
             after = newest.position;
             let mut bytes = Vec::new();
-            // Passed-on messages can be older than those before them.
+            // Check each timestamp, because imported messages can be out of time order.
             let is_chosen =
                 |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
             for part in page.into_iter().filter(is_chosen) {
@@ -243,10 +243,10 @@ impl Transfers {
         }
     }
 
-    /// Returns how many messages the file holds, up to the number in its offer.
+    /// Imports a downloaded history in batches. Returns the message count that its offer states.
     async fn import(&self, offer: &HistoryOffer) -> Result<u32, TransferError> {
         let engine = &self.group.engine;
-        // The removal of either device may be waiting behind the offer.
+        // Read the inbox first, because it may hold the removal of this device or of the sender.
         engine.catch_up().await;
         if self.group.has_ended() {
             return Err(Failure::Removed.into());
@@ -274,7 +274,7 @@ impl Transfers {
     }
 }
 
-/// The first whole records of `bytes`, and their length.
+/// Decodes one batch of complete records from `bytes`. Also returns the number of bytes consumed.
 pub(crate) fn records(bytes: &[u8]) -> (Vec<MessagePart>, usize) {
     let (mut found, mut rest) = (Vec::new(), bytes);
     while found.len() < MESSAGES_AT_ONCE {

@@ -1,8 +1,8 @@
 //! Erases deleted messages from a history that is prepared but not yet uploaded.
 //!
-//! The joiner takes one offer, which fixes the file's keys and size. So a message's body is
-//! overwritten in place, and the joiner skips it as malformed. Every sealing has its own salt, and
-//! the records keep their lengths, so the new chunks fit those that the relay already has.
+//! The new device accepts only one offer, which fixes the file's keys and size. A deleted message's
+//! body is therefore overwritten in place, and the new device skips it as malformed. Resealing uses
+//! fresh salts and keeps every offset, so the new chunks fit those already on the relay.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -18,10 +18,11 @@ use super::history::READ_BYTES;
 use crate::core::backup_record::MessagePart;
 use crate::core::transfer::Failure;
 
-/// Neither UTF-8 nor the end of a varint, so a body is malformed even if only its end is erased.
+/// The byte that overwrites a deleted body. It is invalid in UTF-8 and can't end a varint, so the
+/// body is malformed even if its beginning has already been uploaded.
 const FILLER: u8 = 0xff;
 
-/// A message in the file that hasn't been erased.
+/// A message in the history file that hasn't been erased, with the byte range of its body.
 struct Located {
     author: String,
     id: [u8; 16],
@@ -29,7 +30,7 @@ struct Located {
 }
 
 impl Transfer {
-    /// Does nothing unless this is an own history and a message was deleted since the last call.
+    /// If this is an outgoing history, erases the messages deleted since the last call from it.
     pub(super) async fn erase_deleted(self: &Arc<Self>) -> Result<(), TransferError> {
         if !self.is_history || !self.plan().1.is_own {
             return Ok(());
@@ -41,7 +42,7 @@ impl Transfer {
             return Ok(());
         }
         let bodies = self.deleted_bodies().await?;
-        // The lock goes with the disk work, which continues if this call is dropped.
+        // The guard moves into the blocking task, which keeps running if this future is dropped.
         self.on_disk(move |transfer| {
             if !bodies.is_empty() {
                 transfer.overwrite(&bodies)?;
@@ -76,7 +77,7 @@ impl Transfer {
         Ok(bodies)
     }
 
-    /// Seals the file again without `bodies`, which are in order. It blocks.
+    /// Reseals the file with the sorted byte ranges `bodies` overwritten. Blocks on disk I/O.
     fn overwrite(&self, bodies: &[Range<u64>]) -> Result<(), TransferError> {
         let (listing, bytes) = (self.listing()?.encode(), self.offer.access.content_bytes());
         let sealer = ChunkSealer::new(&self.seed()?, listing, bytes).ok_or(Failure::Damaged)?;
@@ -97,7 +98,8 @@ impl Transfer {
     }
 }
 
-/// The messages in the whole records of `bytes`, which begin at `offset`, and where those end.
+/// Finds the messages in `bytes`, which were read from the file at `offset`. Also returns the file
+/// offset after the last complete record.
 fn locate(bytes: &[u8], offset: u64) -> (Vec<Located>, u64) {
     let (mut found, mut rest, mut end) = (Vec::new(), bytes, offset);
     while let Ok(part) = MessagePart::decode_length_delimited(&mut rest) {
@@ -106,7 +108,7 @@ fn locate(bytes: &[u8], offset: u64) -> (Vec<Located>, u64) {
             continue;
         };
         let start = end - part.encoded_len() as u64;
-        // Fields are encoded in the order of their numbers, so these three begin the record.
+        // Protobuf fields are encoded in tag order, so the record starts with these three.
         let head = MessagePart {
             author: part.author,
             author_name: part.author_name,

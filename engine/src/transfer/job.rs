@@ -1,4 +1,4 @@
-//! Works through a transfer's tasks, and waits between failed attempts.
+//! The background job that runs a transfer's tasks and backs off between failed attempts.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,14 +16,13 @@ use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
 use crate::os::mutex::lock;
 
-/// The running job of a transfer.
 pub(super) struct Job {
     task: JoinHandle<()>,
     /// Cancelled to stop the job, and by the job when it ends.
     end: CancellationToken,
 }
 
-/// The right to change a transfer. Its job starts again when this is dropped.
+/// A guard that keeps a transfer's job stopped. Dropping it restarts the job if work remains.
 pub(super) struct Stopped<'a> {
     transfer: &'a Arc<Transfer>,
     job: MutexGuard<'a, Option<Job>>,
@@ -38,7 +37,7 @@ impl Drop for Stopped<'_> {
 impl Transfer {
     /// Stops the job and waits for its disk work.
     pub(super) async fn stop(self: &Arc<Self>) -> Result<Stopped<'_>, TransferError> {
-        // Made first, so that the job also starts again if this call is dropped.
+        // Create the guard first, so that the job restarts even if this future is dropped.
         let mut stopped = Stopped {
             transfer: self,
             job: self.job.lock().await,
@@ -56,7 +55,7 @@ impl Transfer {
         Ok(stopped)
     }
 
-    /// Starts the job if there is work, unless it runs.
+    /// Starts the job if the transfer has pending work and no job is running.
     pub(super) async fn ensure_running(self: &Arc<Self>) {
         self.start(&mut *self.job.lock().await);
     }
@@ -66,7 +65,7 @@ impl Transfer {
         if !self.is_fetched_by_itself() {
             return self.ensure_running().await;
         }
-        // The record is written with the first task's result; until then a restart decides the same.
+        // Change the record only in memory: after a crash, the same download would start anyway.
         if let Ok(_stopped) = self.stop().await
             && self.is_fetched_by_itself()
         {
@@ -76,7 +75,7 @@ impl Transfer {
         }
     }
 
-    /// Returns once the job has ended, if all that it has left is to queue a request.
+    /// Waits for the job to end if its next task only queues a release or withdrawal request.
     pub(super) async fn finish_last_request(&self) {
         let end = self.job.lock().await.as_ref().map(|job| job.end.clone());
         if let (Some(end), Some(Task::Release | Task::Withdraw)) = (end, self.next_task()) {
@@ -86,7 +85,7 @@ impl Transfer {
 
     fn start(self: &Arc<Self>, job: &mut Option<Job>) {
         let is_running = job.as_ref().is_some_and(|job| !job.end.is_cancelled());
-        // A call that was dropped may have left disk work, whose result may be a task.
+        // Disk I/O left over from a cancelled call may still produce a task for the job.
         let is_idle = self.disk_work.is_empty() && self.next_task().is_none();
         if is_running || is_idle || self.group.closing.is_cancelled() {
             return;
@@ -131,7 +130,7 @@ impl Transfer {
                     continue;
                 }
             };
-            // This comes first, so that the timer runs once the transfer is shown as done.
+            // Start a disappearing message's timer before the transfer is reported as done.
             let (mut plan, held) = self.plan();
             apply_outcome(&mut plan, task, outcome);
             if plan.is_settled(held) {
@@ -142,7 +141,8 @@ impl Transfer {
         }
     }
 
-    /// If the store fails, a disappearing message stays until its transfer has expired.
+    /// Starts the timer of a disappearing message, which has been waiting for its files. If the
+    /// store fails, the message stays until its transfer has expired.
     pub(super) async fn start_timer(&self) {
         if self.check_current().await.is_err() {
             return;
@@ -167,7 +167,7 @@ impl Transfer {
         }
     }
 
-    /// Records how a task ended. If that can't be written, the next run repeats the task.
+    /// Records a task's outcome. If the write fails, the task is repeated after a restart.
     fn conclude(&self, task: Task, outcome: Result<(), Failure>) {
         let _updating = lock(&self.updating);
         let mut record = self.record();
@@ -190,13 +190,13 @@ impl Transfer {
         [live.held.kept, live.saved, live.uploaded]
     }
 
-    /// Ends early when the group connects to its relay again, or gets another one.
+    /// Sleeps for `delay_ms`, or until the group reconnects or changes its relay.
     async fn sleep(&self, delay_ms: u64) {
         let mut routes = self.group.engine.actor().routes();
         let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
     }
 
-    /// Waits for this transfer's turn to move chunks.
+    /// Waits for a concurrency slot in the pool for this transfer's size.
     pub(super) async fn slot(&self) -> Result<Slot<'_>, TransferError> {
         let slots = if self.offer.access.content_bytes() <= SMALL_BYTES_MAX {
             &self.group.small_slots

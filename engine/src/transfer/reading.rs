@@ -1,4 +1,4 @@
-//! Reads what this device has of a transfer: the copy in the profile, or the sender's own files.
+//! Reads a transfer from local data: the copy in the profile, or the sender's source files.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::{TransferError, Transfers, blocking};
 use crate::core::transfer::Failure;
 use crate::os::mutex::lock;
 
-/// Makes chunks from the sender's files.
+/// Produces sealed chunks from the sender's source files.
 pub(super) struct Sealing {
     pub(super) source: Source,
     pub(super) sealer: ChunkSealer,
@@ -35,31 +35,31 @@ impl Sealing {
 }
 
 impl Transfers {
-    /// The files and folders of a transfer.
+    /// Returns the list of a transfer's files and folders.
     ///
     /// # Errors
     ///
-    /// [`TransferError::NotHere`] before it is fetched, or it is damaged.
+    /// [`TransferError::NotHere`] if the listing isn't downloaded. Also fails if it is damaged.
     pub async fn listing(&self, position: u64) -> Result<Listing, TransferError> {
         let transfer = self.load(position).await?;
         blocking(move || transfer.listing()).await
     }
 
-    /// The part of `range` that lies within the contents, decrypted.
+    /// Returns the decrypted bytes in `range` of the concatenated files, clipped to their end.
     ///
     /// # Errors
     ///
-    /// [`TransferError::NotHere`] before it is fetched, or it can't be read.
+    /// [`TransferError::NotHere`] if the range isn't downloaded. Also fails if it is unreadable.
     pub async fn read(&self, position: u64, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
         let transfer = self.load(position).await?;
         blocking(move || transfer.read_content(range)).await
     }
 
-    /// A sealed chunk, for a phone; `None` if it isn't here.
+    /// Returns a sealed chunk to forward to a phone, or `None` if this device doesn't have it.
     ///
     /// # Errors
     ///
-    /// It can't be read.
+    /// Fails if the transfer is unknown, or its local copy or source files can't be read.
     pub async fn chunk(&self, position: u64, index: u32) -> Result<Option<Vec<u8>>, TransferError> {
         let (transfer, mut chunk) = (self.load(position).await?, Vec::new());
         match blocking(move || transfer.read_sealed(index, &mut chunk).map(|()| chunk)).await {
@@ -69,7 +69,7 @@ impl Transfers {
     }
 }
 
-// All of these block.
+// These methods block on disk I/O.
 impl Transfer {
     pub(super) fn read_sealed(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
         let (plan, held) = self.plan();
@@ -84,7 +84,7 @@ impl Transfer {
         }
     }
 
-    /// Like [`Self::read_sealed`], and checks a chunk that was on the disk.
+    /// Like [`Self::read_sealed`], but verifies the signature of a chunk read from the profile.
     pub(super) fn read_verified(
         &self,
         index: u32,

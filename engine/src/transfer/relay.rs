@@ -23,7 +23,7 @@ impl Group {
         Ok((session.ok_or(Failure::RelayTooOld)?, *relay.public_key()))
     }
 
-    /// What a private relay wants to know of an uploader.
+    /// Returns this device's key and proof of possession, which only a private relay requires.
     pub(super) async fn sender_proof(
         &self,
         session: &mut ExtensionSession,
@@ -45,7 +45,7 @@ impl Group {
     }
 }
 
-/// The relay's limits.
+/// Requests the relay's features and limits.
 pub(super) async fn info(session: &mut ExtensionSession) -> Result<RelayInfo, Fault> {
     match session.request(&Request::Info { token: None }).await? {
         Response::Info(info) => Ok(info),
@@ -53,7 +53,7 @@ pub(super) async fn info(session: &mut ExtensionSession) -> Result<RelayInfo, Fa
     }
 }
 
-/// The fault that an answer other than the expected one stands for.
+/// Converts a rejection or another unexpected response into a fault.
 pub(super) const fn unexpected(response: Response) -> Fault {
     match response {
         Response::Rejected(rejection) => Fault::Rejected(rejection),
@@ -62,9 +62,9 @@ pub(super) const fn unexpected(response: Response) -> Fault {
 }
 
 impl Transfer {
-    /// Creates the transfer on the relay unless it is there. Returns how many chunks it has.
+    /// Creates or resumes the upload. Returns the session and how many chunks the relay has.
     pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
-        // The inbox may hold a recipient's removal.
+        // Read the inbox first, because it may hold the removal of a recipient.
         self.group.engine.wait_for_inbox().await;
         let recipients = self.recipients().await?;
         if recipients.is_empty() {
@@ -79,7 +79,8 @@ impl Transfer {
                 releases.push((TransferRequest::Release { id, token }, Some(keys.signing)));
             }
         }
-        // The sender releases for a recipient that is removed, even after the message has gone.
+        // Store a release request per recipient, to be sent on its behalf if it is removed from the
+        // group. The requests outlive the message.
         self.group.store_requests(releases).await?;
         let request = Request::Upload {
             secret: self.seed()?.upload_secret(),
@@ -93,7 +94,7 @@ impl Transfer {
         }
     }
 
-    /// The present members that the offer was sent to.
+    /// Returns the keys of the offer's recipients that are still members.
     pub(super) async fn recipients(&self) -> Result<Vec<DeviceKeys>, TransferError> {
         if self.group.has_ended() {
             return Ok(Vec::new());
@@ -105,14 +106,14 @@ impl Transfer {
             .map(|message| message.deliveries)
             .unwrap_or_default();
         let mut members = engine.members();
-        // A history is filed under its one recipient.
+        // For an outgoing history, `author` holds its only recipient.
         members.retain(|member| {
             member.id == self.author || deliveries.iter().any(|copy| copy.member == member.id)
         });
         Ok(members.iter().map(|member| member.keys).collect())
     }
 
-    /// Has the transfer deleted on the relay as soon as that answers. Durable on return.
+    /// Durably queues a request to delete the transfer on the relay.
     pub(super) async fn withdraw(&self) -> Result<(), TransferError> {
         // A transfer that was restored from a backup has no seed.
         if let Ok(seed) = self.seed() {
@@ -142,8 +143,10 @@ impl Transfer {
         }
     }
 
-    /// A transfer whose sender has left the group can't be released, and expires instead. So
-    /// does a passed-on one, because a forged offer can carry the id of a real transfer.
+    /// Queues the request that notifies the relay that this recipient no longer needs the chunks.
+    ///
+    /// Does nothing if the sender has left the group, or if the offer was passed on, because a
+    /// forged offer could carry a real transfer's id. The transfer then expires on the relay.
     pub(super) async fn release(&self) -> Result<(), TransferError> {
         let (device, id) = (self.group.device_secret().await?, *self.offer.access.id());
         let members = self.group.engine.members();

@@ -1,7 +1,7 @@
 //! Ends the unfinished transfers from and to devices that are no longer members.
 //!
-//! What has arrived stays. What a member had uploaded before it left by itself can still be
-//! fetched, so that a device can hand its history to its successor and go.
+//! Complete downloads are kept. The uploads of a member that left voluntarily can still be fetched,
+//! so that a device can send its history to its replacement and then leave.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use crate::group::store::offers::{Departure, OfferRow};
 use crate::os::mutex::lock;
 
 impl Transfers {
-    /// An upload that isn't loaded ends when it is resumed, before it moves a chunk.
+    /// Ends the unfinished transfers that have lost their sender or all recipients. An upload that
+    /// isn't loaded is checked when it resumes, before it sends a chunk.
     pub(super) async fn end_removed(&self) -> Result<(), TransferError> {
         let mut outcome = Ok(());
         for row in self.rows_from(0).await? {
@@ -49,7 +50,8 @@ impl Transfers {
 }
 
 impl Group {
-    /// Whether this device is no longer a member. A restored group has no relay, and says that.
+    /// Whether this device is no longer a member. This is `false` for a group restored from a
+    /// backup, whose transfers report the missing relay instead.
     pub(super) fn has_ended(&self) -> bool {
         let engine = &self.engine;
         let is_outside = !matches!(engine.status(), Status::Member | Status::PendingJoin);
@@ -58,7 +60,8 @@ impl Group {
 }
 
 impl Transfer {
-    /// Whether a removal forbids fetching more of it.
+    /// Whether downloading is forbidden, because the sender was removed or this device is no longer
+    /// a member.
     pub(super) fn is_cut_off(&self, live: &Live) -> bool {
         live.departure == Some(Departure::Removed) || self.group.has_ended()
     }
@@ -83,7 +86,8 @@ impl Transfer {
             if transfer.live().record.is_some() {
                 return transfer.update(|record| record.plan.handle_failure(Failure::Removed));
             }
-            // An automatic download has no record until it ends, and a mere offer needs none.
+            // Without a record there is no plan to fail, but an automatic download may have stored
+            // chunks already.
             transfer.report();
             transfer.remove_chunks()
         })

@@ -1,4 +1,4 @@
-//! Sends the stored requests that end transfers on the relay, until it has answered them.
+//! Sends the stored `Release` and `Delete` requests, and retries until the relay answers them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -18,7 +18,7 @@ use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
 
-/// Lets one task retry the requests, and one more wait for its turn.
+/// Limits the tasks that send requests to one that is running and one that is queued.
 #[derive(Default)]
 pub(super) struct RequestTasks {
     is_waiting: AtomicBool,
@@ -27,7 +27,7 @@ pub(super) struct RequestTasks {
 }
 
 impl Group {
-    /// Sends a request in the background. Durable on return.
+    /// Stores a request durably, then sends it in the background.
     pub(super) async fn queue_request(
         self: &Arc<Self>,
         request: TransferRequest,
@@ -37,7 +37,8 @@ impl Group {
         Ok(())
     }
 
-    /// Stores requests, each with the member whose removal it waits for, if any.
+    /// Stores requests. One that is paired with a member's key is sent only after that member has
+    /// been removed or has left.
     pub(super) async fn store_requests(
         &self,
         requests: Vec<(TransferRequest, Option<SigningPublic>)>,
@@ -48,7 +49,7 @@ impl Group {
         Ok(stored.await?)
     }
 
-    /// Starts to send the requests that are due.
+    /// Spawns a task that sends the due requests, unless such a task is already queued.
     pub(super) fn start_requests(self: &Arc<Self>) {
         if !self.requests.is_waiting.swap(true, Ordering::SeqCst) {
             let group = Arc::clone(self);
@@ -61,7 +62,7 @@ impl Group {
         }
     }
 
-    /// Makes one more attempt before the group closes. A relay that is known to answer gets longer.
+    /// Tries once more to send the requests before closing, with a longer timeout if connected.
     pub(super) async fn finish_requests(&self) {
         let grace = match self.engine.actor().view().connection {
             Connection::Connected => probe_timeout(),
@@ -97,7 +98,7 @@ impl Group {
             for request in due {
                 match self.send_request(&mut session, &relay, &request).await {
                     Ok(Some(Rejection::Unavailable)) => outcome = Err(Fault::Connection),
-                    // Any other rejection would only be repeated.
+                    // Any other rejection is permanent, so it counts as an answer.
                     Ok(_) => answered.push(request),
                     Err(fault) => {
                         outcome = Err(fault);
@@ -128,7 +129,8 @@ impl Group {
                 return Ok(session.command(&Request::Release { id, token }).await?);
             }
         };
-        // The relay tells recipients only about the deletion of a transfer that it knew.
+        // Create the transfer before deleting it. The relay keeps no tombstone for an unknown
+        // transfer, so its recipients would keep waiting.
         let upload = Request::Upload {
             secret: secret.clone(),
             sealed_bytes,

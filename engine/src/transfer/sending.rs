@@ -1,6 +1,6 @@
-//! Starts a transfer: of this device's files, or for its phone.
+//! Creates outgoing transfers, from this device's files or on behalf of its phone.
 //!
-//! The transfer's files are durable before its message is, so an offer never lacks them.
+//! A transfer's data is made durable before its offer, so a crash never leaves an offer without it.
 
 use std::sync::Arc;
 
@@ -25,33 +25,33 @@ use crate::os::mutex::lock;
 
 /// Files to send.
 pub struct Outgoing {
-    /// The id of the message. Sending it again has no further effect.
+    /// The id of the message. Repeating a send with the same id has no further effect.
     pub id: AppMessageId,
     /// The top-level items.
     pub items: Vec<Item>,
-    /// A text of at most [`CAPTION_BYTES_MAX`], or an empty one.
+    /// The text shown with the files: at most [`CAPTION_BYTES_MAX`] bytes, or empty for none.
     pub caption: String,
-    /// A picture of the first item. One above [`THUMBNAIL_BYTES_MAX`] is left out.
+    /// A preview of the first item. It is dropped if it exceeds [`THUMBNAIL_BYTES_MAX`].
     pub thumbnail: Option<Thumbnail>,
 }
 
 redacted_debug!(Outgoing(..));
 
-/// An offer that is on disk.
+/// The result of a send. The offer is durable, but the upload may still be running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Sent {
-    /// Its place in the history.
+    /// The offer's position in the history, which identifies the transfer.
     pub position: u64,
-    /// Its Message ID.
+    /// The offer's Message ID.
     pub id: MessageId,
-    /// How many links and special files were left out; 0 for a repeated call.
+    /// How many symlinks and special files were skipped; 0 for a repeated call.
     pub skipped: u64,
 }
 
 impl Transfers {
-    /// Checks that the group's relay takes files. One that can't be reached passes, since the
-    /// transfer would wait for it as a text does.
+    /// Checks that the group's relay accepts files. Succeeds if the relay is unreachable, because a
+    /// transfer then waits for it, as a text message does.
     ///
     /// # Errors
     ///
@@ -60,7 +60,8 @@ impl Transfers {
         self.group.relay_limits().await.map(drop)
     }
 
-    /// Like [`Self::check_relay`], and also in a group of one, which needs no relay for its files.
+    /// Checks that the relay can carry a history to a new member. Unlike [`Self::check_relay`],
+    /// this contacts the relay even if the group has no other member yet.
     ///
     /// # Errors
     ///
@@ -76,13 +77,13 @@ impl Transfers {
     ///
     /// # Errors
     ///
-    /// As [`Self::check_relay`], before any file is read. An item can't be sent, a limit is
-    /// exceeded, the disk is full, or the group refuses the message.
+    /// As [`Self::check_relay`], before any file is read. Also fails if an item can't be sent, a
+    /// limit is exceeded, the disk is full, or the group refuses the message.
     pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
         self.send_with(outgoing, None).await
     }
 
-    /// Like [`Self::send`], for an answer to the message at `position`.
+    /// Like [`Self::send`], as a reply to the message at `position`.
     ///
     /// # Errors
     ///
@@ -116,8 +117,8 @@ impl Transfers {
         .await
     }
 
-    /// Offers what `phone` has sealed under `seed`. Its chunks follow by [`Self::put_chunk`].
-    /// Durable on return; repeating it with the same `id` has no further effect.
+    /// Offers files that `phone` has sealed under `seed`; pass their chunks to [`Self::put_chunk`].
+    /// Durable on return. Repeating the call with the same `id` has no further effect.
     ///
     /// # Errors
     ///
@@ -158,12 +159,12 @@ impl Transfers {
         .await
     }
 
-    /// Takes the next sealed chunk from the phone, and ignores any other. Returns how many are
-    /// durable.
+    /// Stores a sealed chunk from the phone, unless `index` is not the next one expected. Returns
+    /// how many chunks are durable.
     ///
     /// # Errors
     ///
-    /// The chunk isn't the phone's, the disk is full, or the transfer has failed.
+    /// Fails if the chunk's signature is invalid, the disk is full, or the transfer has failed.
     pub async fn put_chunk(
         &self,
         position: u64,
@@ -201,7 +202,8 @@ impl Transfers {
         }
     }
 
-    /// Runs to its end even if the caller is dropped, so that a repeated call finds its result.
+    /// Prepares and commits a transfer, unless a message with `id` exists. The work is spawned, so
+    /// it completes even if the caller is cancelled, and a repeated call finds its result.
     async fn create<F: Future<Output = Result<Prepared, TransferError>> + Send>(
         &self,
         id: AppMessageId,
@@ -235,18 +237,18 @@ impl Transfers {
     }
 }
 
-/// A transfer that lacks only its record and its message.
+/// An outgoing transfer whose data is prepared, but whose record and offer aren't stored yet.
 pub(super) struct Prepared {
     pub(super) offer: FileOffer,
     pub(super) storage: Storage,
     pub(super) record: Record,
     skipped: u64,
-    /// The position of the message that it answers.
+    /// The position of the message that the offer replies to.
     reply_to: Option<u64>,
 }
 
 impl Group {
-    /// `None` if the relay isn't needed or can't be reached.
+    /// Returns the relay's limits, or `None` if it is unreachable or there is no other member.
     pub(super) async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
         let is_silent = lock(&self.silent_until).is_some_and(|until| Instant::now() < until);
         if self.engine.members().is_empty() || is_silent {
@@ -259,7 +261,7 @@ impl Group {
         let ask = async { relay::info(&mut self.connect().await?.0).await };
         match timeout(probe_timeout(), ask).await {
             Ok(Ok(info)) if info.features & RelayInfo::FILES != 0 => Ok(Some(info)),
-            // Only a relay that knows files states their lifetime.
+            // A relay that reports a transfer lifetime supports files, but has them disabled.
             Ok(Ok(info)) if info.transfer_lifetime_s > 0 => Err(Failure::FilesDisabled.into()),
             Ok(Ok(_) | Err(Fault::Failed(_))) => Err(Failure::RelayTooOld.into()),
             Ok(Err(_)) => Ok(None),
@@ -270,7 +272,7 @@ impl Group {
         }
     }
 
-    /// When the relay will delete a transfer that starts now.
+    /// Checks the relay's size limit, and returns when a transfer that starts now will expire.
     fn expiry(&self, access: &TransferAccess, limits: Option<RelayInfo>) -> Result<u64, Failure> {
         if limits.is_some_and(|info| access.layout().sealed_bytes() > info.transfer_bytes_max) {
             return Err(Failure::TooLarge);
@@ -292,7 +294,7 @@ impl Group {
         record
     }
 
-    /// Scans the items, and stores their chunks or where to read them. It blocks.
+    /// Scans the items, and stores their sealed chunks or their paths. Blocks on disk I/O.
     pub(super) fn prepare(
         &self,
         label: String,
@@ -373,7 +375,7 @@ impl Group {
             }
         };
         let written = written.await;
-        // After an error of the store, the message may be there all the same.
+        // The message may have been committed despite the error, so check before deleting files.
         if written.is_err() && matches!(self.find(id).await, Ok(None)) {
             drop(blocking(move || storage.remove_all()).await);
         }

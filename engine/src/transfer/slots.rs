@@ -1,7 +1,7 @@
-//! Limits how many transfers move at once, so that no member can take every turn.
+//! Limits concurrent transfers, so that one member's transfers can't starve the others.
 //!
-//! A transfer first queues behind those of its own origin, and only then for one of the group's
-//! slots, of which an origin can hold half. Own transfers don't compete with received ones.
+//! A transfer first acquires a permit for its origin. An incoming transfer then also acquires one
+//! from a shared pool, of which one origin can hold at most half. Outgoing ones skip that pool.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -11,23 +11,24 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 use crate::os::mutex::lock;
 
-/// Who has put a transfer on this device.
+/// The party whose concurrency limit a transfer counts against.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Origin {
     Own,
     Member(MemberId),
-    /// It can name any author for what it passes on.
+    /// The member that passed the history on. All passed-on offers share one limit, because that
+    /// member can forge their authors.
     Admitter,
 }
 
-/// The slots for one kind of transfer.
+/// The concurrency limits for one class of transfers, such as the small ones.
 pub(super) struct Slots {
     per_origin: usize,
     origins: Mutex<BTreeMap<Origin, Arc<Semaphore>>>,
     received: Semaphore,
 }
 
-/// A transfer's turn, which ends when this is dropped.
+/// A permit to run one transfer, released on drop.
 pub(super) struct Slot<'a> {
     _origin: OwnedSemaphorePermit,
     _received: SemaphorePermit<'a>,
@@ -42,7 +43,7 @@ impl Slots {
         }
     }
 
-    /// Waits for a slot. The semaphores are never closed, so there always is one.
+    /// Waits for a slot. Never returns `None`, because the semaphores are never closed.
     pub(super) async fn acquire(&self, origin: Origin) -> Option<Slot<'_>> {
         let shared = u32::from(origin != Origin::Own);
         Some(Slot {
@@ -51,7 +52,6 @@ impl Slots {
         })
     }
 
-    /// Takes a slot if one is free.
     pub(super) fn try_acquire(&self, origin: Origin) -> Option<Slot<'_>> {
         let shared = u32::from(origin != Origin::Own);
         Some(Slot {

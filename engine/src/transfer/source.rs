@@ -1,4 +1,4 @@
-//! Reads the files that are being sent, as one content stream. All of it blocks.
+//! Reads the files that are being sent, as one content stream. All I/O in this module is blocking.
 //!
 //! A scan records each file's size and modification time. Every read compares them afterwards,
 //! so the bytes of a file that changed are never returned.
@@ -26,19 +26,19 @@ pub use self::spool::Spool;
 #[derive(Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum SourceError {
-    /// It doesn't exist, or no longer does.
+    /// The path doesn't exist.
     #[error("a file is missing")]
     Missing(PathBuf),
-    /// The system refused to read it.
+    /// The operating system failed to read the file or folder.
     #[error("a file can't be read: {1}")]
     Unreadable(PathBuf, io::ErrorKind),
-    /// Its size or modification time differs from the scan.
+    /// The file's size or modification time has changed since it was scanned.
     #[error("a file has changed")]
     Changed(PathBuf),
-    /// Its name is not valid Unicode.
+    /// The name of the file or folder is not valid Unicode.
     #[error("a name is not valid Unicode")]
     NameNotUnicode(PathBuf),
-    /// It is a device, a pipe, a socket or something else without a fixed size and a name.
+    /// The path is a device, a pipe, a socket or something else that lacks a fixed size or a name.
     #[error("not a regular file or a folder")]
     NotAFile(PathBuf),
     /// There are too many files and folders, or their names are too long in total.
@@ -47,7 +47,7 @@ pub enum SourceError {
     /// The files are too large in total.
     #[error("the files are too large")]
     TooLarge,
-    /// It is inside too many folders.
+    /// The path exceeds the limit on nested folders.
     #[error("folders are nested too deeply")]
     TooDeep(PathBuf),
     /// There are no items.
@@ -58,7 +58,7 @@ pub enum SourceError {
 redacted_debug!(SourceError: Missing, Unreadable, Changed, NameNotUnicode, NotAFile, TooManyEntries, TooLarge, TooDeep, Empty);
 
 impl SourceError {
-    /// The error for a file or a folder that couldn't be read.
+    /// Converts an I/O error that occurred while reading `path`.
     #[must_use]
     pub fn from_io(path: &Path, error: &io::Error) -> Self {
         match error.kind() {
@@ -68,12 +68,12 @@ impl SourceError {
     }
 }
 
-/// Bytes that are sent in place of a file's own. A patch never changes the size.
+/// Bytes that replace part of a file as it is sent. A patch never changes the file's size.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Patch {
-    /// Where they begin in the file.
+    /// The file offset of the first replaced byte.
     pub offset: u64,
-    /// The replacement.
+    /// The bytes to send instead.
     pub bytes: Vec<u8>,
 }
 
@@ -96,12 +96,12 @@ impl Patch {
 pub enum Item {
     /// A file or a folder.
     Path {
-        /// Where it is. A link is followed here, but not inside a folder.
+        /// The item's path. It may be a symlink, but symlinks inside a folder are skipped.
         path: PathBuf,
-        /// By each file's path within `path`, which is empty for `path` itself.
+        /// The patches for each file, keyed by its path relative to `path` (empty for `path`).
         patches: BTreeMap<PathBuf, Vec<Patch>>,
     },
-    /// Bytes that have no file.
+    /// Data that doesn't come from a file, such as standard input.
     Spooled {
         /// The name that recipients see.
         name: String,
@@ -121,7 +121,7 @@ impl Item {
     }
 }
 
-/// What sending a path would transfer.
+/// The size and file count of a path, as returned by [`measure`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Measure {
@@ -129,7 +129,7 @@ pub struct Measure {
     pub bytes: u64,
     /// How many files there are.
     pub files: u64,
-    /// How many links and special files are left out.
+    /// How many symlinks and special files would be skipped.
     pub skipped: u64,
     /// Whether the path is a folder.
     pub is_folder: bool,
@@ -139,7 +139,7 @@ pub struct Measure {
 ///
 /// # Errors
 ///
-/// Whatever would prevent sending it.
+/// Returns the error that would prevent `path` from being sent.
 pub fn measure(path: &Path) -> Result<Measure, SourceError> {
     let source = Source::scan(vec![Item::unpatched(path.to_owned())])?;
     let entries = source.listing.entries();
@@ -156,7 +156,7 @@ pub(crate) struct Source {
     listing: Listing,
     /// The top-level items with their index in the listing. Paths are canonical.
     roots: Vec<(usize, Item)>,
-    /// For each entry, see [`modified_ns`].
+    /// Each entry's modification time at the scan, as returned by [`modified_ns`].
     modified_ns: Vec<i64>,
     /// For each entry, where it ends in the content stream.
     ends: Vec<u64>,
@@ -164,8 +164,8 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// Lists the items, and checks that every file can be opened. Links and special files
-    /// inside folders are skipped and counted.
+    /// Lists the items, and checks that every file can be opened. Symlinks and special files inside
+    /// folders are skipped and counted.
     ///
     /// # Errors
     ///
@@ -182,7 +182,7 @@ impl Source {
         Self::new(listing, roots, scan.modified_ns, scan.skipped).ok_or(SourceError::Empty)
     }
 
-    /// `None` if the parts don't belong together.
+    /// Returns `None` if the number of roots or of times doesn't match the listing.
     fn new(listing: Listing, roots: Vec<Item>, times: Vec<i64>, skipped: u64) -> Option<Self> {
         let entries = listing.entries();
         let top_level = (0..entries.len()).filter(|index| entries[*index].parent.is_none());
@@ -206,7 +206,7 @@ impl Source {
         &self.listing
     }
 
-    /// How many links and special files were left out.
+    /// Returns how many symlinks and special files were skipped.
     pub(crate) fn skipped(&self) -> u64 {
         self.skipped
     }
@@ -236,7 +236,7 @@ impl Source {
         Ok(())
     }
 
-    /// `open_root` keeps a top-level folder open from one file to the next.
+    /// Reads part of the file at `index`. `open_root` caches the top-level folder's handle.
     fn read_file(
         &self,
         index: usize,
@@ -262,7 +262,7 @@ impl Source {
                 Some((_, folder)) => folder,
                 None => Dir::open_ambient_dir(root_path, ambient_authority()).map_err(failed)?,
             };
-            // Confined, in case a folder was replaced by a link since the scan.
+            // `cap-std` confines the path to the root, in case a subfolder has become a symlink.
             let (_, folder) = open_root.insert((root, folder));
             let file = folder.open_with(&inner, &read_options());
             file.map_err(failed)?.into_std()
@@ -276,7 +276,7 @@ impl Source {
                 .then_some(())
                 .ok_or_else(|| SourceError::Changed(path()))
         };
-        // Checked before as well, so that a device in the file's place is never read.
+        // Check before reading too, so that a device node that replaced the file is never read.
         check(&file)?;
         let read = (file.seek(SeekFrom::Start(offset))).and_then(|_| file.read_exact(buffer));
         check(&file)?;
@@ -287,7 +287,7 @@ impl Source {
         Ok(())
     }
 
-    /// The place in `roots` of the item that contains an entry, and the path from there.
+    /// Returns the index in `roots` of an entry's top-level item, and the entry's path within it.
     fn locate(&self, mut index: usize) -> (usize, PathBuf) {
         let entries = self.listing.entries();
         let mut names = Vec::new();
@@ -309,7 +309,7 @@ fn modified_ns(metadata: &Metadata) -> i64 {
     }
 }
 
-/// Opening a FIFO blocks until it has a writer, and opening a terminal may adopt it.
+/// Keeps `open` from blocking on a FIFO, and from acquiring a controlling terminal.
 #[cfg(unix)]
 const OPEN_FLAGS: i32 = rustix::fs::OFlags::NONBLOCK
     .union(rustix::fs::OFlags::NOCTTY)

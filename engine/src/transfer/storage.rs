@@ -1,4 +1,4 @@
-//! A transfer's files in the profile. All of it blocks.
+//! Stores a transfer's state and chunks in the profile. All I/O in this module is blocking.
 //!
 //! | File | Holds |
 //! |---|---|
@@ -6,7 +6,7 @@
 //! | `LABEL.source` | where the sender's files are, sealed |
 //! | `LABEL.chunks` | sealed chunks, end to end |
 //! | `LABEL.resealed` | the chunks that are about to replace them |
-//! | `LABEL.kept` | how many of them are durable |
+//! | `LABEL.kept` | how many chunks in `LABEL.chunks` are durable |
 //! | `LABEL.saved` | how many chunks a running save has made durable |
 //!
 //! Every key is derived from the offer, so deleting the message makes them all unreadable.
@@ -37,10 +37,10 @@ const CHUNKS: &str = "chunks";
 const NEW_CHUNKS: &str = "resealed";
 const NONCE_BYTES: usize = 24;
 
-/// What a copy leaves free on the profile's disk, so that messages can still be stored.
+/// The disk space that chunks must leave free, so that messages can still be stored.
 const RESERVED_BYTES: u64 = 64 << 20;
 
-/// What this device has decided about a transfer, stored as JSON. Missing fields take their default.
+/// A transfer's persistent state, stored as sealed JSON. Missing fields take their default.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Record {
@@ -49,15 +49,15 @@ pub(super) struct Record {
     pub(super) seed: Option<[u8; KEY_BYTES]>,
     /// How many chunks the relay had when the upload was paused or failed. Only for display.
     pub(super) uploaded: u32,
-    /// Where the running save goes.
+    /// The destination of the save in progress.
     pub(super) destination: Option<Destination>,
-    /// Names its partial folder. Random, because other devices may save into the same folder.
+    /// The label in the partial folder's name. It is random, as devices may share a destination.
     pub(super) partial_label: String,
-    /// The names of its top-level items, once all is written and they are being renamed.
+    /// The final names of the top-level items, set when the save is about to rename them.
     pub(super) names: Vec<String>,
-    /// The first items of the last save that finished.
+    /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
-    /// For an own history, how many messages had been deleted before it was prepared.
+    /// For an outgoing history, the store's count of deleted messages when it was exported.
     pub(super) deletions: u64,
 }
 
@@ -77,13 +77,13 @@ impl Count {
     }
 }
 
-/// Names a transfer's files. A member chooses the id of its transfer, so that can't be used.
+/// Derives the stem of a transfer's file names from its message. The transfer's id is unsuitable,
+/// because a member could copy it from another member's offer.
 pub(super) fn label(author: &MemberId, id: &AppMessageId) -> String {
     let hash = Sha256::new().chain_update(author.as_str()).chain_update(id);
     hex::encode(&hash.finalize()[..12])
 }
 
-/// The files of one transfer.
 #[derive(Clone)]
 pub(super) struct Storage {
     folder: PathBuf,
@@ -109,7 +109,7 @@ impl Storage {
         &self.label
     }
 
-    /// `None` if there is none, or it is damaged.
+    /// Reads the record. Returns `None` if it is missing or damaged.
     pub(super) fn record(&self) -> io::Result<Option<Record>> {
         let json = self.read_sealed(RECORD)?;
         Ok(json.and_then(|json| serde_json::from_slice(&json).ok()))
@@ -127,7 +127,7 @@ impl Storage {
         self.write_sealed(SOURCE, source)
     }
 
-    /// 0 if it is missing or damaged. Chunks that are gone from the profile don't count.
+    /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.
     pub(super) fn count(&self, count: Count) -> u32 {
         let bytes = fs::read(self.path(count.extension())).unwrap_or_default();
         let value = bytes.try_into().map_or(0, u32::from_be_bytes);
@@ -168,7 +168,7 @@ impl Storage {
         file.write_all(chunk)
     }
 
-    /// Replaces all chunks at once by those that `seal` makes.
+    /// Atomically replaces all chunks with those that `seal` produces.
     pub(super) fn replace_chunks(
         &self,
         seal: impl Fn(u32, &mut Vec<u8>) -> Result<(), TransferError>,
@@ -190,7 +190,7 @@ impl Storage {
         replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
-    /// Makes the first `chunks` durable, and records that.
+    /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
     pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
         durable_file::sync(&self.path(CHUNKS))?;
         self.set_count(Count::Kept, chunks)
@@ -206,7 +206,7 @@ impl Storage {
         )
     }
 
-    /// The size of the copy, complete or not.
+    /// Returns the size of the chunk file, which may be incomplete.
     pub(super) fn chunk_bytes(&self) -> u64 {
         fs::metadata(self.path(CHUNKS)).map_or(0, |metadata| metadata.len())
     }

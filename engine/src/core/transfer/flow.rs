@@ -1,7 +1,7 @@
-//! The flow of chunks in one attempt.
+//! Flow control for one upload or download attempt.
 //!
-//! Invariant: at most [`CHUNKS_IN_FLIGHT_MAX`] chunks are on their way or not yet durable, which
-//! bounds what a crash costs.
+//! Invariant: at most [`CHUNKS_IN_FLIGHT_MAX`] chunks are in flight or not yet durable, which
+//! bounds how many must be transferred again after a crash.
 
 use std::ops::Range;
 
@@ -9,7 +9,7 @@ use sealpost_protocol::limit::CHUNKS_IN_FLIGHT_MAX;
 
 use super::Fault;
 
-/// Sends chunks to the relay.
+/// The sliding window of an upload: the chunks sent, and those that the relay has stored.
 #[derive(Clone, Copy, Debug)]
 pub struct Upload {
     chunks: u32,
@@ -18,7 +18,7 @@ pub struct Upload {
 }
 
 impl Upload {
-    /// Continues an upload of `chunks`, of which the relay says it has `stored`.
+    /// Starts or resumes an upload of `chunks` chunks, of which the relay already has `stored`.
     ///
     /// # Errors
     ///
@@ -34,12 +34,12 @@ impl Upload {
         })
     }
 
-    /// The chunk to send now, if any. It counts as sent.
+    /// Returns the next chunk's index and marks it as sent, if one is left and fits the window.
     pub fn next_chunk(&mut self) -> Option<u32> {
         take_next(&mut self.sent, self.stored, self.chunks)
     }
 
-    /// The relay has made `stored` chunks durable.
+    /// Records the relay's acknowledgement that the first `stored` chunks are durable.
     ///
     /// # Errors
     ///
@@ -58,14 +58,14 @@ impl Upload {
         self.stored
     }
 
-    /// Whether all are.
+    /// Whether every chunk is durable on the relay.
     #[must_use]
     pub const fn is_done(&self) -> bool {
         self.stored == self.chunks
     }
 }
 
-/// Fetches chunks and makes them durable. One sync runs at a time, while more chunks arrive.
+/// The sliding window of a download. One disk sync runs at a time, while more chunks arrive.
 #[derive(Clone, Copy, Debug)]
 pub struct Download {
     end: u32,
@@ -76,7 +76,7 @@ pub struct Download {
 }
 
 impl Download {
-    /// Fetches `chunks`. Those in front of them are durable.
+    /// Starts a download of the range `chunks`. All earlier chunks must already be durable.
     #[must_use]
     pub const fn new(chunks: Range<u32>) -> Self {
         Self {
@@ -88,29 +88,29 @@ impl Download {
         }
     }
 
-    /// The chunk to ask for now, if any. It counts as requested.
+    /// Returns the next chunk's index and marks it requested, if one is left and fits the window.
     pub fn next_request(&mut self) -> Option<u32> {
         take_next(&mut self.requested, self.durable, self.end)
     }
 
-    /// The chunk that arrives next, if one is requested.
+    /// Returns the index of the chunk that will arrive next, if a request is outstanding.
     #[must_use]
     pub fn expected(&self) -> Option<u32> {
         (self.written < self.requested).then_some(self.written)
     }
 
-    /// The expected chunk was verified and written.
+    /// Records that the expected chunk was verified and written.
     pub const fn handle_written(&mut self) {
         self.written += 1;
     }
 
-    /// Whether to start a sync now, and the count to record after it.
+    /// If a disk sync is due, marks it as running and returns the chunk count that it covers.
     pub fn next_sync(&mut self) -> Option<u32> {
         let is_due = self.syncing.is_none() && self.written > self.durable;
         is_due.then(|| *self.syncing.insert(self.written))
     }
 
-    /// The sync has ended, and its count is recorded.
+    /// Records that the running sync has finished and that its chunk count is stored.
     pub fn handle_synced(&mut self) {
         self.durable = self.syncing.take().unwrap_or(self.durable);
     }
@@ -121,7 +121,7 @@ impl Download {
         self.durable
     }
 
-    /// Whether all are.
+    /// Whether every chunk of the range is durable.
     #[must_use]
     pub const fn is_done(&self) -> bool {
         self.durable >= self.end

@@ -1,15 +1,15 @@
-//! What is still to be done for one transfer, and in which order.
+//! Decides which task a transfer runs next.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Failure, State, Wait};
 
-/// The durable intent for one transfer. The default is an offer that nobody has asked for.
+/// The persistent goals and outcomes of one transfer. The default is an untouched offer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Plan {
-    /// What this device, as the sender, still owes the relay.
+    /// The state of the upload, if this device is the sender.
     pub upload: UploadState,
     /// The chunks come from this device's phone.
     pub is_from_phone: bool,
@@ -21,39 +21,39 @@ pub struct Plan {
     pub wants_save: bool,
     /// The files have been saved at least once.
     pub is_saved: bool,
-    /// The relay knows that this recipient no longer needs the transfer.
+    /// This recipient no longer needs the relay's chunks, and has finished [`Task::Release`].
     pub is_released: bool,
-    /// The user has paused it.
+    /// The user has paused the transfer.
     pub is_paused: bool,
-    /// Why it has stopped.
+    /// Why the transfer has failed, if it has.
     pub failure: Option<Failure>,
 }
 
-/// The sender's business with the relay. The names of the variants are stored.
+/// The state of the sender's upload. The variant names are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum UploadState {
     /// Nothing is left to upload.
     #[default]
     Done,
-    /// The relay lacks chunks.
+    /// Some chunks still have to be uploaded.
     Pending,
     /// The transfer is to be deleted on the relay.
     Withdrawing,
-    /// It has been deleted there.
+    /// The request to delete the transfer on the relay has been queued or sent.
     Withdrawn,
 }
 
-/// What this device has of a transfer.
+/// A transfer's chunk counts on this device.
 #[derive(Clone, Copy, Debug)]
 pub struct Holdings {
-    /// Whether it is the sender.
+    /// Whether this device is the sender.
     pub is_own: bool,
-    /// The number of chunks.
+    /// The total number of chunks in the transfer.
     pub chunks: u32,
-    /// How many of them carry a part of the listing.
+    /// How many leading chunks are needed to read the listing of files.
     pub listing_chunks: u32,
-    /// How many are durable in the profile.
+    /// How many leading chunks are durable in the profile.
     pub kept: u32,
 }
 
@@ -65,7 +65,7 @@ impl Holdings {
     }
 }
 
-/// One piece of work.
+/// A step of a transfer, as selected by [`Plan::next_task`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Task {
@@ -75,14 +75,14 @@ pub enum Task {
     Withdraw,
     /// Fetch chunks into the profile until it has this many.
     Fetch(u32),
-    /// Write the files, from the chunks that are here and then from the relay.
+    /// Write the files to their destination, from local chunks first and then from the relay.
     Save,
-    /// Tell the relay that this recipient has the transfer.
+    /// Notify the relay that this recipient no longer needs the chunks.
     Release,
 }
 
 impl Plan {
-    /// What to do now; `None` until the user or the phone does something.
+    /// Returns the next task, or `None` if the transfer is done or waits for the user or phone.
     #[must_use]
     pub fn next_task(&self, held: Holdings) -> Option<Task> {
         let may_receive = self.failure.is_none() && !self.is_readable(held);
@@ -93,7 +93,7 @@ impl Plan {
         } else if may_receive && self.wants_copy {
             Some(Task::Fetch(held.chunks))
         } else if may_receive && self.wants_save && held.kept < held.listing_chunks {
-            // A save that continues after a crash reads the listing from the profile.
+            // Store the listing in the profile first, because a resumed save reads it from there.
             Some(Task::Fetch(held.listing_chunks))
         } else if self.wants_save && self.failure.is_none() {
             Some(Task::Save)
@@ -105,7 +105,7 @@ impl Plan {
         }
     }
 
-    /// The state to show. `wait` is what the running task waits for.
+    /// Returns the state to display. `wait` is the reason why the running task is blocked.
     #[must_use]
     pub fn state(&self, held: Holdings, wait: Option<Wait>, is_expired: bool) -> State {
         if let Some(failure) = self.failure {
@@ -133,7 +133,7 @@ impl Plan {
         self.has_source || held.is_kept()
     }
 
-    /// Whether the phone still has chunks to hand over.
+    /// Whether the transfer comes from this device's phone, and chunks are still missing.
     #[must_use]
     pub const fn awaits_phone(&self, held: Holdings) -> bool {
         self.is_from_phone && !held.is_kept()
@@ -145,8 +145,8 @@ impl Plan {
         self.wants_save || self.upload == UploadState::Pending || self.awaits_phone(held)
     }
 
-    /// Whether the files have reached their destination or never will, so that the message's timer
-    /// has nothing left to wait for.
+    /// Whether the files have reached their destination or never will. The timer of a disappearing
+    /// message starts only then.
     pub(crate) fn is_settled(&self, held: Holdings) -> bool {
         if held.is_own {
             return self.upload != UploadState::Pending;
@@ -163,7 +163,7 @@ impl Plan {
         )
     }
 
-    /// `task` is complete.
+    /// Records that `task` has completed.
     pub const fn handle_done(&mut self, task: Task) {
         match task {
             Task::Upload => self.upload = UploadState::Done,
@@ -174,7 +174,7 @@ impl Plan {
         }
     }
 
-    /// A task has failed. If an upload can't be completed, it is withdrawn, so that its
+    /// Records that a task has failed. An upload that can never complete is withdrawn, so that its
     /// recipients stop waiting.
     pub fn handle_failure(&mut self, failure: Failure) {
         self.failure = Some(failure);
@@ -186,7 +186,7 @@ impl Plan {
         }
     }
 
-    /// The user asks for the files. With `keeps_copy`, they are also kept in the profile.
+    /// Records a request to save the files. With `keeps_copy`, the profile also keeps a copy.
     ///
     /// # Errors
     ///
@@ -200,17 +200,17 @@ impl Plan {
         Ok(())
     }
 
-    /// The copy in the profile is gone, and isn't to be fetched again.
+    /// Records that the profile's copy was removed, so that it isn't downloaded again.
     pub const fn handle_copy_removed(&mut self) {
         (self.wants_copy, self.is_from_phone, self.is_paused) = (false, false, false);
     }
 
-    /// The sender's files or the copy can't be read, so a save has to use the relay.
+    /// Records that the source files or the local copy are unreadable, so a save uses the relay.
     pub const fn handle_unreadable(&mut self) {
         (self.has_source, self.is_from_phone) = (false, false);
     }
 
-    /// Pauses what is being uploaded, fetched or saved, if anything is.
+    /// Pauses the current upload, download or save, if there is one.
     pub fn handle_pause(&mut self, held: Holdings) {
         let task = self.next_task(held);
         self.is_paused |= matches!(task, Some(Task::Upload | Task::Fetch(_) | Task::Save));
@@ -232,7 +232,7 @@ impl Plan {
         Ok(())
     }
 
-    /// Gives up a running save or download. An own transfer stays as it is otherwise.
+    /// Cancels a running save or download. Never withdraws an upload.
     pub const fn handle_cancel_download(&mut self, held: Holdings) {
         if !held.is_own || self.is_receiving(held) {
             (self.wants_save, self.is_paused, self.failure) = (false, false, None);
@@ -240,7 +240,7 @@ impl Plan {
         }
     }
 
-    /// Like [`Self::handle_cancel_download`], but a sender that has neither withdraws the transfer.
+    /// Cancels a running save or download. If there is none, a sender withdraws the transfer.
     pub fn handle_cancel(&mut self, held: Holdings) {
         if held.is_own && !self.is_receiving(held) {
             (self.upload, self.is_paused) = (UploadState::Withdrawing, false);

@@ -1,4 +1,4 @@
-//! What follows a failed attempt.
+//! The retry policy and backoff for failed transfer attempts.
 
 use sealpost_protocol::extension::Rejection;
 
@@ -18,7 +18,7 @@ pub enum Fault {
     Rejected(Rejection),
     /// A disk of this device is full.
     DiskFull,
-    /// Trying again by itself is of no use.
+    /// A failure that an automatic retry can't fix.
     Failed(Failure),
 }
 
@@ -44,15 +44,15 @@ pub enum Next {
 pub struct Retries(u32);
 
 impl Retries {
-    /// Decides what follows `fault`. `random` moves the delay a little.
+    /// Decides whether and when to retry `task` after `fault`. `random` supplies the jitter.
     pub fn after(&mut self, task: Task, fault: Fault, is_expired: bool, random: u64) -> Next {
         let wait = match cause(fault) {
             Ok(wait @ (Wait::Relay | Wait::RelayStorage)) if !is_expired => wait,
-            // The relay frees the space anyway when the transfer expires.
+            // Giving up is safe, because the relay frees the space when the transfer expires.
             _ if matches!(task, Task::Release | Task::Withdraw) => return Next::Done,
-            // The recipients were faster than the last acknowledgement.
+            // Every recipient finished downloading before the sender got its last acknowledgement.
             Err(Failure::Released) if task == Task::Upload => return Next::Done,
-            // A payload was changed on its way to the relay.
+            // A chunk was corrupted in transit to the relay, so send it again.
             _ if task == Task::Upload && fault == Fault::Rejected(Rejection::Malformed) => {
                 Wait::Relay
             }

@@ -1,4 +1,4 @@
-//! The speed of a transfer, averaged so that the time left doesn't jump.
+//! A moving average of a transfer's speed, which keeps the estimated time left steady.
 
 use std::collections::VecDeque;
 
@@ -9,7 +9,7 @@ use crate::core::timing::{TRANSFER_PROGRESS_MS, TRANSFER_SPEED_WINDOW_MS};
 pub(crate) struct Speed(VecDeque<(u64, u64)>);
 
 impl Speed {
-    /// Notes that `bytes` are done. Returns whether it is time to report progress.
+    /// Records that `bytes` are done in total. Returns whether a progress report is due.
     pub(crate) fn handle_progress(&mut self, now_ms: u64, bytes: u64) -> bool {
         let is_recent = |(at_ms, _): &(u64, u64), span_ms| now_ms.abs_diff(*at_ms) < span_ms;
         if self

@@ -1,4 +1,4 @@
-//! The system's mark for downloaded files, which makes it ask before it runs one.
+//! Marks saved files as downloaded, so that the operating system can warn before running one.
 //!
 //! The mark names no sender, group or relay. A file system that can't store it is no reason to
 //! fail a save, so errors are ignored.

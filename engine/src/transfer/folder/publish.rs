@@ -1,4 +1,4 @@
-//! Gives the top-level items of a finished save their names.
+//! Moves the top-level items of a finished save from the partial folder to their final names.
 
 use std::io;
 use std::path::{Component, Path};
@@ -8,7 +8,7 @@ use sealpost_protocol::transfer::{Entry, Listing};
 use super::{Destination, Dir, if_found, open_partial, partial_name, remove, sync};
 use crate::transfer::file_name::{Name, Taken, UNNUMBERED};
 
-/// Checks the name that the user chose, if any.
+/// Checks that a name chosen by the user is one path component, and names the only item.
 pub(super) fn check_name(destination: &Destination, listing: &Listing) -> io::Result<()> {
     let Some(name) = &destination.name else {
         return Ok(());
@@ -30,7 +30,7 @@ fn items(listing: &Listing) -> impl Iterator<Item = &Entry> {
 ///
 /// # Errors
 ///
-/// `InvalidInput` if the destination's name doesn't suit the listing. Any I/O error.
+/// `InvalidInput` if the destination's name is invalid for the listing. Any I/O error.
 pub(crate) fn choose_names(
     destination: &Destination,
     listing: &Listing,
@@ -66,7 +66,7 @@ pub(crate) fn choose_names(
 ///
 /// # Errors
 ///
-/// `NotFound` if an item is in neither place. Any I/O error.
+/// `NotFound` if an item is in neither the partial folder nor the destination. Any I/O error.
 pub(crate) fn publish(
     destination: &Destination,
     label: &str,
@@ -105,7 +105,7 @@ pub(crate) fn publish(
     remove(&folder, &partial_name)
 }
 
-/// A link counts, even one that leads nowhere.
+/// Whether `name` exists in `folder`. A dangling symlink counts as existing.
 fn exists(folder: &Dir, name: &str) -> io::Result<bool> {
     Ok(if_found(folder.symlink_metadata(name))?.is_some())
 }
@@ -126,7 +126,7 @@ fn may_replace(destination: &Destination, folder: &Dir, name: &str, is_folder: b
         && (folder.symlink_metadata(name)).is_ok_and(|old| old.is_file() || old.is_symlink())
 }
 
-/// Renames without replacing.
+/// Moves items between two folders without overwriting anything.
 pub(super) struct Mover<'a> {
     pub(super) from: Dir,
     pub(super) to: &'a Dir,
@@ -134,12 +134,12 @@ pub(super) struct Mover<'a> {
 
 #[cfg(unix)]
 impl Mover<'_> {
-    /// Returns `false` if `name` is taken.
+    /// Moves `item` to `name`. Returns `false` if `name` already exists.
     fn move_if_free(&self, item: &str, name: &str) -> io::Result<bool> {
         #[cfg(any(target_os = "linux", target_os = "macos"))]
         {
             let flags = rustix::fs::RenameFlags::NOREPLACE;
-            // File systems refuse the flag with various errors. Any other error recurs below.
+            // Fall back on any error, because file systems reject the flag with various codes.
             if rustix::fs::renameat_with(&self.from, item, self.to, name, flags).is_ok() {
                 return Ok(true);
             }
@@ -147,7 +147,7 @@ impl Mover<'_> {
         self.move_by_link(item, name)
     }
 
-    /// For file systems without an exclusive rename, such as NFS.
+    /// Moves by linking and unlinking, for file systems without an exclusive rename, such as NFS.
     pub(super) fn move_by_link(&self, item: &str, name: &str) -> io::Result<bool> {
         use cap_std::fs::MetadataExt;
 
@@ -155,7 +155,8 @@ impl Mover<'_> {
             return self.from.remove_file(item).map(|()| true);
         }
         let Some(found) = if_found(self.to.symlink_metadata(name))? else {
-            // A folder, or no hard links either: only the check above protects the name.
+            // The item is a folder, or hard links are unsupported. Fall back to a plain rename,
+            // which can race with the check above.
             return self.from.rename(item, self.to, name).map(|()| true);
         };
         let own = self.from.symlink_metadata(item)?;
@@ -171,7 +172,7 @@ impl Mover<'_> {
 
 #[cfg(windows)]
 impl Mover<'_> {
-    /// Returns `false` if `name` is taken. `tempfile` has the rename that `std` lacks.
+    /// Returns `false` if `name` exists. Uses `tempfile`, because `std` has no exclusive rename.
     fn move_if_free(&self, item: &str, name: &str) -> io::Result<bool> {
         let mut path = tempfile::TempPath::try_from_path(self.from.path_of(item)?)?;
         path.disable_cleanup(true);

@@ -18,17 +18,17 @@ use crate::os::fsync;
 #[cfg(target_os = "linux")]
 const SEPARATE_SYNCS_MAX: usize = 16;
 
-/// A larger file leaves the page cache as it is synced. It then displaces nothing there, and
-/// reusing its pages is faster than taking new ones, above all in a virtual machine.
+/// Files above this size are evicted from the page cache as they are synced. They then displace no
+/// other data, and reusing pages is faster than allocating them, especially in a virtual machine.
 #[cfg(target_os = "linux")]
 const CACHED_BYTES_MAX: u64 = 64 << 20;
 
 pub(super) struct Syncer {
     tree: Arc<Tree>,
-    /// Opened before the first write: `syncfs` reports only the errors since then.
+    /// The partial folder. It is opened before writing, as `syncfs` reports only later errors.
     #[cfg(unix)]
     root: File,
-    /// How many leading entries are whole and durable.
+    /// How many entries at the start of the listing are completely written and synced.
     durable: AtomicUsize,
 }
 
@@ -46,7 +46,7 @@ impl Syncer {
         self.durable.fetch_max(entries, Ordering::SeqCst);
     }
 
-    /// Syncs the entries before `end`. Those before `whole` won't change again.
+    /// Syncs the entries before `end`. Those before `whole` are complete, so later calls skip them.
     pub(super) fn sync(&self, whole: usize, end: usize) -> io::Result<()> {
         self.sync_entries(self.durable.load(Ordering::SeqCst)..end)?;
         self.set_durable(whole);
@@ -84,14 +84,15 @@ impl Syncer {
     }
 }
 
-/// FUSE accepts `syncfs` without passing it on.
+/// Whether `syncfs` works on this file system. FUSE reports success without syncing.
 #[cfg(target_os = "linux")]
 fn has_syncfs(file: &File) -> bool {
     const FUSE_SUPER_MAGIC: rustix::fs::FsWord = 0x6573_5546;
     rustix::fs::fstatfs(file).is_ok_and(|found| found.f_type != FUSE_SUPER_MAGIC)
 }
 
-/// On macOS, `sync_all` also empties the drive's cache, which is slow and is needed only once.
+/// Calls plain `fsync`. On macOS, `sync_all` also flushes the drive's cache, which is slow and is
+/// needed only once per checkpoint.
 #[cfg(target_os = "macos")]
 fn flush(file: &File) -> io::Result<()> {
     Ok(rustix::fs::fsync(file)?)
@@ -102,12 +103,12 @@ fn flush(file: &File) -> io::Result<()> {
     fsync::all(file)
 }
 
-/// Makes the names in a folder durable.
+/// Makes a folder's directory entries durable.
 pub(super) fn folder(folder: &Dir) -> io::Result<()> {
     on_folder(folder, fsync::all)
 }
 
-/// Only Unix can sync a folder, and only one that the user may list.
+/// Calls `sync` on a folder where that is possible: on Unix, and with read permission.
 fn on_folder(folder: &Dir, sync: fn(&File) -> io::Result<()>) -> io::Result<()> {
     if !cfg!(unix) {
         return Ok(());

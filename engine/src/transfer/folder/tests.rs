@@ -21,7 +21,7 @@ fn listing(entries: &[(Option<u32>, &str, Option<u64>)]) -> Listing {
     Listing::new(entries.collect()).unwrap()
 }
 
-/// Not depth first, with empty entries at the start, in the middle and at the end.
+/// A listing that isn't depth first, with empty entries at its start, middle and end.
 fn sample() -> Listing {
     listing(&[
         (None, "top", None),
@@ -292,7 +292,7 @@ fn publishing_numbers_names_that_are_taken_and_can_be_repeated() {
     let mut names = choose_names(&destination, &listing).unwrap();
     fs::write(folder.join("b.txt"), "meanwhile").unwrap();
     fs::create_dir(folder.join("c")).unwrap();
-    // As if a crash had interrupted an earlier call.
+    // Move one item already, as if a crash had interrupted an earlier `publish`.
     fs::rename(folder.join(partial_name(LABEL)).join("3"), folder.join("d")).unwrap();
     for _ in 0..2 {
         publish(&destination, LABEL, &mut names).unwrap();

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::Dir;
 use crate::transfer::file_name::UniqueNames;
 
-/// A partial folder and what belongs into it.
+/// An open partial folder, with the names of the entries to be written into it.
 pub(super) struct Tree {
     pub(super) root: Dir,
     pub(super) path: PathBuf,
@@ -26,7 +26,7 @@ impl Tree {
         path
     }
 
-    /// The entries from the top level down to `last`.
+    /// Returns the indices of the ancestors of `last`, outermost first, followed by `last`.
     fn chain(&self, last: Option<usize>) -> Vec<usize> {
         let mut chain: Vec<_> = std::iter::successors(last, |at| self.parent_of(*at)).collect();
         chain.reverse();
@@ -34,8 +34,8 @@ impl Tree {
     }
 }
 
-/// Keeps the folders on the way to the last entry open. Neighbouring entries then cost no
-/// lookup, and no limit on the length of a path applies.
+/// Keeps the ancestor folders of the most recently used entry open. Neighbouring entries then need
+/// no path lookup, and the limit on path length doesn't apply.
 pub(super) struct Cursor {
     tree: Arc<Tree>,
     open: Vec<(usize, Dir)>,

@@ -57,7 +57,7 @@ impl Dir {
         fs::create_dir(self.path_of(name)?)
     }
 
-    /// A leading dot hides nothing on Windows. If the attribute can't be set, the folder stays visible.
+    /// Creates a folder and tries to set its hidden attribute, as Windows ignores a leading dot.
     pub(super) fn create_hidden_dir(&self, name: &str) -> io::Result<()> {
         self.create_dir(name)?;
         if let Some(path) = self.path_of(name)?.to_str() {

@@ -1,4 +1,4 @@
-//! Lists what is to be sent: depth first, each folder sorted by name.
+//! Builds the listing of the files to send: depth first, with each folder sorted by name.
 
 use std::fs::{self, Metadata};
 use std::io::{self, Read};
@@ -16,7 +16,7 @@ pub(super) struct Scan {
     pub(super) modified_ns: Vec<i64>,
     pub(super) skipped: u64,
     bytes: u64,
-    /// The entries so far, and the names that were read and will become entries.
+    /// How many entries were discovered, including those not yet added to `entries`.
     found: usize,
 }
 
@@ -90,7 +90,7 @@ impl Scan {
         Ok(())
     }
 
-    /// The names of the files and folders in a folder. A huge folder is not read to its end.
+    /// Returns the sorted names in a folder. Fails as soon as the entry limit is exceeded.
     fn names_in(&mut self, folder: &Path) -> Result<Vec<String>, SourceError> {
         let failed = |error| SourceError::from_io(folder, &error);
         let mut names = Vec::new();
@@ -139,7 +139,8 @@ fn entry(parent: Option<u32>, name: String, metadata: &Metadata) -> Entry {
     }
 }
 
-/// Files in `/proc` claim to be empty, and would silently be sent so.
+/// Whether `path` is a regular file with a real size. Files in `/proc` report a size of 0 although
+/// they have content, and would otherwise be sent as empty files.
 fn has_fixed_size(path: &Path, metadata: &Metadata) -> io::Result<bool> {
     Ok(metadata.is_file() && (metadata.len() > 0 || open_file(path)?.read(&mut [0])? == 0))
 }

@@ -1,4 +1,4 @@
-//! Holds bytes that have no file, such as standard input, until they are sent.
+//! Buffers data that doesn't come from a file, such as standard input, until it is sent.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -12,7 +12,7 @@ use sealpost_protocol::transfer::PayloadKey;
 use crate::os::durable_file::create_private_directory;
 use crate::os::mutex::lock;
 
-/// The plaintext in one sealed block.
+/// The size of the plaintext in one sealed block.
 pub(super) const BLOCK_BYTES: usize = 512 * 1024;
 const SEALED_BLOCK_BYTES: usize = BLOCK_BYTES + TAG_BYTES;
 
@@ -22,7 +22,7 @@ pub struct Spool {
     file: Mutex<File>,
     /// One key for each block in the file.
     keys: Vec<PayloadKey>,
-    /// What follows the last whole block.
+    /// The plaintext that hasn't been written to the file yet: at most one block.
     tail: Vec<u8>,
 }
 

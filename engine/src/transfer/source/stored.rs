@@ -1,4 +1,4 @@
-//! What is needed to read a source again after a restart.
+//! Serialises a [`Source`], so that its upload can resume after a restart.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -28,7 +28,7 @@ redacted_debug!(StoredSource(..));
 #[derive(Message)]
 #[prost(skip_debug)]
 struct StoredPatch {
-    /// The place of its item in `roots`.
+    /// The index in `roots` of the top-level item that contains the patched file.
     #[prost(uint64, tag = "1")]
     root: u64,
     /// The file's path within that item; empty for the item itself.
@@ -43,7 +43,7 @@ struct StoredPatch {
 redacted_debug!(StoredPatch(..));
 
 impl Source {
-    /// `None` if it has spools, whose keys exist only in memory.
+    /// Serialises the source. Returns `None` if it has a spool, whose keys exist only in memory.
     pub(crate) fn encode(&self) -> Option<Vec<u8>> {
         let mut stored = StoredSource {
             listing: self.listing.encode(),

@@ -1,4 +1,4 @@
-//! Who is sent a message's text after it was written: in edits, and in copies that are resent.
+//! Edits and resent messages reach only the members that were meant to see the original.
 
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::conversation::Receipts;
@@ -75,7 +75,7 @@ impl Member {
         .await;
     }
 
-    /// Tells `author` that nothing has arrived, and waits for what it resends.
+    /// Sends `author` a receipt that claims nothing has arrived, and waits for any resends.
     async fn ask_for_everything(&self, author: &Self) {
         author.flush(self).await;
         let mut receipt = Receipt::default();
@@ -95,7 +95,7 @@ impl Member {
         texts
     }
 
-    /// A device stores an edit whose message it lacks, so this finds whatever it was sent.
+    /// Searches the database for [`SECRET`]. Even an edit of an unknown message is stored there.
     fn was_sent_secret(&self) -> bool {
         let options = self.home.options(None);
         let name = KeyItemName::group(&options.profile_id, &options.namespace);
@@ -134,12 +134,12 @@ async fn a_member_admitted_with_history_gets_the_changes_made_offline_meanwhile(
     ben.flush(&anna).await;
     ben.device.engine.close().await;
     let cleo = anna.admit("Cleo", &relay).await;
-    // The changes must not depend on a receipt.
+    // Turn receipts off, to show that the edit and the deletion arrive without them.
     let engine = &cleo.device.engine;
     engine.set_receipts(Receipts::Off).await.unwrap();
     anna.pass_history(&cleo, 0).await;
 
-    // Without a handler, it doesn't learn of the new member.
+    // Without a message handler, Ben doesn't read his inbox and so doesn't learn of Cleo.
     let unaware = ben.home.try_open(None).await.unwrap();
     unaware.edit(edited, "new".to_owned()).await.unwrap();
     unaware.delete_for_everyone(deleted).await.unwrap();
@@ -186,7 +186,7 @@ async fn what_was_sent_while_receipts_were_off_is_never_resent() {
     })
     .await;
     ben.device.engine.close().await;
-    // Has the member's keys, but none of the messages that follow.
+    // This copy of Ben's profile has his keys, but none of the messages that follow.
     let home = ben.home.copy(true);
     ben.device = ben.home.start(None).await;
     anna.write(SECRET).await;

@@ -13,7 +13,7 @@ use super::devices::{Device, Home, pair};
 
 const HOUR_MS: u64 = 60 * 60 * 1_000;
 
-/// Alice runs. Bob is in her group, closed, and has the returned clock.
+/// Pairs Alice with Bob and closes Bob. Returns Alice, both homes and Bob's clock.
 async fn alice_and_closed_bob(relay: &TestRelay) -> (Device, [Home; 2], Arc<TestClock>) {
     let (mut homes, clock) = (["Alice", "Bob"].map(Home::new), TestClock::running());
     homes[1].clock = Arc::<TestClock>::clone(&clock);
@@ -35,7 +35,7 @@ async fn device_that_wakes_holds_its_copies_until_it_has_read_its_inbox() {
     let relay = TestRelay::start().await;
     let (alice, homes, clock) = alice_and_closed_bob(&relay).await;
     let bob = homes[1].try_open(None).await.unwrap();
-    // A handler that waits keeps the rest of the inbox unread, as a sleep does.
+    // A blocked handler leaves the rest of the inbox unread, as if the computer were suspended.
     let asleep = Arc::new(Semaphore::new(0));
     let gate = Arc::clone(&asleep);
     let handler = bob.on_message(move |_| {

@@ -1,5 +1,5 @@
-//! Pairing codes that don't lead into a group: own, used, closed and replaced ones, through
-//! whole engines; and what a joiner knows while it waits.
+//! Pairing codes that are refused (a device's own, used and cancelled ones), and the progress that
+//! a joiner reports while it waits.
 
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::{Event, JoinProgress, JoinRequest, PairingJoin, Spent};
@@ -82,7 +82,7 @@ async fn a_used_or_closed_code_is_reported_on_both_sides() {
     late.engine.cancel_join().await.unwrap();
     assert_eq!(late.engine.status(), Status::NotJoined);
     assert_eq!(join(&late), None);
-    // A new code is all that it needs.
+    // The refused device can still join with a new code.
     pair(&a, &late).await;
     assert_eq!(a.engine.members().len(), 2);
 }

@@ -9,7 +9,7 @@ use sealpost_testkit::wait::{until, until_async};
 
 use super::devices::{Home, pair};
 
-/// Whether an issue is on the list of a device.
+/// Whether `engine` lists `issue` among its delivery issues.
 async fn has(engine: &Engine, issue: &DeliveryIssue) -> bool {
     let listed = engine.delivery_issues(100).await.unwrap();
     listed.iter().any(|stored| stored.issue == *issue)
@@ -70,7 +70,7 @@ async fn two_copies_that_run_at_once_are_told_whatever_was_copied() {
         let is_behind = has(&copy.engine, &DeliveryIssue::StoreRestored).await;
         assert_eq!(is_behind, !with_keys, "keys in common tell at once");
         until_either_has([&a.engine, &copy.engine], &DeliveryIssue::DeviceCopied).await;
-        // Each may write, and the peer gets all of it.
+        // Both copies can send, and the peer receives the messages of both.
         a.engine.send_text("from the first").await.unwrap();
         b.until_received(1).await;
         copy.engine.send_text("from the copy").await.unwrap();

@@ -1,4 +1,4 @@
-//! The end of a group for devices that are offline, and what of it stays.
+//! Leaving and destroying a group: the effect on offline devices, and the data that remains.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use super::devices::{Device, Home, pair};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// A relay and devices whose time passes only when it is told to.
+/// Creates a relay and device homes that share a manually advanced clock.
 async fn relay_and_homes(names: &[&str]) -> (Arc<TestClock>, TestRelay, Vec<Home>) {
     let clock = TestClock::frozen_at(SystemClock.now_ms());
     let relay = TestRelay::builder().clock(Arc::clone(&clock)).start().await;
@@ -149,7 +149,7 @@ async fn who_came_and_went_can_be_read_after_the_end_of_the_group() {
     assert!(removal.by_me && !removal.is_me);
     assert_eq!(removal.by.as_ref().map(|by| by.version), Some(3));
 
-    // The removed device can still read by whom.
+    // The removed device can still see who removed it.
     let notes = b.engine.membership_history(None, 1).await.unwrap();
     let note = &notes[0].note;
     assert!(note.is_me && !note.by_me);

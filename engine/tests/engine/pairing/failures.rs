@@ -1,4 +1,4 @@
-//! Ways to go wrong that a person can tell apart, and a group that ends.
+//! Distinct reasons for connection failures, sending without a handler, and leaving a group.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use tokio::net::TcpListener;
 
 use super::devices::{Home, pair};
 
-/// What a device says of a relay at `address`.
+/// Returns the failure that a device reports when it connects to `address`.
 async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
     let home = Home::new("Laptop");
     let device = home.start(Some(address)).await;
@@ -50,7 +50,7 @@ async fn each_wrong_address_has_its_own_reason() {
         .port();
     let refusing = at(*good.public_key(), "127.0.0.1", closed);
     assert_eq!(failure_at(refusing).await, Some(ConnectFailure::Refused));
-    // The push port of the same relay speaks another handshake.
+    // The relay's push port expects a different handshake than its receive port.
     let wrong_port = at(*good.public_key(), "127.0.0.1", good.push_port());
     let failure = failure_at(wrong_port).await;
     let told = [
@@ -91,7 +91,7 @@ async fn a_device_that_leaves_keeps_its_history_and_comes_back_as_another() {
     a.engine.send_text("remember this").await.unwrap();
     b.until_received(1).await;
     let before = b.engine.me();
-    // The key store is away at the moment of the wipe: it waits, and nothing is half done.
+    // While the key store is locked, the wipe must be postponed as a whole.
     home_b.keys.fail_with(Some(KeyStoreError::Locked));
     b.engine.leave().await.unwrap();
     until("the others hear of it", || a.engine.members().is_empty()).await;

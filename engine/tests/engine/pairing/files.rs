@@ -86,7 +86,7 @@ impl Member {
         position
     }
 
-    /// The position of the newest of `count` offers.
+    /// Waits until there are `count` offers, and returns the position of the newest.
     async fn arrival(&self, count: usize) -> u64 {
         until_some("the offer arrives", async || {
             let offers = self.device.engine.file_messages(None, 9).await.unwrap();
@@ -188,7 +188,7 @@ fn relay_folder(relay: &TestRelay) -> PathBuf {
     relay.store_path().with_extension("files")
 }
 
-/// Changes a file, and returns what it held.
+/// Modifies a file, and returns its previous contents.
 fn edit(path: &Path, change: impl FnOnce(&mut [u8])) -> Vec<u8> {
     let before = fs::read(path).unwrap();
     let mut bytes = before.clone();
@@ -447,7 +447,7 @@ async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the
     let position = b.arrival(1).await;
     relay.stop().await;
     b.save(position).await;
-    // In the place of the record's temporary file, so that the chosen names can't be recorded.
+    // A folder at the path of the record's temporary file makes recording the final names fail.
     let obstacle = entries(&b.path("files"))[0].with_extension("new");
     fs::create_dir(&obstacle).unwrap();
     relay.resume().await;

@@ -1,5 +1,5 @@
-//! What a window asks of a group's history: search, surroundings, drafts, deleting and sending
-//! once more. And what all of it leaves in the log of the database.
+//! The history operations that the UI uses (search, paging, drafts, deletion and retry), and the
+//! size of the database's WAL under traffic.
 
 use std::sync::Arc;
 
@@ -89,7 +89,7 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
     a.engine.wake();
     let expired = DeliveryState::Failed(SendFailure::Expired);
     while state(&a, failed).await != expired {
-        // A copy that is being tried is spared until the next sweep, an hour later.
+        // The expiry sweep skips a copy that is being pushed, so advance to the next hourly sweep.
         clock.advance(HOUR_MS);
         a.engine.wake();
         tokio::task::yield_now().await;
@@ -102,7 +102,7 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
         .unwrap()
         .unwrap()
         .position;
-    // Nobody answers, so that a copy that was tried waits again.
+    // The relay is down, so the push fails and the copy returns to the waiting state.
     while state(&a, taken_back).await == DeliveryState::Sending {
         tokio::task::yield_now().await;
     }
@@ -113,7 +113,7 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
         state(&a, failed).await,
         DeliveryState::Waiting | DeliveryState::Sending
     ));
-    // The engine that goes on after a restart knows which message the copy is of.
+    // The retried copy must still be associated with its message after a restart.
     a.engine.close().await;
     let a = home_a.start(None).await;
     relay.resume().await;
@@ -141,7 +141,7 @@ async fn a_draft_is_kept_within_a_bound_and_over_a_restart() {
     engine.close().await;
     let engine = home.try_open(None).await.unwrap();
     assert_eq!(engine.draft().await.unwrap(), "half a sentence");
-    // Cut at a letter, not inside one.
+    // An oversized draft is truncated at a character boundary.
     engine.set_draft("ä".repeat(DRAFT_BYTES_MAX)).await.unwrap();
     let kept = engine.draft().await.unwrap();
     assert_eq!(kept, "ä".repeat(DRAFT_BYTES_MAX / 2));
@@ -153,8 +153,8 @@ async fn a_draft_is_kept_within_a_bound_and_over_a_restart() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn the_log_stays_small_in_a_day_of_traffic() {
-    // What is promised; what a day writes is more than the second number, and the log is never
-    // larger than that.
+    // `LOG_BYTES_MAX` is the promised limit on the WAL. The test writes more than twice `SMALL`,
+    // and checks that the WAL never exceeds `SMALL`.
     const LOG_BYTES_MAX: u64 = 64 * 1_024 * 1_024;
     const SMALL: u64 = 8 * 1_024 * 1_024;
     const SENDS_PER_HOUR: u64 = 12;

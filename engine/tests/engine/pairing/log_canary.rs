@@ -5,7 +5,7 @@ use sealpost_testkit::{CapturedLog, TestRelay};
 
 use super::devices::{Home, pair};
 
-/// The longest run of characters that `is_one` of them.
+/// Returns the length of the longest run of characters that satisfy `is_match`.
 fn longest_run(text: &str, is_one: impl Fn(char) -> bool) -> usize {
     text.split(|character| !is_one(character))
         .map(str::len)
@@ -35,9 +35,10 @@ async fn the_log_tells_no_text_name_key_token_or_address() {
         |device: &super::devices::Device| device.engine.connection().code() != "connected";
     until("both lose the relay", || offline(&a) && offline(&b)).await;
     a.engine.send_text("CanaryText").await.unwrap();
-    // A text waits for the inbox, but a manifest is pushed at once.
+    // Force a push: a text is held until the inbox is read, but a manifest is pushed at once.
     a.engine.remove(b.engine.me().id).await.unwrap();
-    // A session that breaks fails the push too, before any attempt to connect.
+    // Wait for a failed connection attempt in the log. A push can also fail on the broken session,
+    // before any such attempt.
     let has_tried = || log.text().contains("no push session");
     until("connecting to push fails", has_tried).await;
     a.engine.close().await;
@@ -62,7 +63,7 @@ async fn the_log_tells_no_text_name_key_token_or_address() {
         "trueseal",
         database.parent().unwrap().to_str().unwrap(),
     ];
-    // Times are digits too, and stand in front of every line.
+    // Strip each line's timestamp, because its digits could match a port number.
     let lines: Vec<_> = text
         .lines()
         .map(|line| line.split_once(' ').unwrap().1)

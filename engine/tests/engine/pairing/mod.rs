@@ -1,4 +1,4 @@
-//! Two engines and a relay: pairing, messages both ways, crashes, and a relay that is away.
+//! Two engines and a relay: pairing, messages in both directions, crashes and relay outages.
 
 mod audience;
 mod catching_up;
@@ -88,7 +88,7 @@ async fn a_device_that_dies_in_the_middle_shows_each_message_once_and_in_order()
     let texts = numbered("a", 60);
     send_all(&a, &texts[..30]).await;
     b.until_received(5).await;
-    // Dropped in the middle of receiving, and of sending, without a word.
+    // Simulate a crash: drop the device without closing it, while it is sending and receiving.
     send_all(&b, &numbered("b", 10)).await;
     drop(b);
     send_all(&a, &texts[30..]).await;
@@ -116,7 +116,7 @@ async fn a_message_sent_while_the_relay_is_away_is_delivered_when_it_is_back() {
     .await;
     let id = a.engine.send_text("later").await.unwrap();
     assert!(!is_on_relay(&a, id).await);
-    // It survives the sender's end, too.
+    // The queued message also survives a restart of the sender.
     a.engine.close().await;
     let a = home_a.start(None).await;
     relay.resume().await;

@@ -1,4 +1,4 @@
-//! Texts that were written on a phone of a device, as its engine sends them.
+//! Texts that an engine sends on behalf of its paired phone.
 
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
@@ -22,7 +22,7 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
             .write_phone_text(ID, "Mo\u{202e}to\n", text.to_owned())
     };
     let first = send("from the sofa").await.unwrap();
-    // The program stopped before it had said that the phone's message was handled.
+    // Repeat the send, as if the program had crashed before acknowledging the phone's message.
     assert_eq!(send("from the sofa").await, Ok(first));
     a.engine.send_text("from the desk").await.unwrap();
     b.until_received(2).await;
@@ -37,7 +37,7 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
             [("from the sofa", Some("Moto")), ("from the desk", None)]
         );
     }
-    // And not after a restart either.
+    // The send is also deduplicated after a restart.
     a.until_announced().await;
     a.engine.close().await;
     let again = home_a.start(Some(relay.address())).await;
@@ -61,14 +61,14 @@ async fn a_phones_text_is_refused_like_one_of_the_device() {
     let late = b.engine.write_phone_text(ID, "Moto", "hello?".to_owned());
     assert!(matches!(late.await, Err(EngineError::NotMember { .. })));
     let max = a.engine.max_payload_bytes();
-    // The id and the name take room too.
+    // The message id and the phone's name count towards the size limit.
     let long = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 24));
     assert_eq!(long.await, Err(EngineError::PayloadTooLarge { max }));
     let fits = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 28));
     assert!(fits.await.is_ok());
 }
 
-/// What a group of one holds: each text, where it was written, and that it goes to nobody.
+/// Returns each message's text and phone name. Asserts that all are outgoing, without recipients.
 fn kept(rows: &[StoredMessage]) -> Vec<(&str, Option<&str>)> {
     assert!(rows.iter().all(|row| row.own && row.deliveries.is_empty()));
     let told = rows.iter();
@@ -100,7 +100,7 @@ async fn a_computer_and_its_phone_write_to_each_other_without_anybody_else() {
     let found = a.engine.search("sofa", None, 9).await.unwrap();
     assert_eq!(found.len(), 1);
     a.engine.delete_message(rows[0].position).await.unwrap();
-    // Whoever comes later gets what is written from then on.
+    // A member that joins later receives only the messages written after it joined.
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;
     assert!(!a.engine.is_group_of_one());

@@ -49,7 +49,7 @@ async fn offers_that_are_never_uploaded_delay_nobody_else_and_end_with_their_aut
 
     a.upload(b"hello").await;
     a.until(OFFERS + 1, State::Done).await;
-    // Both have overtaken this offer, which hasn't had its first turn.
+    // Both transfers have overtaken this offer, which is still queued for its first attempt.
     let queued = a.transfers.status(OFFERS - 20).await.unwrap();
     assert_eq!(queued.state, State::Downloading);
 

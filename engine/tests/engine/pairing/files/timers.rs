@@ -1,9 +1,9 @@
-//! The timer of a received offer waits for its files, but not for ever.
+//! A disappearing offer's timer starts only when its files have arrived, or can no longer arrive.
 
 use super::*;
 
 impl Member {
-    /// For how long after it was stored the message is kept.
+    /// Returns the time from when the message was stored until it expires.
     async fn lifetime_ms(&self, position: u64) -> u64 {
         let engine = &self.device.engine;
         let details = engine.details(vec![position]).await.unwrap();
