@@ -102,7 +102,7 @@ pub struct Transfers {
     /// The ids of transfers that were read from disk but not cached in `loaded`, by position.
     unloaded: Arc<Mutex<BTreeMap<u64, TransferId>>>,
     /// The first history position that [`Self::refresh`] hasn't scanned for offers yet.
-    unseen: Arc<AtomicU64>,
+    scan_from: Arc<AtomicU64>,
 }
 
 redacted_debug!(Transfers);
@@ -115,11 +115,11 @@ struct Group {
     /// Notified whenever `on_change` is called, and when a transfer is removed.
     changes: watch::Sender<()>,
     /// The positions of the history transfers for which a background task has been spawned.
-    followed: Mutex<BTreeSet<u64>>,
+    history_tasks: Mutex<BTreeSet<u64>>,
     auto_fetch_bytes: AtomicU64,
     /// After a request for the relay's limits times out, sends skip that request until this time.
     /// Otherwise each photo of an album would wait for the same timeout.
-    silent_until: Mutex<Option<Instant>>,
+    skip_probe_until: Mutex<Option<Instant>>,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -151,9 +151,9 @@ impl Transfers {
             folder,
             on_change: Box::new(on_change),
             changes: watch::Sender::default(),
-            followed: Mutex::default(),
+            history_tasks: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
-            silent_until: Mutex::default(),
+            skip_probe_until: Mutex::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),
@@ -168,7 +168,7 @@ impl Transfers {
             group: Arc::new(group),
             loaded: Arc::default(),
             unloaded: Arc::default(),
-            unseen: Arc::default(),
+            scan_from: Arc::default(),
         }
     }
 
@@ -180,28 +180,28 @@ impl Transfers {
             .swap(bytes_max, Ordering::Relaxed)
             < bytes_max
         {
-            self.unseen.store(0, Ordering::Relaxed);
+            self.scan_from.store(0, Ordering::Relaxed);
         }
     }
 
     /// Makes the next [`Self::refresh`] rescan the offers from `position` on. Call it after a
     /// [`PassedOn`](crate::core::conversation::ConversationEvent::PassedOn) event.
     pub fn revisit(&self, position: u64) {
-        self.unseen.fetch_min(position, Ordering::Relaxed);
+        self.scan_from.fetch_min(position, Ordering::Relaxed);
     }
 
     /// Runs [`Self::clean_up`], then starts the automatic downloads of newly arrived offers. The
     /// first call also resumes the transfers that an earlier run left unfinished.
     pub async fn refresh(&self) {
         self.clean_up().await;
-        let _only = self.group.refreshing.lock().await;
+        let _guard = self.group.refreshing.lock().await;
         if let Err(error) = self.try_refresh().await {
             tracing::debug!(%error, "transfers weren't refreshed");
         }
     }
 
     async fn try_refresh(&self) -> Result<(), TransferError> {
-        let from = self.unseen.load(Ordering::Relaxed);
+        let from = self.scan_from.load(Ordering::Relaxed);
         let creating = match from {
             0 => Some(self.group.creating.lock().await),
             _ => None,
@@ -219,15 +219,15 @@ impl Transfers {
         for row in &rows {
             let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
             if is_recent || saving.contains(&label_of(row)) {
-                unless_gone(self.start(row).await)?;
+                ignore_unknown(self.start(row).await)?;
             }
         }
         // If `set_auto_fetch` or `revisit` has rewound the scan meanwhile, keep their position.
         let next = rows.last().map_or(from.max(1), |row| row.position + 1);
         let _ = self
-            .unseen
+            .scan_from
             .compare_exchange(from, next, Ordering::Relaxed, Ordering::Relaxed);
-        self.follow_histories().await
+        self.spawn_history_tasks().await
     }
 
     /// Loads a transfer and starts its pending work. An idle incoming transfer is unloaded again,
@@ -238,10 +238,10 @@ impl Transfers {
         // The files may have been fetched through a passed-on offer before the author's own message
         // arrived. No job would then start the disappearing-message timer.
         let (plan, held) = transfer.plan();
-        if row.has_timer && !held.is_own && plan.is_settled(held) {
+        if row.has_timer && !held.is_own && plan.is_finished(held) {
             transfer.start_timer().await;
         }
-        transfer.start_by_itself().await;
+        transfer.resume_or_auto_fetch().await;
         if is_new {
             self.unload_if_idle(transfer).await;
         }
@@ -292,7 +292,7 @@ impl Transfers {
         }
         let stored = self.read_stored(position).await?;
         if stored.needs_cleanup() {
-            return Ok(self.keep(stored).status());
+            return Ok(self.cache(stored).status());
         }
         // Don't cache the transfer: scrolling through a history queries thousands of them.
         self.note_unloaded(&stored);
@@ -343,12 +343,12 @@ impl Transfers {
         if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer);
         }
-        Ok(self.keep(self.read_stored(position).await?))
+        Ok(self.cache(self.read_stored(position).await?))
     }
 
     /// Caches a transfer that was read from disk. If a concurrent call has cached it first, that
     /// instance is returned, because it may have changed since.
-    fn keep(&self, stored: Transfer) -> Arc<Transfer> {
+    fn cache(&self, stored: Transfer) -> Arc<Transfer> {
         let mut loaded = lock(&self.loaded);
         Arc::clone(loaded.entry(stored.position).or_insert(Arc::new(stored)))
     }
@@ -359,7 +359,9 @@ impl Transfers {
             return Ok(None);
         };
         match transfer.check_current().await {
-            Err(TransferError::Unknown) => unless_gone(self.remove(transfer).await).map(|()| None),
+            Err(TransferError::Unknown) => {
+                ignore_unknown(self.remove(transfer).await).map(|()| None)
+            }
             checked => checked.map(|()| Some(transfer)),
         }
     }
@@ -418,7 +420,7 @@ fn label_of(row: &OfferRow) -> String {
 }
 
 /// Treats [`TransferError::Unknown`] as success: a concurrent call has removed the transfer.
-fn unless_gone(result: Result<(), TransferError>) -> Result<(), TransferError> {
+fn ignore_unknown(result: Result<(), TransferError>) -> Result<(), TransferError> {
     match result {
         Err(TransferError::Unknown) => Ok(()),
         other => other,

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::handle::Transfer;
 use super::{
-    Destination, TransferError, Transfers, blocking, folder, label_of, storage, unless_gone,
+    Destination, TransferError, Transfers, blocking, folder, ignore_unknown, label_of, storage,
 };
 use crate::os::mutex::lock;
 
@@ -17,7 +17,7 @@ impl Transfers {
     ///
     /// Call it after opening the group, and whenever a message is deleted or the members change.
     pub async fn clean_up(&self) {
-        let _only = self.group.cleaning.lock().await;
+        let _guard = self.group.cleaning.lock().await;
         if let Err(error) = self.try_clean_up().await {
             tracing::debug!(%error, "transfers weren't cleaned up");
         }
@@ -64,7 +64,7 @@ impl Transfers {
         let mut outcome = Ok(());
         for transfer in loaded.into_values() {
             if !labels.contains(transfer.storage.label()) {
-                outcome = outcome.and(unless_gone(self.remove(transfer).await));
+                outcome = outcome.and(ignore_unknown(self.remove(transfer).await));
             }
         }
         for (label, folder, partial_label) in saves {
@@ -119,7 +119,10 @@ impl Transfer {
 
     /// Stores the location of the partial folder in the database, so that it can be removed after
     /// the message is deleted. The transfer's own record can't be decrypted without the offer.
-    pub(super) async fn note_save(&self, destination: &Destination) -> Result<(), TransferError> {
+    pub(super) async fn register_partial_folder(
+        &self,
+        destination: &Destination,
+    ) -> Result<(), TransferError> {
         let (label, partial_label) = (self.storage.label().to_owned(), self.record().partial_label);
         let folder = destination.folder.to_string_lossy().into_owned();
         let actor = self.group.engine.actor();

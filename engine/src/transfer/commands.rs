@@ -275,7 +275,7 @@ impl Transfer {
         }
         destination.create().map_err(TransferError::destination)?;
         let (mut plan, held) = self.plan();
-        plan.handle_save(held, self.is_fetched_by_itself())?;
+        plan.handle_save(held, self.should_auto_fetch())?;
         self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
     }
 }

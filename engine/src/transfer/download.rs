@@ -59,7 +59,7 @@ impl Transfer {
         let record = self.record();
         let destination = record.destination.ok_or(Failure::Destination)?;
         if record.names.is_empty() {
-            self.note_save(&destination).await?;
+            self.register_partial_folder(&destination).await?;
             let written = self.write_files(destination.clone()).await;
             if let Err(Fault::Failed(failure)) = written
                 && self
@@ -169,8 +169,8 @@ impl Transfer {
             if let (Some(relay), Some((_, bytes))) = (&mut relay, header) {
                 sink.chunk.resize(bytes + TAG_BYTES, 0);
                 let reading = relay.session.read_payload(&mut sink.chunk);
-                let state = (&mut download, &mut sink.folder, &mut syncing);
-                self.sync_during(reading, state).await??;
+                self.sync_during(reading, &mut download, &mut sink.folder, &mut syncing)
+                    .await??;
             }
             let (index, key) = (
                 expected.ok_or(Fault::Connection)?,
@@ -244,11 +244,9 @@ impl Transfer {
     async fn sync_during<T>(
         self: &Arc<Self>,
         reading: impl Future<Output = T>,
-        (download, folder, syncing): (
-            &mut Download,
-            &mut Option<FolderWriter>,
-            &mut Option<Syncing>,
-        ),
+        download: &mut Download,
+        folder: &mut Option<FolderWriter>,
+        syncing: &mut Option<Syncing>,
     ) -> Result<T, TransferError> {
         let mut reading = std::pin::pin!(reading);
         loop {

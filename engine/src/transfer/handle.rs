@@ -162,7 +162,7 @@ impl Transfer {
     }
 
     /// Whether this is a new incoming offer that qualifies for automatic download.
-    pub(super) fn is_fetched_by_itself(&self) -> bool {
+    pub(super) fn should_auto_fetch(&self) -> bool {
         let (live, bytes_max) = (
             self.live(),
             self.group.auto_fetch_bytes.load(Ordering::Relaxed),
@@ -281,12 +281,12 @@ impl Transfer {
         self.storage
             .set_record(&record)
             .map_err(TransferError::storage)?;
-        self.show(record);
+        self.cache_record(record);
         Ok(())
     }
 
     /// Replaces the record in memory, without writing it to disk, and notifies the listeners.
-    pub(super) fn show(&self, record: Record) {
+    pub(super) fn cache_record(&self, record: Record) {
         let mut live = self.live();
         (live.record, live.wait, live.speed) = (Some(record), None, Speed::default());
         drop(live);

@@ -136,12 +136,12 @@ impl Transfers {
     }
 
     /// Spawns a task for each pending history that has none, to drive it to completion.
-    pub(super) async fn follow_histories(&self) -> Result<(), TransferError> {
+    pub(super) async fn spawn_history_tasks(&self) -> Result<(), TransferError> {
         for offer in self.history_offers().await? {
-            if crate::os::mutex::lock(&self.group.followed).insert(offer.position) {
+            if crate::os::mutex::lock(&self.group.history_tasks).insert(offer.position) {
                 let (this, closing) = (self.clone(), self.group.closing.clone());
                 tokio::spawn(async move {
-                    if let Some(Err(error)) = closing.run_until_cancelled(this.follow(&offer)).await
+                    if let Some(Err(error)) = closing.run_until_cancelled(this.drive(&offer)).await
                     {
                         tracing::debug!(%error, "a history continues after the next start");
                     }
@@ -151,7 +151,7 @@ impl Transfers {
         Ok(())
     }
 
-    async fn follow(&self, offer: &HistoryOffer) -> Result<(), TransferError> {
+    async fn drive(&self, offer: &HistoryOffer) -> Result<(), TransferError> {
         let kind = loop {
             match self.complete(offer).await {
                 Ok(kind) => break kind,

@@ -61,17 +61,17 @@ impl Transfer {
     }
 
     /// Continues unfinished work, or fetches a new offer that is small enough.
-    pub(super) async fn start_by_itself(self: &Arc<Self>) {
-        if !self.is_fetched_by_itself() {
+    pub(super) async fn resume_or_auto_fetch(self: &Arc<Self>) {
+        if !self.should_auto_fetch() {
             return self.ensure_running().await;
         }
         // Change the record only in memory: after a crash, the same download would start anyway.
         if let Ok(_stopped) = self.stop().await
-            && self.is_fetched_by_itself()
+            && self.should_auto_fetch()
         {
             let mut record = self.record();
             record.plan.wants_copy = true;
-            self.show(record);
+            self.cache_record(record);
         }
     }
 
@@ -133,10 +133,10 @@ impl Transfer {
             // Start a disappearing message's timer before the transfer is reported as done.
             let (mut plan, held) = self.plan();
             apply_outcome(&mut plan, task, outcome);
-            if plan.is_settled(held) {
+            if plan.is_finished(held) {
                 self.start_timer().await;
             }
-            self.on_disk(move |transfer| transfer.conclude(task, outcome))
+            self.on_disk(move |transfer| transfer.record_outcome(task, outcome))
                 .await;
         }
     }
@@ -168,7 +168,7 @@ impl Transfer {
     }
 
     /// Records a task's outcome. If the write fails, the task is repeated after a restart.
-    fn conclude(&self, task: Task, outcome: Result<(), Failure>) {
+    fn record_outcome(&self, task: Task, outcome: Result<(), Failure>) {
         let _updating = lock(&self.updating);
         let mut record = self.record();
         apply_outcome(&mut record.plan, task, outcome);
@@ -181,7 +181,7 @@ impl Transfer {
         }
         if self.update(|stored| stored.clone_from(&record)).is_err() {
             record.destination = record.destination.filter(|_| record.plan.wants_save);
-            self.show(record);
+            self.cache_record(record);
         }
     }
 

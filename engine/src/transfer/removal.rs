@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::handle::{Live, Transfer};
-use super::{Group, TransferError, Transfers, unless_gone};
+use super::{Group, TransferError, Transfers, ignore_unknown};
 use crate::core::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
@@ -23,7 +23,7 @@ impl Transfers {
                 .find_loaded(row.position)
                 .is_some_and(|transfer| transfer.plan().0.upload == UploadState::Pending);
             if is_uploading || row.departure.is_some() || self.group.has_ended() {
-                outcome = outcome.and(unless_gone(self.end_if_removed(&row).await));
+                outcome = outcome.and(ignore_unknown(self.end_if_removed(&row).await));
             }
         }
         outcome
@@ -32,7 +32,7 @@ impl Transfers {
     async fn end_if_removed(&self, row: &OfferRow) -> Result<(), TransferError> {
         let was_loaded = lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
-        if transfer.is_pending_with_nobody().await? {
+        if transfer.is_pending_without_peer().await? {
             let histories = self.history_offers().await?;
             match histories.iter().find(|one| one.position == row.position) {
                 Some(history) => {
@@ -66,19 +66,19 @@ impl Transfer {
         live.departure == Some(Departure::Removed) || self.group.has_ended()
     }
 
-    async fn is_pending_with_nobody(&self) -> Result<bool, TransferError> {
+    async fn is_pending_without_peer(&self) -> Result<bool, TransferError> {
         let (plan, held) = self.plan();
         if held.is_own {
             return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
         }
-        let is_pending = self.is_history || !(held.is_kept() || plan.is_settled(held));
+        let is_pending = self.is_history || !(held.is_kept() || plan.is_finished(held));
         Ok(is_pending && self.is_cut_off(&self.live()))
     }
 
     async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {
         let _stopped = self.stop().await?;
         // The job may have finished meanwhile.
-        if !self.is_pending_with_nobody().await? {
+        if !self.is_pending_without_peer().await? {
             return Ok(());
         }
         self.start_timer().await;

@@ -72,7 +72,7 @@ impl Group {
     }
 
     async fn retry_requests(&self) {
-        let _only = self.requests.retrying.lock().await;
+        let _guard = self.requests.retrying.lock().await;
         self.requests.is_waiting.store(false, Ordering::SeqCst);
         let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
         while let Err(fault) = self.send_requests().await
@@ -84,7 +84,7 @@ impl Group {
     }
 
     async fn send_requests(&self) -> Result<(), Fault> {
-        let (_only, actor) = (self.requests.sending.lock().await, self.engine.actor());
+        let (_guard, actor) = (self.requests.sending.lock().await, self.engine.actor());
         loop {
             let now_ms = self.engine.now_ms();
             let due = actor.query(move |store, _| store.due_transfer_requests(now_ms));

@@ -250,8 +250,8 @@ pub(super) struct Prepared {
 impl Group {
     /// Returns the relay's limits, or `None` if it is unreachable or there is no other member.
     pub(super) async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
-        let is_silent = lock(&self.silent_until).is_some_and(|until| Instant::now() < until);
-        if self.engine.members().is_empty() || is_silent {
+        let skips_probe = lock(&self.skip_probe_until).is_some_and(|until| Instant::now() < until);
+        if self.engine.members().is_empty() || skips_probe {
             return Ok(None);
         }
         self.ask_relay().await
@@ -266,7 +266,7 @@ impl Group {
             Ok(Ok(_) | Err(Fault::Failed(_))) => Err(Failure::RelayTooOld.into()),
             Ok(Err(_)) => Ok(None),
             Err(_) => {
-                *lock(&self.silent_until) = Some(Instant::now() + probe_timeout());
+                *lock(&self.skip_probe_until) = Some(Instant::now() + probe_timeout());
                 Ok(None)
             }
         }

@@ -147,7 +147,7 @@ impl Plan {
 
     /// Whether the files have reached their destination or never will. The timer of a disappearing
     /// message starts only then.
-    pub(crate) fn is_settled(&self, held: Holdings) -> bool {
+    pub(crate) fn is_finished(&self, held: Holdings) -> bool {
         if held.is_own {
             return self.upload != UploadState::Pending;
         }

@@ -12,7 +12,7 @@ const fn held(is_own: bool, kept: u32) -> Holdings {
 }
 
 #[test]
-fn an_upload_stays_within_its_window_and_distrusts_the_relay() {
+fn an_upload_stays_within_its_window_and_rejects_impossible_counts() {
     let mut upload = Upload::new(40, 3).unwrap();
     let sent: Vec<u32> = std::iter::from_fn(|| upload.next_chunk()).collect();
     assert_eq!(sent, (3..15).collect::<Vec<_>>());
@@ -106,7 +106,7 @@ fn an_unknown_transfer_is_awaited_until_it_expires() {
 }
 
 #[test]
-fn every_task_waits_for_the_storage_of_the_relay() {
+fn tasks_are_retried_while_the_relays_storage_is_unavailable() {
     let fault = Fault::Rejected(Rejection::Unavailable);
     for task in [Task::Upload, Task::Save, Task::Release, Task::Withdraw] {
         let next = Retries::default().after(task, fault, false, 0);
@@ -124,7 +124,7 @@ fn a_released_transfer_completes_an_upload_and_fails_a_download() {
 }
 
 #[test]
-fn the_speed_follows_the_last_seconds() {
+fn speed_is_averaged_over_recent_progress_only() {
     let mut speed = Speed::default();
     assert!(speed.handle_progress(0, 0) && !speed.handle_progress(100, 9));
     assert_eq!(speed.bytes_per_second(), None);

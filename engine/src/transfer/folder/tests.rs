@@ -311,7 +311,7 @@ fn publishing_numbers_names_that_are_taken_and_can_be_repeated() {
 }
 
 #[test]
-fn publishing_fails_if_what_was_written_is_gone() {
+fn publishing_fails_if_the_partial_files_were_deleted() {
     let (_root, destination) = destination();
     let listing = listing(&[(None, "a.txt", Some(1))]);
     let partial = destination.folder.join(partial_name(LABEL));

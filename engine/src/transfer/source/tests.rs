@@ -57,7 +57,7 @@ fn every_range_is_read_across_files_also_after_a_restart() {
 }
 
 #[test]
-fn changed_and_missing_files_are_named() {
+fn read_error_names_the_changed_or_missing_file() {
     let (_folder, root, source) = sample();
     let (touched, grown, removed) = (root.join("top/a"), root.join("single"), root.join("top/c"));
     let open = |path| File::options().write(true).open(path).unwrap();

@@ -174,7 +174,7 @@ async fn edits_follow_a_partial_history_through_two_admitters() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_sent_while_receipts_were_off_is_never_resent() {
+async fn a_message_sent_while_receipts_were_off_is_never_resent() {
     let relay = TestRelay::start().await;
     let anna = Member::start("Anna", &relay).await;
     let mut ben = anna.admit("Ben", &relay).await;

@@ -61,7 +61,7 @@ async fn device_that_wakes_holds_its_copies_until_it_has_read_its_inbox() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn plain_engine_without_a_handler_sends_and_fetches_nothing() {
+async fn plain_engine_without_a_handler_sends_without_reading_its_inbox() {
     let relay = TestRelay::start().await;
     let (alice, homes, _) = alice_and_closed_bob(&relay).await;
     alice.engine.send_text("stays on the relay").await.unwrap();

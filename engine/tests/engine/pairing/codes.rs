@@ -22,12 +22,12 @@ fn requests(device: &Device) -> Vec<JoinRequest> {
     window.map(|window| window.requests).unwrap_or_default()
 }
 
-fn was_told_stale(device: &Device, wanted: Spent) -> bool {
+fn reported_stale(device: &Device, wanted: Spent) -> bool {
     device.was_told(|event| matches!(event, Event::StaleRequest { spent, .. } if *spent == wanted))
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_own_code_and_a_second_group_are_refused() {
+async fn joining_fails_with_the_devices_own_code_or_when_already_in_a_group() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -71,7 +71,7 @@ async fn a_used_or_closed_code_is_reported_on_both_sides() {
     a.engine.cancel_pairing().await.unwrap();
     for (token, spent) in [(used, Spent::Accepted), (closed, Spent::Closed)] {
         late.engine.join(token).await.unwrap();
-        until("the admitter is told", || was_told_stale(&a, spent)).await;
+        until("the admitter is told", || reported_stale(&a, spent)).await;
         until("the joiner is refused", || {
             progress(&late) == Some(JoinProgress::Refused)
         })

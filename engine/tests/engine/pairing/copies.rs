@@ -23,7 +23,7 @@ async fn until_either_has(engines: [&Engine; 2], issue: &DeliveryIssue) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_store_says_so_and_loses_nothing_that_is_sent_from_it() {
+async fn a_restored_store_is_reported_and_its_new_messages_are_delivered() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -46,13 +46,13 @@ async fn a_restored_store_says_so_and_loses_nothing_that_is_sent_from_it() {
 
 async fn has_restored(home: &Home) -> bool {
     let engine = home.try_open(None).await.unwrap();
-    let is_told = has(&engine, &DeliveryIssue::StoreRestored).await;
+    let is_reported = has(&engine, &DeliveryIssue::StoreRestored).await;
     engine.close().await;
-    is_told
+    is_reported
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_copies_that_run_at_once_are_told_whatever_was_copied() {
+async fn concurrent_profile_copies_are_detected_with_shared_or_copied_keys() {
     for with_keys in [false, true] {
         let relay = TestRelay::start().await;
         let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));

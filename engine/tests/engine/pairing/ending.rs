@@ -78,7 +78,7 @@ async fn a_device_that_was_offline_for_29_days_is_wiped_when_it_comes_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leaving_is_warned_of_for_minutes_after_an_admission_and_across_a_restart() {
+async fn leaving_warning_after_an_admission_survives_a_restart_and_then_expires() {
     let (clock, relay, homes) = relay_and_homes(&["Laptop", "Phone"]).await;
     let a = homes[0].start(Some(relay.address())).await;
     let b = homes[1].start(Some(relay.address())).await;
@@ -100,7 +100,7 @@ async fn leaving_is_warned_of_for_minutes_after_an_admission_and_across_a_restar
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_came_and_went_can_be_read_after_the_end_of_the_group() {
+async fn membership_history_stays_readable_after_the_group_ends() {
     let (_, relay, homes) = relay_and_homes(&["Laptop", "Tablet", "Phone"]).await;
     let [a, b, c] = group_of_three(&relay, &homes).await;
     assert_eq!(a.engine.manifest(), b.engine.manifest());

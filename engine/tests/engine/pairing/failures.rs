@@ -24,8 +24,8 @@ async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
         Connection::Disconnected(failure) => failure,
         _ => None,
     };
-    let is_telling = |failure| !matches!(failure, None | Some(ConnectFailure::NoHandler));
-    until("the attempt ends", || is_telling(failure())).await;
+    let is_conclusive = |failure| !matches!(failure, None | Some(ConnectFailure::NoHandler));
+    until("the attempt ends", || is_conclusive(failure())).await;
     failure()
 }
 
@@ -53,15 +53,15 @@ async fn each_wrong_address_has_its_own_reason() {
     // The relay's push port expects a different handshake than its receive port.
     let wrong_port = at(*good.public_key(), "127.0.0.1", good.push_port());
     let failure = failure_at(wrong_port).await;
-    let told = [
+    let expected = [
         Some(ConnectFailure::SomethingElse),
         Some(ConnectFailure::Unavailable),
     ];
-    assert!(told.contains(&failure), "{failure:?}");
+    assert!(expected.contains(&failure), "{failure:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_handler_nothing_is_received_and_pushing_works_all_the_same() {
+async fn an_engine_without_a_handler_pushes_but_opens_no_receive_session() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -80,7 +80,7 @@ async fn without_a_handler_nothing_is_received_and_pushing_works_all_the_same() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_device_that_leaves_keeps_its_history_and_comes_back_as_another() {
+async fn a_device_that_leaves_keeps_its_history_and_rejoins_with_new_keys() {
     let relay = TestRelay::start().await;
     let (home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let clock = TestClock::frozen_at(SystemClock.now_ms());

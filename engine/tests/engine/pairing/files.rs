@@ -317,7 +317,7 @@ async fn an_upload_waits_for_room_on_the_relay_and_one_that_can_never_fit_is_ref
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_transfer_sent_while_the_relay_is_off_waits_like_a_text() {
+async fn a_transfer_sent_while_the_relay_is_down_completes_when_it_is_back() {
     let mut relay = TestRelay::start().await;
     let (mut a, b) = two(&relay).await;
     relay.stop().await;
@@ -374,7 +374,7 @@ async fn a_transfer_that_the_relay_no_longer_has_expires_and_leaves_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sender_that_offers_one_name_and_lists_another_gets_nothing_saved() {
+async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
     let relay = TestRelay::start().await;
     let (a, b) = two(&relay).await;
     let listing = |name: &str| {

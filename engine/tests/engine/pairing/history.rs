@@ -18,7 +18,7 @@ use super::is_on_relay;
 const DAY_MS: u64 = 24 * 3_600_000;
 const HOUR_MS: u64 = 3_600_000;
 
-fn stepped() -> Arc<TestClock> {
+fn frozen_clock() -> Arc<TestClock> {
     TestClock::frozen_at(SystemClock.now_ms())
 }
 
@@ -33,7 +33,7 @@ async fn positions(device: &Device, text: &str) -> Vec<u64> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_history_is_searched_paged_and_jumped_into() {
+async fn history_supports_search_paging_and_local_deletion() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -71,10 +71,10 @@ async fn a_history_is_searched_paged_and_jumped_into() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
+async fn a_retried_message_is_delivered_and_a_deleted_queued_one_is_not() {
     let mut relay = TestRelay::start().await;
     let (mut home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
-    let clock = stepped();
+    let clock = frozen_clock();
     home_a.clock = Arc::<TestClock>::clone(&clock);
     home_b.clock = Arc::<TestClock>::clone(&clock);
     let a = home_a.start(Some(relay.address())).await;
@@ -130,7 +130,7 @@ async fn a_failed_message_is_sent_once_more_and_a_waiting_one_is_taken_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_draft_is_kept_within_a_bound_and_over_a_restart() {
+async fn a_draft_survives_a_restart_and_is_truncated_at_the_limit() {
     let home = Home::new("Laptop");
     let engine = home.try_open(None).await.unwrap();
     assert_eq!(engine.draft().await.unwrap(), "");
@@ -152,7 +152,7 @@ async fn a_draft_is_kept_within_a_bound_and_over_a_restart() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
-async fn the_log_stays_small_in_a_day_of_traffic() {
+async fn the_wal_stays_small_in_a_day_of_traffic() {
     // `LOG_BYTES_MAX` is the promised limit on the WAL. The test writes more than twice `SMALL`,
     // and checks that the WAL never exceeds `SMALL`.
     const LOG_BYTES_MAX: u64 = 64 * 1_024 * 1_024;
@@ -162,7 +162,7 @@ async fn the_log_stays_small_in_a_day_of_traffic() {
 
     let relay = TestRelay::start().await;
     let (mut home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
-    let clock = stepped();
+    let clock = frozen_clock();
     home_a.clock = Arc::<TestClock>::clone(&clock);
     home_b.clock = Arc::<TestClock>::clone(&clock);
     let a = home_a.start(Some(relay.address())).await;

@@ -6,15 +6,15 @@ use sealpost_testkit::{CapturedLog, TestRelay};
 use super::devices::{Home, pair};
 
 /// Returns the length of the longest run of characters that satisfy `is_match`.
-fn longest_run(text: &str, is_one: impl Fn(char) -> bool) -> usize {
-    text.split(|character| !is_one(character))
+fn longest_run(text: &str, is_match: impl Fn(char) -> bool) -> usize {
+    text.split(|character| !is_match(character))
         .map(str::len)
         .max()
         .unwrap_or(0)
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_log_tells_no_text_name_key_token_or_address() {
+async fn the_log_contains_no_text_name_key_token_or_address() {
     let Some(log) = CapturedLog::in_subprocess() else {
         return;
     };

@@ -79,7 +79,7 @@ async fn two_devices_pair_and_messages_go_both_ways_in_order() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_device_that_dies_in_the_middle_shows_each_message_once_and_in_order() {
+async fn a_device_that_crashes_while_receiving_shows_each_message_once_and_in_order() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -101,7 +101,7 @@ async fn a_device_that_dies_in_the_middle_shows_each_message_once_and_in_order()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_message_sent_while_the_relay_is_away_is_delivered_when_it_is_back() {
+async fn a_message_sent_while_the_relay_is_down_is_delivered_when_it_is_back() {
     let mut relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -131,7 +131,7 @@ async fn a_message_sent_while_the_relay_is_away_is_delivered_when_it_is_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_closed_group_answers_closed_and_can_be_opened_again_at_once() {
+async fn a_closed_group_rejects_calls_and_can_be_reopened_immediately() {
     let relay = TestRelay::start().await;
     let home = Home::new("Laptop");
     let a = home.start(Some(relay.address())).await;
@@ -151,7 +151,7 @@ async fn a_closed_group_answers_closed_and_can_be_opened_again_at_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_calls_refuse_what_the_status_forbids() {
+async fn sending_before_joining_an_oversized_payload_and_a_second_handler_are_refused() {
     let home = Home::new("Laptop");
     let engine = home.try_open(None).await.unwrap();
     let status = Status::NotJoined;
@@ -199,7 +199,7 @@ async fn an_existing_group_without_its_keys_is_never_given_new_ones() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_handler_that_hangs_or_fails_loses_nothing() {
+async fn messages_are_redelivered_after_a_handler_hangs() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;

@@ -28,12 +28,12 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
     b.until_received(2).await;
     for device in [&a, &b] {
         let rows = device.engine.messages_before(None, 10).await.unwrap();
-        let told: Vec<_> = rows
+        let texts: Vec<_> = rows
             .iter()
             .map(|row| (row.content.text().unwrap_or(""), row.via.as_deref()))
             .collect();
         assert_eq!(
-            told,
+            texts,
             [("from the sofa", Some("Moto")), ("from the desk", None)]
         );
     }
@@ -50,7 +50,7 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_phones_text_is_refused_like_one_of_the_device() {
+async fn a_phones_text_is_refused_after_leaving_or_when_too_large() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Tower"));
     let a = home_a.start(Some(relay.address())).await;
@@ -71,13 +71,14 @@ async fn a_phones_text_is_refused_like_one_of_the_device() {
 /// Returns each message's text and phone name. Asserts that all are outgoing, without recipients.
 fn kept(rows: &[StoredMessage]) -> Vec<(&str, Option<&str>)> {
     assert!(rows.iter().all(|row| row.own && row.deliveries.is_empty()));
-    let told = rows.iter();
-    told.map(|row| (row.content.text().unwrap_or(""), row.via.as_deref()))
+    let texts = rows.iter();
+    texts
+        .map(|row| (row.content.text().unwrap_or(""), row.via.as_deref()))
         .collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_computer_and_its_phone_write_to_each_other_without_anybody_else() {
+async fn a_group_of_one_stores_texts_from_the_computer_and_its_phone() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Tower"));
     let a = home_a.start(Some(relay.address())).await;
