@@ -1,12 +1,12 @@
 //! Ends the unfinished transfers from and to devices that are no longer members.
 //!
-//! What has arrived stays. What a member had uploaded before it left by itself can still be
-//! fetched, so that a device can hand its history to its successor and go.
+//! Complete downloads are kept. The uploads of a member that left voluntarily can still be fetched,
+//! so that a device can send its history to its replacement and then leave.
 
 use std::sync::Arc;
 
 use super::handle::{Live, Transfer};
-use super::{Group, TransferError, Transfers, unless_gone};
+use super::{Group, TransferError, Transfers, ignore_unknown};
 use crate::core::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
@@ -14,7 +14,8 @@ use crate::group::store::offers::{Departure, OfferRow};
 use crate::os::mutex::lock;
 
 impl Transfers {
-    /// An upload that isn't loaded ends when it is resumed, before it moves a chunk.
+    /// Ends the unfinished transfers that have lost their sender or all recipients. An upload that
+    /// isn't loaded is checked when it resumes, before it sends a chunk.
     pub(super) async fn end_removed(&self) -> Result<(), TransferError> {
         let mut outcome = Ok(());
         for row in self.rows_from(0).await? {
@@ -22,7 +23,7 @@ impl Transfers {
                 .find_loaded(row.position)
                 .is_some_and(|transfer| transfer.plan().0.upload == UploadState::Pending);
             if is_uploading || row.departure.is_some() || self.group.has_ended() {
-                outcome = outcome.and(unless_gone(self.end_if_removed(&row).await));
+                outcome = outcome.and(ignore_unknown(self.end_if_removed(&row).await));
             }
         }
         outcome
@@ -31,7 +32,7 @@ impl Transfers {
     async fn end_if_removed(&self, row: &OfferRow) -> Result<(), TransferError> {
         let was_loaded = lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
-        if transfer.is_pending_with_nobody().await? {
+        if transfer.is_pending_without_peer().await? {
             let histories = self.history_offers().await?;
             match histories.iter().find(|one| one.position == row.position) {
                 Some(history) => {
@@ -49,7 +50,8 @@ impl Transfers {
 }
 
 impl Group {
-    /// Whether this device is no longer a member. A restored group has no relay, and says that.
+    /// Whether this device is no longer a member. This is `false` for a group restored from a
+    /// backup, whose transfers report the missing relay instead.
     pub(super) fn has_ended(&self) -> bool {
         let engine = &self.engine;
         let is_outside = !matches!(engine.status(), Status::Member | Status::PendingJoin);
@@ -58,24 +60,25 @@ impl Group {
 }
 
 impl Transfer {
-    /// Whether a removal forbids fetching more of it.
+    /// Whether downloading is forbidden, because the sender was removed or this device is no longer
+    /// a member.
     pub(super) fn is_cut_off(&self, live: &Live) -> bool {
         live.departure == Some(Departure::Removed) || self.group.has_ended()
     }
 
-    async fn is_pending_with_nobody(&self) -> Result<bool, TransferError> {
+    async fn is_pending_without_peer(&self) -> Result<bool, TransferError> {
         let (plan, held) = self.plan();
         if held.is_own {
             return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
         }
-        let is_pending = self.is_history || !(held.is_kept() || plan.is_settled(held));
+        let is_pending = self.is_history || !(held.is_kept() || plan.is_finished(held));
         Ok(is_pending && self.is_cut_off(&self.live()))
     }
 
     async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {
         let _stopped = self.stop().await?;
         // The job may have finished meanwhile.
-        if !self.is_pending_with_nobody().await? {
+        if !self.is_pending_without_peer().await? {
             return Ok(());
         }
         self.start_timer().await;
@@ -83,7 +86,8 @@ impl Transfer {
             if transfer.live().record.is_some() {
                 return transfer.update(|record| record.plan.handle_failure(Failure::Removed));
             }
-            // An automatic download has no record until it ends, and a mere offer needs none.
+            // Without a record there is no plan to fail, but an automatic download may have stored
+            // chunks already.
             transfer.report();
             transfer.remove_chunks()
         })

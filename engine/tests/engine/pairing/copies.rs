@@ -9,7 +9,7 @@ use sealpost_testkit::wait::{until, until_async};
 
 use super::devices::{Home, pair};
 
-/// Whether an issue is on the list of a device.
+/// Whether `engine` lists `issue` among its delivery issues.
 async fn has(engine: &Engine, issue: &DeliveryIssue) -> bool {
     let listed = engine.delivery_issues(100).await.unwrap();
     listed.iter().any(|stored| stored.issue == *issue)
@@ -23,7 +23,7 @@ async fn until_either_has(engines: [&Engine; 2], issue: &DeliveryIssue) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_store_says_so_and_loses_nothing_that_is_sent_from_it() {
+async fn a_restored_store_is_reported_and_its_new_messages_are_delivered() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -46,13 +46,13 @@ async fn a_restored_store_says_so_and_loses_nothing_that_is_sent_from_it() {
 
 async fn has_restored(home: &Home) -> bool {
     let engine = home.try_open(None).await.unwrap();
-    let is_told = has(&engine, &DeliveryIssue::StoreRestored).await;
+    let is_reported = has(&engine, &DeliveryIssue::StoreRestored).await;
     engine.close().await;
-    is_told
+    is_reported
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_copies_that_run_at_once_are_told_whatever_was_copied() {
+async fn concurrent_profile_copies_are_detected_with_shared_or_copied_keys() {
     for with_keys in [false, true] {
         let relay = TestRelay::start().await;
         let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
@@ -70,7 +70,7 @@ async fn two_copies_that_run_at_once_are_told_whatever_was_copied() {
         let is_behind = has(&copy.engine, &DeliveryIssue::StoreRestored).await;
         assert_eq!(is_behind, !with_keys, "keys in common tell at once");
         until_either_has([&a.engine, &copy.engine], &DeliveryIssue::DeviceCopied).await;
-        // Each may write, and the peer gets all of it.
+        // Both copies can send, and the peer receives the messages of both.
         a.engine.send_text("from the first").await.unwrap();
         b.until_received(1).await;
         copy.engine.send_text("from the copy").await.unwrap();

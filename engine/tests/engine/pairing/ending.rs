@@ -1,4 +1,4 @@
-//! The end of a group for devices that are offline, and what of it stays.
+//! Leaving and destroying a group: the effect on offline devices, and the data that remains.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use super::devices::{Device, Home, pair};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// A relay and devices whose time passes only when it is told to.
+/// Creates a relay and device homes that share a manually advanced clock.
 async fn relay_and_homes(names: &[&str]) -> (Arc<TestClock>, TestRelay, Vec<Home>) {
     let clock = TestClock::frozen_at(SystemClock.now_ms());
     let relay = TestRelay::builder().clock(Arc::clone(&clock)).start().await;
@@ -78,7 +78,7 @@ async fn a_device_that_was_offline_for_29_days_is_wiped_when_it_comes_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leaving_is_warned_of_for_minutes_after_an_admission_and_across_a_restart() {
+async fn leaving_warning_after_an_admission_survives_a_restart_and_then_expires() {
     let (clock, relay, homes) = relay_and_homes(&["Laptop", "Phone"]).await;
     let a = homes[0].start(Some(relay.address())).await;
     let b = homes[1].start(Some(relay.address())).await;
@@ -100,7 +100,7 @@ async fn leaving_is_warned_of_for_minutes_after_an_admission_and_across_a_restar
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_came_and_went_can_be_read_after_the_end_of_the_group() {
+async fn membership_history_stays_readable_after_the_group_ends() {
     let (_, relay, homes) = relay_and_homes(&["Laptop", "Tablet", "Phone"]).await;
     let [a, b, c] = group_of_three(&relay, &homes).await;
     assert_eq!(a.engine.manifest(), b.engine.manifest());
@@ -149,7 +149,7 @@ async fn who_came_and_went_can_be_read_after_the_end_of_the_group() {
     assert!(removal.by_me && !removal.is_me);
     assert_eq!(removal.by.as_ref().map(|by| by.version), Some(3));
 
-    // The removed device can still read by whom.
+    // The removed device can still see who removed it.
     let notes = b.engine.membership_history(None, 1).await.unwrap();
     let note = &notes[0].note;
     assert!(note.is_me && !note.by_me);

@@ -1,4 +1,4 @@
-//! Ways to go wrong that a person can tell apart, and a group that ends.
+//! Distinct reasons for connection failures, sending without a handler, and leaving a group.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use tokio::net::TcpListener;
 
 use super::devices::{Home, pair};
 
-/// What a device says of a relay at `address`.
+/// Returns the failure that a device reports when it connects to `address`.
 async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
     let home = Home::new("Laptop");
     let device = home.start(Some(address)).await;
@@ -24,8 +24,8 @@ async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
         Connection::Disconnected(failure) => failure,
         _ => None,
     };
-    let is_telling = |failure| !matches!(failure, None | Some(ConnectFailure::NoHandler));
-    until("the attempt ends", || is_telling(failure())).await;
+    let is_conclusive = |failure| !matches!(failure, None | Some(ConnectFailure::NoHandler));
+    until("the attempt ends", || is_conclusive(failure())).await;
     failure()
 }
 
@@ -50,18 +50,18 @@ async fn each_wrong_address_has_its_own_reason() {
         .port();
     let refusing = at(*good.public_key(), "127.0.0.1", closed);
     assert_eq!(failure_at(refusing).await, Some(ConnectFailure::Refused));
-    // The push port of the same relay speaks another handshake.
+    // The relay's push port expects a different handshake than its receive port.
     let wrong_port = at(*good.public_key(), "127.0.0.1", good.push_port());
     let failure = failure_at(wrong_port).await;
-    let told = [
+    let expected = [
         Some(ConnectFailure::SomethingElse),
         Some(ConnectFailure::Unavailable),
     ];
-    assert!(told.contains(&failure), "{failure:?}");
+    assert!(expected.contains(&failure), "{failure:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_handler_nothing_is_received_and_pushing_works_all_the_same() {
+async fn an_engine_without_a_handler_pushes_but_opens_no_receive_session() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let a = home_a.start(Some(relay.address())).await;
@@ -80,7 +80,7 @@ async fn without_a_handler_nothing_is_received_and_pushing_works_all_the_same() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_device_that_leaves_keeps_its_history_and_comes_back_as_another() {
+async fn a_device_that_leaves_keeps_its_history_and_rejoins_with_new_keys() {
     let relay = TestRelay::start().await;
     let (home_a, mut home_b) = (Home::new("Laptop"), Home::new("Phone"));
     let clock = TestClock::frozen_at(SystemClock.now_ms());
@@ -91,7 +91,7 @@ async fn a_device_that_leaves_keeps_its_history_and_comes_back_as_another() {
     a.engine.send_text("remember this").await.unwrap();
     b.until_received(1).await;
     let before = b.engine.me();
-    // The key store is away at the moment of the wipe: it waits, and nothing is half done.
+    // While the key store is locked, the wipe must be postponed as a whole.
     home_b.keys.fail_with(Some(KeyStoreError::Locked));
     b.engine.leave().await.unwrap();
     until("the others hear of it", || a.engine.members().is_empty()).await;

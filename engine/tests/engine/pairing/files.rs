@@ -86,7 +86,7 @@ impl Member {
         position
     }
 
-    /// The position of the newest of `count` offers.
+    /// Waits until there are `count` offers, and returns the position of the newest.
     async fn arrival(&self, count: usize) -> u64 {
         until_some("the offer arrives", async || {
             let offers = self.device.engine.file_messages(None, 9).await.unwrap();
@@ -188,7 +188,7 @@ fn relay_folder(relay: &TestRelay) -> PathBuf {
     relay.store_path().with_extension("files")
 }
 
-/// Changes a file, and returns what it held.
+/// Modifies a file, and returns its previous contents.
 fn edit(path: &Path, change: impl FnOnce(&mut [u8])) -> Vec<u8> {
     let before = fs::read(path).unwrap();
     let mut bytes = before.clone();
@@ -317,7 +317,7 @@ async fn an_upload_waits_for_room_on_the_relay_and_one_that_can_never_fit_is_ref
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_transfer_sent_while_the_relay_is_off_waits_like_a_text() {
+async fn a_transfer_sent_while_the_relay_is_down_completes_when_it_is_back() {
     let mut relay = TestRelay::start().await;
     let (mut a, b) = two(&relay).await;
     relay.stop().await;
@@ -374,7 +374,7 @@ async fn a_transfer_that_the_relay_no_longer_has_expires_and_leaves_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sender_that_offers_one_name_and_lists_another_gets_nothing_saved() {
+async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
     let relay = TestRelay::start().await;
     let (a, b) = two(&relay).await;
     let listing = |name: &str| {
@@ -447,7 +447,7 @@ async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the
     let position = b.arrival(1).await;
     relay.stop().await;
     b.save(position).await;
-    // In the place of the record's temporary file, so that the chosen names can't be recorded.
+    // A folder at the path of the record's temporary file makes recording the final names fail.
     let obstacle = entries(&b.path("files"))[0].with_extension("new");
     fs::create_dir(&obstacle).unwrap();
     relay.resume().await;
