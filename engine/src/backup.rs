@@ -1,20 +1,19 @@
-//! An encrypted backup of a profile in one file, and the way back from it.
+//! Backs a profile up into one encrypted file, and restores it (`docs/wire/backup.md`).
 //!
-//! Owns the file: its encryption (`seal.rs`), its records (`record.rs`), writing (`make.rs`,
-//! `place.rs`) and restoring (`restore.rs`). The format is described in `docs/wire/backup.md`.
+//! `seal.rs` encrypts the file, `record.rs` frames its records, `make.rs` and `place.rs` write it,
+//! and `restore.rs` reads it back.
 //!
-//! A backup never holds a key of a device. What is restored is history: each group comes back
-//! beside those that are there, in a database and under keys that are new, and is a member of
-//! nothing. So a backup can never put two copies of one device into the world.
+//! A backup never contains a device's keys, so restoring one can't clone a device. Only history is
+//! restored: each group is added beside the existing ones, with a new database and new keys, and
+//! without its membership.
 //!
 //! Invariants:
-//! - nothing stands under the name of a backup but a whole one: it is written beside it,
-//!   synced and renamed, readable by its owner only;
-//! - a backup replaces nothing but a backup, and one in which groups are missing nothing at all;
-//! - a restore never changes or removes anything that was there, and shows all of the backup
-//!   or nothing of it, wherever it is stopped;
-//! - no length in a file makes more memory than a record may have;
-//! - no error tells a name, a path or a text.
+//! - The destination never holds a partial backup. The file is written under a temporary name,
+//!   synced and renamed, and only its owner can read it.
+//! - A backup overwrites only another backup. If it lacks any group, it overwrites nothing.
+//! - A restore never changes or removes existing data, and is atomic even if it is interrupted.
+//! - No length field in a file causes an allocation above the maximum record size.
+//! - No error contains a name, a path or a message text.
 
 mod make;
 mod place;

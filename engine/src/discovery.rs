@@ -1,9 +1,9 @@
 //! Discovers relays on the local network, and finds a relay again when it stops answering.
 //!
-//! Owns the mDNS browser ([`Discovery`]) and the search built on it ([`Finder`]). The rules are in
-//! [`crate::core::neighbourhood`] and [`crate::core::finding`]. Never connects to an address that
-//! nobody announced, never sends anything to a relay that hasn't proven its key, and never logs an
-//! address, a key or a name.
+//! [`Discovery`] is the mDNS browser, and [`Finder`] the search built on it. The rules are in
+//! [`crate::core::neighbourhood`] and [`crate::core::finding`]. This module never connects to an
+//! address that wasn't announced, never sends anything to a relay that hasn't proven its key, and
+//! never logs an address, a key or a name.
 //!
 //! A query reveals to the whole network that this device is looking for a relay. So queries are
 //! sent only if the relay has a local address, the relay doesn't answer, or the user is viewing the
@@ -68,8 +68,8 @@ struct Heard {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Most {
     look: Look,
-    /// How often somebody began to ask. Who asked for long hears less and less of what is new,
-    /// and whoever begins wants to be told as if nobody had.
+    /// Incremented whenever a subscriber starts querying. A long-running query is repeated less and
+    /// less often, so the browser restarts it to give the new subscriber prompt results.
     asked: u64,
 }
 
@@ -137,7 +137,7 @@ impl Wish {
         self.change(|wished| wished.look = look);
     }
 
-    /// Looks for the relay with this key: nobody else's announcements keep its own out.
+    /// Marks `key` as wanted, so that other relays' announcements can't crowd out this relay's.
     fn look_for(&self, key: NoisePublic) {
         self.change(|wished| wished.key = Some(key));
     }
@@ -171,7 +171,7 @@ impl Drop for BrowserTask {
     }
 }
 
-/// Through which a browser is told what is wished most, and which keys are looked for.
+/// The channels that give the browser the most active requested mode and the wanted relay keys.
 type WishSenders = (watch::Sender<Most>, watch::Sender<BTreeSet<NoisePublic>>);
 
 /// Where there is no browser.
@@ -261,7 +261,7 @@ impl Discovery {
         self.heard.borrow().found.clone()
     }
 
-    /// What is announced with a key that somebody looks for.
+    /// Returns the announcements of the wanted relay `key`.
     fn announced_with(&self, key: &NoisePublic) -> Vec<AnnouncedService> {
         let heard = self.heard.borrow();
         heard.wanted.get(key).cloned().unwrap_or_default()

@@ -1,22 +1,20 @@
-//! Tests a relay in named steps, for a person who wants to know what is wrong with it.
+//! Diagnoses a relay in named steps, for a user who wants to know why it doesn't work.
 //!
-//! Compares the clocks, looks the name up, connects to both ports, asks for the protocol and
-//! the key, sends a blob to itself and takes it out again, as any device does, lets the group's
-//! own device do the same, and asks the web door. But for the own device, all of it under keys
-//! made for the moment: no key, no inbox and no state of a group is used, and nothing is left
-//! on the relay. Never retries and never decides what follows.
+//! The test compares the clocks, resolves the host, connects to both ports, checks the protocol and
+//! the key, pushes a blob to itself and receives it, has the group's own device do the same, and
+//! queries the web port. All steps but the one with the group's device use throwaway keys and touch
+//! no group state. The test leaves nothing on the relay, never retries and fixes nothing.
 //!
-//! Each step is told when it ends, with the time it took and, where it failed, with the likely
-//! cause, which [`crate::core::diagnosis`] decides; a step that needs one that didn't go well
-//! is told as skipped. What can be waited for at the same time is: the ports and the web door
-//! are asked while the first steps are told, so that one fault is named within 15 s. Of a port
-//! that is shut nothing is concluded before a relay has shown its key at the other one.
+//! Each step is reported when it ends, with its duration and, if it failed, the likely cause from
+//! [`crate::core::diagnosis`]. A step that depends on a failed one is reported as skipped. All
+//! ports are probed concurrently, so that a single fault is diagnosed within 15 s. No conclusion is
+//! drawn from a closed port until a relay has proven its key at the other one.
 //!
-//! - [`ports`]: the way to the ports, with everything that the system says of it;
-//! - [`indirect`]: the same ports through a proxy, or over WebSocket;
-//! - [`neighbour`]: whether the relay's computer is there, as far as the system knows;
-//! - [`program`]: what it is that answers and isn't a relay;
-//! - [`web`]: the web door, and what time it says it is.
+//! - `ports` connects to the receive and push ports, and records what the OS reports.
+//! - `indirect` reaches the same ports through a proxy or over WebSocket.
+//! - `neighbour` checks whether the OS can see the relay's computer on the local network.
+//! - `program` identifies a server that answers but isn't the relay.
+//! - `web` queries the web port and reads the server's time.
 
 mod indirect;
 mod neighbour;
@@ -99,7 +97,7 @@ pub enum RelayStepState {
     Skipped,
 }
 
-/// What is told of a step.
+/// The report on one step of the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RelayStepReport {
     /// The step.
@@ -124,8 +122,8 @@ pub struct Diagnosis {
 pub struct RelayExam {
     /// The relay.
     pub relay: RelayAddress,
-    /// Where its web door is known to be. Otherwise the usual place is asked, and nobody misses
-    /// a door that isn't there.
+    /// The URL of the relay's web port, if known. With `None` the default port is tried, and it is
+    /// not a failure if nothing listens there.
     pub web: Option<RelayUrl>,
     /// By how much this computer's clock is ahead, as far as the newest messages tell.
     pub messages_off_ms: Option<i64>,
@@ -148,7 +146,7 @@ impl RelayExam {
         }
     }
 
-    /// The commands for a cause that was found.
+    /// Returns the remedies for `cause`: the commands that the user can run to fix it.
     #[must_use]
     pub fn mends(&self, cause: Cause, here: System) -> Vec<Mend> {
         let web_port = self.web.as_ref().map_or(WEB_PORT, RelayUrl::port);
@@ -221,7 +219,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         self.first.map_or(Ok(()), Err)
     }
 
-    /// Compares the clocks, while the others already look.
+    /// Compares the clocks, while the ports are being probed in the background.
     async fn clock(&mut self, web: &mut JoinSet<WebLook>) -> WebLook {
         let begun = self.begin(RelayStep::Clock);
         let look = web.join_next().await.and_then(Result::ok);

@@ -1,8 +1,7 @@
-//! Reads out what can be read of a group, also of one that doesn't open any more.
+//! Exports a group's history unencrypted, as far as it is readable, even if the group won't open.
 //!
-//! Owns the way of a history to a person who wants it in the clear. Never opens the group's
-//! own database: what it reads is a copy in a folder that the caller gives and removes, so
-//! that nothing of a damaged store changes, and the disk that it lies on may be full.
+//! The export reads a copy of the database, in a folder that the caller provides and removes. So a
+//! damaged database is never modified, and the export works even if the profile's disk is full.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,17 +1,15 @@
-//! Where private keys are kept.
+//! Storage for private keys.
 //!
-//! Owns the [`KeyStore`] trait, what is kept under it ([`item`]) and its implementations:
-//! the keychain of the operating system ([`keychain`]), a key file with or without a
-//! passphrase ([`key_file`]), and memory for tests ([`memory`]).
+//! A [`KeyStore`] holds named [`item`]s. There are three kinds: the OS keychain ([`keychain`]), a
+//! file with or without a passphrase ([`key_file`]), and an in-memory store for tests ([`memory`]).
 //!
-//! Never falls back from one store to another and never makes up a key by itself: which
-//! store a profile uses is the person's decision, and a key that can't be read is reported,
-//! not replaced. The kernel's key ring is not used at all, because it forgets at a reboot.
+//! The user chooses a profile's store, and there is no fallback to another one. An unreadable key
+//! is reported, never replaced. The kernel keyring isn't used, because a reboot clears it.
 //!
 //! Invariants:
-//! - calls block; an asynchronous caller moves them off its runtime;
-//! - a saved item is durable when [`KeyStore::save`] returns;
-//! - no error tells an item's name, a path or a key.
+//! - All calls block, so an async caller must run them outside its runtime's worker threads.
+//! - A saved item is durable when [`KeyStore::save`] returns.
+//! - No error contains an item's name, a path or a key.
 
 pub mod item;
 pub mod key_file;
@@ -30,13 +28,13 @@ pub use key_file::{KeyFileStore, PassphraseFileStore};
 pub use keychain::KeychainStore;
 pub use memory::MemoryStore;
 
-/// Keeps key items under names.
+/// A store of key items, addressed by name.
 pub trait KeyStore: Send + Sync + 'static {
     /// Loads the item called `name`; `None` when the store works and has no such item.
     ///
     /// # Errors
     ///
-    /// Any [`KeyStoreError`]: the store could not be asked, or what it holds is damaged.
+    /// Fails if the store is unavailable or its contents are damaged.
     fn load(&self, name: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError>;
 
     /// Saves `item` under `name`, replacing what was there. Durable on return.
@@ -54,20 +52,20 @@ pub trait KeyStore: Send + Sync + 'static {
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError>;
 }
 
-/// Why a key store did not do what was asked. The text is safe to log.
+/// Why a key store operation failed. The error message is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyStoreError {
-    /// There is no keychain here: no Secret Service on the session bus, or one without a
-    /// lasting default collection.
+    /// No keychain is available: the session bus has no Secret Service, or the service has no
+    /// persistent default collection.
     #[error("there is no keychain on this computer, or it keeps nothing for good")]
     Missing,
     /// The keychain is locked and nothing unlocked it.
     #[error("the keychain is locked")]
     Locked,
-    /// The keychain asked to be unlocked and the question was dismissed.
+    /// The user dismissed the keychain's unlock prompt.
     #[error("unlocking the keychain was dismissed")]
     Dismissed,
-    /// What is kept under this name is not what was written.
+    /// The stored data is corrupt.
     #[error("the stored keys are damaged")]
     Damaged,
     /// The keys belong to another profile.
@@ -90,19 +88,19 @@ pub enum KeyStoreError {
         /// The permission bits that were found.
         mode: u32,
     },
-    /// There is a key file where none may be yet.
+    /// A key file can't be created because one already exists.
     #[error("there is a key file already")]
     AlreadyThere,
     /// The file could not be read or written.
     #[error("the key file can't be used: {0}")]
     Io(io::ErrorKind),
-    /// The keychain failed in a way that it doesn't explain.
+    /// The keychain failed for an unknown reason.
     #[error("the keychain failed")]
     Failed,
 }
 
 impl KeyStoreError {
-    /// A stable name for each kind.
+    /// Returns a stable, machine-readable name for the error.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {

@@ -1,13 +1,13 @@
-//! The I/O shell around the state machines of [`crate::core::link`].
+//! Links: pairings of two devices without a group, such as a computer and a phone.
 //!
-//! Owns a profile's links: their encrypted store, its key, the connections to their relays and the
-//! thread that serialises all work on them. Holds no rule of delivery or pairing. The protocol is
-//! described in `docs/wire/link.md`.
+//! This module does the I/O for the state machines of [`crate::core::link`], which hold the rules
+//! of delivery and pairing (`docs/wire/link.md`). One thread owns the encrypted store, its key and
+//! the relay connections of all of a profile's links.
 //!
-//! - [`Links`]: the calls;
-//! - [`LinkTransport`]: reaches a relay over HTTP ([`HttpTransport`]) or within the process.
+//! - [`Links`] is the handle that an application calls.
+//! - [`LinkTransport`] reaches a relay over HTTP ([`HttpTransport`]) or within the process.
 //!
-//! Never logs a name, an id, a key, a token, an address or what a mailbox is called.
+//! Names, ids, keys, tokens, addresses and mailbox names are never logged.
 
 mod actor;
 mod error;

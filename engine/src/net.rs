@@ -1,7 +1,16 @@
 //! Outgoing connections: directly or through the user's proxy, with TLS, and over WebSocket.
 //!
-//! Every connection to a relay starts in this module, so that none bypasses the proxy. The proxy
-//! is one setting for the whole process. Hosts and addresses are never logged.
+//! Every connection to a relay starts in this module, so that none bypasses the proxy. The proxy is
+//! one setting for the whole process. Hosts and addresses are never logged.
+//!
+//! - `dial`, `tls` and `web` open TCP and TLS connections.
+//! - `proxy` holds the proxy setting, `tunnel` connects through the proxy, and `revocable` ends a
+//!   connection when the setting changes.
+//! - `http`, `websocket` and `text_socket` are the clients for a relay's web port.
+//! - `session` runs the Noise sessions over which a group pushes and receives envelopes.
+//! - `probe`, `relay_info` and `check` make one-off queries to a relay.
+//! - `failure` and `path` describe why a connection failed, and which transport works.
+//! - `monitor` detects network changes and clock jumps; `timing` holds timeouts and limits.
 
 mod check;
 pub(crate) mod dial;
@@ -48,10 +57,9 @@ pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
 
-/// An open connection.
 pub(crate) struct Connected {
     pub(crate) stream: Box<dyn Stream>,
-    /// The route of its TCP connection, which ends at the proxy if there is one.
+    /// The route of the TCP connection. If there is a proxy, this is the route to the proxy.
     pub(crate) ip_route: Option<IpRoute>,
 }
 
@@ -74,7 +82,7 @@ pub(crate) async fn connect(
         match proxy {
             None => direct(timing, host, port).await,
             Some(proxy) => {
-                // Boxed, because it holds a TLS handshake that most connections don't need.
+                // The future is boxed because it holds the state of a rarely needed TLS handshake.
                 let opening = Box::pin(tunnel::open(timing, proxy, (host, port)));
                 let opened = timeout(timing.dial + PROXY_ALLOWANCE, opening).await;
                 let opened = opened.unwrap_or(Err(ConnectFailure::NoAnswer.into()));
@@ -93,7 +101,7 @@ async fn direct(timing: &Timing, host: &str, port: u16) -> Result<Connected, Con
     dial(timing, host, port).await.map(Connected::from)
 }
 
-/// Extends a timeout while a proxy is set.
+/// Adds [`PROXY_ALLOWANCE`] to the timeout `limit` if a proxy is set.
 pub(crate) fn with_allowance(limit: Duration) -> Duration {
     match proxy_in_use() {
         Some(_) => limit + PROXY_ALLOWANCE,

@@ -1,19 +1,15 @@
-//! A profile: one person's directory, locked while it is used.
+//! A profile: the directory that holds one user's data, locked while it is in use.
 //!
-//! Owns `<data-dir>/<profile>/`: its lock, `profile.json` and the names of the databases in
-//! it. Never opens a database and never reads a key.
-//!
-//! Layout: `lock`, `profile.json` (0600, replaced whole), `trueseal_<namespace>.db` per
-//! group, `links.db` for links, `wormholes.db` for wormholes that last, `relay/` for the relay
-//! inside the app, and while a backup comes back the folders of `backup/restore.rs`. The
-//! directory is 0700.
+//! This module manages `<data-dir>/<profile>/` (mode 0700), but never opens a database or reads a
+//! key. The directory contains `lock`, `profile.json` (mode 0600, replaced atomically), one
+//! `trueseal_<namespace>.db` per group, `links.db`, `wormholes.db`, `relay/` for the embedded
+//! relay, and during a restore the staging folders of `backup/restore.rs`.
 //!
 //! Invariants:
-//! - one engine per profile: the lock is the operating system's, so that it ends with the
-//!   process that held it, however that ended;
-//! - a failed open changes nothing that was there before;
-//! - a directory with databases and without a `profile.json` is damaged, not new: a fresh
-//!   profile id would put every key in it out of reach.
+//! - Only one process has a profile open. The OS releases the file lock even after a crash.
+//! - A failed open changes no existing data.
+//! - A directory with databases but no `profile.json` is treated as damaged rather than new,
+//!   because a new profile id would make all of its keys inaccessible.
 
 pub(crate) mod restore;
 pub(crate) mod settings;
@@ -36,26 +32,26 @@ use crate::os::{durable_file, mutex};
 /// The format of `profile.json` that this version writes.
 const FORMAT: u32 = 1;
 
-/// Largest `profile.json` that is read.
+/// The maximum size of `profile.json`.
 const RECORD_BYTES_MAX: u64 = 1024 * 1024;
 
 pub(crate) const LINKS_DATABASE: &str = "links.db";
 const DATABASE_PREFIX: &str = "trueseal_";
 const DATABASE_SUFFIX: &str = ".db";
 
-/// Which key store a profile uses. The person chose it; nothing falls back by itself.
+/// Which key store a profile uses. The user chooses it, and there is no automatic fallback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum KeyStoreKind {
     /// The keychain of the operating system.
     Keychain,
-    /// A key file under a passphrase.
+    /// A key file that is encrypted with a passphrase.
     PassphraseFile,
     /// A key file that only its permissions protect.
     KeyFile,
 }
 
-/// What `profile.json` says. Text of the person's own, so it never prints itself.
+/// The contents of `profile.json`. It has no `Debug` impl because it holds personal data.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Record {
@@ -67,12 +63,12 @@ struct Record {
     key_store: Option<KeyStoreKind>,
     #[serde(default)]
     groups_made: u32,
-    /// Settings of the shell, which this module keeps and doesn't read.
+    /// The application's settings, which this module stores without interpreting them.
     #[serde(default)]
     settings: BTreeMap<String, serde_json::Value>,
 }
 
-/// Reads only the format, so that a newer file is told from a damaged one.
+/// Only the `format` field, parsed first so that a newer file isn't mistaken for a damaged one.
 #[derive(Deserialize)]
 struct RecordFormat {
     format: u32,
@@ -85,20 +81,20 @@ pub struct Profile {
     record: Mutex<Record>,
     /// Held while the record is written, so that reading it never waits for the disk.
     writing: Mutex<()>,
-    // Held for its lock; see the invariants of the module.
+    // The profile stays locked for as long as this file is open.
     _lock: File,
 }
 
-/// Why a profile can't be used. Nothing in it was changed. The text is safe to log.
+/// Why a profile can't be used. The profile is unchanged, and the error message is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProfileError {
-    /// The name is not one that every file system takes.
+    /// The name isn't 1 to 64 ASCII letters, digits, underscores or hyphens.
     #[error("a profile name has 1 to 64 of the characters A-Z a-z 0-9 _ -")]
     InvalidName,
     /// Another program has the profile open.
     #[error("the profile is in use by another program")]
     InUse {
-        /// The process that has it, where it is known.
+        /// The id of the process that holds the lock, if known.
         pid: Option<u32>,
     },
     /// The data directory can't be written.
@@ -112,7 +108,7 @@ pub enum ProfileError {
         /// The newest format that this version knows.
         known: u32,
     },
-    /// `profile.json` can't be understood, or is gone while databases are there.
+    /// `profile.json` is invalid, or is missing although the directory contains databases.
     #[error("the profile is damaged")]
     Damaged,
     /// The directory can't be read.
@@ -121,7 +117,7 @@ pub enum ProfileError {
 }
 
 impl ProfileError {
-    /// A stable name for each kind.
+    /// Returns a stable, machine-readable name for the error.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -150,13 +146,13 @@ pub enum NotWritable {
     /// The disk or the quota is full.
     #[error("no space left")]
     Full,
-    /// Anything else.
+    /// Any other I/O error.
     #[error("{0}")]
     Other(io::ErrorKind),
 }
 
 impl NotWritable {
-    /// A stable name for each reason.
+    /// Returns a stable, machine-readable name for the reason.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -188,8 +184,7 @@ impl From<io::Error> for ProfileError {
 }
 
 impl Profile {
-    /// Opens the profile called `name` below `data_dir` and locks it; makes it when there is
-    /// none yet.
+    /// Opens and locks the profile `name` in `data_dir`, creating it if it doesn't exist.
     ///
     /// # Errors
     ///
@@ -212,13 +207,13 @@ impl Profile {
             _lock: lock,
         };
         if let Err(error) = profile.finish_restore() {
-            // Its groups come at another start; those that are here open all the same.
+            // The next open retries the restore. The existing groups are usable in the meantime.
             tracing::warn!(%error, "what was restored can't be put in place yet");
         }
         Ok(profile)
     }
 
-    /// Puts in place what a restore made ready.
+    /// Moves the databases of a committed restore into place and applies its settings.
     pub(crate) fn finish_restore(&self) -> Result<(), ProfileError> {
         restore::finish(&self.directory, |plan| {
             self.change(|record| {
@@ -237,65 +232,65 @@ impl Profile {
         self.id
     }
 
-    /// The directory of the profile, which is also that of its databases.
+    /// The profile's directory, which contains its databases.
     #[must_use]
     pub fn directory(&self) -> &Path {
         &self.directory
     }
 
-    /// Where a key file of this profile stands.
+    /// The path of the profile's key file, whether or not the file exists.
     #[must_use]
     pub fn key_file_path(&self) -> PathBuf {
         self.directory.join("keys")
     }
 
-    /// Where the relay inside the app keeps its store.
+    /// The directory in which the embedded relay stores its data.
     #[must_use]
     pub fn relay_directory(&self) -> PathBuf {
         self.directory.join("relay")
     }
 
-    /// The name that this device shows to others, once one was chosen.
+    /// The name that this device shows to others, or `None` if none has been set.
     #[must_use]
     pub fn device_name(&self) -> Option<String> {
         self.record().device_name.clone()
     }
 
-    /// Keeps the name that this device shows to others.
+    /// Saves the name that this device shows to others.
     ///
     /// # Errors
     ///
-    /// [`ProfileError::NotWritable`]; the earlier name then stays.
+    /// Returns [`ProfileError::NotWritable`] if saving fails. The previous name is kept.
     pub fn set_device_name(&self, name: &str) -> Result<(), ProfileError> {
         self.change(|record| record.device_name = Some(name.to_owned()))
     }
 
-    /// The key store that was chosen, once one was.
+    /// The key store that the user chose, or `None` if there has been no choice yet.
     #[must_use]
     pub fn key_store(&self) -> Option<KeyStoreKind> {
         self.record().key_store
     }
 
-    /// Keeps which key store was chosen.
+    /// Saves the user's choice of key store.
     ///
     /// # Errors
     ///
-    /// [`ProfileError::NotWritable`]; the earlier choice then stays.
+    /// Returns [`ProfileError::NotWritable`] if saving fails. The previous choice is kept.
     pub fn set_key_store(&self, kind: KeyStoreKind) -> Result<(), ProfileError> {
         self.change(|record| record.key_store = Some(kind))
     }
 
-    /// A setting of the shell.
+    /// Returns the application setting that is stored under `key`.
     #[must_use]
     pub fn setting(&self, key: &str) -> Option<serde_json::Value> {
         self.record().settings.get(key).cloned()
     }
 
-    /// Keeps a setting of the shell; `None` forgets it.
+    /// Saves an application setting, or removes it if `value` is `None`.
     ///
     /// # Errors
     ///
-    /// [`ProfileError::NotWritable`]; the earlier setting then stays.
+    /// Returns [`ProfileError::NotWritable`] if saving fails. The previous value is kept.
     pub fn set_setting(
         &self,
         key: &str,
@@ -316,18 +311,18 @@ impl Profile {
         list_namespaces(&self.directory)
     }
 
-    /// Takes a group whose database can't be opened for good out of [`Self::namespaces`]. The
-    /// file is kept under its name with `.damaged-` and a number. The group must not be open.
+    /// Removes a group with a permanently damaged database from [`Self::namespaces`], by appending
+    /// `.damaged-` and a number to the file's name. The group must not be open.
     ///
     /// # Errors
     ///
-    /// What keeps the file from being kept; it stays where it was then.
+    /// Fails if the file can't be renamed, in which case it stays in place.
     pub fn retire_group(&self, namespace: &Namespace) -> Result<(), StorageFault> {
         db::file::retire(&database_path(self.directory(), namespace))
     }
 
-    /// Names a new group. Nothing is written but the count of groups, so that no name is
-    /// ever used twice.
+    /// Generates the namespace for a new group, without creating its database. Only a counter is
+    /// saved, which ensures that no namespace is used twice.
     ///
     /// # Errors
     ///
@@ -348,7 +343,7 @@ impl Profile {
         mutex::lock(&self.record)
     }
 
-    /// Makes a change in the file first and in memory when that has worked.
+    /// Applies `change` to `profile.json`, and to the in-memory copy only if the write succeeds.
     fn change(&self, change: impl FnOnce(&mut Record)) -> Result<(), ProfileError> {
         let _writing = mutex::lock(&self.writing);
         let mut record = self.record().clone();
@@ -370,7 +365,7 @@ pub fn database_path(directory: &Path, namespace: &Namespace) -> PathBuf {
     ))
 }
 
-/// A [setting](Profile::setting) of the profile in `directory`, which another program may hold.
+/// Reads a [setting](Profile::setting) of the profile in `directory` without taking its lock.
 #[must_use]
 pub fn stored_setting(directory: &Path, key: &str) -> Option<serde_json::Value> {
     let (_, mut record) = read_record(&directory.join("profile.json")).ok()??;
@@ -394,9 +389,9 @@ fn lock(path: &Path) -> Result<File, ProfileError> {
         }
         Err(TryLockError::Error(error)) => return Err(error.into()),
     }
-    // Only for the message that a second opener gets; a failure here costs nothing else.
+    // The pid only serves the "in use" error of another process, so a failed write is ignored.
     let pid = std::process::id().to_string();
-    // Overwritten in place: after emptying a file, ext4 allocates and writes its block anew.
+    // Overwrite in place, because truncating first would make ext4 allocate and write a new block.
     let noted = file.write_all(pid.as_bytes());
     drop(noted.and_then(|()| file.set_len(pid.len() as u64)));
     Ok(file)
@@ -451,7 +446,7 @@ fn write_record(directory: &Path, record: &Record) -> Result<(), ProfileError> {
     let mut bytes = serde_json::to_vec_pretty(record).map_err(|_| ProfileError::Damaged)?;
     bytes.push(b'\n');
     if bytes.len() as u64 > RECORD_BYTES_MAX {
-        // What is longer is never read again.
+        // `read_record` couldn't read a larger file back.
         return Err(ProfileError::NotWritable(NotWritable::Other(
             io::ErrorKind::FileTooLarge,
         )));
@@ -473,7 +468,7 @@ pub(crate) fn list_namespaces(directory: &Path) -> Result<Vec<Namespace>, Profil
             .and_then(|name| name.strip_prefix(DATABASE_PREFIX));
         let text = text.and_then(|name| name.strip_suffix(DATABASE_SUFFIX));
         let namespace = text.and_then(|text| Namespace::parse(text).ok());
-        // An empty file is the trace of a creation that was cut short, and no group.
+        // An empty file was left by an interrupted creation and isn't a group.
         if let Some(namespace) = namespace
             && entry.metadata().map_err(unreadable)?.len() > 0
         {

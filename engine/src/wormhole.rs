@@ -1,12 +1,12 @@
-//! The shell of a wormhole: a connection to a mailbox server around [`crate::core::wormhole`].
+//! Magic Wormhole connections, which two devices open with a short code.
 //!
-//! Owns the WebSocket and what feeds the machine. Holds no rule of its own.
-//! Nothing of a [`Meeting`] outlives its process: what it hands over is stored, or shown, by
-//! whoever began it. A [`Courier`] hands one thing over by a code, by the rules of
-//! [`crate::core::hand_over`]. The [`Wormholes`] of a profile last: they are stored, and one
-//! thread has all of them.
+//! This module connects the state machines of [`crate::core::wormhole`] to a mailbox server.
 //!
-//! Never logs a code, a nameplate, a side, an address or a text.
+//! - A [`Meeting`] is an in-memory wormhole. Its caller stores or shows the data that it receives.
+//! - A [`Courier`] transfers a single item, following [`crate::core::hand_over`].
+//! - [`Wormholes`] are a profile's lasting wormholes, which are stored and share one actor thread.
+//!
+//! Codes, nameplates, side ids, addresses and texts are never logged.
 
 mod actor;
 mod courier;

@@ -1,9 +1,8 @@
 //! Writes a backup.
 //!
-//! Owns the order of the records and the file they go to. It reads through the groups that are
-//! open, page by page, between which messages come and go as always: a history is taken up to
-//! the message that was its newest at the begin, and what stands there doesn't change, so that
-//! the pages together are what stood there at one moment, less what is deleted meanwhile.
+//! Open groups are read page by page, and keep sending and receiving in between. Each history is
+//! read up to the message that was its newest at the start. The pages therefore form a snapshot of
+//! that moment, except for messages that are deleted in the meantime.
 
 use std::fs::File;
 use std::io::{BufWriter, Write};

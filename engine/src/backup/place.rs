@@ -1,10 +1,8 @@
-//! Where a backup is written: what stands there already, and the file beside it until it is
-//! whole.
+//! Checks a backup's destination and manages its temporary file.
 //!
-//! Owns the rule of what a backup may replace: nothing but an older backup, and that only when
-//! no group is missing in the new one. The file beside it has a random name and is locked by
-//! the system while it is written, so that two backups to one name don't meet; only what this
-//! program made and nobody holds is ever removed.
+//! A backup may overwrite only an older backup, and only if the new one lacks no group. The
+//! temporary file has a random name and is locked while it is written, so concurrent backups to one
+//! destination don't collide. Cleanup removes only this program's own unlocked temporary files.
 
 use std::ffi::OsString;
 use std::fs::{self, File};

@@ -1,9 +1,9 @@
-//! Brings a backup back into a profile, beside what is there.
+//! Restores a backup into a profile, beside the existing groups.
 //!
-//! Owns the two folders in the profile that make it all or nothing. In `restore.new` the new
-//! databases are written; what is found there at a start is removed with its keys. Once it is
-//! complete and durable the folder becomes `restore.ready`, in one rename: from here on the
-//! backup is restored, and whoever opens the profile puts the databases in place first.
+//! Two staging folders make this atomic. The new databases are written to `restore.new`; leftovers
+//! of an interrupted restore are removed from there, with their keys. Once the folder is complete
+//! and durable, renaming it to `restore.ready` commits the restore. If the process stops after
+//! that, the databases are moved into place when the profile is next opened.
 
 use std::fs::{self, File};
 use std::io::{BufReader, Read};
@@ -199,7 +199,7 @@ impl<'a> Staging<'a> {
         if !groups.iter().any(is_in_place) && fs::rename(&ready, &self.folder).is_ok() {
             return Err(error);
         }
-        // The rest comes at the next start.
+        // The restore is finished when the profile is next opened.
         tracing::warn!(%error, "what was restored can't be put in place yet");
         Ok(())
     }

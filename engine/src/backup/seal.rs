@@ -1,10 +1,9 @@
-//! The bytes of a backup: a head, then parts that are sealed one by one.
+//! The encryption of a backup: a header, followed by separately encrypted parts.
 //!
-//! Owns encryption and order. The key comes from the passphrase and a salt that each file has
-//! for itself, so it seals one stream only; each part carries its number and whether it is the
-//! last one, and both are in its nonce. A part that was changed, moved, left out or added
-//! shows, and each of these has an error of its own. The head carries a proof of the key, so
-//! that a wrong passphrase is told from damage.
+//! The key is derived from the passphrase and a per-file salt, so it encrypts only one stream. Each
+//! part's nonce includes the part's number and whether it is the last. A modified, reordered,
+//! missing or added part is therefore detected, each with its own error. The header contains a key
+//! check, which distinguishes a wrong passphrase from a damaged file.
 //!
 //! The format is described in `docs/wire/backup.md`. Integers are big-endian.
 

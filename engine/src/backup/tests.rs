@@ -1,4 +1,4 @@
-//! A backup there and back, stopped anywhere, and files that are none.
+//! Tests of backup round trips, interruptions and invalid files.
 
 mod place;
 mod seal;
@@ -67,7 +67,7 @@ impl Home {
         .unwrap()
     }
 
-    /// What lies in the profile's folder, but for what is always there.
+    /// The names in the profile's folder, other than `lock` and `profile.json`.
     fn rest(&self) -> Vec<String> {
         let entries = fs::read_dir(self.folder.path().join("default")).unwrap();
         let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());

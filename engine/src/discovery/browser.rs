@@ -1,7 +1,6 @@
-//! The browser: one thread of `mdns-sd` that hears the local network, and the task that turns what
-//! it says into a list.
+//! The mDNS browser: an `mdns-sd` thread, and a task that turns its events into a list of relays.
 //!
-//! Owns which interfaces are heard on: those of the rule that announcing follows, too.
+//! It selects network interfaces by the same rule as a relay that announces itself.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,14 +18,13 @@ use super::{Heard, Look, Most};
 use crate::core::neighbourhood::{AnnouncedAddress, Neighbourhood};
 use crate::net::monitor::{self, fact};
 
-/// How soon the thread looks at the interfaces once they changed, in seconds, and how long it
-/// is given for that. Otherwise it doesn't: this process looks at them anyway.
+/// The interval, in seconds, at which `mdns-sd` checks the interfaces just after a network change.
+/// At other times its check is off, because the network monitor already polls them.
 const INTERFACES_SOON_S: u32 = 1;
 const INTERFACES_NEVER_S: u32 = 0;
 const INTERFACES_LOOK: Duration = Duration::from_secs(2);
 
-/// After how long it is looked again whether anything can be heard, while somebody asks and finds
-/// nothing.
+/// How often to recheck for a usable network while a query has found nothing.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 
 /// After how long everybody is asked anew while somebody asks for what isn't there: the thread
@@ -134,11 +132,11 @@ impl Browser {
     }
 }
 
-/// Has the thread look at the interfaces whenever something changed around this process.
+/// Makes `mdns-sd` rescan the interfaces whenever the network monitor reports a change.
 async fn follow(daemon: ServiceDaemon) {
     let mut route_changes = monitor::route_changes();
     while route_changes.changed().await.is_ok() {
-        // A thread that is gone looks at nothing, and what it says ends then, too.
+        // An error can be ignored: if the `mdns-sd` thread has exited, its event stream ends too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));
         sleep(INTERFACES_LOOK).await;
         drop(daemon.set_ip_check_interval(INTERFACES_NEVER_S));
@@ -274,7 +272,7 @@ impl<S: Source> Hearing<S> {
         }
     }
 
-    /// Looks whether anything can be heard.
+    /// Rechecks whether there is a network on which announcements can be received.
     fn handle_look_again(&self, heard: &watch::Sender<Heard>) {
         let (is_over, is_blocked) = (self.quiet_at.is_none(), !self.source.has_network());
         heard.send_if_modified(|heard| match is_over {

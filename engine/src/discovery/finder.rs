@@ -1,7 +1,7 @@
-//! Looks for the relay of a group where it announces itself, as soon as it is silent.
+//! Searches mDNS announcements for a group's relay when the relay stops answering.
 //!
-//! Owns the task around [`crate::core::finding`]: it tells it what happens, asks relays to
-//! prove themselves, and has the group remember where its relay is. Holds no rule.
+//! This task does the I/O for [`crate::core::finding`], which makes the decisions. It feeds events
+//! to that state machine, probes candidate addresses, and has the group store the one that works.
 
 use std::sync::Arc;
 use std::time::Duration;

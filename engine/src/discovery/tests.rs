@@ -1,4 +1,4 @@
-//! The search around a whole group and real relays; what the network says is played.
+//! Tests of the search with a real group and real relays, but simulated announcements.
 
 use std::sync::Mutex;
 
@@ -32,7 +32,7 @@ async fn relay(key: u8) -> (TestRelay, RelayAddress) {
     (relay, address)
 }
 
-/// Stands before a door of a relay and counts who comes.
+/// A TCP forwarder in front of a relay's port that counts connections.
 struct Porch {
     port: u16,
     is_open: watch::Sender<bool>,

@@ -1,7 +1,7 @@
-//! What the system knows of another computer in the same network.
+//! Looks up another computer on the local network in the kernel's neighbour (ARP and NDP) table.
 //!
-//! Only Linux tells everybody: its table of neighbours is asked for and read here. Elsewhere
-//! nothing is known, and nothing is inferred from that. Nothing leaves this computer.
+//! This works only on Linux, where any user may read the table. Elsewhere the result is unknown,
+//! and no conclusion is drawn from it. No packet leaves this computer.
 
 use std::net::IpAddr;
 

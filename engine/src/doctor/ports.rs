@@ -1,4 +1,4 @@
-//! The way to the two ports: the name, the sockets, and what the system says of them.
+//! Resolves the relay's host, connects to its two ports, and records what the OS reports.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -52,7 +52,7 @@ impl Target {
     }
 }
 
-/// What was found on the way to the ports.
+/// The results of resolving the host and connecting to both ports.
 #[derive(Default)]
 pub(super) struct PortsLook {
     pub(super) target: Target,
@@ -84,7 +84,8 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
     let receive = connect(at_port(&addresses, relay.receive_port()));
     let push = connect(at_port(&addresses, relay.push_port()));
     let (receive, push) = tokio::join!(receive, push);
-    // The surroundings of the address that the cause is about: of the port that fails first.
+    // Diagnose the network for the receive port's address if that port failed, else the push
+    // port's.
     let judged = if receive.fact == PortFact::Open {
         push.address
     } else {

@@ -1,9 +1,8 @@
-//! What it is that takes a connection and isn't a relay.
+//! Identifies a server that accepts connections but isn't the expected relay endpoint.
 //!
-//! Says hello as a client of TLS does and, where that brings nothing, as one of HTTP: both are
-//! what such programs expect, and neither carries anything of this device. Before that it is
-//! asked whether it is the relay at its other port, which ports that were mixed up are; a relay
-//! with another key says by itself that it is one, to whatever it doesn't understand.
+//! The first probe checks whether the relay's two ports were swapped. Then come a TLS hello and, if
+//! that is inconclusive, an HTTP request; neither identifies this device. A relay with a different
+//! key is recognised by its reply to input that it doesn't understand.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -47,7 +46,7 @@ const TLS_HELLO: [u8; 50] = {
 /// How many bytes of an answer are looked at.
 const ANSWER_BYTES_MAX: usize = 512;
 
-/// What answers at one of the two native doors of a relay.
+/// Identifies the program that listens on the relay's receive or push port.
 pub(super) async fn identify(
     timing: &Timing,
     addresses: &[SocketAddr],
@@ -84,7 +83,7 @@ pub(super) async fn identify(
     }
 }
 
-/// Whether it is a relay at its other port, where `door` was to be.
+/// Checks whether the port for `endpoint` really serves a relay's other endpoint.
 async fn other_endpoint(
     timing: &Timing,
     addresses: Vec<SocketAddr>,

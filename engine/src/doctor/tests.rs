@@ -11,7 +11,7 @@ use tokio::net::TcpListener;
 use super::*;
 use crate::net::session::tests::FakeRelay;
 
-/// How a test ended, and what it told: of each step its last state, in the order told.
+/// Runs the test. Returns its result and the final report of each step, in the order reported.
 async fn tested(exam: &RelayExam) -> (Result<(), Diagnosis>, Vec<RelayStepReport>) {
     let mut told: Vec<RelayStepReport> = Vec::new();
     let ended = test_relay(exam, |report| {
@@ -35,8 +35,7 @@ async fn tested(exam: &RelayExam) -> (Result<(), Diagnosis>, Vec<RelayStepReport
     (ended, told)
 }
 
-/// An exam of a relay whose web door is known to be nowhere: the usual port of this computer
-/// may be anybody's.
+/// An exam without a known web port. Any program may be using the default port on this computer.
 fn exam(address: &RelayAddress) -> RelayExam {
     RelayExam::of(address.clone())
 }
@@ -262,9 +261,9 @@ async fn what_has_the_push_port_of_a_relay_that_was_proven_is_named() {
         program,
     };
     for (push, failure, cause) in [
-        // The relay's own other door.
+        // The relay's own receive port.
         (receive, something, Cause::WrongPort(Door::Push)),
-        // Another relay, at either of its doors.
+        // Another relay, at either of its ports.
         (other.relay.push_port(), wrong_key, Cause::KeyChanged),
         (other.relay.receive_port(), wrong_key, Cause::KeyChanged),
         (web, something, program(Program::Http)),

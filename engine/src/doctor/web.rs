@@ -1,4 +1,4 @@
-//! The web door, and what time it says it is.
+//! Probes the relay's web port and reads the server's time from the response.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use crate::os::utc;
 /// How many bytes of an answer are looked at: its head, and more.
 const ANSWER_BYTES_MAX: u64 = 8_192;
 
-/// What was found at the web door.
+/// The result of probing the web port.
 #[derive(Clone, Copy, Default)]
 pub(super) struct WebLook {
     pub(super) took: Duration,
@@ -25,7 +25,7 @@ pub(super) struct WebLook {
     pub(super) failure: Option<RelayStepFailure>,
     fact: PortFact,
     pub(super) program: Option<Program>,
-    /// What time the door says it is, if it does, and what time it was here then.
+    /// The server's time, if it sent one. `here_ms` is the local time at the same moment.
     pub(super) relay_ms: Option<u64>,
     pub(super) here_ms: Option<u64>,
 }
@@ -37,7 +37,6 @@ impl WebLook {
     }
 }
 
-/// Asks the web door of an exam.
 pub(super) async fn ask(exam: RelayExam) -> WebLook {
     let begun = Instant::now();
     let usual = || net::web_url(&exam.relay).ok();
@@ -56,7 +55,7 @@ pub(super) async fn ask(exam: RelayExam) -> WebLook {
     }
 }
 
-/// Asks for what no door has, which every web server answers.
+/// Requests a path that no relay serves, to which any web server still responds.
 async fn get(url: &RelayUrl) -> Result<Vec<u8>, LinkFailure> {
     let mut stream = web::open(url).await?.stream;
     let (path, host, product) = (url.path(), url.authority(), net::PRODUCT);

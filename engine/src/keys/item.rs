@@ -1,4 +1,4 @@
-//! What is kept in a key store: its name and its bytes.
+//! The names and the binary format of the items in a key store.
 //!
 //! Each group has one item, which holds its database key and up to two identities, each with an id;
 //! the database names the identity in use. The relay inside the app, the links database and the

@@ -1,16 +1,15 @@
-//! A key store in a file: with a passphrase, or for programs that run unattended, without.
+//! A key store in a file, protected by a passphrase or, for unattended programs, by permissions.
 //!
-//! Owns the format of the file. With a passphrase the items are sealed by
-//! ChaCha20-Poly1305 under a key that Argon2id derives from it (64 MiB, three passes, one
-//! lane); the derived key stays in memory while the store is open. Without one the items
-//! stand in the file as they are and only its permissions (0600) protect them, so a file
-//! that others may read is refused.
+//! With a passphrase, the items are encrypted with ChaCha20-Poly1305 under a key derived by
+//! Argon2id (64 MiB, three passes, one lane), which stays in memory while the store is open.
+//! Without one, they are stored in plaintext with mode 0600, and a file that other users can read
+//! is refused.
 //!
 //! Layout: `"SPKF"` · format `u8` · protection `u8` · (memory in KiB, passes, lanes `u32`
 //! each · salt `[16]` · nonce `[12]`, with a passphrase only) · body · check `[8]`.
-//! The check covers all that stands before it and is no secret: it tells a damaged file
-//! from a wrong passphrase. The body is (name length `u16` · name · item length `u32` ·
-//! item) per item, in the order of names. Integers are big-endian.
+//! The check is an unkeyed checksum of all preceding bytes, which distinguishes a damaged file from
+//! a wrong passphrase. The body is (name length `u16` · name · item length `u32` · item) per item,
+//! sorted by name. Integers are big-endian.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,17 +1,15 @@
 //! The keychain of the operating system.
 //!
-//! Owns the way to it and the sorting of its failures into *missing*, *locked* and
-//! *dismissed*. On Linux and the BSDs that is the Secret Service on the session bus, through
-//! `keyring-core` and its store, built anew whenever it isn't there yet: a keychain that
-//! starts after this program is found. Elsewhere it is `keyring`'s own choice, Keychain
-//! Services or the Credential Manager. The kernel's key ring is never used.
+//! On Linux and the BSDs this is the Secret Service on the session bus, through `keyring-core`.
+//! Each call connects if necessary, so a keychain that starts after this program is found.
+//! Elsewhere `keyring` selects Keychain Services or the Credential Manager. The kernel keyring is
+//! never used. Failures are classified as *missing*, *locked* or *dismissed*.
 //!
 //! Invariants:
-//! - an item is written only to a collection that lasts: a Secret Service whose default
-//!   collection is the one of the session counts as missing;
-//! - a keychain that ends while its answer is awaited ends the wait; a person who reads its
-//!   question is waited for however long that takes;
-//! - errors of the platform, whose text may tell anything, are dropped here.
+//! - Items are written only to a persistent collection. A Secret Service whose default collection
+//!   is the session collection counts as missing.
+//! - A call waits indefinitely for the user to answer a prompt, but fails if the keychain exits.
+//! - The platform's error messages are discarded, because they may contain sensitive data.
 
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, LazyLock};
@@ -78,7 +76,7 @@ impl KeyStore for KeychainStore {
 /// How often it is looked whether the keychain is still there, while its answer is awaited.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How many looks may find no keychain at all: one that is being started takes a while.
+/// How many polls may find no keychain before a call fails. A keychain needs time to start.
 const ABSENT_LOOKS_MAX: u32 = 30;
 
 impl KeychainStore {

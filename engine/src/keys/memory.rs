@@ -1,4 +1,4 @@
-//! A key store that forgets everything with the process. For tests.
+//! An in-memory key store for tests.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};

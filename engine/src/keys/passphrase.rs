@@ -1,7 +1,7 @@
-//! A key from a passphrase.
+//! Derives a key from a passphrase with Argon2id.
 //!
-//! Owns what Argon2id costs, and what a file may ask for at most: a damaged or planted one
-//! must not stop the computer. Takes about a second and 64 MiB at the usual cost.
+//! The default cost is about a second and 64 MiB. The cost that a file may specify is capped, so
+//! that a damaged or malicious file can't exhaust the computer.
 
 use argon2::{Algorithm, Argon2, Params, Version};
 use zeroize::Zeroizing;

@@ -1,14 +1,13 @@
-//! The one thread that owns the links of a profile: their store, their key and their machines.
+//! The actor thread that owns the store, the key and the state machines of a profile's links.
 //!
-//! Owns the order of things. Inputs come through one channel; what a machine makes of one is
-//! drained into a step, committed in one transaction, and only then answered and its effects run.
-//! Holds no rule of delivery or pairing.
+//! Inputs arrive through one channel. The actor feeds each to a state machine, commits the
+//! resulting step in one transaction, and only then replies and runs the step's effects.
 //!
 //! Invariants:
-//! - nothing is sent, answered or told before the commit that it follows from;
-//! - a commit that fails drops the machine and everything in flight, and a new machine is
-//!   built from the store: what wasn't committed didn't happen;
-//! - what was asked or watched for a machine that is gone is dropped when it reports.
+//! - Nothing is sent, answered or emitted before the commit that it depends on.
+//! - After a failed commit, the state machine and its requests are dropped, and a new machine is
+//!   built from the store.
+//! - Late responses and watch events for a dropped machine are ignored.
 
 mod call;
 mod calls;
@@ -101,7 +100,7 @@ impl Actor {
         self.links.clear();
         self.pairings.clear();
         self.erasing.clear();
-        // The store is free before anybody is told that the links are closed.
+        // Close the store before signalling completion, so that the caller can reopen it at once.
         drop(self.store);
         drop(closed);
     }

@@ -1,5 +1,4 @@
-//! Why the links can't be opened, and why a call on them failed. Each has a stable code, and a
-//! text that is safe to log.
+//! The errors of opening and using links. Each has a stable code and a message that is safe to log.
 
 use sealpost_protocol::link::code::CodeError;
 

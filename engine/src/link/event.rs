@@ -1,4 +1,4 @@
-//! What listeners are told about the links.
+//! The events that links emit.
 
 use crate::actor::listeners;
 use crate::core::link::LinkName;

@@ -1,9 +1,9 @@
 //! The HTTP transport to a relay's web port (`docs/wire/link.md`).
 //!
-//! Owns the wire form of requests, responses and watch frames, over http and https, and their time
-//! and size limits. The link's state machine interprets the responses.
+//! This module encodes requests, decodes responses and watch frames, and limits their duration and
+//! size. The link's state machine interprets the responses.
 //!
-//! Invariant: neither token nor mailbox reach a log, and the token stands in a header only.
+//! Tokens and mailbox names are never logged, and a token is sent only in a header.
 
 mod reading;
 #[cfg(test)]
@@ -30,7 +30,7 @@ use crate::net::text_socket::{Incoming, Limits, Socket};
 use crate::net::websocket::{self, UpgradeError};
 use crate::net::{LinkFailure, Stream};
 
-/// How long a watch may be silent; the door sends a beat every 25 s.
+/// The idle timeout of a watch. The relay sends a heartbeat every 25 s.
 const WATCH_SILENCE_MAX: Duration = Duration::from_secs(75);
 
 /// The largest frame of a watch that is read.

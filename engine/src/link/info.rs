@@ -1,6 +1,4 @@
-//! What a program can see of its links.
-//!
-//! Values only: copies of the committed state, for showing.
+//! Snapshots of the links' committed state, for display.
 
 use std::fmt;
 
@@ -250,7 +248,7 @@ pub struct Arrived {
     pub content: LinkContent,
     /// What it says.
     pub body: Vec<u8>,
-    /// When it was sealed, by the sender's clock. For display: nothing rests on it.
+    /// When the message was encrypted, by the sender's clock. It is used only for display.
     pub sealed_at_ms: u64,
 }
 

@@ -1,14 +1,13 @@
-//! The handle that a program uses for its links.
+//! The handle through which an application uses its links.
 //!
-//! Owns the public calls and nothing else: each becomes an input of the one thread that has
-//! all links of the profile, and answers once what it asked for is durable. Never touches the
-//! store, a key or a socket itself.
+//! Each call is passed to the actor thread and returns once its changes are durable. The handle
+//! never touches the store, a key or a socket itself.
 //!
 //! Invariants:
-//! - what has arrived stays until the program says that it has handled it: handling it twice,
-//!   after a crash in between, must do no harm;
-//! - after [`Links::close`] every call fails with [`LinksError::Closed`];
-//! - no call waits for the network.
+//! - A received message is kept until the application marks it as handled. Handling must be
+//!   idempotent, because a crash can cause it to be repeated.
+//! - After [`Links::close`], every call fails with [`LinksError::Closed`].
+//! - No call waits for the network.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -46,7 +45,7 @@ pub struct LinksOptions {
 pub struct PairingOptions {
     /// Where the mailbox is made.
     pub place: LinkPlace,
-    /// The relay's web door as the other device reaches it: it stands in the code.
+    /// The URL at which the other device reaches the relay's web port. It goes into the code.
     pub shown_url: RelayUrl,
     /// What this device is called.
     pub my_name: String,
@@ -362,7 +361,7 @@ impl Links {
             .await
     }
 
-    /// A person has seen that `count` envelopes were passed over; what came since stays told.
+    /// Records that the user has seen `count` skipped envelopes. Later ones are still reported.
     ///
     /// # Errors
     ///

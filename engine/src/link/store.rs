@@ -1,16 +1,13 @@
-//! The store of the links of a profile: one encrypted database beside those of the groups.
+//! The encrypted database of a profile's links: its schema, migrations and SQL statements.
 //!
-//! Owns its schema, its versions and every SQL statement. Decides nothing: what is written
-//! follows from the core's [`LinkChange`]s and from what the person calls a device. The file is
-//! one as [`crate::db::encrypted`] makes it, under a key of its own
-//! ([`crate::keys::KeyItemName::links`]).
+//! It stores the core's [`LinkChange`]s and the names that the user gives to devices. The file is
+//! created by [`crate::db::encrypted`] under its own key ([`crate::keys::KeyItemName::links`]).
 //!
 //! Invariants:
-//! - [`LinkStore::apply`] writes all changes of a step in one transaction or none;
-//! - a store of a newer version is refused and not one byte of it changes;
-//! - a wrong key and a damaged file are a fault, never a reset;
-//! - of a link that is over, nothing is left but what arrived and wasn't handled, and its
-//!   mailbox in the queue of those that are to be erased.
+//! - [`LinkStore::apply`] writes all changes of a step in one transaction.
+//! - A database from a newer version is refused and left unmodified.
+//! - A wrong key or a damaged file is an error, and never resets the database.
+//! - An ended link leaves only its unhandled messages and the task of erasing its mailbox.
 
 mod apply;
 mod read;

@@ -1,11 +1,9 @@
-//! How a link reaches its mailbox.
+//! The trait through which a link reaches its mailbox on a relay.
 //!
-//! Owns the trait that a way to a relay implements: over HTTP ([`super::HttpTransport`]) or in
-//! the same process, as the relay inside the app is reached. A transport repeats nothing and
-//! remembers nothing; what follows from an answer is decided by the machine
-//! ([`crate::core::link`]).
+//! A transport uses HTTP ([`super::HttpTransport`]), or calls the embedded relay directly. Retries
+//! and the interpretation of responses are left to the state machine ([`crate::core::link`]).
 //!
-//! Invariant: dropping what [`LinkTransport::watch`] returned ends the watch.
+//! Dropping the future that [`LinkTransport::watch`] returns ends the watch.
 
 use std::sync::Arc;
 
@@ -38,8 +36,8 @@ pub trait LinkTransport: Send + Sync + 'static {
         request: LinkRequest,
     ) -> BoxFuture<Result<Answer, LinkFailure>>;
 
-    /// Watches a direction, and tells `sink` what it sees. Ends when the watch has ended, after
-    /// it told so.
+    /// Watches one direction of a mailbox and passes its events to `sink`. The future completes
+    /// after it has reported the end of the watch.
     fn watch(&self, address: LinkAddress, direction: Direction, sink: WatchSink) -> BoxFuture<()>;
 
     /// The network has changed: connections that are kept are of no use any more.

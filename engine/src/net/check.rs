@@ -1,4 +1,4 @@
-//! Checks that a web port is a relay's, and that everything gets through to it.
+//! Checks that a URL is a relay's web port, and that HTTP and WebSocket requests reach it.
 
 use bytes::Bytes;
 use hyper::{Response, StatusCode};
@@ -13,10 +13,12 @@ use crate::core::relay_url::RelayUrl;
 ///
 /// # Errors
 ///
-/// Why not. After [`LinkFailure::SomethingElse`], [`path_fault`] may know more.
+/// Returns why the check failed. After [`LinkFailure::SomethingElse`], [`path_fault`] may give a
+/// more precise cause.
 pub async fn check_web_port(url: &RelayUrl) -> Result<(), LinkFailure> {
     let has_links = info(url).await?.is_some();
-    // Each of these can be switched off, and the app's code port has only the first.
+    // Try the wormhole endpoint, then the push endpoint. A relay can disable either, and the port
+    // that the app opens for short codes serves only the first.
     for path in ["/v1", PUSH_SESSION_PATH] {
         match websocket::open(url, path, None, WORMHOLE_FRAME_BYTES_MAX).await {
             Ok(_) => return Ok(()),
@@ -34,7 +36,7 @@ pub async fn serves_phones(url: &RelayUrl) -> bool {
     is_open && get(url, "/p").await.is_ok_and(is_ok) && check_web_port(url).await.is_ok()
 }
 
-/// The description of the link endpoint, if there is one.
+/// Fetches the JSON that describes the relay's link endpoint. Returns `None` if it has none.
 async fn info(url: &RelayUrl) -> Result<Option<serde_json::Value>, LinkFailure> {
     let response = get(url, "/v1/info").await?;
     if path_fault(url.host(), url.port()).is_some() {

@@ -1,8 +1,8 @@
-//! From a host to a TCP connection, without a proxy. Sessions use [`crate::net`] instead.
+//! Opens direct TCP connections. Sessions call [`crate::net::connect`], which honours the proxy.
 //!
-//! Looks the host up, tries all its addresses by the schedule of `core::dialling`, and takes the
-//! first that answers. Tells apart a name that isn't found, a computer
-//! that refuses, and silence. Notices when the route to the other side has changed.
+//! This module resolves the host, starts staggered attempts to its addresses as `core::dialling`
+//! schedules them, and keeps the first that connects. It also detects when the route of an open
+//! connection has changed.
 
 use std::io;
 use std::net::SocketAddr;
@@ -22,7 +22,7 @@ use crate::net::Connected;
 pub(crate) type Reader = Box<dyn AsyncRead + Send + Unpin>;
 pub(crate) type Writer = Box<dyn AsyncWrite + Send + Unpin>;
 
-/// A connection that was dialled.
+/// The two halves of a connection, before any Noise handshake.
 pub(crate) struct RawConnection {
     pub(crate) reader: Reader,
     pub(crate) writer: Writer,
@@ -46,7 +46,7 @@ impl From<TcpStream> for RawConnection {
     }
 }
 
-/// From which address of this computer a connection goes to which one of the other.
+/// The local and remote addresses of a TCP connection, kept to detect a network change.
 #[derive(Clone, Copy)]
 pub(crate) struct IpRoute {
     from: SocketAddr,
@@ -54,15 +54,15 @@ pub(crate) struct IpRoute {
 }
 
 impl IpRoute {
-    /// The route of a connection; `None` where the system would choose another one even now, so
-    /// that a change of it couldn't be told.
+    /// Returns the route of `stream`, or `None` if its source address already differs from the one
+    /// that the OS would choose. A later change couldn't be detected in that case.
     pub(crate) fn of(stream: &TcpStream) -> Option<Self> {
         let (from, to) = (stream.local_addr().ok()?, stream.peer_addr().ok()?);
         let ip_route = Self { from, to };
         (!ip_route.has_moved()).then_some(ip_route)
     }
 
-    /// One that the system wouldn't take.
+    /// Returns a route for which [`Self::has_moved`] is always true.
     #[cfg(test)]
     pub(crate) fn moved() -> Self {
         let (from, to) = ([127, 0, 0, 2], [127, 0, 0, 1]);
@@ -72,21 +72,21 @@ impl IpRoute {
         }
     }
 
-    /// Whether the system would now go from another address: the network has changed, and the
-    /// connection is dead without anybody saying so. Nothing is sent. A network that is gone
-    /// says nothing: it may come back as it was.
+    /// Whether the OS would now choose a different source address, which means that the network has
+    /// changed and the connection is dead. Having no route at all doesn't count, because the same
+    /// network may come back. The check sends no packet.
     pub(crate) fn has_moved(self) -> bool {
         monitor::source(self.to).is_some_and(|chosen| chosen != self.from.ip())
     }
 }
 
-/// Ends once the network has changed under a session.
+/// Completes when a network change invalidates `ip_route`. Never completes for `None`.
 pub(crate) async fn moved(ip_route: Option<IpRoute>) {
     let Some(ip_route) = ip_route else {
         return std::future::pending().await;
     };
     let mut route_changes = monitor::route_changes();
-    // Never at once: a network that goes to and fro must not be called all the time.
+    // Delay the first check, so that a flapping network doesn't cause constant reconnects.
     sleep(ROUTE_CHECK_FIRST).await;
     while !ip_route.has_moved() {
         tokio::select! {
@@ -97,17 +97,15 @@ pub(crate) async fn moved(ip_route: Option<IpRoute>) {
     tracing::debug!("the network changed");
 }
 
-/// What makes connections: the network, or what a test plays.
+/// The source of a session's connections: the real network, or a mock in tests.
 #[derive(Clone)]
 pub(crate) enum Dialler {
-    /// The network.
     Network,
-    /// A test.
     #[cfg(test)]
     Played(std::sync::Arc<dyn Fn() -> Result<RawConnection, ConnectFailure> + Send + Sync>),
 }
 
-/// Connects to `port` of `host`.
+/// Resolves `host` and connects to `port`, all within `timing.dial`.
 pub(crate) async fn dial(
     timing: &Timing,
     host: &str,
@@ -122,7 +120,7 @@ async fn connect(timing: &Timing, host: &str, port: u16) -> Result<TcpStream, Co
     reach(timing, look_up(host, port).await?).await
 }
 
-/// The addresses of `host`, one at least.
+/// Resolves `host`. The returned list is never empty.
 pub(crate) async fn look_up(host: &str, port: u16) -> Result<Vec<SocketAddr>, ConnectFailure> {
     let found = lookup_host((host, port)).await;
     let addresses: Vec<SocketAddr> = found
@@ -141,12 +139,13 @@ pub(crate) async fn reach(
     addresses: Vec<SocketAddr>,
 ) -> Result<TcpStream, ConnectFailure> {
     let stream = first_of(addresses, timing.dial_stagger).await?;
-    // Small frames must not wait for each other; without it a session is slow, not wrong.
+    // Disable Nagle's algorithm, which delays small frames. A failure only makes the session slow.
     drop(stream.set_nodelay(true));
     Ok(stream)
 }
 
-/// The first address that answers, or what the most telling of them said.
+/// Returns the first connection that succeeds. If all fail, the error is `Refused` if any address
+/// refused, and otherwise `NoAnswer`.
 async fn first_of(
     addresses: Vec<SocketAddr>,
     stagger: Duration,
@@ -196,7 +195,6 @@ where
     Err(failure)
 }
 
-/// Whether the other computer said that nothing listens there.
 fn is_refusal<T>(tried: &Result<io::Result<T>, JoinError>) -> bool {
     let failed = |error: &io::Error| error.kind() == io::ErrorKind::ConnectionRefused;
     matches!(tried, Ok(Err(error)) if failed(error))
@@ -245,7 +243,7 @@ mod tests {
             let told = told.clone();
             async move {
                 told.send((address, begun.elapsed())).unwrap();
-                // All but the last are silent.
+                // Every attempt but the last hangs.
                 if address.ip() != std::net::IpAddr::from([127, 0, 0, 4]) {
                     std::future::pending::<()>().await;
                 }
@@ -297,7 +295,7 @@ mod tests {
             .local_addr()
             .unwrap();
         first_of(vec![closed, good], Duration::ZERO).await.unwrap();
-        // The other family, and a network that can't be reached.
+        // A closed IPv6 port and an unreachable address are skipped too.
         let closed_6 = SocketAddr::new(Ipv6Addr::LOCALHOST.into(), closed.port());
         let nowhere = SocketAddr::new(Ipv4Addr::BROADCAST.into(), closed.port());
         for first in [closed_6, nowhere] {

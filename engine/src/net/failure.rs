@@ -2,37 +2,37 @@
 
 use crate::core::status::ConnectFailure;
 
-/// Why a relay gave no answer. The text is safe to log.
+/// Why a request to a relay got no usable response. The error message is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkFailure {
-    /// Nobody knows the host's name.
+    /// The host name could not be resolved.
     #[error("the name isn't found")]
     NameNotFound,
-    /// Nothing listens there.
+    /// The host refused the connection.
     #[error("refused")]
     Refused,
-    /// It was silent for too long.
+    /// The connection or the request timed out.
     #[error("no answer")]
     NoAnswer,
     /// The connection broke.
     #[error("the connection broke")]
     Lost,
-    /// Its certificate isn't trusted.
+    /// The server's TLS certificate isn't trusted.
     #[error("the certificate isn't trusted")]
     Certificate,
-    /// It takes nobody just now, or nobody more from here.
+    /// The relay has too many connections, in total or from this network.
     #[error("busy")]
     Busy,
-    /// Something else than a relay with a web door answers there.
+    /// The server that answered is not a relay's web port.
     #[error("something else answers")]
     SomethingElse,
-    /// The relay in this process doesn't run.
+    /// The embedded relay isn't running.
     #[error("the relay in this process doesn't run")]
     RelayOff,
 }
 
 impl LinkFailure {
-    /// A stable name for each kind.
+    /// Returns a stable, machine-readable name for the failure.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {

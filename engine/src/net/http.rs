@@ -1,8 +1,7 @@
-//! One request and its answer over HTTP/1.1.
+//! An HTTP/1.1 client with a small pool of keep-alive connections.
 //!
-//! Owns the connections that stay open between requests. A request that fails on one of
-//! these is made once more on a new one: the other side may have closed it meanwhile, and
-//! every operation of the door is safe to repeat.
+//! A request that fails on a pooled connection is retried once on a new one, because the server may
+//! have closed the idle connection. Every request to a relay's web port is safe to repeat.
 //!
 //! The pool in `hyper-util` doesn't fit: it repeats only requests that were never written, and it
 //! can't time a request separately from its connection.
@@ -28,7 +27,7 @@ type Sender = SendRequest<Full<Bytes>>;
 /// A request with its whole body, so that it can be repeated.
 pub(crate) type Request = hyper::Request<Full<Bytes>>;
 
-/// The connections to one door.
+/// A pool of connections to one web port.
 pub(crate) struct Connections {
     pub(crate) url: RelayUrl,
     idle: Mutex<Vec<Sender>>,
@@ -42,7 +41,7 @@ impl Connections {
         }
     }
 
-    /// Asks, within the time of a whole request.
+    /// Sends `request` and reads the whole response. Each attempt has its own timeout.
     pub(crate) async fn ask(&self, mut request: Request) -> Result<Response<Bytes>, LinkFailure> {
         let product = HeaderValue::from_static(net::PRODUCT);
         request.headers_mut().insert(USER_AGENT, product);
@@ -51,7 +50,7 @@ impl Connections {
                 Ok(Ok(reply)) => return Ok(reply),
                 Ok(Err(_)) => {}
                 Err(_) => {
-                    // Silence says nothing good of the others either.
+                    // After a timeout, the other idle connections are probably dead too.
                     self.forget();
                     return Err(LinkFailure::NoAnswer);
                 }
@@ -63,7 +62,7 @@ impl Connections {
             .unwrap_or(Err(LinkFailure::NoAnswer))
     }
 
-    /// Lets every idle connection go: the network has changed.
+    /// Closes all idle connections, for example after a network change.
     pub(crate) fn forget(&self) {
         lock(&self.idle).clear();
     }
@@ -90,7 +89,7 @@ impl Connections {
         let (sender, connection) = handshake(TokioIo::new(raw.stream))
             .await
             .map_err(|_| LinkFailure::Lost)?;
-        // It ends with the sender, or with the other side.
+        // The task ends when `sender` is dropped or the server closes the connection.
         tokio::spawn(connection);
         Ok(sender)
     }
@@ -111,7 +110,7 @@ impl Connections {
     }
 }
 
-/// Tells an answer that isn't HTTP from a connection that broke.
+/// Distinguishes a response that isn't HTTP from a broken connection.
 fn not_http(error: &hyper::Error) -> LinkFailure {
     if error.is_parse() {
         LinkFailure::SomethingElse

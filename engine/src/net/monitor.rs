@@ -1,11 +1,9 @@
-//! One look at what is around this process, for everybody in it: the networks and the time.
+//! Detects network changes and clock jumps for the whole process.
 //!
-//! Owns the one thread that looks, for as long as somebody wants to know, and what it remembers
-//! from one look to the next. Whoever watches is woken only when something is different: an idle
-//! program with many groups looks as often as one with a single group. What follows from a change
-//! is decided in [`crate::core::uplink`].
-//!
-//! Never does: tell what the networks are to anybody, or log an address.
+//! A single thread polls the network interfaces and the clock for as long as there are subscribers.
+//! It wakes them only on a change, so an idle program with many groups polls no more often than one
+//! with a single group. [`crate::core::uplink`] decides what a change means for connections.
+//! Addresses are neither passed to subscribers nor logged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -20,34 +18,32 @@ use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
 use crate::os::clock::Clock;
 use crate::os::mutex::lock;
 
-/// How often it is looked.
 const LOOK_EVERY: Duration = Duration::from_secs(3);
 
-/// The first look only records the state, so it leaves the processor to a program that is starting.
+/// The first poll only records a baseline, so it is delayed to leave the CPU to program start-up.
 const FIRST_LOOK_AFTER: Duration = Duration::from_millis(20);
 
-/// A time of day that moves by this much more or less than the process means that the
-/// computer slept or its clock was set.
+/// If the wall clock and the monotonic clock diverge by this much between two checks, the computer
+/// was suspended or its clock was set.
 const JUMP_MIN: Duration = Duration::from_secs(20);
 
-/// The same for whoever waits for a time: it looks at its own clock then.
+/// The smallest wall-clock jump that wakes subscribers, so that they can recheck their timers.
 const STEP_MIN: Duration = Duration::from_secs(1);
 
-/// A look that comes so much too late means that this process stood still.
+/// A poll that is late by this much means that the process was suspended.
 const STILL_MIN: Duration = Duration::from_secs(20);
 
 /// A change of network or clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Notice {
-    /// What follows for connections.
+    /// How connections should react to a network change. `None` if only the clock jumped.
     pub(crate) network: Option<NetworkChange>,
 }
 
-/// Somebody who is told, until this is dropped.
+/// A subscription to the monitor. Dropping it unsubscribes.
 pub(crate) struct Watching(u64);
 
-/// Tells `notify` from now on, from the thread that looks: whenever the network changed, or
-/// `clock` did something else than go on.
+/// Calls `notify` on the monitor's thread whenever the network changes or `clock` jumps.
 pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'static) -> Watching {
     let mut state = state();
     let number = state.count;
@@ -64,7 +60,7 @@ pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'sta
     Watching(number)
 }
 
-/// Changes for as long as a connection may have to take another route now.
+/// Returns a counter that is incremented whenever open connections should recheck their routes.
 pub(crate) fn route_changes() -> watch::Receiver<u64> {
     let route_changes = ROUTE_CHANGES.subscribe();
     start(&mut state());
@@ -97,16 +93,16 @@ fn state() -> MutexGuard<'static, State> {
     lock(&STATE)
 }
 
-/// Starts the thread, unless it is there.
+/// Starts the polling thread unless it is already running.
 fn start(state: &mut State) {
     if !state.is_looking {
         let thread = thread::Builder::new().name("sealpost-around".to_owned());
-        // Without a thread nothing is noticed by it; every session still ends by its silence.
+        // If spawning fails, changes go unnoticed, but a dead session still hits its idle timeout.
         state.is_looking = thread.spawn(run).is_ok();
     }
 }
 
-/// Looks until nobody wants to know.
+/// Polls until no subscriber is left.
 fn run() {
     thread::sleep(FIRST_LOOK_AFTER);
     let began = Instant::now();
@@ -152,11 +148,10 @@ impl State {
 }
 
 struct Look {
-    /// The addresses of the networks that this computer is in, through a tunnel or a modem,
-    /// too. Bridges of containers and the like come and go without any connection being worse
-    /// for it.
+    /// The addresses of the interfaces that connect this computer to a network, including tunnels
+    /// and modems. Container bridges are excluded: they come and go without affecting connections.
     uplinks: BTreeSet<Uplink>,
-    /// Everything that a connection may go by, with the route that leads elsewhere.
+    /// The addresses of all interfaces that are up, and the source addresses of the default routes.
     routes: BTreeSet<Uplink>,
 }
 
@@ -172,7 +167,7 @@ fn look() -> Look {
     Look { uplinks, routes }
 }
 
-/// The address of this computer from which the system would go somewhere. Nothing is sent.
+/// Returns the source address that the OS would use to reach `to`, without sending a packet.
 pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     let any: SocketAddr = match to {
         SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
@@ -183,7 +178,6 @@ pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     socket.local_addr().ok().map(|from| from.ip())
 }
 
-/// An interface as the rules want it.
 pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
     InterfaceFact {
         name: &interface.name,
@@ -193,8 +187,7 @@ pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
     }
 }
 
-/// Notices that the computer slept, or that its clock was set: the time of day went on, or
-/// back, and this process didn't.
+/// Detects a suspend or a clock adjustment by comparing the wall clock with the monotonic clock.
 pub(crate) struct ClockJumps {
     min: Duration,
     seen: Instant,
@@ -214,12 +207,11 @@ impl ClockJumps {
         }
     }
 
-    /// Whether it jumped since the last look.
     pub(crate) fn has_jumped(&mut self, now: Instant, now_ms: u64) -> bool {
         self.jumped_by(now, now_ms).is_some()
     }
 
-    /// By how many milliseconds it jumped since the last look, if it did.
+    /// Returns the wall clock's jump since the last call in milliseconds, if it is at least `min`.
     pub(crate) fn jumped_by(&mut self, now: Instant, now_ms: u64) -> Option<i64> {
         let awake = now.saturating_duration_since(self.seen);
         let awake_ms = u64::try_from(awake.as_millis()).unwrap_or(u64::MAX);
@@ -279,7 +271,7 @@ mod tests {
             look(&mut state, drift_ms, Notice::default(), &mut now);
         }
         assert!(notices.try_recv().is_err(), "a clock drifts");
-        // Who waits for a time looks again, also where too little is missing for a sleep.
+        // A jump that is too small to count as a suspend still wakes subscribers.
         look(&mut state, 8_000, Notice::default(), &mut now);
         assert_eq!(notices.try_iter().count(), 1);
         clock.set(NOW_MS);
@@ -309,7 +301,7 @@ mod tests {
         assert_eq!(seen, [0, 1, 2]);
         drop(watching);
         drop(told);
-        // Nothing holds the other ends any more.
+        // The iterator ends only if unsubscribing has dropped every sender.
         assert!(notices.iter().count() < 1_000);
     }
 }

@@ -1,5 +1,5 @@
-//! What the latest connections showed about the path to each host: which transport works, and
-//! what stands in the way.
+//! Remembers for each host which transport worked last, and whether a proxy or a web server made
+//! the last connection fail.
 //!
 //! [`LinkFailure`](crate::net::LinkFailure) and
 //! [`ConnectFailure`](crate::core::status::ConnectFailure) can't gain variants, so the more precise
@@ -23,7 +23,7 @@ const HOSTS_MAX: usize = 256;
 /// For how long WebSocket is tried first after it has worked where TCP didn't.
 const WEBSOCKET_FIRST: Duration = Duration::from_mins(10);
 
-/// Something between this device and a relay that keeps them apart.
+/// A problem with a proxy or web server that keeps this device from reaching a relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum PathFault {
@@ -31,9 +31,9 @@ pub enum PathFault {
     ProxyInvalid,
     /// The proxy doesn't accept connections.
     ProxyUnreachable,
-    /// What answers doesn't speak the proxy's protocol.
+    /// The server at the proxy's address doesn't speak the proxy protocol.
     NotAProxy,
-    /// The proxy wants credentials, or other ones.
+    /// The proxy requires credentials, or rejected the given ones.
     ProxyLogin,
     /// The proxy's rules forbid the connection.
     ProxyDenied,
@@ -52,7 +52,7 @@ pub enum PathFault {
 }
 
 impl PathFault {
-    /// A stable name for each kind.
+    /// Returns a stable, machine-readable name for the fault.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -70,7 +70,7 @@ impl PathFault {
         }
     }
 
-    /// Whether it concerns this device's proxy rather than the relay's web server.
+    /// Whether the fault concerns this device's proxy rather than the relay's web server.
     #[must_use]
     pub const fn is_of_proxy(self) -> bool {
         matches!(
@@ -83,7 +83,7 @@ impl PathFault {
         )
     }
 
-    /// What an HTTP response says about the web server in front of a relay.
+    /// Infers a fault of the web server in front of a relay from an HTTP response.
     fn of_response(
         is_tls: bool,
         status: StatusCode,
@@ -98,7 +98,7 @@ impl PathFault {
             _ if status.is_redirection() => Self::Redirected,
             // nginx and Caddy answer like this to plain HTTP on their TLS port.
             StatusCode::BAD_REQUEST if !is_tls && says("HTTPS") => Self::NeedsHttps,
-            // The answer of a relay's wormhole endpoint since release 0.1.
+            // A relay's wormhole endpoint answers this to a request without upgrade headers.
             StatusCode::BAD_REQUEST if says("A WebSocket is expected") => Self::NoUpgrade,
             StatusCode::UPGRADE_REQUIRED => Self::NoUpgrade,
             StatusCode::BAD_GATEWAY | StatusCode::GATEWAY_TIMEOUT => Self::BadGateway,
@@ -110,19 +110,19 @@ impl PathFault {
     }
 }
 
-/// What carries a native session.
+/// The kind of connection that carries a Noise session with a relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Transport {
-    /// The relay's receive or push port.
+    /// Plain TCP to the relay's receive or push port.
     Tcp,
-    /// Port 443 of its host.
+    /// WebSocket over TLS to port 443 of the relay's host.
     WebSocket,
 }
 
 #[derive(Default)]
 struct Path {
     proxy: Option<PathFault>,
-    /// By port.
+    /// The latest fault of each of the host's web servers, by port.
     web: BTreeMap<u16, PathFault>,
     /// When WebSocket last won against a TCP attempt that had a head start.
     websocket_since: Option<Instant>,
@@ -164,7 +164,8 @@ pub fn uses_websocket(host: &str) -> bool {
         .is_some_and(|path| path.websocket_since.is_some())
 }
 
-/// The likely URL of a relay's web port: port 443 if its sessions go there, else the usual one.
+/// Guesses the URL of a relay's web port: HTTPS on port 443 if the latest session used WebSocket,
+/// and the default web port otherwise.
 ///
 /// # Errors
 ///
@@ -203,7 +204,7 @@ pub(super) fn note_no_response(url: &RelayUrl) {
     });
 }
 
-/// Records what a response of the web server at `url` shows.
+/// Records the fault that a response from `url` reveals, or clears it if there is none.
 pub(crate) fn note_response(url: &RelayUrl, status: StatusCode, headers: &HeaderMap, body: &[u8]) {
     let fault = PathFault::of_response(url.is_tls(), status, headers, body);
     update(url.host(), |path| {

@@ -1,9 +1,8 @@
-//! Asks a relay whether it is the one that an address names, before anything is stored.
+//! Checks that the relay at an address has the expected key, before the address is stored.
 //!
-//! Starts the handshake of a Receive Session with a key made for the moment and ends it as
-//! soon as the relay has shown its own key, so the relay learns nothing about this device. A
-//! Push Session shows it no key in any case.
-//! Never decides what follows: an unreachable relay is no reason not to queue a request.
+//! A probe starts a Receive Session handshake with a throwaway key and stops once the relay has
+//! presented its own key, so it doesn't identify this device. Nor does a Push Session handshake.
+//! The caller decides what a failure means; it may still queue a request for an unreachable relay.
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::version::Dialect;
@@ -19,10 +18,8 @@ use crate::core::relay_url::{RelayUrl, RelayUrlError};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net;
 
-/// How the relay at `address` answers: [`Connection::Connected`] when it is the right one.
-/// Takes a few seconds at most.
-///
-/// Asks at the port for receiving only: as much as somebody needs to know who waits for it.
+/// Returns [`Connection::Connected`] if the relay at `address` answers with the expected key, and
+/// the failure otherwise. Probes only the receive port, and takes a few seconds at most.
 pub async fn probe_relay(address: &RelayAddress) -> Connection {
     within(async { ask_receive(address).await.map_err(fault) }).await
 }
@@ -34,15 +31,15 @@ pub async fn probe_relay(address: &RelayAddress) -> Connection {
 /// The relay's host can't be part of a URL.
 pub async fn probe_web_url(address: &RelayAddress) -> Result<RelayUrl, RelayUrlError> {
     if has_fallback(address) {
-        // It records which transport gets through.
+        // As a side effect, the probe records the working transport, which `web_url` reads.
         probe_relay(address).await;
     }
     net::web_url(address)
 }
 
-/// Like [`probe_relay`], for an address that is remembered without anybody having read it: the
-/// right relay has to answer at both of its ports. One that closes without a byte may be full,
-/// and is told as [`ConnectFailure::Unavailable`].
+/// Like [`probe_relay`], but requires the expected key at both ports. Use it for a discovered
+/// address, which is stored without the user's confirmation. A port that closes without sending
+/// anything may belong to a full relay, so it yields [`ConnectFailure::Unavailable`].
 pub(crate) async fn probe_endpoints(address: &RelayAddress) -> Connection {
     within(async {
         ask_receive(address).await.map_err(HandshakeFault::fault)?;
@@ -83,7 +80,7 @@ async fn ask_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
 
 fn fault(fault: HandshakeFault) -> SessionFault {
     match fault {
-        // Who asks is about to trust what is there: nothing shows that it is a relay.
+        // Don't report a full relay: the caller might trust a server that never proved to be one.
         HandshakeFault::Silent => ConnectFailure::SomethingElse.into(),
         HandshakeFault::Known(fault) => fault,
     }
@@ -106,7 +103,7 @@ mod tests {
 
     use super::*;
 
-    /// Answers one connection: its greeting with what `answer` makes of it.
+    /// Accepts one connection and replies to its hello with `answer(hello)`. Returns the port.
     async fn serve(answer: impl FnOnce(Vec<u8>) -> Vec<u8> + Send + 'static) -> u16 {
         serve_after(RECEIVE_HELLO_BYTES, answer).await
     }

@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::monitor;
 use crate::os::mutex::lock;
 
-/// The variables that name a proxy. The first that isn't empty counts, as in curl.
+/// The environment variables that set a proxy. The first non-empty one wins, as in curl.
 const PROXY_VARIABLES: [&str; 4] = ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"];
 const EXCEPTION_VARIABLES: [&str; 2] = ["no_proxy", "NO_PROXY"];
 
@@ -46,7 +46,7 @@ impl Proxy {
     ///
     /// # Errors
     ///
-    /// Another scheme, or a malformed host or port.
+    /// Fails if the scheme is unsupported, or the host or port is malformed.
     pub fn parse(text: &str) -> Result<Self, InvalidProxy> {
         let text = match text.trim().split_once("://") {
             // GNOME writes its setting to `all_proxy` like this.
@@ -103,16 +103,16 @@ pub fn authority(host: &str, port: u16) -> String {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ProxyInUse {
-    /// An invalid one blocks all connections that would go through it.
+    /// The parsed proxy. An invalid proxy blocks all connections that would go through it.
     pub proxy: Result<Proxy, InvalidProxy>,
-    /// Whether it comes from the environment rather than from [`set_proxy`].
+    /// Whether the proxy comes from the environment rather than from [`set_proxy`].
     pub is_from_environment: bool,
 }
 
 /// A proxy, and the hosts that are exempt from it.
 struct Rule {
     in_use: ProxyInUse,
-    /// Intercepts the hosts that aren't exempt.
+    /// Matches the hosts that must go through the proxy.
     scope: Matcher,
 }
 
@@ -137,7 +137,7 @@ impl Rule {
             values.find(|value| !value.trim().is_empty())
         };
         let exceptions = first(&EXCEPTION_VARIABLES).unwrap_or_default();
-        // The matcher applies `*` to names only.
+        // The matcher applies `*` to host names but not to IP addresses, so handle it here.
         let exempts_all = exceptions.split(',').any(|entry| entry.trim() == "*");
         let url = first(&PROXY_VARIABLES).filter(|_| !exempts_all)?;
         Some(Self::new(&url, &exceptions, true))
@@ -150,7 +150,8 @@ impl Rule {
     }
 }
 
-/// A proxy would take these for its own computer, or couldn't reach them.
+/// Whether `host` is this computer. Such hosts bypass the proxy, which would connect to its own
+/// loopback interface instead, or couldn't reach them.
 fn is_this_computer(host: &str) -> bool {
     match host.parse::<IpAddr>() {
         Ok(ip) => ip.is_loopback() || monitor::source((ip, 9).into()) == Some(ip),
@@ -161,7 +162,7 @@ fn is_this_computer(host: &str) -> bool {
 struct State {
     chosen: Option<String>,
     rule: Option<Rule>,
-    /// Cancelled when the rule is replaced.
+    /// Cancelled when the proxy setting changes, which ends all open connections.
     revoked: CancellationToken,
 }
 
@@ -181,10 +182,10 @@ impl State {
 
 static STATE: LazyLock<Mutex<State>> = LazyLock::new(|| Mutex::new(State::new(None)));
 
-/// Sets the proxy of this process, and ends all connections if that changes it.
+/// Sets the proxy of this process. If the setting changes, all open connections are closed.
 ///
-/// With `None`, as at first, `https_proxy`, `all_proxy` and `no_proxy` apply. A proxy that is set
-/// here has no exceptions but this computer itself.
+/// With `None`, the default, the variables `https_proxy`, `all_proxy` and `no_proxy` apply. A proxy
+/// that is set here is used for every host except this computer.
 pub fn set_proxy(url: Option<&str>) {
     let mut state = lock(&STATE);
     if state.chosen.as_deref() != url {
@@ -205,7 +206,7 @@ pub fn is_proxied(host: &str) -> bool {
     for_host(host).0.is_some()
 }
 
-/// The proxy for `host`, and a token that is cancelled when that may have changed.
+/// Returns the proxy for `host`, and a token that is cancelled when the proxy setting changes.
 pub(super) fn for_host(host: &str) -> (Option<Result<Proxy, InvalidProxy>>, CancellationToken) {
     let state = lock(&STATE);
     let rule = state.rule.as_ref().filter(|rule| rule.covers(host));

@@ -1,4 +1,4 @@
-//! A stream that can be ended from outside.
+//! A stream that a cancellation token can abort, used when the proxy setting changes.
 
 use std::io;
 use std::pin::Pin;

@@ -1,20 +1,18 @@
 //! The connections of a group to its relay (`docs/wire/sessions.md`).
 //!
-//! Owns sockets, deadlines, heartbeats and reconnecting. Decides nothing about messages:
-//! what arrives is reported to the actor, what is to be pushed comes from it.
+//! This module handles sockets, timeouts, heartbeats and reconnecting. It makes no decisions about
+//! messages: it reports incoming blobs to the group's actor and pushes the actor's envelopes.
 //!
-//! - [`receive`]: one long Receive Session while the group wants one;
-//! - [`push`]: short Push Sessions while there is something to push;
-//! - [`registrar`]: short [`extension`] sessions, to register keys and repeat refused pushes;
-//! - [`dialect`]: which of the two transport dialects the relay speaks;
-//! - [`dial`]: from a host to a TCP connection; [`fallback`]: WebSocket where that fails;
-//! - [`handshake`] and [`record`]: from a socket to frames.
+//! - [`receive`] keeps one long-lived Receive Session open while the group wants one.
+//! - [`push`] opens short Push Sessions while there is something to push.
+//! - [`registrar`] opens short [`extension`] sessions to register keys and retry refused pushes.
+//! - [`dialect`] detects which of the two transport dialects the relay speaks.
+//! - [`fallback`] connects over TCP, or over WebSocket if TCP fails.
+//! - [`handshake`] and [`record`] run the Noise handshake and split the stream into messages.
 //!
-//! Invariants:
-//! - reading and writing of a session never wait for each other;
-//! - what is read and not taken yet is bounded in number and bytes; beyond that the socket
-//!   isn't read;
-//! - no address, key or host is logged.
+//! A Receive Session reads and writes independently, so neither direction blocks the other. Its
+//! queue to the actor is bounded in frames and bytes, and the socket isn't read while that queue is
+//! full. No address, key or host is logged.
 
 pub(crate) mod backoff;
 pub(crate) mod dialect;
@@ -40,82 +38,76 @@ use tokio::sync::OwnedSemaphorePermit;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{PushId, PushOutcome, SessionId};
 
-/// Something that a session has to say to the actor.
+/// An event that a session task sends to the group's actor.
 pub(crate) enum Report {
-    /// The Receive Session is being set up, or isn't there for this reason.
+    /// The connection state while no Receive Session is open: connecting, or why it is down.
     Connection(Connection),
     /// A Receive Session is up.
     Started(SessionId),
     /// The relay has delivered all that it held when this session started.
     Drained(SessionId),
-    /// It ended; this is what there is instead.
+    /// A Receive Session ended, leaving the connection in this state.
     Ended(SessionId, Connection),
-    /// A Deliver frame.
+    /// The relay delivered a blob.
     Delivered {
-        /// The session that it came on.
         session: SessionId,
         /// The relay's id of the blob.
         blob: u64,
-        /// The envelope.
         envelope: Vec<u8>,
-        /// Its place in the bounded queue.
+        /// The queue capacity that this blob occupies until the actor drops it.
         place: QueuePlace,
     },
-    /// The relay sent a frame that makes no sense.
+    /// The relay sent a malformed or unexpected frame.
     BadFrame,
-    /// What came of a push.
+    /// A push finished with this outcome.
     Pushed(PushId, PushOutcome),
     /// A push was repeated in an extension session, and rejected again.
     Rejected(PushId, Rejection),
-    /// Why a private relay doesn't serve the group, if it doesn't.
+    /// The result of registering with the relay: `Some` if a private relay rejects the group.
     Registration(Option<Rejection>),
-    /// The key of the relay that answers in TrueSeal's dialect has changed.
+    /// The detected dialect changed. Holds the relay's key if it now speaks TrueSeal's dialect.
     TrueSealRelay(Option<NoisePublic>),
 }
 
-/// Where reports go.
+/// The callback that passes a [`Report`] to the actor.
 pub(crate) type Reporter = Arc<dyn Fn(Report) + Send + Sync>;
 
-/// A place in the bounded queue between socket and actor. Dropping it lets more be read.
+/// One frame's permits in the bounded queue to the actor. Dropping them lets the session read more.
 #[derive(Debug)]
 pub(crate) struct QueuePlace {
     _frame: OwnedSemaphorePermit,
     _bytes: OwnedSemaphorePermit,
 }
 
-/// Where the sessions go, and as whom.
+/// The relay that a group's sessions connect to, and the device's identity there.
 pub(crate) struct Route {
-    /// The relay.
     pub(crate) relay: RelayAddress,
-    /// The device's key for receiving.
+    /// The device's Noise key, which gives access to its inbox.
     pub(crate) device: NoiseSecret,
 }
 
-/// Whether there is to be a Receive Session.
+/// Whether the actor wants a Receive Session.
 #[derive(Clone)]
 pub(crate) enum ReceiveGoal {
-    /// There is to be none, for this reason.
+    /// Stay disconnected, and report this reason.
     Idle(Option<ConnectFailure>),
-    /// There is to be one.
+    /// Keep a session open, and reconnect when it fails.
     Connect(Arc<Route>),
 }
 
-/// Why a session didn't come about or ended.
+/// Why a session failed to open, or why it ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SessionFault {
-    /// An ordinary failure.
     Failed(ConnectFailure),
-    /// The relay speaks only other Transport Versions.
+    /// The relay supports only the Transport Versions `min..=max`, and refused this device's.
     Unsupported {
-        /// Lowest version that it speaks.
         min: u16,
-        /// Highest version that it speaks.
         max: u16,
     },
 }
 
 impl SessionFault {
-    /// The state of the connection that follows.
+    /// The connection state to report after this fault.
     pub(crate) const fn connection(self) -> Connection {
         match self {
             Self::Failed(failure) => Connection::Disconnected(Some(failure)),
@@ -123,7 +115,7 @@ impl SessionFault {
         }
     }
 
-    /// The outcome of a push that it met.
+    /// The outcome to report for a push that failed with this fault.
     pub(crate) const fn push_outcome(self) -> PushOutcome {
         match self {
             Self::Failed(_) => PushOutcome::Unanswered,

@@ -25,15 +25,16 @@ pub(crate) struct Limits {
 
 /// The result of reading from a socket.
 pub(crate) enum Incoming {
-    /// A text frame.
     Text(String),
     /// The server closed the connection with a code and a reason.
-    Closed { code: u16, reason: String },
+    Closed {
+        code: u16,
+        reason: String,
+    },
     /// The connection broke or was idle for too long.
     Lost,
 }
 
-/// An open WebSocket.
 pub(crate) struct Socket {
     stream: WebSocket,
     ip_route: Option<IpRoute>,

@@ -1,5 +1,5 @@
-//! The delays and bounds of the sessions. Those of the protocol are in
-//! `sealpost_protocol::limit`.
+//! Timeouts and limits of the relay sessions and of the HTTP and WebSocket clients. Those that are
+//! part of the protocol are in `sealpost_protocol::limit`.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use sealpost_protocol::limit::{
 /// How many addresses of a host are tried.
 pub(crate) const DIAL_ADDRESSES_MAX: usize = 16;
 
-/// How far a delay is moved at random, in per cent to either side.
+/// The jitter of a reconnect delay, in per cent in either direction.
 pub(crate) const JITTER_PERCENT: u64 = 20;
 
 /// How many delivered frames may wait for the actor.
@@ -19,8 +19,7 @@ pub(crate) const QUEUE_FRAMES_MAX: usize = 256;
 /// How many bytes of delivered frames may wait for the actor.
 pub(crate) const QUEUE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// How long asking a relay for its key may take, from looking it up to its answer: somebody
-/// waits for it.
+/// The timeout for a whole probe of a relay, including DNS. It is short because a user is waiting.
 pub(crate) fn probe_timeout() -> Duration {
     crate::net::with_allowance(Duration::from_secs(5))
 }
@@ -28,72 +27,69 @@ pub(crate) fn probe_timeout() -> Duration {
 /// The extra time that a connection gets through a proxy. Tor needs it to build a circuit.
 pub(crate) const PROXY_ALLOWANCE: Duration = Duration::from_secs(20);
 
-/// The head start of the preferred transport.
+/// How long the preferred transport (TCP or WebSocket) is tried before the other one starts too.
 pub(crate) const FALLBACK_DELAY: Duration = Duration::from_secs(1);
 
 /// How long the other transport gets after the preferred one has failed.
 pub(crate) const FALLBACK_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// How long closing waits for the relay to learn that a transfer is released or withdrawn. Otherwise
-/// a command that saves a file would exit before the relay can free its space.
+/// How long closing waits to notify the relay that a transfer is released or withdrawn. Otherwise a
+/// command that saves a file would exit before the relay can free its space.
 pub(crate) const LAST_REQUEST_GRACE: Duration = Duration::from_secs(1);
 
 /// How long closing waits for the files of deleted messages to be removed. A running send can hold
 /// that up.
 pub(crate) const CLEANUP_GRACE: Duration = Duration::from_secs(5);
 
-/// After how long a session looks for the first time whether the network has changed under it.
-/// Later it does so whenever the network monitor reports a change.
+/// The delay before a new connection first checks whether its route has changed. After that, it
+/// checks whenever the network monitor reports a change.
 pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);
 
-/// How often it does so whatever was noticed: a route may change by itself.
+/// How often a connection checks its route anyway, because the monitor can miss a routing change.
 pub(crate) const ROUTE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
-/// How long looking up, connecting and the handshake of TLS may take together.
+/// The timeout for connecting to a web port, including DNS and the TLS handshake.
 pub(crate) const CONNECT_MAX: Duration = Duration::from_secs(5);
 
-/// How long a request may take, from its first byte to the last of its answer.
+/// The timeout for an HTTP request and its whole response, and for sending WebSocket text frames.
 pub(crate) const REQUEST_MAX: Duration = Duration::from_secs(30);
 
-/// The largest answer that is read: a page of the largest envelopes in base64, and what
-/// stands around them.
+/// The largest HTTP response body. It fits a JSON page of maximum-size link envelopes in base64.
 pub(crate) const ANSWER_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// How many connections stay open between requests.
+/// How many idle connections the HTTP client keeps per pool.
 pub(crate) const IDLE_CONNECTIONS_MAX: usize = 4;
 
-/// How long the other side is waited for when a connection is closed.
+/// How long to wait when sending a WebSocket close frame, or for the server's.
 pub(crate) const GOODBYE_MAX: Duration = Duration::from_secs(1);
 
-/// The delays of the sessions: a value, so that a test can make them short.
+/// The timeouts and intervals of relay sessions. They are fields so that tests can shorten them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Timing {
-    /// How long looking up and connecting may take, over all addresses.
+    /// The timeout for resolving a host and connecting, across all of its addresses.
     pub(crate) dial: Duration,
-    /// How long after one address the next one is tried beside it.
+    /// The delay before the host's next address is tried in parallel with the earlier ones.
     pub(crate) dial_stagger: Duration,
-    /// How long a handshake may take.
     pub(crate) handshake: Duration,
-    /// How often a device shows that its Receive Session lives.
+    /// The interval between heartbeats in a Receive Session.
     pub(crate) heartbeat: Duration,
-    /// How long a relay may be silent, and how long a write may take, before the session is
-    /// given up.
+    /// The idle timeout: a session fails if a read or a write is stuck for this long.
     pub(crate) silence_max: Duration,
-    /// The first delay before connecting again.
+    /// The initial delay of the reconnect backoff.
     pub(crate) reconnect_first: Duration,
-    /// The longest delay before connecting again.
+    /// The maximum delay of the reconnect backoff.
     pub(crate) reconnect_max: Duration,
-    /// The longest delay where trying again soon is of no use: another key, another program
-    /// or another version at that address.
+    /// The maximum delay after a failure that a retry is unlikely to fix: a wrong key, an
+    /// unsupported version or a server that isn't a relay.
     pub(crate) reconnect_hopeless_max: Duration,
-    /// A session that lived this long makes the next delay the first again.
+    /// A session that lasts this long resets the reconnect backoff.
     pub(crate) stable_after: Duration,
     /// No push is started in a Push Session older than this; the relay ends it soon.
     pub(crate) push_start: Duration,
-    /// The end of a Push Session, on both sides.
+    /// The maximum lifetime of a Push Session, which the relay enforces too.
     pub(crate) push_session: Duration,
-    /// How long a Push Session with nothing to do is kept for what follows an answer: the
-    /// next message to the same recipient is only pushed once this one is on the relay.
+    /// How long an idle Push Session stays open. The next message to a recipient is pushed only
+    /// after the relay has stored the previous one, so it often follows right after an answer.
     pub(crate) push_linger: Duration,
 }
 

@@ -1,7 +1,7 @@
 //! TLS for web ports and proxies, with the certificates that the system trusts.
 //!
-//! There is deliberately no option to skip verification: it would be set once and stay. A private
-//! authority or a self-signed certificate goes into the system's store or `SSL_CERT_FILE`.
+//! There is deliberately no option to skip verification, because users would leave it on. Put a
+//! private CA or a self-signed certificate into the system's store or `SSL_CERT_FILE` instead.
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -33,13 +33,13 @@ pub(crate) async fn connect(
     Ok(Box::new(secured.map_err(|error| failure(&error))?))
 }
 
-/// The configuration, for which the system's certificates are read once.
+/// Returns the shared client configuration, loading the system's certificates on first use.
 fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
     static CONFIG: OnceLock<Arc<ClientConfig>> = OnceLock::new();
     if let Some(config) = CONFIG.get() {
         return Ok(Arc::clone(config));
     }
-    // What can't be read of the system's list isn't trusted; the rest is.
+    // Unreadable entries in the system's store are skipped, and the others are still trusted.
     let verifier = Verifier::new(rustls_native_certs::load_native_certs().certs)?;
     let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()
@@ -50,7 +50,7 @@ fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
     Ok(Arc::clone(CONFIG.get_or_init(|| Arc::new(config))))
 }
 
-/// Tells a certificate that isn't trusted from a connection that broke.
+/// Classifies a handshake error: an untrusted certificate, another TLS error, or an I/O error.
 fn failure(error: &io::Error) -> LinkFailure {
     match error.get_ref().and_then(|cause| cause.downcast_ref()) {
         Some(Error::InvalidCertificate(_) | Error::NoCertificatesPresented) => {
@@ -61,7 +61,7 @@ fn failure(error: &io::Error) -> LinkFailure {
     }
 }
 
-/// The Web PKI's rules, and one more: a server may present a trusted certificate itself.
+/// Verifies like webpki, but also accepts a server certificate that is itself in the trust store.
 ///
 /// `openssl req -x509` marks a certificate as an authority and gives it only a common name. curl
 /// accepts that from a server, and webpki accepts neither.
@@ -94,7 +94,8 @@ impl ServerCertVerifier for Verifier {
     ) -> Result<ServerCertVerified, Error> {
         let web_pki = &self.web_pki;
         match web_pki.verify_server_cert(certificate, intermediates, name, ocsp, now) {
-            // webpki checks the dates first, so they are valid.
+            // webpki checks the validity period before it raises these errors, so only the name
+            // remains to be checked.
             Err(error) if is_waived(&error) && self.trusted.contains(certificate) => {
                 verify_own_name(certificate, name).map(|()| ServerCertVerified::assertion())
             }
@@ -127,7 +128,7 @@ impl ServerCertVerifier for Verifier {
     }
 }
 
-/// Whether the error is one that a directly trusted certificate may have.
+/// Whether `error` is tolerated for a server certificate that is itself in the trust store.
 fn is_waived(error: &Error) -> bool {
     match error {
         Error::InvalidCertificate(CertificateError::Other(cause)) => {
@@ -148,7 +149,7 @@ fn has_no_alternative_names(error: &Error) -> bool {
     )
 }
 
-/// Checks the alternative names, or the common name if there are none.
+/// Checks `name` against the subject alternative names, or the common name if there are none.
 fn verify_own_name(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> Result<(), Error> {
     verify_server_name(&ParsedCertificate::try_from(certificate)?, name).or_else(|error| {
         let parsed = webpki::EndEntityCert::try_from(certificate).ok();

@@ -16,7 +16,7 @@ use super::timing::Timing;
 use super::{Connected, PRODUCT, PathFault, Stream, direct, tls};
 use crate::core::status::ConnectFailure;
 
-/// Why there is no tunnel.
+/// Why a connection through the proxy failed.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct TunnelError {
     pub(super) failure: ConnectFailure,
@@ -38,7 +38,6 @@ impl From<PathFault> for TunnelError {
     }
 }
 
-/// Connects to `target` through `proxy`.
 pub(super) async fn open(
     timing: &Timing,
     proxy: Result<Proxy, InvalidProxy>,
@@ -66,7 +65,8 @@ async fn socks5(
 ) -> Result<Box<dyn Stream>, TunnelError> {
     let opened = match proxy.login.raw_auth() {
         Some((user, password)) => {
-            // RFC 1929 allows no empty password. Tor, where a name only selects a circuit, takes any.
+            // RFC 1929 forbids an empty password, so send the user name again. Tor accepts any
+            // password, because it uses the credentials only to select a circuit.
             let password = if password.is_empty() { user } else { password };
             Socks5Stream::connect_with_password_and_socket(stream, target, user, password).await
         }
@@ -110,7 +110,7 @@ async fn http_connect(
         .title_case_headers(true)
         .handshake(TokioIo::new(stream));
     let (mut sender, connection) = handshake.await.map_err(not_a_proxy)?;
-    // It ends with the upgrade, or when the sender is dropped.
+    // The task ends when the connection is upgraded to a tunnel, or when `sender` is dropped.
     tokio::spawn(connection.with_upgrades());
     let response = sender.send_request(request).await.map_err(not_a_proxy)?;
     match response.status() {

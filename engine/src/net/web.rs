@@ -1,4 +1,4 @@
-//! From the URL of a web port to a connection, with TLS if the URL asks for it.
+//! Connects to a relay's web port, with TLS if the URL's scheme is `https`.
 
 use tokio::time::timeout;
 
@@ -7,7 +7,7 @@ use super::timing::{CONNECT_MAX, Timing};
 use crate::core::relay_url::RelayUrl;
 use crate::net::{self, Connected, tls};
 
-/// Connects to the relay, and gives up after `CONNECT_MAX`.
+/// Connects to `url` within [`HTTP_CONNECT_TIMEOUT`], which is extended if a proxy is set.
 pub(crate) async fn open(url: &RelayUrl) -> Result<Connected, LinkFailure> {
     timeout(net::with_allowance(CONNECT_MAX), connect(url))
         .await

@@ -106,7 +106,7 @@ pub(crate) async fn open_stream(
     Ok(Connected { stream, ip_route })
 }
 
-/// Copies in both directions, neither waiting for the other, until the server has closed.
+/// Copies bytes between `socket` and `pipe`, in both directions at once, until either one closes.
 async fn pump(socket: WebSocket, pipe: DuplexStream) {
     let (mut sink, mut source) = socket.split();
     let (mut reader, mut writer) = tokio::io::split(pipe);
@@ -124,7 +124,7 @@ async fn pump(socket: WebSocket, pipe: DuplexStream) {
         let mut buffer = vec![0; STREAM_MESSAGE_BYTES_MAX];
         while let Ok(count @ 1..) = reader.read(&mut buffer).await {
             let message = Message::binary(buffer[..count].to_vec());
-            // The session has given up by then, and this task mustn't outlive it for long.
+            // Use the session's idle timeout, so that a stuck send can't keep this task alive.
             let sent = timeout(Duration::from_millis(RECEIVE_IDLE_MS), sink.send(message)).await;
             if !matches!(sent, Ok(Ok(()))) {
                 break;

@@ -1,15 +1,14 @@
-//! The time of day, as an argument.
+//! The wall clock, behind a trait that tests can replace.
 //!
-//! Owns the one place where this crate reads a clock. Everything below takes milliseconds
-//! since the Unix epoch as a value, so that thirty and sixty days pass in a test without
-//! anybody waiting for them.
+//! The state machines take the time as an argument, in milliseconds since the Unix epoch, so a test
+//! can skip thirty or sixty days without waiting.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Says what time it is, in milliseconds since the Unix epoch.
+/// A source of wall-clock time.
 pub trait Clock: Send + Sync + 'static {
-    /// The current time.
+    /// Returns the current time in milliseconds since the Unix epoch.
     fn now_ms(&self) -> u64;
 }
 
@@ -19,7 +18,7 @@ pub struct SystemClock;
 
 impl Clock for SystemClock {
     fn now_ms(&self) -> u64 {
-        // A clock before 1970 counts as 1970: nothing here can do anything better with it.
+        // A system time before 1970 is clamped to the epoch.
         SystemTime::now()
             .duration_since(UNIX_EPOCH)
             .map_or(0, |since| {
@@ -28,23 +27,23 @@ impl Clock for SystemClock {
     }
 }
 
-/// A clock that moves only when it is told to.
+/// A clock for tests that moves only through [`Self::advance`] and [`Self::set`].
 #[derive(Debug)]
 pub struct SteppedClock(AtomicU64);
 
 impl SteppedClock {
-    /// Starts at `now_ms`.
+    /// Creates a clock that reads `now_ms`.
     #[must_use]
     pub const fn new(now_ms: u64) -> Self {
         Self(AtomicU64::new(now_ms))
     }
 
-    /// Moves the clock on by `step_ms`.
+    /// Advances the clock by `step_ms`.
     pub fn advance(&self, step_ms: u64) {
         self.0.fetch_add(step_ms, Ordering::SeqCst);
     }
 
-    /// Puts the clock to `now_ms`, forwards or back.
+    /// Sets the clock to `now_ms`, which may be earlier than its current time.
     pub fn set(&self, now_ms: u64) {
         self.0.store(now_ms, Ordering::SeqCst);
     }

@@ -1,8 +1,7 @@
-//! Small files that are either the old one or the new one, never half of each.
+//! Atomic, crash-safe replacement of small files.
 //!
-//! Owns how this crate writes a file that must survive a crash: a temporary file beside it
-//! (0600), synced, renamed over the old one, and the directory synced. Never appends and
-//! never writes in place.
+//! The new contents go into a temporary file (mode 0600) in the same directory, which is synced and
+//! renamed over the old file. Then the directory is synced. A crash leaves the old or the new file.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
@@ -10,37 +9,26 @@ use std::path::Path;
 
 use super::fsync;
 
-/// Writes `bytes` to `path`, readable by the owner only. Durable on return.
-///
-/// # Errors
-///
-/// Any IO error; the earlier file, if there was one, is then still in place.
+/// Atomically replaces `path` with `bytes`, readable only by the owner and durable on return. After
+/// an error the old file is still in place, unless only the final directory sync failed.
 pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let temporary = path.with_extension("new");
     let written = write_new(&temporary, bytes).and_then(|()| fs::rename(&temporary, path));
     if written.is_err() {
-        // Whatever stands there is ours: a half-written file of this or of an earlier try.
+        // Clean up the temporary file, which this attempt or an earlier one left behind.
         drop(fs::remove_file(&temporary));
     }
     written?;
     sync_directory_of(path)
 }
 
-/// Puts a file, complete and synced, in the place of another one in its directory.
-///
-/// # Errors
-///
-/// Any IO error.
+/// Durably renames a file within its directory. The caller must have synced its contents.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
     sync_directory_of(to)
 }
 
-/// Removes a file that may be there. Durable on return.
-///
-/// # Errors
-///
-/// Any IO error.
+/// Removes a file if it exists, and makes the removal durable.
 pub(crate) fn remove(path: &Path) -> io::Result<()> {
     remove_unsynced(path)?;
     sync_directory_of(path)
@@ -54,20 +42,12 @@ pub(crate) fn remove_unsynced(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Makes what was written to a file durable.
-///
-/// # Errors
-///
-/// Any IO error.
+/// Makes the contents of the file at `path` durable.
 pub(crate) fn sync(path: &Path) -> io::Result<()> {
     fsync::data(&OpenOptions::new().write(true).open(path)?)
 }
 
-/// Makes a directory, and those above it, that only their owner may enter.
-///
-/// # Errors
-///
-/// Any IO error.
+/// Creates a directory and its missing parents, accessible only to the owner.
 pub(crate) fn create_private_directory(path: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true);
@@ -81,7 +61,7 @@ pub(crate) fn create_private_directory(path: &Path) -> io::Result<()> {
     }
 }
 
-/// The directories that get a new entry when `path` is created with all that is missing above it.
+/// Returns the directories that gain an entry when `path` and its missing parents are created.
 pub(crate) fn parents_of_missing(path: &Path) -> Vec<&Path> {
     let missing = path.ancestors().take_while(|path| !path.exists());
     let parents = missing.filter_map(Path::parent);
@@ -90,7 +70,7 @@ pub(crate) fn parents_of_missing(path: &Path) -> Vec<&Path> {
         .collect()
 }
 
-/// Options that open a file for its owner only when they create it.
+/// Returns options with which a newly created file is accessible only to its owner.
 #[must_use]
 pub(crate) fn private() -> OpenOptions {
     #[cfg_attr(not(unix), expect(unused_mut, reason = "a mode is a thing of Unix"))]
@@ -112,18 +92,13 @@ fn sync_directory_of(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), sync_directory)
 }
 
-/// Makes the names in a directory durable.
-///
-/// # Errors
-///
-/// Any IO error.
+/// Makes the entries of a directory durable.
 #[cfg(unix)]
 pub(crate) fn sync_directory(directory: &Path) -> io::Result<()> {
     fsync::folder(&fs::File::open(directory)?)
 }
 
-// Directories can't be opened for syncing elsewhere; there the rename is as durable as the
-// platform makes it.
+// Only Unix can open a directory to sync it. Elsewhere, durability is left to the file system.
 #[cfg(not(unix))]
 pub(crate) fn sync_directory(_directory: &Path) -> io::Result<()> {
     Ok(())

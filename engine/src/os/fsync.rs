@@ -32,7 +32,8 @@ pub(crate) fn if_supported(folder_sync: io::Result<()>) -> io::Result<()> {
     folder_sync
 }
 
-/// No other error is retried: after a failed write, a second sync may wrongly succeed.
+/// Falls back to a plain `fsync` if the full sync is unsupported. No other error is retried,
+/// because a second sync may wrongly succeed after a failed write.
 #[cfg(unix)]
 fn or_plain(result: io::Result<()>, file: &File) -> io::Result<()> {
     match result {
@@ -50,7 +51,7 @@ fn or_plain(result: io::Result<()>, _file: &File) -> io::Result<()> {
 #[cfg(unix)]
 fn is_unsupported(error: &io::Error) -> bool {
     use rustix::io::Errno;
-    // The first two differ on macOS.
+    // `NOTSUP` and `OPNOTSUPP` are the same code on Linux, but differ on macOS.
     let codes = [
         Errno::NOTSUP,
         Errno::OPNOTSUPP,

@@ -1,7 +1,7 @@
-//! Points in time as text, in UTC.
+//! Formats and parses timestamps in UTC.
 //!
-//! The system's own time zone can't be read here without code that the workspace forbids,
-//! so the text says what it is by its last letter.
+//! Reading the local time zone would need code that the workspace forbids, so formatted times are
+//! always in UTC and end in `Z`.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -13,7 +13,8 @@ const CYCLE_MS: u64 = 146_097 * 86_400_000;
 /// Writes Unix milliseconds as `2026-11-30 02:30:12Z`.
 #[must_use]
 pub fn to_text(unix_ms: u64) -> String {
-    // `time` ends with the year 9999, and a peer can send any timestamp.
+    // The `time` crate stops at the year 9999, but a peer can send any timestamp. So convert the
+    // time within its 400-year cycle, and add the whole cycles to the year.
     let at = OffsetDateTime::UNIX_EPOCH + Duration::from_millis(unix_ms % CYCLE_MS);
     let year = u64::from(at.year().unsigned_abs()) + unix_ms / CYCLE_MS * 400;
     let (month, day) = (u8::from(at.month()), at.day());
@@ -21,8 +22,8 @@ pub fn to_text(unix_ms: u64) -> String {
     format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}Z")
 }
 
-/// Reads a date of HTTP, `Sun, 06 Nov 1994 08:49:37 GMT`, as Unix milliseconds. `None` for
-/// anything else, and for what is before 1970.
+/// Parses an HTTP date such as `Sun, 06 Nov 1994 08:49:37 GMT` into Unix milliseconds. Returns
+/// `None` for any other format and for dates before 1970.
 #[must_use]
 pub fn from_http(text: &str) -> Option<u64> {
     // `httpdate` also reads the two obsolete formats, which have no comma in this position.

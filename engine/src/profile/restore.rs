@@ -1,7 +1,7 @@
 //! Finishes a restore that [`crate::backup::restore`] has committed.
 //!
-//! The folder `restore.ready` holds the restored databases and a plan. Whoever opens the profile
-//! next moves them into place.
+//! The folder `restore.ready` holds the restored databases and a plan. They are moved into place at
+//! the end of the restore or, after a crash, when the profile is next opened.
 
 use std::fs::{self, File};
 use std::io::{self, Read};

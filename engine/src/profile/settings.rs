@@ -1,8 +1,7 @@
-//! The settings of a shell that a backup takes along.
+//! Selects the application settings that a backup includes.
 //!
-//! Owns which these are: what a person chose that makes sense on another computer. Each is a
-//! truth, a number or a short word, on the way out and on the way back; a file may come from
-//! anywhere, and whatever else it has is left out.
+//! These are the user's preferences that also make sense on another computer. Only booleans,
+//! numbers and short words are kept. The filter also runs on restore, because a file is untrusted.
 
 use std::collections::BTreeMap;
 

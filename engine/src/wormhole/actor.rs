@@ -1,14 +1,13 @@
-//! The one thread that owns the lasting wormholes of a profile: their store and machines.
+//! The actor thread that owns the store and the state machines of a profile's lasting wormholes.
 //!
-//! Owns the order of things. Inputs come through one channel; those that wait are fed to the
-//! machines together, and what each machine makes of them is drained into a step, committed in
-//! one transaction, and only then answered and its effects run. Holds no rule of a wormhole.
+//! Inputs arrive through one channel and are fed to the state machines in batches. The actor
+//! commits each resulting step in one transaction, and only then replies and runs its effects.
 //!
 //! Invariants:
-//! - nothing is sent, acknowledged, answered or told before the commit that it follows from;
-//! - a commit that fails drops the machines of its wormhole and their connections, and new
-//!   ones are built from the store: what wasn't committed didn't happen;
-//! - what a connection reports that isn't the machine's any more is dropped.
+//! - Nothing is sent, acknowledged, answered or emitted before the commit that it depends on.
+//! - After a failed commit, the wormhole's state machines and connections are dropped, and new
+//!   machines are built from the store.
+//! - Late reports from a replaced connection are ignored.
 
 mod call;
 mod calls;
@@ -65,7 +64,7 @@ pub(super) struct Actor {
     runtime: Handle,
     store: WormholeStore,
     wormholes: BTreeMap<WormholeName, Entry>,
-    /// Counts machines and connections, so that reports for one that is gone are told apart.
+    /// The counter that numbers machines and connections, so that stale reports can be recognised.
     counted: u64,
     /// Sends that are answered with the next commit.
     sends: Vec<Sent>,
@@ -95,7 +94,7 @@ impl Actor {
         };
         self.shared.listeners.close();
         self.wormholes.clear();
-        // The store is free before anybody is told that the wormholes are closed.
+        // Close the store before signalling completion, so that the caller can reopen it at once.
         drop(self.store);
         drop(closed);
     }

@@ -1,4 +1,4 @@
-//! A hand-over by a code that goes on by itself: [`HandOver`] around a [`Meeting`].
+//! Transfers one item by a short code, running [`HandOver`] over a [`Meeting`] in the background.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +28,7 @@ pub struct Standing {
     pub code: Option<WormholeCode>,
     /// Why the relay can't be reached at the moment; it is tried again.
     pub trouble: Option<LinkFailure>,
-    /// What was taken, while it is here and the other side isn't told.
+    /// The received parcel, until its receipt has been confirmed to the sender.
     pub arrived: Option<Parcel>,
 }
 
@@ -66,8 +66,8 @@ pub struct Courier {
 }
 
 impl Courier {
-    /// Makes a code for `parcel` at a relay's web door and gives it to whoever comes with the
-    /// code, for `life_ms` at most. Needs a tokio runtime.
+    /// Creates a code at a relay's web port, and sends `parcel` to the peer that enters the code
+    /// within `life_ms`. Needs a tokio runtime.
     #[must_use]
     pub fn give(
         parcel: Parcel,
@@ -132,20 +132,20 @@ impl Courier {
         self.standing.borrow().clone()
     }
 
-    /// How it stands, for whoever looks after every change.
+    /// Returns a receiver that is notified whenever the transfer's status changes.
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<Standing> {
         self.standing.clone()
     }
 
-    /// Waits until it stands otherwise than when this was last called; nothing once it is over
-    /// and that was told. Loses nothing when dropped early.
+    /// Waits for the next change of status. Returns `None` once the transfer has ended and its
+    /// final status has been returned. Cancel safe.
     pub async fn changed(&mut self) -> Option<Standing> {
         self.standing.changed().await.ok()?;
         Some(self.standing.borrow_and_update().clone())
     }
 
-    /// What was taken is safe: the other side is told.
+    /// Confirms to the sender that the received parcel is safely stored.
     pub fn keep(&self) {
         let _ = self.calls.send(Call::Keep);
     }

@@ -1,4 +1,4 @@
-//! Why lasting wormholes can't be opened, and why a call about one failed.
+//! The errors of opening and using lasting wormholes.
 
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{SendError, timing};

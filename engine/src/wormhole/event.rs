@@ -1,4 +1,4 @@
-//! What listeners are told about the wormholes that last.
+//! The events that lasting wormholes emit.
 
 use super::name::WormholeName;
 use crate::actor::listeners;
@@ -12,8 +12,8 @@ pub enum WormholesEvent {
     Arrived(WormholeName),
     /// Something that was sent got further: see [`super::WormholeInfo::waiting`].
     Sent(WormholeName),
-    /// So many messages of the other side are lost: neither it nor the server has them. It
-    /// shows in [`super::WormholeInfo::missed`] until somebody says that it was told.
+    /// This many of the peer's messages are lost: neither the peer nor the server has them. They
+    /// count in [`super::WormholeInfo::missed`] until [`super::Wormholes::missed_told`] is called.
     Missed(WormholeName, u64),
 }
 

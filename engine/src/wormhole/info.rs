@@ -1,4 +1,4 @@
-//! How lasting wormholes show: where each stands, and what arrived.
+//! Snapshots of lasting wormholes for display: their states and received messages.
 
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
@@ -16,7 +16,7 @@ pub struct WormholeInfo {
     pub name: WormholeName,
     /// What the other side says it is called; empty before it has.
     pub peer_name: String,
-    /// The web door of its relay.
+    /// The URL of the relay's web port.
     pub relay: RelayUrl,
     /// How far it is.
     pub state: WormholeState,
@@ -30,7 +30,7 @@ pub struct WormholeInfo {
     pub on_relay: u64,
     /// Own messages that the other side isn't known to have had when it ended; they are dropped.
     pub untaken: u64,
-    /// Messages of the other side that are lost, and that nobody was told of yet: see
+    /// How many of the peer's messages were lost without the user having been notified yet. See
     /// [`super::Wormholes::missed_told`].
     pub missed: u64,
     /// What arrived and wasn't handled.

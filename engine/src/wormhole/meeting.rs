@@ -1,4 +1,4 @@
-//! A wormhole that lasts as long as the program wants it to.
+//! An in-memory wormhole, which stays open for as long as the application needs it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -50,8 +50,8 @@ pub struct Meeting {
 }
 
 impl Meeting {
-    /// Begins one at a relay's web door; it ends by itself when nobody has come `life_ms` from
-    /// now. Needs a tokio runtime.
+    /// Opens a wormhole at a relay's web port. It expires if no peer joins within `life_ms`. Needs
+    /// a tokio runtime.
     #[must_use]
     pub fn begin(
         url: RelayUrl,

@@ -1,4 +1,4 @@
-//! What a lasting wormhole is called on this device alone.
+//! The local name of a lasting wormhole, which only this device knows.
 
 use rand_core::{CryptoRng, RngCore};
 

@@ -1,15 +1,14 @@
-//! The store of the lasting wormholes of a profile: one encrypted database beside the others.
+//! The encrypted database of a profile's lasting wormholes: its schema, migrations and SQL.
 //!
-//! Owns its schema, its versions and every SQL statement. What is written follows from the core's
-//! [`WormholeChange`]s. The file is created by [`crate::db::encrypted`] under its own key
-//! ([`crate::keys::KeyItemName::wormholes`]). The wormholes' seeds are stored here and not in the
-//! key store, so that seed, counters and messages stay consistent.
+//! It stores the core's [`WormholeChange`]s. The file is created by [`crate::db::encrypted`] under
+//! its own key ([`crate::keys::KeyItemName::wormholes`]). The wormholes' seeds are stored here and
+//! not in the key store, so that seed, counters and messages stay consistent.
 //!
 //! Invariants:
-//! - [`WormholeStore::apply`] writes all changes of a step in one transaction or none;
-//! - a store of a newer version is refused and not one byte of it changes;
-//! - a wrong key and a damaged file are a fault, never a reset;
-//! - of a wormhole that is over, nothing is left but what arrived and wasn't handled.
+//! - [`WormholeStore::apply`] writes all changes of a step in one transaction.
+//! - A database from a newer version is refused and left unmodified.
+//! - A wrong key or a damaged file is an error, and never resets the database.
+//! - An ended wormhole leaves only its unhandled messages.
 
 mod apply;
 mod read;

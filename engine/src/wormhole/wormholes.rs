@@ -1,15 +1,13 @@
-//! The handle that a program uses for its lasting wormholes.
+//! The handle through which an application uses its lasting wormholes.
 //!
-//! Owns the public calls and nothing else: each becomes an input of the one thread that has
-//! all of them, and answers once what it asked for is durable. Never touches the store, a key
-//! or a socket itself.
+//! Each call is passed to the actor thread and returns once its changes are durable. The handle
+//! never touches the store, a key or a socket itself.
 //!
 //! Invariants:
-//! - what has arrived is durable here before the relay may forget it, and stays until the
-//!   program says that it has handled it: handling it twice, after a crash in between, must do
-//!   no harm;
-//! - after [`Wormholes::close`] every call fails with [`WormholesError::Closed`];
-//! - no call waits for the network.
+//! - A received message is durable before the relay may delete it, and is kept until the
+//!   application marks it as handled. Handling must be idempotent, because a crash can repeat it.
+//! - After [`Wormholes::close`], every call fails with [`WormholesError::Closed`].
+//! - No call waits for the network.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -116,8 +114,8 @@ impl Wormholes {
         self.actor.hurry();
     }
 
-    /// Makes one, with a code that shows in [`super::WormholeState::ByCode`] as soon as the
-    /// relay has given its number. `own_name` is what the other side is told.
+    /// Creates a wormhole. Its code appears in [`super::WormholeState::ByCode`] once the relay has
+    /// allocated a nameplate. `own_name` is the name that the peer sees.
     ///
     /// # Errors
     ///
@@ -205,7 +203,7 @@ impl Wormholes {
             .await
     }
 
-    /// A person was told of `count` messages that are lost: they don't show any more in
+    /// Records that the user has been notified of `count` lost messages, and subtracts them from
     /// [`WormholeInfo::missed`].
     ///
     /// # Errors
@@ -286,8 +284,8 @@ impl Wormholes {
         self.actor.call(move |actor| actor.end(&name)).await
     }
 
-    /// Forgets one at once: its seed, what waits and what arrived are gone on return, or as
-    /// soon as its mailbox was left. The other side isn't told.
+    /// Deletes a wormhole without notifying the peer. Its seed and its queued and received messages
+    /// are gone on return, or as soon as this device has left the mailbox.
     ///
     /// # Errors
     ///

@@ -1,4 +1,4 @@
-//! What a backup replaces, and what lies beside it meanwhile.
+//! Tests of which files a backup may overwrite, and of its temporary file.
 
 use super::super::place::{Place, Unfinished};
 use super::*;

@@ -1,4 +1,4 @@
-//! The bytes, and what becomes of those that were tampered with.
+//! Tests of the encrypted format and of tamper detection.
 
 use super::super::record;
 use super::super::seal::{HEAD_BYTES, Opener, PART_BYTES, PART_HEAD_BYTES, Sealer};

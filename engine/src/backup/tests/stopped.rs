@@ -1,4 +1,4 @@
-//! A restore that ends before its end, or is given half a file.
+//! Tests of interrupted restores and truncated backups.
 
 use super::super::record;
 use super::super::restore::Staging;

@@ -1,4 +1,4 @@
-//! The channel from the handle to the thread, and what both of them hold.
+//! The channel from the handle to the actor, and the state that they share.
 
 use std::collections::BTreeMap;
 use std::sync::mpsc::Sender;

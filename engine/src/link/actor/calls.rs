@@ -1,4 +1,4 @@
-//! The calls of the handle, on the thread.
+//! The actor's side of the handle's methods.
 
 use rand_core::OsRng;
 use sealpost_protocol::limit::{LINK_BODY_BYTES_MAX, LINK_PAIRING_MS};
@@ -85,7 +85,7 @@ impl Actor {
         let entry = PairingEntry::new(of, (role, self.transports.count()), machine, url);
         self.pairings.insert(name.clone(), entry);
         if let Err(error) = self.commit_pairing(&name) {
-            // Whoever asked for it is told.
+            // The caller gets the error, so the failed pairing needn't stay in the list.
             self.pairings.remove(&name);
             self.show();
             return Err(error);

@@ -1,4 +1,4 @@
-//! From what a machine decided to what is done: commit, then run effects, then show.
+//! Commits a state machine's step, then runs its effects and publishes the new state.
 
 use rand_core::OsRng;
 use sealpost_protocol::link::payload::PayloadId;
@@ -211,7 +211,7 @@ impl Actor {
         self.emit_changed(name);
     }
 
-    /// On A the pairing is over once the other device has come over to the link.
+    /// On the inviting side (role A), ends the pairing once the peer has used the new link.
     fn look_for_pairing(&mut self, name: &LinkName) {
         if !self.pairings.contains_key(name) {
             return;

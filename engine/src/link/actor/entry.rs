@@ -1,4 +1,4 @@
-//! One link on the thread: its machine, what is under way for it, and how it shows.
+//! The actor's state for one link: its state machine, its running requests and its public view.
 
 use sealpost_protocol::link::key::{LinkKeys, Role};
 
@@ -62,7 +62,7 @@ impl Entry {
         self.of.relay.as_deref()
     }
 
-    /// When the machine wants to look at the clock.
+    /// When the state machine's next timer is due.
     pub(super) fn next_timer(&self) -> Option<u64> {
         match &self.machine {
             Machine::Link(link) => link.next_timer(),

@@ -1,4 +1,4 @@
-//! Mailboxes of links that are over, until their relays have erased them.
+//! Tracks the mailboxes of ended links until their relays have erased them.
 
 use rand_core::OsRng;
 
@@ -18,7 +18,6 @@ pub(super) struct Erasing {
 }
 
 impl Erasing {
-    /// When it wants to look at the clock.
     pub(super) fn next_timer(&self) -> Option<u64> {
         self.erasure.next_timer()
     }
@@ -69,7 +68,7 @@ impl Actor {
         self.feed_erasing(|_| true, |erasure| erasure.handle_clock_jump(jump));
     }
 
-    /// Looks at the timers.
+    /// Fires the erasure timers that are due.
     pub(super) fn look_at_erasing(&mut self, now_ms: u64) {
         let is_due = |erasing: &Erasing| erasing.next_timer().is_some_and(|due| due <= now_ms);
         self.feed_erasing(is_due, |erasure| erasure.handle_timer(now_ms, false));

@@ -1,8 +1,8 @@
-//! A pairing on the thread.
+//! The actor's state for a pairing in progress.
 //!
-//! Nothing of a pairing is stored but that its mailbox is to be erased; the link that it makes
-//! is, and stands beside it from then on until the pairing is over. A pairing that came to
-//! nothing stays in the list until the person has seen why.
+//! A pairing itself isn't stored, except for a note to erase its mailbox. The link that it creates
+//! is stored, and the two coexist until the pairing ends. A failed pairing stays in the list until
+//! the user has seen the reason.
 
 use rand_core::OsRng;
 use sealpost_protocol::link::key::Role;
@@ -56,7 +56,7 @@ impl PairingEntry {
         }
     }
 
-    /// When the machine wants to look at the clock.
+    /// When the state machine's next timer is due.
     pub(super) fn next_timer(&self) -> Option<u64> {
         self.machine.next_timer()
     }
@@ -181,8 +181,8 @@ impl Actor {
         Ok(())
     }
 
-    /// The machine can't go on: what it decided isn't written. What it wrote before, that its
-    /// mailbox is to be erased, is carried out.
+    /// Ends a pairing whose step couldn't be committed. Its mailbox is still erased, because an
+    /// earlier step stored that task.
     fn fail_pairing(&mut self, name: &LinkName, fault: StorageFault) {
         if let Some(entry) = self.pairings.get_mut(name) {
             entry.end = Some(LinkEnd::Storage(fault));
@@ -265,7 +265,7 @@ impl Actor {
         }
     }
 
-    /// Carries out that the code's mailbox is erased, unless that isn't for this side to do.
+    /// Starts erasing the pairing code's mailbox, if the store lists that as this side's task.
     fn erase_code(&mut self, name: &LinkName) {
         let Some(entry) = self.pairings.get(name) else {
             return;
@@ -284,7 +284,7 @@ impl Actor {
                     self.start_erasing(relay, record.row);
                 }
             }
-            // The row is there, and carried out at another start.
+            // The task stays in the store, so it runs when the links are next opened.
             Err(fault) => tracing::debug!(%fault, "a code's mailbox can't be erased now"),
         }
     }

@@ -1,4 +1,4 @@
-//! Starts the thread of the links.
+//! Starts the link actor's thread.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -69,7 +69,7 @@ impl Actor {
         for record in actor.store.links()? {
             actor.enter(record)?;
         }
-        // All of it is visible before anybody can look.
+        // Publish the loaded state before the caller gets a handle.
         actor.begin();
         Ok(actor)
     }

@@ -1,4 +1,4 @@
-//! The thread of the links with a relay that a test plays, and a disk that is full.
+//! Tests of the link actor with a mock relay and a full disk.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

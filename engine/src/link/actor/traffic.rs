@@ -1,7 +1,6 @@
-//! What is under way at the relays: requests and watches, each a task of its own.
+//! Runs each request to a relay, and each mailbox watch, as its own task.
 //!
-//! Owns the transports to the relays and the tasks on them. A task reports to the thread and is
-//! ended with the machine that it works for.
+//! A task reports to the actor, and is aborted when its state machine is dropped.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,7 +26,7 @@ pub(super) struct Transports {
     over_http: BTreeMap<String, Arc<dyn LinkTransport>>,
     /// Changes whenever what is under way over the network is given up.
     given_up: watch::Sender<u64>,
-    /// Counts machines and watches, so that reports for one that is gone are told apart.
+    /// The counter that numbers machines and watches, so that stale reports can be recognised.
     counted: u64,
 }
 
@@ -124,7 +123,7 @@ impl Transports {
         Ok(transport)
     }
 
-    /// Asks a relay; the answer comes as an input under `run`.
+    /// Sends a request in a new task. The actor gets the response as [`Input::Answered`].
     pub(super) fn ask(
         &mut self,
         traffic: &mut Traffic,

@@ -1,7 +1,6 @@
-//! What a door answered, as the machine takes it.
+//! Parses the relay's HTTP responses and watch frames into inputs for the state machine.
 //!
-//! Owns the names of the headers and the JSON of a page and of a frame. What makes no sense is
-//! [`Answer::Unreadable`]: a door that answers so isn't one, or is broken.
+//! A malformed response becomes [`Answer::Unreadable`]: the server is broken or isn't a relay.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -126,7 +125,7 @@ enum WireFrame {
     Unknown,
 }
 
-/// Reads a frame. One that isn't understood says at least that the door is there.
+/// Parses a watch frame. An unknown frame still shows that the connection is alive.
 pub(super) fn frame(text: &str) -> WatchEvent {
     match serde_json::from_str(text) {
         Ok(WireFrame::State {

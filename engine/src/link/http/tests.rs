@@ -1,4 +1,4 @@
-//! The HTTP transport against doors that a test plays.
+//! Tests of the HTTP transport against scripted servers.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -20,8 +20,8 @@ fn address() -> LinkAddress {
 
 const TOKEN: &str = "__________________________________________8";
 
-/// A door that answers each request on a connection with the next of its answers, and closes
-/// the connection after the last one. Returns what it was asked, connection by connection.
+/// Starts a server that sends each connection's scripted responses in order, and then closes that
+/// connection. Returns its URL and a channel with the requests that it receives.
 async fn door(connections: Vec<Vec<&'static str>>) -> (RelayUrl, mpsc::UnboundedReceiver<String>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}/mail", listener.local_addr().unwrap());
@@ -104,7 +104,7 @@ async fn a_connection_is_kept_and_one_that_was_closed_meanwhile_costs_nothing() 
             .unwrap();
         assert!(matches!(answer, Answer::Done(done) if done.headers.created_ms == Some(7)));
     }
-    // The door has closed the connection; the third request goes over a new one.
+    // The server has closed the connection, so the third request uses a new one.
     let answer = transport.perform(address(), LinkRequest::Claim).await;
     let expected = Refused {
         status: 404,

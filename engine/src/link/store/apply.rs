@@ -20,7 +20,7 @@ pub(in crate::link) struct Of {
     pub(in crate::link) position: Option<i64>,
     /// What it is called on this device.
     pub(in crate::link) name: LinkName,
-    /// The web door of its relay; `None` is the relay in this program.
+    /// The URL of the relay's web port, or `None` for the embedded relay.
     pub(in crate::link) relay: Option<String>,
     /// When its pairing began.
     pub(in crate::link) made_at_ms: u64,

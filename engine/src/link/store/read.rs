@@ -1,4 +1,4 @@
-//! Reads what is stored, and writes the little that no machine knows of.
+//! The store's queries, and the few writes that don't come from a state machine.
 
 use rusqlite::{Row, params};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkToken, MailboxId, Role};

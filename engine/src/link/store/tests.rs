@@ -1,4 +1,4 @@
-//! The store of links, without machines.
+//! Tests of the link store, without state machines.
 
 use std::fs;
 

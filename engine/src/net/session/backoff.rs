@@ -1,4 +1,4 @@
-//! How long to wait before connecting again: one second doubling to a limit, ±20 %.
+//! Exponential backoff for reconnecting: one second, doubling up to a limit, with ±20 % jitter.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -11,12 +11,11 @@ use crate::core::status::ConnectFailure;
 use crate::core::timing::{doubled_ms, jittered_ms};
 use crate::net::timing::{JITTER_PERCENT, Timing};
 
-/// How often in a row something failed. Clones count together, so that the count outlives
-/// the task that waits by it.
+/// The number of consecutive failures. Clones share it, so it survives a restart of the task.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Failures(Arc<AtomicU32>);
 
-/// Waits by the number of failures in a row.
+/// Computes reconnect delays from the number of consecutive failures.
 #[derive(Debug)]
 pub(crate) struct Backoff {
     timing: Timing,
@@ -24,17 +23,16 @@ pub(crate) struct Backoff {
 }
 
 impl Backoff {
-    /// Goes on from these failures.
     pub(crate) const fn new(timing: Timing, failures: Failures) -> Self {
         Self { timing, failures }
     }
 
-    /// Things went well: the next delay is the first again.
+    /// Clears the failure count, so that the next delay is the initial one.
     pub(crate) fn reset(&mut self) {
         self.failures.0.store(0, Ordering::Relaxed);
     }
 
-    /// The delay after `fault`.
+    /// Counts a failure and returns the delay before the next attempt. `fault` selects the limit.
     pub(crate) fn delay(&mut self, fault: SessionFault, rng: &mut impl RngCore) -> Duration {
         let failures = self.failures.0.load(Ordering::Relaxed);
         self.failures

@@ -22,7 +22,8 @@ impl DialectMemory {
         *lock(&self.0) = trueseal_relay;
     }
 
-    /// Like [`in_either_dialect`], starting with the remembered dialect. Reports a change.
+    /// Like [`in_either_dialect`], but starts with the remembered dialect. If the other dialect
+    /// succeeds, remembers that one and reports it to the actor.
     pub(crate) async fn open<T, F: Future<Output = Result<T, HandshakeFault>>>(
         &self,
         relay: NoisePublic,
@@ -62,8 +63,9 @@ pub(crate) async fn in_either_dialect<T, F: Future<Output = Result<T, HandshakeF
     }
 }
 
-/// A relay that refuses a version that it claims to speak means the other dialect. It closes with
-/// the handshake unread, and on some systems the reset discards its answer, so silence counts too.
+/// Whether `fault` suggests the other dialect: the relay refused a version that it claims to
+/// support. A close without a reply counts too, because a refusing relay leaves the handshake
+/// unread, and on some systems the resulting TCP reset discards its reply.
 fn may_be_other_dialect(fault: HandshakeFault) -> bool {
     match fault {
         HandshakeFault::Known(SessionFault::Unsupported { min, max }) => {

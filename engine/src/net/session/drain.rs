@@ -1,11 +1,12 @@
 //! Finds out when the relay has delivered all that it holds for this device.
 //!
-//! No frame says so. But the relay follows each echo of a heartbeat with blobs, if it has any. So
-//! the inbox was empty if no blob comes between an echo and the echo of a heartbeat sent after it.
+//! The protocol has no frame for this, but the relay echoes each heartbeat and then sends any
+//! pending blobs. So the device waits for an echo and sends another heartbeat. If no blob arrives
+//! between the two echoes, the inbox is empty.
 
 use tokio::sync::oneshot;
 
-/// What a session had read at its latest echo.
+/// How many heartbeat echoes and blobs a session had received as of its latest echo.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Echo {
     pub(super) echoes: u64,
@@ -16,17 +17,17 @@ pub(super) struct Echo {
 pub(super) struct Drain {
     heartbeats: u64,
     waiters: Vec<oneshot::Sender<()>>,
-    /// The count of blobs at the previous echo, if that followed the last waiter's request.
+    /// The blob count at the previous echo. `None` if no echo has counted since a waiter was added.
     blobs: Option<u64>,
 }
 
 impl Drain {
-    /// Call it for every heartbeat of the session.
+    /// Counts a heartbeat. Every heartbeat must be counted, so that echoes can be matched to them.
     pub(super) const fn handle_heartbeat_sent(&mut self) {
         self.heartbeats += 1;
     }
 
-    /// A heartbeat must be sent next.
+    /// Adds a waiter to notify once the inbox is empty. The caller must send a heartbeat next.
     pub(super) fn add(&mut self, waiter: oneshot::Sender<()>) {
         self.waiters.push(waiter);
         self.blobs = None;

@@ -16,7 +16,6 @@ use crate::core::status::ConnectFailure;
 use crate::net::dial::{Dialler, Reader, Writer};
 use crate::net::timing::Timing;
 
-/// An open extension session.
 pub(crate) struct ExtensionSession {
     open: Open<Reader, Writer>,
     opened_at: Instant,
@@ -25,7 +24,7 @@ pub(crate) struct ExtensionSession {
 }
 
 impl ExtensionSession {
-    /// Returns `None` if the relay has no extensions.
+    /// Opens a session on the relay's push port. Returns `None` if the relay has no extensions.
     pub(crate) async fn open(
         dialler: &Dialler,
         timing: &Timing,
@@ -56,7 +55,8 @@ impl ExtensionSession {
     /// Sends a request and waits for its response. After an error the session is unusable.
     pub(crate) async fn request(&mut self, request: &Request) -> Result<Response, SessionFault> {
         let Ok(record) = self.open.sealer.seal_bytes(&request.encode()) else {
-            // The envelope may still fit a plain push, so this must not be permanent.
+            // The request is too large for a Noise message. Its envelope may still fit into a plain
+            // push, so report a temporary rejection.
             return Ok(Response::Rejected(Rejection::Unavailable));
         };
         let response_timeout = self.response_timeout;
@@ -74,14 +74,14 @@ impl ExtensionSession {
         self.write(&record.map_err(|_| ConnectFailure::Lost)?).await
     }
 
-    /// The next response. Loses nothing when it is cancelled.
+    /// Reads the next response. Cancel safe.
     pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
         let record = timeout(self.silence_max, self.open.records.next()).await;
         let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
         decode(&mut self.open.opener, &record)
     }
 
-    /// Reads the payload that follows a response. A slow connection may take any time for it.
+    /// Reads the payload that follows a response. The timeout applies to each read, not the total.
     pub(crate) async fn read_payload(
         &mut self,
         mut payload: &mut [u8],
@@ -117,7 +117,7 @@ impl ExtensionSession {
         write(&mut self.open.writer, bytes, self.silence_max).await
     }
 
-    /// Sends a request that is answered with [`Response::Done`], and returns why it wasn't.
+    /// Sends a request that expects [`Response::Done`]. Returns the relay's rejection, if any.
     pub(crate) async fn command(
         &mut self,
         request: &Request,
@@ -136,7 +136,7 @@ fn decode(opener: &mut Opener, record: &[u8]) -> Result<Response, ConnectFailure
     response.ok_or(ConnectFailure::SomethingElse)
 }
 
-/// Fails if the relay takes no byte for `silence_max`.
+/// Writes all of `bytes`. Fails if the write makes no progress for `idle_timeout`.
 async fn write(
     writer: &mut Writer,
     mut bytes: &[u8],

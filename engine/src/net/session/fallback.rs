@@ -19,7 +19,7 @@ use crate::net::dial::{Dialler, IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::{FALLBACK_DELAY, FALLBACK_TIMEOUT, Timing};
 use crate::net::{self, Transport, websocket};
 
-/// One of a relay's two native ports.
+/// One of the two TCP ports on which a relay accepts Noise sessions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Port {
     Receive,
@@ -73,7 +73,7 @@ impl Dialler {
     }
 }
 
-/// Whether the relay may have a certificate for its host. A computer at home has none.
+/// Whether to try WebSocket too. It needs a TLS certificate, which a relay on a LAN doesn't have.
 pub(crate) fn has_fallback(relay: &RelayAddress) -> bool {
     let host = relay.host();
     !(host == "localhost" || host.ends_with(".local") || relay.ip().is_some_and(is_local))
@@ -99,7 +99,7 @@ pub(crate) async fn connect(
     Ok(connected.into())
 }
 
-/// Gives `first` a head start, and returns the transport whose attempt succeeds.
+/// Races both transports, giving `first` a head start. Returns the winner and its result.
 async fn race<T, F>(
     first: Transport,
     attempt: impl Fn(Transport) -> F,
@@ -141,14 +141,14 @@ where
         Transport::Tcp => (of_first, of_second),
         Transport::WebSocket => (of_second, of_first),
     };
-    // The relay on port 443 may be another one, so it counts only if TCP revealed nothing.
+    // Port 443 may serve a different relay, so report its error only if TCP got no answer at all.
     match tcp == ConnectFailure::NoAnswer.into() {
         true => Err(web),
         false => Err(tcp),
     }
 }
 
-/// Whether only a relay can have caused the fault, so that the path to it is open.
+/// Whether `fault` proves that a relay answered, in which case another transport wouldn't help.
 const fn is_relays_answer(fault: HandshakeFault) -> bool {
     matches!(
         fault,
@@ -171,7 +171,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn first_completed_handshake_wins_and_failures_are_reported_promptly() {
-        // Each attempt takes some milliseconds and has a result.
+        // Each attempt is a pair of its duration in milliseconds and its result.
         let (works, dropped) = ((10, Ok(())), (10_000, Err(NoAnswer)));
         let fails = |failure| (10, Err(failure));
         for (first, tcp, web, expected, took_ms) in [

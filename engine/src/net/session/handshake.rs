@@ -1,5 +1,4 @@
-//! From a socket to an open channel: version prefix, Noise handshake, and what a failure
-//! says about who is on the other side.
+//! Opens an encrypted channel: sends the version prefix, runs Noise, and classifies failures.
 
 use rand_core::OsRng;
 use sealpost_protocol::channel::{
@@ -17,7 +16,7 @@ use super::record::RecordReader;
 use crate::core::status::ConnectFailure;
 use crate::net::timing::Timing;
 
-/// An open channel over a socket.
+/// A connection whose handshake is complete, with the cipher state for each direction.
 pub(crate) struct Open<R, W> {
     pub(crate) records: RecordReader<R>,
     pub(crate) writer: W,
@@ -48,10 +47,10 @@ impl Peer {
 /// Why a handshake failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HandshakeFault {
-    /// The other side closed without a byte: a relay that is full, one that was meant by
-    /// another key (in a Push Session it can't even answer), or no relay at all.
+    /// The server closed the connection without sending anything. It may be a full relay, a relay
+    /// with a different key (which can't answer a Push Session's hello), or not a relay at all.
     Silent,
-    /// Anything that tells more.
+    /// A failure with a known cause.
     Known(SessionFault),
 }
 
@@ -71,7 +70,7 @@ impl From<HandshakeError> for HandshakeFault {
 }
 
 impl HandshakeFault {
-    /// What to tell of it where nothing more is known about the silence.
+    /// Converts this to a [`SessionFault`], treating a silent close as an unavailable relay.
     pub(crate) fn fault(self) -> SessionFault {
         match self {
             Self::Silent => ConnectFailure::Unavailable.into(),
@@ -98,7 +97,7 @@ where
             .round_trip(relay.prefix, &hello, PUSH_REPLY_BYTES)
             .await?;
         let channel = expect.handle_reply(&message).map_err(|error| match error {
-            // A relay with another key can't make an answer that opens.
+            // Only a relay with the expected key can produce a reply that decrypts.
             HandshakeError::Decryption => ConnectFailure::WrongKey.into(),
             error => HandshakeFault::from(error),
         })?;
@@ -126,8 +125,8 @@ where
     .await
 }
 
-/// The first half of opening a Receive Session: what answers speaks this version. Has no
-/// deadline of its own.
+/// Runs the first round trip of a Receive Session handshake, which shows that the server supports
+/// this version. The caller must apply a timeout.
 pub(crate) async fn greet<R, W>(
     device: &NoiseSecret,
     relay: Peer,
@@ -152,7 +151,7 @@ where
     })
 }
 
-/// A Receive Session of which the other side has shown its version and not yet its key.
+/// A half-finished Receive Session handshake: the relay has replied, but its key is unverified.
 pub(crate) struct Greeted<R, W> {
     exchange: Exchange<R, W>,
     expect: ExpectReceiveReply,
@@ -161,7 +160,7 @@ pub(crate) struct Greeted<R, W> {
 }
 
 impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
-    /// Checks the relay's key, and shows the device's own only to the right one.
+    /// Verifies the relay's key, and only then sends the device's key to finish the handshake.
     pub(crate) async fn prove(mut self) -> Result<Open<R, W>, HandshakeFault> {
         let (channel, finish) = self.expect.handle_reply(&self.message)?;
         self.exchange.write(&finish).await?;
@@ -169,8 +168,8 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
     }
 }
 
-/// Asks the receive port of a relay which key it has, and shows it none: the first half of a
-/// handshake under a key that is thrown away.
+/// Verifies the relay's key at its receive port without identifying this device, by running only
+/// the first round trip of a handshake, with a throwaway key.
 pub(crate) async fn probe(
     timing: &Timing,
     relay: Peer,
@@ -195,15 +194,14 @@ async fn within<T>(
         .unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into()))
 }
 
-/// The two directions of a socket during a handshake.
 struct Exchange<R, W> {
     reader: R,
     writer: W,
 }
 
 impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
-    /// Sends the prefix and the first message. Returns the answer of `expected` bytes, and what
-    /// came after it.
+    /// Sends the prefix and the first handshake message. Returns the reply, which must be
+    /// `expected` bytes long, and any bytes that were read beyond it.
     async fn round_trip(
         &mut self,
         prefix: Prefix,
@@ -245,7 +243,7 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
         }
     }
 
-    /// Reads on from `bytes` until it is clear that this is a handshake, and returns all of them.
+    /// Appends input to `bytes` until they are recognisable as a handshake reply, and returns them.
     async fn read_reply(&mut self, mut bytes: Vec<u8>) -> Result<Vec<u8>, HandshakeFault> {
         let mut ended = false;
         loop {
@@ -270,9 +268,9 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
         }
     }
 
-    /// Reads what there is; `None` at the end.
+    /// Reads the available bytes into `chunk`. Returns `None` at the end of the stream.
     async fn read<'a>(&mut self, chunk: &'a mut [u8]) -> Result<Option<&'a [u8]>, HandshakeFault> {
-        // A connection that is reset says as little as one that is closed.
+        // Treat a read error, such as a connection reset, like a normal close.
         let count = self.reader.read(chunk).await.unwrap_or(0);
         Ok(chunk.get(..count).filter(|read| !read.is_empty()))
     }

@@ -1,8 +1,8 @@
 //! Push Sessions: opened when there is something to push, closed when there isn't.
 //!
-//! The core keeps at most one push per recipient and 32 in all unanswered, so order per
-//! recipient holds whatever happens here. Every push gets exactly one outcome. A session whose
-//! relay or network changes is given up at once, whatever it waits for.
+//! The core has at most one unanswered push per recipient, and 32 in total, so this module can't
+//! reorder a recipient's messages. Every push gets exactly one outcome. A session is abandoned
+//! immediately when the relay address or the network changes.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
@@ -27,12 +27,12 @@ use crate::os::mutex::lock;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Refusal;
 
-/// Why the last attempt to push found no relay.
+/// Why the latest attempt to push failed to reach the relay. Clones share the value.
 #[derive(Clone, Default)]
 pub(crate) struct PushFailure(Arc<Mutex<Option<ConnectFailure>>>);
 
 impl PushFailure {
-    /// The failure, or `None` when the last attempt found the relay.
+    /// Returns the failure, or `None` if the latest attempt reached the relay.
     pub(crate) fn last(&self) -> Option<ConnectFailure> {
         *lock(&self.0)
     }
@@ -42,14 +42,14 @@ impl PushFailure {
     }
 }
 
-/// Pushes what it is given.
+/// The task that pushes the actor's envelopes to the relay and reports each outcome.
 pub(crate) struct Pusher {
-    /// Where to; a change ends the running session.
+    /// The current relay address. Any update ends the running session.
     pub(crate) relays: watch::Receiver<Option<RelayAddress>>,
     pub(crate) pushes: UnboundedReceiver<Push>,
     pub(crate) report: Reporter,
     pub(crate) failure: PushFailure,
-    /// Repeats the pushes that are refused with a temporary code.
+    /// The channel to the registrar, which retries pushes that the relay refused temporarily.
     pub(crate) registrar: UnboundedSender<Job>,
     pub(crate) dialler: Dialler,
     pub(crate) dialect: DialectMemory,
@@ -61,16 +61,16 @@ pub(crate) struct Pusher {
 enum Stop {
     /// Nothing is left to do.
     Done,
-    /// It is too old to start anything; what waits goes into the next one.
+    /// The session is too old to start another push. Queued pushes go into the next session.
     Old,
-    /// It broke, or the relay said something senseless.
+    /// The connection failed, or the relay sent an invalid frame.
     Broken(ConnectFailure),
-    /// Another relay is meant now, or the network changed.
+    /// The relay address or the network changed.
     Moved,
 }
 
 impl Pusher {
-    /// Runs until the actor is gone.
+    /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
         let mut queue = VecDeque::new();
         loop {
@@ -87,7 +87,7 @@ impl Pusher {
                 Some(relay) => tokio::select! {
                     open = self.connect(&relay) => open,
                     changed = relays.changed() => match changed {
-                        // Another route is to be tried now.
+                        // The relay or the network changed while connecting, so start over.
                         Ok(()) => continue,
                         Err(_) => return,
                     },
@@ -110,11 +110,11 @@ impl Pusher {
         }
     }
 
-    /// Gives everything that waits the outcome of `fault`: the core decides when again.
+    /// Reports every queued push as failed with `fault`. The core decides when to retry.
     fn fail(&mut self, queue: &mut VecDeque<Push>, fault: SessionFault) {
         self.failure.set(match fault {
             SessionFault::Failed(failure) => Some(failure),
-            // There is a relay; what is wrong with it is a state of the connection.
+            // The relay was reached. The version mismatch is reported as a connection state.
             SessionFault::Unsupported { .. } => None,
         });
         while let Ok(push) = self.pushes.try_recv() {
@@ -125,7 +125,7 @@ impl Pusher {
         }
     }
 
-    /// One session. What it started and got no answer to is unanswered.
+    /// Runs one session. Pushes that are still in flight at its end are reported as unanswered.
     async fn converse(
         &mut self,
         open: Open<Reader, Writer>,
@@ -135,7 +135,7 @@ impl Pusher {
         let mut relays = self.relays.clone();
         let mut unanswered = VecDeque::new();
         let stop = tokio::select! {
-            // An answer that is here counts.
+            // Poll the session first, so that an answer that has already arrived isn't lost.
             biased;
             stop = self.exchange(open, queue, &mut unanswered) => stop,
             _ = relays.changed() => Stop::Moved,
@@ -177,7 +177,7 @@ impl Pusher {
             };
             tokio::select! {
                 record = open.records.next() => match record {
-                    // A relay that ends an idle session has only been quicker than we.
+                    // The relay may close an idle session first, which is not a failure.
                     Err(_) if is_idle => return Stop::Done,
                     Err(fault) => return Stop::Broken(fault.into()),
                     Ok(record) => {
@@ -215,7 +215,7 @@ impl Pusher {
             envelope: &push.envelope,
         };
         let Ok(record) = open.sealer.seal(&frame) else {
-            // Larger than any frame: no relay could take it.
+            // The envelope doesn't fit into a frame, so no relay could accept it.
             (self.report)(Report::Pushed(
                 push.id,
                 PushOutcome::Refused(Refusal::TooLarge),
@@ -260,8 +260,8 @@ impl Pusher {
         }
     }
 
-    /// A relay with another key can't answer the first message of a Push Session at all. Its
-    /// receive port can, and so tells a wrong key from a relay that takes nobody at the moment.
+    /// Finds out why the push port closed without a reply. A relay does that both when it is full
+    /// and when it has a different key. Probing its receive port distinguishes the two cases.
     async fn explain_silence(&self, relay: &RelayAddress) -> SessionFault {
         let (dialler, timing) = (&self.dialler, &self.timing);
         let open = |peer| {
@@ -273,7 +273,7 @@ impl Pusher {
             .open(*relay.public_key(), &self.report, open)
             .await;
         match probed.err().map(HandshakeFault::fault) {
-            // The push port did answer.
+            // The push port accepted a connection, so don't report the relay as unreachable.
             None | Some(SessionFault::Failed(NameNotFound | Refused | NoAnswer)) => {
                 ConnectFailure::Unavailable.into()
             }
@@ -282,7 +282,7 @@ impl Pusher {
     }
 }
 
-/// What the relay answered to the oldest push; `None` when it is no answer.
+/// Decodes the relay's answer to the oldest push in flight. Returns `None` for any other record.
 fn answer(open: &mut Open<Reader, Writer>, record: &[u8]) -> Option<PushOutcome> {
     let plain = open.opener.open(record).ok()?;
     match Frame::decode(&plain) {

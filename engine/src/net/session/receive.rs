@@ -1,4 +1,4 @@
-//! The Receive Session: dialled, kept, and dialled again while the group wants one.
+//! The Receive Session, over which the relay delivers blobs, and the loop that reconnects it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,19 +29,19 @@ const ACKS_AT_ONCE_MAX: usize = 64;
 /// What the actor asks of the running session.
 #[derive(Debug)]
 pub(crate) enum ReceiveCommand {
-    /// Acknowledge a blob; nothing if that session is gone.
+    /// Acknowledges a blob by its id. Ignored if the given session has ended.
     Acknowledge(SessionId, u64),
-    /// End that session and open another after the usual delay.
+    /// Ends the given session, and reconnects after the usual backoff.
     Restart(SessionId),
-    /// Answer once the relay has delivered all that it holds. Dropped if there is no session.
+    /// Signals once the relay has delivered the whole inbox. Dropped if there is no session.
     Drain(oneshot::Sender<()>),
 }
 
-/// Keeps a Receive Session as long as the goal says so.
+/// The task that keeps a Receive Session open while its goal is [`ReceiveGoal::Connect`].
 pub(crate) struct Receiver {
     pub(crate) goals: watch::Receiver<ReceiveGoal>,
     pub(crate) commands: UnboundedReceiver<ReceiveCommand>,
-    /// Notified to connect now instead of after the delay.
+    /// Notified to skip the remaining backoff and reconnect immediately.
     pub(crate) hurry: Arc<Notify>,
     pub(crate) failures: Failures,
     pub(crate) report: Reporter,
@@ -51,7 +51,7 @@ pub(crate) struct Receiver {
 }
 
 impl Receiver {
-    /// Runs until the actor is gone.
+    /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
         let mut sessions = 0;
         let mut backoff = Backoff::new(self.timing, self.failures.clone());
@@ -62,7 +62,7 @@ impl Receiver {
                 ReceiveGoal::Connect(route) => route,
                 ReceiveGoal::Idle(reason) => {
                     self.emit(Connection::Disconnected(reason));
-                    // Without a reason nothing was decided yet.
+                    // `Idle(None)` is the initial goal. A restarted task must keep its backoff.
                     if reason.is_some() {
                         backoff.reset();
                     }
@@ -78,7 +78,7 @@ impl Receiver {
             }
             sessions += 1;
             let Some(end) = self.keep(&route, SessionId(sessions)).await else {
-                // The goal changed: a new one is sought at once.
+                // The goal or the network changed, so start over without a delay.
                 backoff.reset();
                 last = None;
                 continue;
@@ -101,8 +101,7 @@ impl Receiver {
         }
     }
 
-    /// One session from dialling to its end; `None` when it ended because the goal or the
-    /// network changed.
+    /// Connects and runs one session. Returns `None` if a change of goal or network ended it.
     async fn keep(&mut self, route: &Route, session: SessionId) -> Option<End> {
         let (mut goals, timing) = (self.goals.clone(), self.timing);
         let opened = tokio::select! {
@@ -124,7 +123,7 @@ impl Receiver {
         tracing::debug!(session = session.0, "receive session up");
         (self.report)(Report::Started(session));
         let ended = tokio::select! {
-            // What is to be acknowledged by now is written before the session ends.
+            // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
             fault = converse(&timing, open, session, &mut self.commands, &self.report) => {
                 Some(fault)
@@ -170,8 +169,8 @@ impl Receiver {
     }
 }
 
-/// Whether what the relay answered stands until it answers something else: another version
-/// or another key doesn't go away by asking again, and must not flicker while it is asked.
+/// Whether a retry is unlikely to fix `fault`. Such a fault remains the reported state during
+/// retries, so that the status doesn't flicker between the error and "connecting".
 const fn stands(fault: SessionFault) -> bool {
     matches!(
         fault,
@@ -179,16 +178,16 @@ const fn stands(fault: SessionFault) -> bool {
     )
 }
 
-/// How a session ended by itself.
+/// Why a session failed, and how long it had been open.
 struct End {
     fault: SessionFault,
     lived: Duration,
 }
 
-/// The actor is gone.
+/// The error that means that the actor has dropped its channels.
 struct Gone;
 
-/// Reads and writes, neither waiting for the other, until one of them can't go on.
+/// Runs a session's read and write loops concurrently until either one fails.
 pub(crate) async fn converse<R, W>(
     timing: &Timing,
     open: Open<R, W>,
@@ -226,7 +225,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
     let frames = Arc::new(Semaphore::new(QUEUE_FRAMES_MAX));
     let bytes = Arc::new(Semaphore::new(QUEUE_BYTES_MAX));
     loop {
-        // While the queue is full nothing is read, and the relay's silence isn't counted.
+        // While the actor's queue is full, the socket isn't read and the idle timeout doesn't run.
         let Ok(frame_place) = Arc::clone(&frames).acquire_owned().await else {
             return ConnectFailure::Lost;
         };

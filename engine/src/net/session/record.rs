@@ -1,26 +1,24 @@
-//! Noise messages off a socket.
+//! Reads length-prefixed Noise messages (records) from a socket.
 
 use sealpost_protocol::channel::{RecordBuffer, RecordError};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
 use crate::core::status::ConnectFailure;
 
-/// How much is read at once.
 const CHUNK_BYTES: usize = 64 * 1024;
 
-/// Cuts what arrives into Noise messages.
+/// Splits a byte stream into Noise messages.
 pub(crate) struct RecordReader<R> {
     reader: R,
     buffer: RecordBuffer,
     chunk: Vec<u8>,
 }
 
-/// Why there is no next message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ReadFault {
-    /// The other side closed, or the network did.
+    /// The connection was closed or broke.
     Lost,
-    /// What arrives can't be cut into messages.
+    /// The stream is not a valid sequence of length-prefixed messages.
     Malformed,
 }
 
@@ -40,7 +38,7 @@ impl From<ReadFault> for ConnectFailure {
 }
 
 impl<R: AsyncRead + Unpin> RecordReader<R> {
-    /// Reads on from what a handshake left over.
+    /// Creates a reader that starts with `buffer`, the bytes that the handshake read ahead.
     pub(crate) fn new(reader: R, buffer: RecordBuffer) -> Self {
         Self {
             reader,
@@ -49,7 +47,7 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
         }
     }
 
-    /// Reads some of the bytes that follow a message without being one. Returns how many.
+    /// Reads part of the unframed payload that follows a message. Returns the number of bytes read.
     pub(crate) async fn read_raw(&mut self, target: &mut [u8]) -> Result<usize, ReadFault> {
         match self.buffer.take_into(target) {
             0 => self
@@ -63,7 +61,7 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
         }
     }
 
-    /// The next message. Loses nothing when it is cancelled.
+    /// Reads the next message. Cancel safe.
     pub(crate) async fn next(&mut self) -> Result<Vec<u8>, ReadFault> {
         loop {
             if let Some(record) = self.buffer.next_record()? {

@@ -1,8 +1,8 @@
 //! Keeps the relay up to date with the group's [`AccessPlan`], and repeats refused pushes with a
 //! delivery token.
 //!
-//! One task does both, so a newcomer's key is registered before its admission is pushed again.
-//! Every repeated push gets exactly one outcome.
+//! One task does both, so that a new member's key is registered before the message that admits it
+//! is pushed again. Every repeated push gets exactly one outcome.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -26,20 +26,20 @@ use crate::net::timing::Timing;
 /// How often a registration is renewed, so that it doesn't expire under a long Receive Session.
 const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
 
-/// The sending end of a channel. Dropping it wakes whoever waits for a registration.
+/// The sender of a channel. Dropping it wakes the caller that is waiting for a registration.
 pub(crate) type Waiter = Box<dyn Send + Sync>;
 
-/// What the [`Registrar`] is given.
+/// A command for the [`Registrar`].
 pub(crate) enum Job {
-    /// The relay or the plan has changed.
+    /// Sets the relay and the access plan that later jobs use.
     Aim(Box<(Route, AccessPlan)>),
-    /// Send the plan. The waiter, if any, is dropped after the first attempt.
+    /// Sends the access plan to the relay. The waiter, if any, is dropped after the first attempt.
     Register(Option<Waiter>),
-    /// Repeat a push that was refused with a temporary code.
+    /// Retries a push that the relay refused temporarily, this time with a delivery token.
     Repeat(Push, Refusal),
 }
 
-/// See the module.
+/// The task that registers the group with its relay and retries refused pushes.
 pub(crate) struct Registrar {
     report: Reporter,
     dialler: Dialler,
@@ -47,10 +47,10 @@ pub(crate) struct Registrar {
     backoff: Backoff,
     target: Option<Box<(Route, AccessPlan)>>,
     session: Option<ExtensionSession>,
-    /// Whether the relay refused an extension session since it was last asked to register.
+    /// Whether the relay turned out to have no extensions. Each [`Job::Register`] resets this.
     is_unsupported: bool,
     is_registered: bool,
-    /// When to send the plan.
+    /// When the next registration is due.
     register_at: Option<Instant>,
     /// The member token that the relay accepted.
     member_token: Option<MemberToken>,
@@ -76,7 +76,7 @@ impl Registrar {
         }
     }
 
-    /// Runs until the actor is gone.
+    /// Runs until all senders of `jobs` are dropped.
     pub(crate) async fn run(mut self, mut jobs: UnboundedReceiver<Job>) {
         loop {
             let linger = Instant::now() + self.timing.push_linger;
@@ -151,7 +151,7 @@ impl Registrar {
         self.register_at = Some(Instant::now() + delay);
     }
 
-    /// Leaves in `repeats` the pushes that got no answer.
+    /// Registers if necessary and retries the pushes in `repeats`. Unanswered ones stay there.
     async fn converse(&mut self, route: &Route, plan: &AccessPlan) -> Result<(), SessionFault> {
         if self.is_unsupported || (plan.is_empty() && self.repeats.is_empty()) {
             return Ok(());
@@ -169,7 +169,8 @@ impl Registrar {
             (self.report)(Report::Registration(None));
             return Ok(());
         };
-        // Only this refusal can mean an unregistered key. Other pushes shouldn't wait.
+        // Only `Unavailable` can be caused by an unregistered key. If no push was refused for that
+        // reason, retry the pushes first, so that they don't wait for the registration.
         let is_unavailable = |(_, refusal): &(Push, Refusal)| *refusal == Refusal::Unavailable;
         if !self.repeats.iter().any(is_unavailable) {
             self.repeat(&mut session, route).await?;
@@ -231,12 +232,13 @@ impl Registrar {
             (Some(Rejection::DeviceQuota), _)
             | (Some(Rejection::TokenUnknown), Some(Rejection::NotRegistered)) => group,
             (_, Some(Rejection::NotRegistered)) if !plan.is_joining() => inbox,
-            // An unknown member token is harmless while the key is registered: a new one follows
-            // each removal.
+            // An unknown member token is harmless while this device's key is registered. It is
+            // expected, because the token changes whenever a member is removed.
             _ => None,
         };
         (self.report)(Report::Registration(rejection));
-        // A joiner's admission changes the plan, so it needs no retry.
+        // A joining device needs no retry: its admission changes the plan, which is then sent
+        // again.
         let is_inbox_rejected = inbox.is_some() && !plan.is_joining();
         if rejection.is_some() || is_inbox_rejected || group == Some(Rejection::Unavailable) {
             self.retry_later();
@@ -248,7 +250,8 @@ impl Registrar {
         Ok(())
     }
 
-    /// Tries each token. If none succeeds, returns the rejection of the first that the relay knows.
+    /// Tries the plan's tokens until one registers the group. If none does, returns the first
+    /// rejection other than `TokenUnknown`, or else `TokenUnknown`.
     async fn register_group(
         &mut self,
         session: &mut ExtensionSession,

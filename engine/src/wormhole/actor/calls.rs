@@ -1,4 +1,4 @@
-//! What the handle asks of the thread.
+//! The actor's side of the handle's methods.
 
 use rand_core::OsRng;
 use sealpost_protocol::name;
@@ -60,7 +60,7 @@ impl Actor {
         self.wormholes.insert(name.clone(), entry);
         self.commit_all();
         match self.wormholes.get(&name).map(|entry| entry.stale) {
-            // Whoever asked for it is told.
+            // The caller gets the error, so the failed wormhole needn't stay in the list.
             Some(Some(fault)) => {
                 self.wormholes.remove(&name);
                 self.show();
@@ -106,7 +106,7 @@ impl Actor {
         Ok(())
     }
 
-    /// A person was told of so many that are lost.
+    /// Records that the user has been notified of `count` lost messages.
     pub(in crate::wormhole) fn missed_told(
         &mut self,
         name: &WormholeName,

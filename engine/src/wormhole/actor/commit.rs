@@ -1,4 +1,4 @@
-//! From what the machines of a wormhole decided to what is done: commit, run effects, show.
+//! Commits the steps of a wormhole's state machines, publishes the new state and runs the effects.
 
 use std::sync::Arc;
 
@@ -43,7 +43,7 @@ impl Actor {
             }
             committed.push((name, outcome));
         }
-        // Whoever is answered or told and looks at once sees what it is about.
+        // Publish the state first, so that it is current when a reply or an event is received.
         if !committed.is_empty() {
             self.show();
         }
@@ -111,7 +111,7 @@ impl Actor {
         if (decided.is_gone && entry.lasting.is_none() || entry.is_done_with())
             && let Err(fault) = self.remove(name)
         {
-            // Its keys are gone already; the rest goes when somebody forgets it.
+            // The keys are already deleted. A later `forget` removes the remaining rows.
             tracing::warn!(%fault, "an ended wormhole stays for now");
         }
     }

@@ -1,7 +1,6 @@
-//! The connection of one machine: a task that reports to the thread.
+//! The task that runs one state machine's connection and reports to the actor.
 //!
-//! Frames that came wait in bounded room until the thread has looked at them; a relay that
-//! sends faster than that is read no further.
+//! Received frames wait in a bounded queue. While it is full, the socket isn't read.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! One lasting wormhole on the thread: its machines, their connections, and how it shows.
+//! The actor's state for one lasting wormhole: its machines, connections and public view.
 
 use rand_core::OsRng;
 
@@ -37,7 +37,7 @@ pub(super) struct Entry {
     pub(super) ended: Option<WormholeEnd>,
     /// How many own messages were dropped at the end.
     pub(super) untaken: u64,
-    /// How many messages of the peer are lost that nobody was told of.
+    /// How many of the peer's messages were lost without the user having been notified yet.
     pub(super) missed: u64,
     /// How much arrived and wasn't handled.
     pub(super) arrived: Amount,
@@ -70,7 +70,7 @@ impl Entry {
         self.code.iter_mut().chain(self.lasting.iter_mut())
     }
 
-    /// When a machine wants to look at the clock.
+    /// When the earliest timer of the state machines is due.
     pub(super) fn next_timer(&self) -> Option<u64> {
         let machines = self.code.iter().chain(&self.lasting);
         machines
@@ -78,7 +78,7 @@ impl Entry {
             .min()
     }
 
-    /// Whether there is something that a person hasn't had, or hasn't been told of.
+    /// Whether there are unhandled messages, or losses that the user hasn't been notified of.
     pub(super) const fn has_unhandled(&self) -> bool {
         self.arrived.rows > 0 || self.missed > 0
     }
@@ -109,8 +109,8 @@ impl Entry {
         }
     }
 
-    /// Takes no more where too much arrived, so that the relay keeps the rest, and goes on
-    /// where half of that was handled.
+    /// Applies backpressure: stops receiving when too many messages are unhandled, so that the
+    /// relay keeps further ones, and resumes once half of them have been handled.
     pub(super) fn bound_arrived(&mut self, now_ms: u64) {
         let Amount { rows, bytes } = self.arrived;
         let Some(machine) = &mut self.lasting else {

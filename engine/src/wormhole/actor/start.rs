@@ -1,4 +1,4 @@
-//! Starts the thread of the wormholes.
+//! Starts the wormhole actor's thread.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -68,7 +68,7 @@ impl Actor {
         for record in actor.store.wormholes()? {
             actor.enter(record)?;
         }
-        // All of it is visible before anybody can look.
+        // Publish the loaded state before the caller gets a handle.
         actor.show();
         Ok(actor)
     }

@@ -1,4 +1,4 @@
-//! The thread of the wormholes on a disk that is full.
+//! Tests of the wormhole actor on a full disk.
 
 use std::sync::Arc;
 

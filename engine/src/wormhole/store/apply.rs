@@ -15,7 +15,7 @@ pub(in crate::wormhole) struct Of {
     pub(in crate::wormhole) position: Option<i64>,
     /// What it is called on this device.
     pub(in crate::wormhole) name: WormholeName,
-    /// The web door of its relay.
+    /// The URL of the relay's web port.
     pub(in crate::wormhole) relay: String,
     /// What this side is called in it.
     pub(in crate::wormhole) own_name: String,

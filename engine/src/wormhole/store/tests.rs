@@ -1,4 +1,4 @@
-//! The store of wormholes: what is written is read back, and nothing else happens to it.
+//! Tests that the wormhole store reads back exactly what was written.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;

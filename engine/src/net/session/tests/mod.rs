@@ -1,4 +1,4 @@
-//! Sessions against a relay that does what a test tells it.
+//! Tests of sessions against a scripted relay.
 
 mod played;
 mod played_push;
@@ -32,7 +32,7 @@ const SOON: Duration = Duration::from_secs(20);
 /// A real-time deadline that a few loopback round trips meet even on a loaded machine.
 const DEADLINE: Duration = Duration::from_secs(1);
 
-/// Delays that a test can wait for.
+/// Timing with reconnect delays that are short enough for a real-time test.
 fn short() -> Timing {
     Timing {
         reconnect_first: Duration::from_millis(1),
@@ -58,7 +58,7 @@ async fn next(reports: &mut UnboundedReceiver<Report>) -> Report {
         .expect("a session")
 }
 
-/// Both ports of a relay, played by a test.
+/// A fake relay with both ports, which the test drives step by step.
 pub(crate) struct FakeRelay {
     pub(crate) key: NoiseSecret,
     pub(crate) receive: TcpListener,
@@ -80,7 +80,7 @@ impl FakeRelay {
         RelayAddress::new(self.key.public(), "127.0.0.1", receive, push).unwrap()
     }
 
-    /// The same place under a key that it doesn't have.
+    /// This relay's host and ports, with a wrong key.
     pub(crate) fn address_with_another_key(&self) -> RelayAddress {
         let key = NoiseSecret::generate(&mut OsRng).public();
         let address = self.address();
@@ -104,7 +104,7 @@ impl FakeRelay {
         RelaySide::new(raw, channel.split())
     }
 
-    /// Answers one caller who means another relay, and sees that it shows no key.
+    /// Answers a client that expects a different relay, and asserts that it doesn't send its key.
     pub(crate) async fn accept_and_see_no_key(&self) {
         let mut raw = Raw::accept(&self.receive).await;
         let expect = ExpectReceiveHello::new(&self.key, &mut OsRng).unwrap();
@@ -189,7 +189,7 @@ impl RelaySide {
         Ok(self.opener.open(&record).unwrap())
     }
 
-    /// The next frame that is no heartbeat.
+    /// Reads the next frame, skipping heartbeats.
     pub(crate) async fn read_order(&mut self) -> Vec<u8> {
         loop {
             let plain = self.read().await.unwrap();

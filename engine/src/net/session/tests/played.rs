@@ -1,4 +1,4 @@
-//! The Receive Session on a clock and a network that a test plays: hours pass at once.
+//! Tests of the Receive Session with a mock network and a paused clock, so hours pass instantly.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -15,14 +15,14 @@ use crate::net::session::backoff::Failures;
 use crate::net::session::receive::{ReceiveCommand, Receiver};
 
 const HOUR: Duration = Duration::from_secs(3_600);
-/// Within this time after a change of the network or a sleep there is a session again.
+/// The time within which a session must reconnect after a network change or a suspend.
 const RENEWED_MAX: Duration = Duration::from_secs(10);
 
 /// A relay that answers in memory.
 #[derive(Clone)]
 struct Played {
     key: Arc<Mutex<NoiseSecret>>,
-    /// What the next connection is told of its way.
+    /// The route that the next connection gets.
     ip_route: Arc<Mutex<Option<IpRoute>>>,
     dialled: Arc<AtomicUsize>,
     /// How many sessions are open.
@@ -59,7 +59,7 @@ impl Played {
         }))
     }
 
-    /// Answers as a relay does, keeps the session, and echoes nothing.
+    /// Completes the handshake and keeps the session open, without echoing heartbeats.
     async fn serve(self, mut stream: DuplexStream) {
         let key = self.key.lock().unwrap().clone();
         let mut hello = [0; PREFIX_BYTES + 2 + RECEIVE_HELLO_BYTES];
@@ -78,7 +78,7 @@ impl Played {
     }
 }
 
-/// A receiver on its way to a relay that is played.
+/// A running [`Receiver`] that connects to a mock relay.
 struct Rig {
     goals: watch::Sender<ReceiveGoal>,
     _orders: UnboundedSender<ReceiveCommand>,
@@ -113,7 +113,7 @@ impl Rig {
         }
     }
 
-    /// The states that were told since the last look.
+    /// Returns the connection states reported since the last call.
     fn states(&mut self) -> Vec<Connection> {
         let mut states = Vec::new();
         loop {
@@ -128,7 +128,7 @@ impl Rig {
     }
 }
 
-/// Counts the lines of the log.
+/// Captures log output.
 #[derive(Clone, Default)]
 struct LogLines(Arc<Mutex<Vec<u8>>>);
 
@@ -165,7 +165,7 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
     let right = played.key.lock().unwrap().clone();
     rig.states();
 
-    // Somebody has set the relay up anew; the session that was open breaks off.
+    // The relay is reinstalled with a new key, and the open session ends.
     *played.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
     rig.goals.send_modify(|_| {});
     let (dialled_before, lines_before) = (
@@ -180,7 +180,7 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
     assert_eq!(states, expected, "no flicker");
     assert_eq!(played.open.load(Ordering::SeqCst), 0, "never accepted");
     let dialled = played.dialled.load(Ordering::SeqCst) - dialled_before;
-    // Eight while the delay grows to five minutes, then every five, give or take a fifth.
+    // Eight attempts while the backoff grows, then one every five minutes with ±20 % jitter.
     assert!((60..=99).contains(&dialled), "{dialled}");
     let text = lines.text();
     let told = text.lines().count() - lines_before;
@@ -189,7 +189,7 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
     let is_loud = |line: &&str| loud.iter().any(|level| line.contains(level));
     assert_eq!(text.lines().filter(is_loud).count(), 0);
 
-    // The right one is back, and nobody had to do anything.
+    // Once the relay has its old key again, the receiver reconnects by itself.
     *played.key.lock().unwrap() = right;
     tokio::time::sleep(HOUR / 10).await;
     assert_eq!(rig.states().first(), Some(&Connection::Connected));
@@ -213,13 +213,13 @@ async fn a_receiver_that_is_sent_anew_is_there_again_at_once_whatever_it_was_doi
     let played = Played::new();
     let right = played.key.lock().unwrap().clone();
     let mut rig = Rig::new(played.address(), &played);
-    // In the middle of a session.
+    // Update the goal during a session.
     tokio::time::sleep(Duration::from_secs(30)).await;
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(rig.states().last(), Some(&Connection::Connected));
     assert_eq!(played.open.load(Ordering::SeqCst), 1, "no second session");
-    // In the middle of the longest delay.
+    // Update the goal during the longest backoff.
     *played.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(HOUR).await;

@@ -1,5 +1,5 @@
-//! Push Sessions on a clock and a network that a test plays: a network that is gone holds up
-//! no message for as long as a session may last.
+//! Tests of Push Sessions with a mock network and a paused clock. After a network change, a message
+//! must not have to wait for the dead session to time out.
 
 use std::sync::Mutex;
 
@@ -16,10 +16,10 @@ use crate::net::dial::{Dialler, IpRoute, RawConnection};
 use crate::net::session::push::{PushFailure, Pusher};
 use crate::net::timing::ROUTE_CHECK_FIRST;
 
-/// So much goes into the network before somebody has to take it out.
+/// The buffer size of a mock connection. A larger write blocks until the relay reads.
 const WIRE_BYTES: usize = 4 * 1024;
 
-/// A relay in memory, whose network is dead in its first session once that is open.
+/// A [`Pusher`] with an in-memory relay whose first session hangs after the handshake.
 struct Played {
     relays: watch::Sender<Option<RelayAddress>>,
     pushes: UnboundedSender<Push>,
@@ -99,7 +99,7 @@ async fn serve(key: NoiseSecret, mut stream: DuplexStream, is_alive: bool) {
     }
 }
 
-/// What waits for an answer, and what can't even be written.
+/// Two envelope sizes: one is written and awaits its answer, and the other blocks in the write.
 const SMALL_AND_STUCK: [usize; 2] = [100, 3 * WIRE_BYTES];
 
 #[tokio::test(start_paused = true)]
@@ -131,7 +131,7 @@ async fn a_push_that_hangs_when_the_sessions_are_renewed_is_given_up_at_once() {
         let begun = Instant::now();
         played.relays.send_modify(|_| {});
         assert_eq!(played.outcome().await, (1, PushOutcome::Unanswered));
-        // The second was unanswered as well, or hadn't been begun and goes out now.
+        // A small second push was in flight too. A large one was still queued, and is sent now.
         let expected = if bytes < WIRE_BYTES {
             PushOutcome::Unanswered
         } else {

@@ -60,7 +60,7 @@ impl Rig {
     }
 }
 
-/// The number of the push that a relay reads next.
+/// Reads the next push on the relay's side and returns its id.
 async fn pushed(side: &mut RelaySide) -> u64 {
     let plain = side.read().await.unwrap();
     let Ok(Frame::Push {

@@ -16,7 +16,7 @@ struct Rig {
 }
 
 impl Rig {
-    /// A receiver on its way to `relay`.
+    /// Starts a receiver that connects to `relay`.
     fn new(relay: RelayAddress, timing: Timing) -> Self {
         Self::with_dialler(relay, timing, Dialler::Network)
     }
@@ -244,7 +244,7 @@ async fn a_goal_of_nothing_ends_the_session_and_says_why() {
     assert_eq!(rig.next_state().await, idle);
 }
 
-/// What the device says of a relay that answers its first message with `answer`.
+/// Returns the state that the device reports when the relay replies to its hello with `answer`.
 async fn state_after(answer: &'static [u8]) -> Connection {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(relay.address(), short());
