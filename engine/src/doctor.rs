@@ -38,8 +38,8 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
-use self::ports::{PortsLook, Target};
-use self::web::WebLook;
+use self::ports::{PortsProbe, Target};
+use self::web::WebProbe;
 pub use crate::core::diagnosis::{
     Cause, ClockOf, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure, System,
 };
@@ -208,7 +208,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         // Both end with this test.
         let (mut web, mut ports) = (JoinSet::new(), JoinSet::new());
         web.spawn(web::ask(self.exam.clone()));
-        ports.spawn(indirect::look(self.exam.relay.clone()));
+        ports.spawn(indirect::probe(self.exam.relay.clone()));
         let web = self.clock(&mut web).await;
         let mut found = self.ports(&mut ports, &web).await;
         let session = self.handshake(&found.target, found.receive.take()).await;
@@ -220,14 +220,14 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     }
 
     /// Compares the clocks, while the ports are being probed in the background.
-    async fn clock(&mut self, web: &mut JoinSet<WebLook>) -> WebLook {
+    async fn clock(&mut self, web: &mut JoinSet<WebProbe>) -> WebProbe {
         let begun = self.begin(RelayStep::Clock);
-        let look = web.join_next().await.and_then(Result::ok);
-        let look = look.unwrap_or_default();
-        self.facts.web = look.fact();
+        let probed = web.join_next().await.and_then(Result::ok);
+        let probed = probed.unwrap_or_default();
+        self.facts.web = probed.fact();
         let clocks = ClockFacts {
-            here_ms: look.here_ms.unwrap_or_else(|| self.exam.clock.now_ms()),
-            relay_ms: look.relay_ms,
+            here_ms: probed.here_ms.unwrap_or_else(|| self.exam.clock.now_ms()),
+            relay_ms: probed.relay_ms,
             messages_off_ms: self.exam.messages_off_ms,
         };
         match clocks.failure() {
@@ -235,37 +235,37 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             None if clocks.has_witness() => self.end(RelayStep::Clock, begun.elapsed(), Ok(())),
             None => self.emit(RelayStep::Clock, RelayStepState::Skipped),
         }
-        look
+        probed
     }
 
     /// The name and the receive port.
-    async fn ports(&mut self, ports: &mut JoinSet<PortsLook>, web: &WebLook) -> PortsLook {
+    async fn ports(&mut self, ports: &mut JoinSet<PortsProbe>, web: &WebProbe) -> PortsProbe {
         self.begin(RelayStep::LookUp);
-        let look = ports.join_next().await.and_then(Result::ok);
-        let mut look = look.unwrap_or_default();
-        self.facts.network = look.network;
-        self.facts.receive = look.receive_fact;
-        self.facts.push = look.push_fact;
+        let probed = ports.join_next().await.and_then(Result::ok);
+        let mut probed = probed.unwrap_or_default();
+        self.facts.network = probed.network;
+        self.facts.receive = probed.receive_fact;
+        self.facts.push = probed.push_fact;
         self.facts.web = web.fact();
-        let found = if look.target.is_unresolved() {
+        let found = if probed.target.is_unresolved() {
             Err(ConnectFailure::NameNotFound.into())
         } else {
             Ok(())
         };
-        self.end(RelayStep::LookUp, look.look_up_took, found);
-        if look.receive_fact == PortFact::Refused
-            && let Some((stream, _)) = look.push.take()
+        self.end(RelayStep::LookUp, probed.look_up_took, found);
+        if probed.receive_fact == PortFact::Refused
+            && let Some((stream, _)) = probed.push.take()
         {
             let key = self.exam.relay.public_key();
             self.facts.relay_shown = program::is_push_port(&self.timing, stream, key).await;
         }
-        self.port(RelayStep::Connect, look.receive_fact, look.receive_took);
-        look
+        self.port(RelayStep::Connect, probed.receive_fact, probed.receive_took);
+        probed
     }
 
     /// The push port, of which a relay is known to have one.
-    fn push_port(&mut self, look: &PortsLook) {
-        self.port(RelayStep::PushPort, look.push_fact, look.push_took);
+    fn push_port(&mut self, probed: &PortsProbe) {
+        self.port(RelayStep::PushPort, probed.push_fact, probed.push_took);
     }
 
     fn port(&mut self, step: RelayStep, fact: PortFact, took: Duration) {
@@ -337,14 +337,14 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     /// Finds out what it is that greets otherwise than the relay at one of its ports.
     async fn identify(
         &mut self,
-        door: Door,
+        endpoint: Door,
         target: &Target,
         failure: ConnectFailure,
     ) -> RelayStepFailure {
         let Target::Direct(addresses) = target else {
             return failure.into();
         };
-        let program = program::identify(&self.timing, addresses, door, &self.exam.relay).await;
+        let program = program::identify(&self.timing, addresses, endpoint, &self.exam.relay).await;
         self.facts.program = Some(program);
         match program {
             Program::OtherRelay => ConnectFailure::WrongKey.into(),
@@ -435,7 +435,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         }
     }
 
-    fn web(&mut self, web: &WebLook) {
+    fn web(&mut self, web: &WebProbe) {
         if !self.may_begin(RelayStep::Web) {
             return;
         }

@@ -22,10 +22,10 @@ use crate::net::monitor::{self, fact};
 /// At other times its check is off, because the network monitor already polls them.
 const INTERFACES_SOON_S: u32 = 1;
 const INTERFACES_NEVER_S: u32 = 0;
-const INTERFACES_LOOK: Duration = Duration::from_secs(2);
+const INTERFACES_SCAN_TIME: Duration = Duration::from_secs(2);
 
 /// How often to recheck for a usable network while a query has found nothing.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
+const RECHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// After how long everybody is asked anew while somebody asks for what isn't there: the thread
 /// itself asks at intervals that grow to an hour.
@@ -138,7 +138,7 @@ async fn follow(daemon: ServiceDaemon) {
     while route_changes.changed().await.is_ok() {
         // An error can be ignored: if the `mdns-sd` thread has exited, its event stream ends too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));
-        sleep(INTERFACES_LOOK).await;
+        sleep(INTERFACES_SCAN_TIME).await;
         drop(daemon.set_ip_check_interval(INTERFACES_NEVER_S));
     }
 }
@@ -186,8 +186,8 @@ async fn hear(
     hearing.list.handle_wanted(wanted);
     let is_blocked = !hearing.source.has_network();
     heard.send_modify(|heard| (heard.is_quiet, heard.is_blocked) = (false, is_blocked));
-    let mut look_again = interval(LOOK_AGAIN);
-    look_again.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut recheck = interval(RECHECK_INTERVAL);
+    recheck.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         let found_nothing = hearing.look == Look::Ask && heard.borrow().found.is_empty();
         let ask_again = hearing.ask_again(&heard.borrow(), &keys.borrow());
@@ -203,7 +203,7 @@ async fn hear(
                 let Some(()) = hearing.ask() else { return Ok(()) };
                 publish(heard, &hearing.list);
             }
-            _ = look_again.tick(), if found_nothing => hearing.handle_look_again(heard),
+            _ = recheck.tick(), if found_nothing => hearing.handle_recheck(heard),
             Ok(()) = keys.changed() => {
                 let wanted = keys.borrow_and_update().clone();
                 if hearing.list.handle_wanted(wanted) {
@@ -273,7 +273,7 @@ impl<S: Source> Hearing<S> {
     }
 
     /// Rechecks whether there is a network on which announcements can be received.
-    fn handle_look_again(&self, heard: &watch::Sender<Heard>) {
+    fn handle_recheck(&self, heard: &watch::Sender<Heard>) {
         let (is_over, is_blocked) = (self.quiet_at.is_none(), !self.source.has_network());
         heard.send_if_modified(|heard| match is_over {
             true => grow_quiet(heard, is_blocked),
@@ -542,7 +542,7 @@ mod tests {
             let begun = Instant::now();
             let told = stage.until(|heard| heard.is_blocked != has_network).await;
             assert!(told.is_quiet);
-            assert!(begun.elapsed() <= LOOK_AGAIN);
+            assert!(begun.elapsed() <= RECHECK_INTERVAL);
         }
         // Before the time is over, too.
         stage.wish(Look::Listen);
@@ -575,7 +575,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_asked_for_in_vain_is_asked_for_again_once_a_minute() {
+    async fn unanswered_query_is_repeated_once_a_minute() {
         let wanted = NoisePublic::from_bytes([7; 32]);
         for (look, keys, heard, times) in [
             (Look::Ask, vec![], vec![], 10),
@@ -592,7 +592,7 @@ mod tests {
                 stage.events.send(resolved(key, "10.0.0.1", &[])).unwrap();
             }
             let mut asked = 0;
-            let minutes = sleep(10 * ASK_AGAIN + LOOK_AGAIN);
+            let minutes = sleep(10 * ASK_AGAIN + RECHECK_INTERVAL);
             tokio::pin!(minutes);
             loop {
                 tokio::select! {

@@ -33,7 +33,7 @@ async fn relay(key: u8) -> (TestRelay, RelayAddress) {
 }
 
 /// A TCP forwarder in front of a relay's port that counts connections.
-struct Porch {
+struct Gate {
     port: u16,
     is_open: watch::Sender<bool>,
     counts: watch::Receiver<Counts>,
@@ -45,9 +45,9 @@ struct Counts {
     left: usize,
 }
 
-impl Porch {
+impl Gate {
     /// Lets nobody further than itself until it is opened.
-    async fn before(door: u16) -> Self {
+    async fn before(relay_port: u16) -> Self {
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
         let port = listener.local_addr().unwrap().port();
         let (is_open, opened) = watch::channel(false);
@@ -59,7 +59,7 @@ impl Porch {
                 let (count, mut opened) = (Arc::clone(&count), opened.clone());
                 tokio::spawn(async move {
                     if opened.wait_for(|opened| *opened).await.is_ok()
-                        && let Ok(mut inside) = TcpStream::connect(("127.0.0.1", door)).await
+                        && let Ok(mut inside) = TcpStream::connect(("127.0.0.1", relay_port)).await
                     {
                         drop(copy_bidirectional(&mut outside, &mut inside).await);
                     }
@@ -210,17 +210,17 @@ async fn an_impostor_with_the_right_announcement_is_never_used() {
     stage.until_connected().await;
     here.stop().await;
     stage.until_silent().await;
-    let porch = Porch::before(its.receive_port()).await;
-    porch.open();
-    let at_porch = |key: &NoisePublic| {
-        RelayAddress::new(*key, "127.0.0.1", porch.port, its.push_port()).unwrap()
+    let gate = Gate::before(its.receive_port()).await;
+    gate.open();
+    let at_gate = |key: &NoisePublic| {
+        RelayAddress::new(*key, "127.0.0.1", gate.port, its.push_port()).unwrap()
     };
     // Another key isn't even asked, though it is the one that stands there.
-    stage.announce("Other", &[&at_porch(its.public_key())]);
+    stage.announce("Other", &[&at_gate(its.public_key())]);
     settled().await;
-    assert_eq!(porch.came(), 0);
-    stage.announce("Attic", &[&at_porch(given.public_key())]);
-    porch.until("asked", |counts| counts.left == 1).await;
+    assert_eq!(gate.came(), 0);
+    stage.announce("Attic", &[&at_gate(given.public_key())]);
+    gate.until("asked", |counts| counts.left == 1).await;
     settled().await;
     assert!(stage.engine.relay().unwrap() == given);
     assert_eq!(impostor.stats().receive_sessions, 0);
@@ -238,16 +238,16 @@ async fn a_relay_that_somebody_chose_during_a_trial_is_kept() {
     stage.until_connected().await;
     here.stop().await;
     stage.until_silent().await;
-    let porch = Porch::before(later.receive_port()).await;
+    let gate = Gate::before(later.receive_port()).await;
     let (key, push) = (*given.public_key(), later.push_port());
     stage.announce(
         "Attic",
-        &[&RelayAddress::new(key, "127.0.0.1", porch.port, push).unwrap()],
+        &[&RelayAddress::new(key, "127.0.0.1", gate.port, push).unwrap()],
     );
-    porch.until("asked", |counts| counts.came == 1).await;
+    gate.until("asked", |counts| counts.came == 1).await;
     stage.engine.set_relay(chosen.clone()).await.unwrap();
-    porch.open();
-    porch.until("proven", |counts| counts.left == 1).await;
+    gate.open();
+    gate.until("proven", |counts| counts.left == 1).await;
     settled().await;
     assert!(stage.engine.relay().unwrap() == chosen);
     stage.until_connected().await;
@@ -285,22 +285,22 @@ async fn an_announcement_with_one_wrong_port_is_never_remembered() {
     let (receive, push) = (later.receive_port(), later.push_port());
     let at =
         |receive, push| RelayAddress::new(*given.public_key(), "127.0.0.1", receive, push).unwrap();
-    let porches = [Porch::before(receive).await, Porch::before(push).await];
-    for porch in &porches {
-        porch.open();
+    let gates = [Gate::before(receive).await, Gate::before(push).await];
+    for gate in &gates {
+        gate.open();
     }
     let closed = closed_port().await;
     // Another port of the same relay is as wrong as one where nothing is.
     for wrong in [closed, receive] {
-        let came = porches[0].came();
-        stage.announce("Attic", &[&at(porches[0].port, wrong)]);
+        let came = gates[0].came();
+        stage.announce("Attic", &[&at(gates[0].port, wrong)]);
         let asked = |counts: &Counts| counts.came > came && counts.left == counts.came;
-        porches[0].until("asked", asked).await;
+        gates[0].until("asked", asked).await;
         settled().await;
         assert!(stage.engine.relay_places().unwrap().found.is_none());
         assert!(stage.engine.relay().unwrap() == given);
     }
-    stage.announce("Attic", &[&at(closed, porches[1].port)]);
+    stage.announce("Attic", &[&at(closed, gates[1].port)]);
     settled().await;
     assert!(stage.engine.relay().unwrap() == given);
     assert!(stage.told.lock().unwrap().is_empty());
@@ -346,7 +346,7 @@ async fn a_relay_that_is_full_is_not_left_for_one_that_passes_everything_on() {
     let given = RelayAddress::new(key, "127.0.0.1", now.receive_port(), push).unwrap();
     let stage = Stage::set(given.clone()).await;
     stage.until_connected().await;
-    let forwarder = Porch::before(now.receive_port()).await;
+    let forwarder = Gate::before(now.receive_port()).await;
     forwarder.open();
     let forwards = RelayAddress::new(key, "127.0.0.1", forwarder.port, now.push_port()).unwrap();
     for elsewhere in [&now, &forwards] {
@@ -370,7 +370,7 @@ async fn a_relay_that_is_full_is_not_left_for_one_that_passes_everything_on() {
 }
 
 #[tokio::test]
-async fn the_ear_is_told_whose_announcements_count_as_long_as_somebody_looks() {
+async fn browser_tracks_a_key_while_a_subscriber_wants_it() {
     let (most, _looks) = watch::channel(Most::NOTHING);
     let (wanted, keys) = watch::channel(BTreeSet::new());
     let (_heard, heard_of) = watch::channel(Heard::default());
@@ -394,10 +394,10 @@ async fn the_ear_is_told_whose_announcements_count_as_long_as_somebody_looks() {
 #[tokio::test]
 async fn the_best_address_is_tried_first() {
     let (mut here, given) = relay(7).await;
-    let mut porches = [Porch::before(1).await, Porch::before(1).await];
+    let mut gates = [Gate::before(1).await, Gate::before(1).await];
     // The order of the list is another than that of the texts.
-    porches.sort_by_key(|porch| std::cmp::Reverse(porch.port));
-    let [first, second] = porches;
+    gates.sort_by_key(|gate| std::cmp::Reverse(gate.port));
+    let [first, second] = gates;
     let at = |port| RelayAddress::new(*given.public_key(), "127.0.0.1", port, port).unwrap();
     assert!(at(second.port) < at(first.port));
     let stage = Stage::set(given.clone()).await;
@@ -413,7 +413,7 @@ async fn the_best_address_is_tried_first() {
 }
 
 #[tokio::test]
-async fn the_ear_does_what_is_wished_most_and_closes_with_the_last_wish() {
+async fn browser_uses_the_most_active_mode_and_stops_with_the_last_subscriber() {
     let (most, looks) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
     let (wanted, _keys) = watch::channel(BTreeSet::new());
@@ -434,7 +434,7 @@ async fn the_ear_does_what_is_wished_most_and_closes_with_the_last_wish() {
 }
 
 #[tokio::test]
-async fn whoever_begins_to_ask_wakes_the_ear_though_others_ask() {
+async fn new_query_wakes_the_browser_even_while_others_are_querying() {
     let (most, mut woken) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
     let (wanted, _keys) = watch::channel(BTreeSet::new());

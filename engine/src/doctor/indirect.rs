@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use super::PortFact;
-use super::ports::{self, PortsLook, Target};
+use super::ports::{self, PortsProbe, Target};
 use crate::core::status::ConnectFailure;
 use crate::core::timing::RELAY_TEST_PORT_MS;
 use crate::net::dial::RawConnection;
@@ -17,16 +17,16 @@ use crate::net::timing::Timing;
 use crate::net::{self, Transport};
 
 /// Connects to both ports. If neither transport reaches them, returns what TCP found.
-pub(super) async fn look(relay: RelayAddress) -> PortsLook {
+pub(super) async fn probe(relay: RelayAddress) -> PortsProbe {
     let mut websocket = JoinSet::new();
     if has_fallback(&relay) {
-        websocket.spawn(look_by(Transport::WebSocket, relay.clone()));
+        websocket.spawn(probe_over(Transport::WebSocket, relay.clone()));
     }
     let mut tcp = match net::is_proxied(relay.host()) {
-        true => look_by(Transport::Tcp, relay.clone()).await,
-        false => ports::look(relay.clone()).await,
+        true => probe_over(Transport::Tcp, relay.clone()).await,
+        false => ports::probe(relay.clone()).await,
     };
-    let is_open = |look: &PortsLook| look.receive.is_some() && look.push.is_some();
+    let is_open = |probed: &PortsProbe| probed.receive.is_some() && probed.push.is_some();
     if is_open(&tcp) {
         net::note_transport(relay.host(), Some(Transport::Tcp));
         if net::is_proxied(relay.host()) {
@@ -36,23 +36,23 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
         return tcp;
     }
     match websocket.join_next().await {
-        Some(Ok(mut look)) if is_open(&look) => {
+        Some(Ok(mut probed)) if is_open(&probed) => {
             net::note_transport(relay.host(), Some(Transport::WebSocket));
             // They have waited for TCP, and the relay's handshake deadline is near.
-            (look.receive, look.push) = (None, None);
-            look
+            (probed.receive, probed.push) = (None, None);
+            probed
         }
         _ => tcp,
     }
 }
 
-async fn look_by(transport: Transport, relay: RelayAddress) -> PortsLook {
+async fn probe_over(transport: Transport, relay: RelayAddress) -> PortsProbe {
     let target = Target::Indirect(transport);
     let (receive, push) = tokio::join!(
         connect(&target, &relay, Port::Receive),
         connect(&target, &relay, Port::Push)
     );
-    PortsLook {
+    PortsProbe {
         target,
         look_up_took: Duration::ZERO,
         receive: receive.0,

@@ -54,7 +54,7 @@ impl Target {
 
 /// The results of resolving the host and connecting to both ports.
 #[derive(Default)]
-pub(super) struct PortsLook {
+pub(super) struct PortsProbe {
     pub(super) target: Target,
     pub(super) look_up_took: Duration,
     pub(super) receive: Option<RawConnection>,
@@ -68,17 +68,17 @@ pub(super) struct PortsLook {
 }
 
 /// Looks the host up and connects to both ports at once.
-pub(super) async fn look(relay: RelayAddress) -> PortsLook {
+pub(super) async fn probe(relay: RelayAddress) -> PortsProbe {
     let begun = Instant::now();
     let found = look_up(relay.host(), relay.receive_port());
     let found = timeout(Duration::from_millis(RELAY_TEST_STEP_MS), found).await;
     let addresses = found.ok().and_then(Result::ok).unwrap_or_default();
     let look_up_took = begun.elapsed();
     if addresses.is_empty() {
-        return PortsLook {
+        return PortsProbe {
             look_up_took,
             network: inspect_network(None),
-            ..PortsLook::default()
+            ..PortsProbe::default()
         };
     }
     let receive = connect(at_port(&addresses, relay.receive_port()));
@@ -93,7 +93,7 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
     };
     let mut network = inspect_network(judged);
     network.neighbour = receive.neighbour.unwrap_or(network.neighbour);
-    PortsLook {
+    PortsProbe {
         target: Target::Direct(addresses),
         look_up_took,
         receive: receive.stream.map(Into::into),

@@ -50,16 +50,17 @@ const ANSWER_BYTES_MAX: usize = 512;
 pub(super) async fn identify(
     timing: &Timing,
     addresses: &[SocketAddr],
-    door: Door,
+    endpoint: Door,
     relay: &RelayAddress,
 ) -> Program {
-    let port = if door == Door::Push {
+    let port = if endpoint == Door::Push {
         relay.push_port()
     } else {
         relay.receive_port()
     };
     let addresses = at_port(addresses, port);
-    if let Some(program) = other_endpoint(timing, addresses.clone(), door, relay.public_key()).await
+    if let Some(program) =
+        other_endpoint(timing, addresses.clone(), endpoint, relay.public_key()).await
     {
         return program;
     }
@@ -87,12 +88,12 @@ pub(super) async fn identify(
 async fn other_endpoint(
     timing: &Timing,
     addresses: Vec<SocketAddr>,
-    door: Door,
+    endpoint: Door,
     relay: &NoisePublic,
 ) -> Option<Program> {
     let asked = async {
         let raw = RawConnection::from(reach(timing, addresses).await.ok()?);
-        if door == Door::Receive {
+        if endpoint == Door::Receive {
             let is_push_port = is_push_port(timing, raw, relay).await;
             return is_push_port.then_some(Program::OtherDoor);
         }

@@ -13,26 +13,26 @@ use crate::net::session::tests::FakeRelay;
 
 /// Runs the test. Returns its result and the final report of each step, in the order reported.
 async fn tested(exam: &RelayExam) -> (Result<(), Diagnosis>, Vec<RelayStepReport>) {
-    let mut told: Vec<RelayStepReport> = Vec::new();
+    let mut reports: Vec<RelayStepReport> = Vec::new();
     let ended = test_relay(exam, |report| {
-        match (report.state, told.last()) {
+        match (report.state, reports.last()) {
             (RelayStepState::Running, last) => {
                 assert!(last.is_none_or(|last| last.state != RelayStepState::Running));
             }
             // Of a step that had begun, or of one that never did.
             (RelayStepState::Skipped, _) => {
-                told.retain(|one| one.step != report.step);
+                reports.retain(|one| one.step != report.step);
             }
             // Nothing ends that hasn't begun.
             (_, last) => {
                 assert_eq!(last.unwrap().step, report.step);
-                assert_eq!(told.pop().unwrap().state, RelayStepState::Running);
+                assert_eq!(reports.pop().unwrap().state, RelayStepState::Running);
             }
         }
-        told.push(report);
+        reports.push(report);
     })
     .await;
-    (ended, told)
+    (ended, reports)
 }
 
 /// An exam without a known web port. Any program may be using the default port on this computer.
@@ -47,18 +47,18 @@ async fn fails_with(
     failure: RelayStepFailure,
     cause: Cause,
 ) -> Vec<RelayStepReport> {
-    let (ended, told) = tested(exam).await;
+    let (ended, reports) = tested(exam).await;
     let expected = Diagnosis {
         step,
         failure,
         cause,
     };
     assert_eq!(ended, Err(expected));
-    let steps: Vec<RelayStep> = told.iter().map(|report| report.step).collect();
+    let steps: Vec<RelayStep> = reports.iter().map(|report| report.step).collect();
     assert_eq!(steps, RelayStep::ALL);
-    for report in &told {
+    for report in &reports {
         let needs_it = report.step.needs().iter().any(|need| {
-            let state = told.iter().find(|other| other.step == *need);
+            let state = reports.iter().find(|other| other.step == *need);
             !matches!(state.unwrap().state, RelayStepState::Passed { .. })
         });
         match report.state {
@@ -67,7 +67,7 @@ async fn fails_with(
             _ => assert!(!needs_it, "{:?} makes no sense", report.step),
         }
     }
-    told
+    reports
 }
 
 async fn fails(address: &RelayAddress, step: RelayStep, failure: RelayStepFailure, cause: Cause) {
@@ -120,7 +120,7 @@ async fn a_clock_that_is_a_year_off_is_named_and_keeps_from_nothing_else() {
             clock: Arc::new(clock),
             ..exam.clone()
         };
-        let (ended, told) = tested(&exam).await;
+        let (ended, reports) = tested(&exam).await;
         let found = ended.unwrap_err();
         let Cause::ClockOff { ahead_ms, of } = found.cause else {
             panic!("{found:?}");
@@ -129,7 +129,7 @@ async fn a_clock_that_is_a_year_off_is_named_and_keeps_from_nothing_else() {
         let year = i64::try_from(YEAR_MS).unwrap();
         let expected = if here_ms < now_ms { -year } else { year };
         assert!(ahead_ms.abs_diff(expected) < 60_000, "{ahead_ms}");
-        let failed = told
+        let failed = reports
             .iter()
             .filter(|one| matches!(one.state, RelayStepState::Failed { .. }));
         assert_eq!(failed.count(), 1);
@@ -138,7 +138,7 @@ async fn a_clock_that_is_a_year_off_is_named_and_keeps_from_nothing_else() {
 }
 
 #[tokio::test]
-async fn a_web_door_that_was_promised_and_is_shut_is_named_and_the_rest_goes_on() {
+async fn closed_known_web_port_is_diagnosed_and_the_other_steps_still_run() {
     let (mut relay, exam) = start_relay().await;
     let shut = TcpListener::bind(("127.0.0.1", 0)).await.unwrap();
     let url = format!("http://127.0.0.1:{}", shut.local_addr().unwrap().port());
@@ -148,9 +148,9 @@ async fn a_web_door_that_was_promised_and_is_shut_is_named_and_the_rest_goes_on(
         ..exam
     };
     let refused = not_reached(ConnectFailure::Refused);
-    let told = fails_with(&exam, RelayStep::Web, refused, Cause::WebDoorOff).await;
+    let reports = fails_with(&exam, RelayStep::Web, refused, Cause::WebDoorOff).await;
     assert!(
-        told.iter().any(|one| one.step == RelayStep::Receive
+        reports.iter().any(|one| one.step == RelayStep::Receive
             && matches!(one.state, RelayStepState::Passed { .. }))
     );
     relay.stop().await;
@@ -159,11 +159,11 @@ async fn a_web_door_that_was_promised_and_is_shut_is_named_and_the_rest_goes_on(
 #[tokio::test]
 async fn a_relay_that_works_passes_every_step_and_keeps_nothing() {
     let (mut relay, exam) = start_relay().await;
-    let (ended, told) = tested(&exam).await;
+    let (ended, reports) = tested(&exam).await;
     assert_eq!(ended, Ok(()));
-    let steps: Vec<RelayStep> = told.iter().map(|report| report.step).collect();
+    let steps: Vec<RelayStep> = reports.iter().map(|report| report.step).collect();
     assert_eq!(steps, RelayStep::ALL);
-    for report in told {
+    for report in reports {
         match report.state {
             RelayStepState::Passed { .. } => {}
             // There is no group here.
@@ -240,8 +240,8 @@ async fn another_program_at_the_receive_port_leads_whatever_the_push_port_does()
         program: Program::Other,
     };
     for address in [address, shut] {
-        let told = fails_with(&exam(&address), RelayStep::Protocol, failure, cause).await;
-        let push_port = told.iter().find(|one| one.step == RelayStep::PushPort);
+        let reports = fails_with(&exam(&address), RelayStep::Protocol, failure, cause).await;
+        let push_port = reports.iter().find(|one| one.step == RelayStep::PushPort);
         assert_eq!(push_port.unwrap().state, RelayStepState::Skipped);
     }
 }

@@ -19,7 +19,7 @@ const ANSWER_BYTES_MAX: u64 = 8_192;
 
 /// The result of probing the web port.
 #[derive(Clone, Copy, Default)]
-pub(super) struct WebLook {
+pub(super) struct WebProbe {
     pub(super) took: Duration,
     /// `None` where a web server answered.
     pub(super) failure: Option<RelayStepFailure>,
@@ -30,14 +30,14 @@ pub(super) struct WebLook {
     pub(super) here_ms: Option<u64>,
 }
 
-impl WebLook {
+impl WebProbe {
     /// What is known of the port.
     pub(super) const fn fact(&self) -> PortFact {
         self.fact
     }
 }
 
-pub(super) async fn ask(exam: RelayExam) -> WebLook {
+pub(super) async fn ask(exam: RelayExam) -> WebProbe {
     let begun = Instant::now();
     let usual = || net::web_url(&exam.relay).ok();
     let Some(url) = exam.web.clone().or_else(usual) else {
@@ -45,13 +45,13 @@ pub(super) async fn ask(exam: RelayExam) -> WebLook {
     };
     let limit = net::with_allowance(Duration::from_millis(RELAY_TEST_WEB_MS));
     let answer = timeout(limit, get(&url)).await;
-    let look = match answer.unwrap_or(Err(LinkFailure::NoAnswer)) {
+    let probed = match answer.unwrap_or(Err(LinkFailure::NoAnswer)) {
         Ok(answer) => read(&answer, exam.clock.now_ms()),
         Err(failure) => failed(failure),
     };
-    WebLook {
+    WebProbe {
         took: begun.elapsed(),
-        ..look
+        ..probed
     }
 }
 
@@ -77,11 +77,11 @@ async fn get(url: &RelayUrl) -> Result<Vec<u8>, LinkFailure> {
     Ok(answer)
 }
 
-fn read(answer: &[u8], here_ms: u64) -> WebLook {
+fn read(answer: &[u8], here_ms: u64) -> WebProbe {
     let answer = String::from_utf8_lossy(answer);
     if !answer.starts_with("HTTP/1.") {
         let program = Program::of_answer(answer.as_bytes()).unwrap_or(Program::Closes);
-        return WebLook {
+        return WebProbe {
             program: Some(program),
             ..failed(LinkFailure::SomethingElse)
         };
@@ -90,15 +90,15 @@ fn read(answer: &[u8], here_ms: u64) -> WebLook {
         let (name, value) = line.split_once(':')?;
         name.eq_ignore_ascii_case("date").then_some(value)
     });
-    WebLook {
+    WebProbe {
         fact: PortFact::Open,
         relay_ms: date.and_then(utc::from_http),
         here_ms: Some(here_ms),
-        ..WebLook::default()
+        ..WebProbe::default()
     }
 }
 
-fn failed(failure: LinkFailure) -> WebLook {
+fn failed(failure: LinkFailure) -> WebProbe {
     let (fact, failure) = match failure {
         LinkFailure::Refused => (PortFact::Refused, ConnectFailure::Refused.into()),
         LinkFailure::NoAnswer => (PortFact::Silent, ConnectFailure::NoAnswer.into()),
@@ -110,9 +110,9 @@ fn failed(failure: LinkFailure) -> WebLook {
         LinkFailure::SomethingElse => (PortFact::Open, ConnectFailure::SomethingElse.into()),
         LinkFailure::Lost => (PortFact::Open, ConnectFailure::Lost.into()),
     };
-    WebLook {
+    WebProbe {
         fact,
         failure: Some(failure),
-        ..WebLook::default()
+        ..WebProbe::default()
     }
 }

@@ -74,10 +74,10 @@ impl KeyStore for KeychainStore {
 }
 
 /// How often it is looked whether the keychain is still there, while its answer is awaited.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How many polls may find no keychain before a call fails. A keychain needs time to start.
-const ABSENT_LOOKS_MAX: u32 = 30;
+const ABSENT_POLLS_MAX: u32 = 30;
 
 impl KeychainStore {
     /// Asks the keychain about one item.
@@ -109,7 +109,7 @@ impl KeychainStore {
         }
         let mut watch = Watch::default();
         loop {
-            match answer.recv_timeout(LOOK_INTERVAL) {
+            match answer.recv_timeout(POLL_INTERVAL) {
                 Ok(result) => return result,
                 Err(RecvTimeoutError::Disconnected) => return Err(KeyStoreError::Failed),
                 Err(RecvTimeoutError::Timeout) if watch.is_gone(Platform::holder()) => {
@@ -170,7 +170,7 @@ impl Watch {
     fn is_gone(&mut self, holder: Option<String>) -> bool {
         let Some(now) = holder else {
             self.absent += 1;
-            return self.holder.is_some() || self.absent > ABSENT_LOOKS_MAX;
+            return self.holder.is_some() || self.absent > ABSENT_POLLS_MAX;
         };
         let before = self.holder.get_or_insert_with(|| now.clone());
         *before != now
@@ -208,7 +208,7 @@ mod tests {
         assert!(watch.is_gone(held(":1.8")));
         let mut watch = Watch::default();
         let absent = (0..).take_while(|_| !watch.is_gone(None)).count();
-        assert_eq!(u32::try_from(absent), Ok(ABSENT_LOOKS_MAX));
+        assert_eq!(u32::try_from(absent), Ok(ABSENT_POLLS_MAX));
     }
 
     #[test]

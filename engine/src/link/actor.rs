@@ -122,7 +122,7 @@ impl Actor {
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
-            self.look_at_clock();
+            self.read_clock();
             match input {
                 Input::Close(closed) => return Some(Some(closed)),
                 Input::Abandon => return Some(None),
@@ -133,15 +133,15 @@ impl Actor {
             let has_room = taken < INPUTS_AT_ONCE_MAX;
             next = has_room.then(|| self.inputs.try_recv().ok()).flatten();
         }
-        self.look_at_clock();
+        self.read_clock();
         self.revive();
-        self.look_at_timers();
+        self.fire_timers();
         self.shared.listeners.publish();
         None
     }
 
     /// Reads the clock, and notices that it jumped before anything is measured by it.
-    fn look_at_clock(&mut self) {
+    fn read_clock(&mut self) {
         let now_ms = self.clock.now_ms();
         self.now_ms = now_ms;
         let Some(by_ms) = self.jumps.jumped_by(Instant::now(), now_ms) else {
@@ -333,7 +333,7 @@ impl Actor {
         }
     }
 
-    fn look_at_timers(&mut self) {
+    fn fire_timers(&mut self) {
         let now_ms = self.now_ms;
         let is_due = |entry: &Entry| entry.next_timer().is_some_and(|due| due <= now_ms);
         for name in self.names_where(is_due) {
@@ -345,7 +345,7 @@ impl Actor {
         for name in names {
             self.feed_pairing(&name, LinkPairing::handle_timer);
         }
-        self.look_at_erasing(now_ms);
+        self.fire_erasure_timers(now_ms);
     }
 
     fn names_where(&self, is_meant: impl Fn(&Entry) -> bool) -> Vec<LinkName> {

@@ -25,7 +25,7 @@ use super::transport::{LinkAddress, LinkTransport, WatchSink};
 use crate::actor::BoxFuture;
 use crate::core::link::{Answer, LinkRequest, WatchClose, WatchEvent};
 use crate::core::relay_url::RelayUrl;
-use crate::net::http::{Connections, Request};
+use crate::net::http::{ConnectionPool, Request};
 use crate::net::text_socket::{Incoming, Limits, Socket};
 use crate::net::websocket::{self, UpgradeError};
 use crate::net::{LinkFailure, Stream};
@@ -43,14 +43,14 @@ const WATCH_LIMITS: Limits = Limits {
 
 /// Reaches one relay over HTTP.
 pub struct HttpTransport {
-    connections: Arc<Connections>,
+    connections: Arc<ConnectionPool>,
 }
 
 impl HttpTransport {
     /// Nothing is connected before the first request.
     #[must_use]
     pub fn new(url: RelayUrl) -> Self {
-        let connections = Arc::new(Connections::new(url));
+        let connections = Arc::new(ConnectionPool::new(url));
         Self { connections }
     }
 }
@@ -67,7 +67,7 @@ impl LinkTransport for HttpTransport {
         Box::pin(async move {
             let is_page = matches!(request, LinkRequest::Page { .. });
             let request = http_request(&connections.url, &address, request)?;
-            let reply = connections.ask(request).await?;
+            let reply = connections.send(request).await?;
             Ok(answer(&reply, is_page))
         })
     }
@@ -80,7 +80,7 @@ impl LinkTransport for HttpTransport {
                 Err(failure) => {
                     tracing::debug!(code = failure.code(), "no watch");
                     // What broke the watch, a network that changed say, broke the others too.
-                    connections.forget();
+                    connections.close_idle();
                     WatchClose::Other
                 }
             };
@@ -89,7 +89,7 @@ impl LinkTransport for HttpTransport {
     }
 
     fn renew(&self) {
-        self.connections.forget();
+        self.connections.close_idle();
     }
 }
 

@@ -102,7 +102,7 @@ pub(crate) async fn moved(ip_route: Option<IpRoute>) {
 pub(crate) enum Dialler {
     Network,
     #[cfg(test)]
-    Played(std::sync::Arc<dyn Fn() -> Result<RawConnection, ConnectFailure> + Send + Sync>),
+    Mock(std::sync::Arc<dyn Fn() -> Result<RawConnection, ConnectFailure> + Send + Sync>),
 }
 
 /// Resolves `host` and connects to `port`, all within `timing.dial`.
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_name_that_nobody_has_is_not_found() {
+    async fn unknown_host_fails_with_name_not_found() {
         let failure = dial(&Timing::default(), "sealpost-test.invalid", 7700)
             .await
             .unwrap_err();
@@ -232,17 +232,17 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn addresses_are_tried_one_after_another_and_silence_holds_none_up() {
+    async fn attempts_are_staggered_and_a_hanging_one_blocks_no_other() {
         let mut tried = Vec::new();
         let begun = Instant::now();
         let stagger = Timing::default().dial_stagger;
-        let (told, mut tries) = tokio::sync::mpsc::unbounded_channel();
+        let (sender, mut tries) = tokio::sync::mpsc::unbounded_channel();
         let addresses: Vec<SocketAddr> =
             (1..=4).map(|last| ([127, 0, 0, last], 1).into()).collect();
         let connect = move |address: SocketAddr| {
-            let told = told.clone();
+            let sender = sender.clone();
             async move {
-                told.send((address, begun.elapsed())).unwrap();
+                sender.send((address, begun.elapsed())).unwrap();
                 // Every attempt but the last hangs.
                 if address.ip() != std::net::IpAddr::from([127, 0, 0, 4]) {
                     std::future::pending::<()>().await;
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_connection_knows_when_the_system_would_go_from_elsewhere() {
+    async fn route_has_moved_when_the_source_address_differs() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let to = listener.local_addr().unwrap();
         let stream = TcpStream::connect(to).await.unwrap();
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_address_that_refuses_does_not_keep_from_the_next() {
+    async fn next_address_is_tried_after_a_refusal() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let good = listener.local_addr().unwrap();
         let closed = TcpListener::bind("127.0.0.1:0")

@@ -16,7 +16,7 @@ use hyper::header::{HOST, HeaderValue, USER_AGENT};
 use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 
-use super::timing::{ANSWER_BYTES_MAX, IDLE_CONNECTIONS_MAX, REQUEST_MAX};
+use super::timing::{HTTP_IDLE_CONNECTIONS_MAX, HTTP_REQUEST_TIMEOUT, HTTP_RESPONSE_BYTES_MAX};
 use super::{LinkFailure, web};
 use crate::core::relay_url::RelayUrl;
 use crate::net;
@@ -28,12 +28,12 @@ type Sender = SendRequest<Full<Bytes>>;
 pub(crate) type Request = hyper::Request<Full<Bytes>>;
 
 /// A pool of connections to one web port.
-pub(crate) struct Connections {
+pub(crate) struct ConnectionPool {
     pub(crate) url: RelayUrl,
     idle: Mutex<Vec<Sender>>,
 }
 
-impl Connections {
+impl ConnectionPool {
     pub(crate) fn new(url: RelayUrl) -> Self {
         Self {
             url,
@@ -42,28 +42,28 @@ impl Connections {
     }
 
     /// Sends `request` and reads the whole response. Each attempt has its own timeout.
-    pub(crate) async fn ask(&self, mut request: Request) -> Result<Response<Bytes>, LinkFailure> {
+    pub(crate) async fn send(&self, mut request: Request) -> Result<Response<Bytes>, LinkFailure> {
         let product = HeaderValue::from_static(net::PRODUCT);
         request.headers_mut().insert(USER_AGENT, product);
         if let Some(sender) = self.take_idle() {
-            match timeout(REQUEST_MAX, self.exchange(sender, &request)).await {
+            match timeout(HTTP_REQUEST_TIMEOUT, self.exchange(sender, &request)).await {
                 Ok(Ok(reply)) => return Ok(reply),
                 Ok(Err(_)) => {}
                 Err(_) => {
                     // After a timeout, the other idle connections are probably dead too.
-                    self.forget();
+                    self.close_idle();
                     return Err(LinkFailure::NoAnswer);
                 }
             }
         }
         let sender = self.connect().await?;
-        timeout(REQUEST_MAX, self.exchange(sender, &request))
+        timeout(HTTP_REQUEST_TIMEOUT, self.exchange(sender, &request))
             .await
             .unwrap_or(Err(LinkFailure::NoAnswer))
     }
 
     /// Closes all idle connections, for example after a network change.
-    pub(crate) fn forget(&self) {
+    pub(crate) fn close_idle(&self) {
         lock(&self.idle).clear();
     }
 
@@ -79,7 +79,7 @@ impl Connections {
 
     fn keep(&self, sender: Sender) {
         let mut idle = lock(&self.idle);
-        if idle.len() < IDLE_CONNECTIONS_MAX && !sender.is_closed() {
+        if idle.len() < HTTP_IDLE_CONNECTIONS_MAX && !sender.is_closed() {
             idle.push(sender);
         }
     }
@@ -102,7 +102,7 @@ impl Connections {
         sender.ready().await.map_err(|_| LinkFailure::Lost)?;
         let response = sender.send_request(request.clone()).await;
         let (head, body) = response.map_err(|error| not_http(&error))?.into_parts();
-        let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await;
+        let body = Limited::new(body, HTTP_RESPONSE_BYTES_MAX).collect().await;
         let body = body.map_err(|_| LinkFailure::Lost)?.to_bytes();
         self.keep(sender);
         net::note_response(&self.url, head.status, &head.headers, &body);
@@ -124,5 +124,5 @@ pub(crate) async fn get(url: &RelayUrl, path: &str) -> Result<Response<Bytes>, L
     let request = hyper::Request::get(format!("{}{path}", url.path()));
     let request = request.header(HOST, url.authority()).body(Full::default());
     let request = request.map_err(|_| LinkFailure::SomethingElse)?;
-    Connections::new(url.clone()).ask(request).await
+    ConnectionPool::new(url.clone()).send(request).await
 }

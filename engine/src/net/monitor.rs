@@ -18,10 +18,10 @@ use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
 use crate::os::clock::Clock;
 use crate::os::mutex::lock;
 
-const LOOK_EVERY: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The first poll only records a baseline, so it is delayed to leave the CPU to program start-up.
-const FIRST_LOOK_AFTER: Duration = Duration::from_millis(20);
+const FIRST_POLL_DELAY: Duration = Duration::from_millis(20);
 
 /// If the wall clock and the monotonic clock diverge by this much between two checks, the computer
 /// was suspended or its clock was set.
@@ -31,7 +31,7 @@ const JUMP_MIN: Duration = Duration::from_secs(20);
 const STEP_MIN: Duration = Duration::from_secs(1);
 
 /// A poll that is late by this much means that the process was suspended.
-const STILL_MIN: Duration = Duration::from_secs(20);
+const SUSPEND_MIN: Duration = Duration::from_secs(20);
 
 /// A change of network or clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,7 +83,7 @@ struct Watcher {
 struct State {
     watchers: BTreeMap<u64, Watcher>,
     count: u64,
-    is_looking: bool,
+    is_polling: bool,
 }
 
 static STATE: LazyLock<Mutex<State>> = LazyLock::new(Mutex::default);
@@ -95,30 +95,30 @@ fn state() -> MutexGuard<'static, State> {
 
 /// Starts the polling thread unless it is already running.
 fn start(state: &mut State) {
-    if !state.is_looking {
+    if !state.is_polling {
         let thread = thread::Builder::new().name("sealpost-around".to_owned());
         // If spawning fails, changes go unnoticed, but a dead session still hits its idle timeout.
-        state.is_looking = thread.spawn(run).is_ok();
+        state.is_polling = thread.spawn(run).is_ok();
     }
 }
 
 /// Polls until no subscriber is left.
 fn run() {
-    thread::sleep(FIRST_LOOK_AFTER);
+    thread::sleep(FIRST_POLL_DELAY);
     let began = Instant::now();
-    let first = look();
+    let first = poll();
     let mut uplinks = Uplinks::new(first.uplinks);
     let mut route_changes = RouteChanges::new(first.routes);
-    let mut looked = began;
+    let mut polled_at = began;
     loop {
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
         let now = Instant::now();
-        if now.saturating_duration_since(looked) >= LOOK_EVERY + STILL_MIN {
+        if now.saturating_duration_since(polled_at) >= POLL_INTERVAL + SUSPEND_MIN {
             tracing::debug!("the process stood still");
             uplinks.handle_stillness();
         }
-        looked = now;
-        let seen = look();
+        polled_at = now;
+        let seen = poll();
         let at = now.saturating_duration_since(began).as_millis();
         let network = uplinks.handle_look(seen.uplinks, u64::try_from(at).unwrap_or(u64::MAX));
         if let Some(change) = network {
@@ -129,7 +129,7 @@ fn run() {
         }
         let mut state = state();
         if state.watchers.is_empty() && ROUTE_CHANGES.receiver_count() == 0 {
-            state.is_looking = false;
+            state.is_polling = false;
             return;
         }
         state.notify(Notice { network }, now);
@@ -147,7 +147,7 @@ impl State {
     }
 }
 
-struct Look {
+struct Snapshot {
     /// The addresses of the interfaces that connect this computer to a network, including tunnels
     /// and modems. Container bridges are excluded: they come and go without affecting connections.
     uplinks: BTreeSet<Uplink>,
@@ -155,16 +155,16 @@ struct Look {
     routes: BTreeSet<Uplink>,
 }
 
-fn look() -> Look {
+fn poll() -> Snapshot {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
     let up = interfaces.iter().filter(|one| one.is_oper_up());
     let name = |one: &if_addrs::Interface| (one.name.clone(), one.ip());
     let mut routes: BTreeSet<Uplink> = up.map(name).collect();
-    let elsewhere = DEFAULT_ROUTE_PROBES.into_iter().filter_map(source);
-    routes.extend(elsewhere.map(|source| (String::new(), source)));
+    let default_sources = DEFAULT_ROUTE_PROBES.into_iter().filter_map(source);
+    routes.extend(default_sources.map(|source| (String::new(), source)));
     let is_uplink = |one: &&if_addrs::Interface| fact(one).is_uplink();
     let uplinks = interfaces.iter().filter(is_uplink).map(name).collect();
-    Look { uplinks, routes }
+    Snapshot { uplinks, routes }
 }
 
 /// Returns the source address that the OS would use to reach `to`, without sending a packet.
@@ -238,10 +238,10 @@ mod tests {
     const NOW_MS: u64 = 1_700_000_000_000;
 
     fn watched(clock: &Arc<SteppedClock>, now: Instant) -> (State, Receiver<Notice>) {
-        let (told, notices) = channel();
+        let (sender, notices) = channel();
         let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(clock);
         let jumps = ClockJumps::of(STEP_MIN, now, clock.now_ms());
-        let notify = Box::new(move |notice| told.send(notice).unwrap());
+        let notify = Box::new(move |notice| sender.send(notice).unwrap());
         let watchers = BTreeMap::from([(
             0,
             Watcher {
@@ -258,39 +258,39 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_woken_while_nothing_changes() {
+    fn subscribers_are_woken_only_by_a_clock_jump_or_network_change() {
         let clock = Arc::new(SteppedClock::new(NOW_MS));
         let mut now = Instant::now();
         let (mut state, notices) = watched(&clock, now);
-        let look = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
-            *now += LOOK_EVERY;
+        let poll = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
+            *now += POLL_INTERVAL;
             clock.advance(clock_ms);
             state.notify(notice, *now);
         };
         for drift_ms in [2_990, 3_000, 3_010].repeat(1_000) {
-            look(&mut state, drift_ms, Notice::default(), &mut now);
+            poll(&mut state, drift_ms, Notice::default(), &mut now);
         }
         assert!(notices.try_recv().is_err(), "a clock drifts");
         // A jump that is too small to count as a suspend still wakes subscribers.
-        look(&mut state, 8_000, Notice::default(), &mut now);
+        poll(&mut state, 8_000, Notice::default(), &mut now);
         assert_eq!(notices.try_iter().count(), 1);
         clock.set(NOW_MS);
-        look(&mut state, 0, Notice::default(), &mut now);
+        poll(&mut state, 0, Notice::default(), &mut now);
         assert_eq!(notices.try_iter().count(), 1);
         let network = Some(NetworkChange::Renew);
-        look(&mut state, 3_000, Notice { network }, &mut now);
+        poll(&mut state, 3_000, Notice { network }, &mut now);
         assert_eq!(notices.try_iter().collect::<Vec<_>>(), [Notice { network }]);
     }
 
     #[test]
-    fn one_thread_looks_for_everybody_and_a_stepped_clock_is_noticed() {
+    fn clock_jump_notifies_every_subscriber() {
         let clock = Arc::new(SteppedClock::new(NOW_MS));
-        let (told, notices) = channel();
+        let (sender, notices) = channel();
         let watching: Vec<Watching> = (0..3)
             .map(|number| {
-                let told = told.clone();
+                let sender = sender.clone();
                 let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(&clock);
-                watch(clock, move |_| told.send(number).unwrap())
+                watch(clock, move |_| sender.send(number).unwrap())
             })
             .collect();
         clock.advance(60_000);
@@ -300,7 +300,7 @@ mod tests {
         seen.sort_unstable();
         assert_eq!(seen, [0, 1, 2]);
         drop(watching);
-        drop(told);
+        drop(sender);
         // The iterator ends only if unsubscribing has dropped every sender.
         assert!(notices.iter().count() < 1_000);
     }

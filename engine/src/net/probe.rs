@@ -21,7 +21,7 @@ use crate::net;
 /// Returns [`Connection::Connected`] if the relay at `address` answers with the expected key, and
 /// the failure otherwise. Probes only the receive port, and takes a few seconds at most.
 pub async fn probe_relay(address: &RelayAddress) -> Connection {
-    within(async { ask_receive(address).await.map_err(fault) }).await
+    with_timeout(async { probe_receive(address).await.map_err(fault) }).await
 }
 
 /// The URL of a relay's web port, for a process that has had no session with the relay.
@@ -41,39 +41,41 @@ pub async fn probe_web_url(address: &RelayAddress) -> Result<RelayUrl, RelayUrlE
 /// address, which is stored without the user's confirmation. A port that closes without sending
 /// anything may belong to a full relay, so it yields [`ConnectFailure::Unavailable`].
 pub(crate) async fn probe_endpoints(address: &RelayAddress) -> Connection {
-    within(async {
-        ask_receive(address).await.map_err(HandshakeFault::fault)?;
-        ask_push(address).await.map_err(HandshakeFault::fault)
+    with_timeout(async {
+        probe_receive(address)
+            .await
+            .map_err(HandshakeFault::fault)?;
+        probe_push(address).await.map_err(HandshakeFault::fault)
     })
     .await
 }
 
-async fn within(asking: impl Future<Output = Result<(), SessionFault>>) -> Connection {
-    match timeout(probe_timeout(), asking).await {
+async fn with_timeout(probing: impl Future<Output = Result<(), SessionFault>>) -> Connection {
+    match timeout(probe_timeout(), probing).await {
         Ok(Ok(())) => Connection::Connected,
         Ok(Err(fault)) => fault.connection(),
         Err(_) => failed(ConnectFailure::NoAnswer),
     }
 }
 
-async fn ask_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
+async fn probe_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
-    let ask = |peer| {
+    let open = |peer| {
         let handshake = move |reader, writer| probe(timing, peer, reader, writer);
         Dialler::Network.open(timing, (address, Port::Receive), handshake)
     };
-    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
         .await
         .map(drop)
 }
 
-async fn ask_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
+async fn probe_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
-    let ask = |peer| {
+    let open = |peer| {
         let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
         Dialler::Network.open(timing, (address, Port::Push), handshake)
     };
-    in_either_dialect(*address.public_key(), Dialect::Sealpost, ask)
+    in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
         .await
         .map(drop)
 }
@@ -136,7 +138,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_right_relay_is_told_from_every_other_answer() {
+    async fn probe_distinguishes_the_right_relay_from_other_servers() {
         let secret = NoiseSecret::from_bytes([7; 32]);
         let port = serve(relay_answer(secret.clone())).await;
         assert_eq!(
@@ -158,7 +160,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_right_relay_at_one_port_only_is_not_proven_at_both() {
+    async fn endpoint_probe_fails_unless_both_ports_are_right() {
         let secret = NoiseSecret::from_bytes([7; 32]);
         let pushed = |secret: NoiseSecret| {
             move |hello: Vec<u8>| {
@@ -178,7 +180,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_port_that_closes_without_a_byte_may_be_that_of_a_relay_that_is_full() {
+    async fn port_that_closes_silently_is_reported_as_unavailable() {
         let secret = NoiseSecret::from_bytes([7; 32]);
         let receive = serve(relay_answer(secret.clone())).await;
         let push = serve_after(PUSH_HELLO_BYTES, |_| Vec::new()).await;

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
 
 use super::dial::{IpRoute, moved};
-use super::timing::{GOODBYE_MAX, REQUEST_MAX};
+use super::timing::{HTTP_REQUEST_TIMEOUT, WEBSOCKET_CLOSE_TIMEOUT};
 use crate::core::relay_url::RelayUrl;
 use crate::net::websocket::{self, UpgradeError, WebSocket};
 
@@ -65,7 +65,7 @@ impl Socket {
             }
             self.stream.flush().await
         };
-        matches!(timeout(REQUEST_MAX, sending).await, Ok(Ok(())))
+        matches!(timeout(HTTP_REQUEST_TIMEOUT, sending).await, Ok(Ok(())))
     }
 
     /// Reads the next text frame or the end of the connection. Cancel safe.
@@ -87,14 +87,14 @@ impl Socket {
                 }
             }
         };
-        timeout(GOODBYE_MAX, reading)
+        timeout(WEBSOCKET_CLOSE_TIMEOUT, reading)
             .await
             .unwrap_or(Incoming::Lost)
     }
 
     /// Sends a close frame, waiting only briefly.
     pub(crate) async fn close(mut self) {
-        let _ = timeout(GOODBYE_MAX, self.stream.close(None)).await;
+        let _ = timeout(WEBSOCKET_CLOSE_TIMEOUT, self.stream.close(None)).await;
     }
 
     async fn read(&mut self) -> Incoming {

@@ -49,19 +49,19 @@ pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);
 pub(crate) const ROUTE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The timeout for connecting to a web port, including DNS and the TLS handshake.
-pub(crate) const CONNECT_MAX: Duration = Duration::from_secs(5);
+pub(crate) const HTTP_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The timeout for an HTTP request and its whole response, and for sending WebSocket text frames.
-pub(crate) const REQUEST_MAX: Duration = Duration::from_secs(30);
+pub(crate) const HTTP_REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The largest HTTP response body. It fits a JSON page of maximum-size link envelopes in base64.
-pub(crate) const ANSWER_BYTES_MAX: usize = 2 * 1024 * 1024;
+pub(crate) const HTTP_RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// How many idle connections the HTTP client keeps per pool.
-pub(crate) const IDLE_CONNECTIONS_MAX: usize = 4;
+pub(crate) const HTTP_IDLE_CONNECTIONS_MAX: usize = 4;
 
 /// How long to wait when sending a WebSocket close frame, or for the server's.
-pub(crate) const GOODBYE_MAX: Duration = Duration::from_secs(1);
+pub(crate) const WEBSOCKET_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The timeouts and intervals of relay sessions. They are fields so that tests can shorten them.
 #[derive(Clone, Copy, Debug)]
@@ -74,14 +74,14 @@ pub(crate) struct Timing {
     /// The interval between heartbeats in a Receive Session.
     pub(crate) heartbeat: Duration,
     /// The idle timeout: a session fails if a read or a write is stuck for this long.
-    pub(crate) silence_max: Duration,
+    pub(crate) idle_timeout: Duration,
     /// The initial delay of the reconnect backoff.
     pub(crate) reconnect_first: Duration,
     /// The maximum delay of the reconnect backoff.
     pub(crate) reconnect_max: Duration,
     /// The maximum delay after a failure that a retry is unlikely to fix: a wrong key, an
     /// unsupported version or a server that isn't a relay.
-    pub(crate) reconnect_hopeless_max: Duration,
+    pub(crate) reconnect_persistent_max: Duration,
     /// A session that lasts this long resets the reconnect backoff.
     pub(crate) stable_after: Duration,
     /// No push is started in a Push Session older than this; the relay ends it soon.
@@ -100,10 +100,10 @@ impl Default for Timing {
             dial_stagger: Duration::from_millis(250),
             handshake: Duration::from_millis(HANDSHAKE_MS),
             heartbeat: Duration::from_millis(HEARTBEAT_INTERVAL_MS),
-            silence_max: Duration::from_millis(RECEIVE_IDLE_MS),
+            idle_timeout: Duration::from_millis(RECEIVE_IDLE_MS),
             reconnect_first: Duration::from_secs(1),
             reconnect_max: Duration::from_secs(30),
-            reconnect_hopeless_max: Duration::from_secs(300),
+            reconnect_persistent_max: Duration::from_secs(300),
             stable_after: Duration::from_secs(60),
             push_start: Duration::from_secs(20),
             push_session: Duration::from_millis(PUSH_SESSION_MS),

@@ -3,20 +3,20 @@
 use tokio::time::timeout;
 
 use super::LinkFailure;
-use super::timing::{CONNECT_MAX, Timing};
+use super::timing::{HTTP_CONNECT_TIMEOUT, Timing};
 use crate::core::relay_url::RelayUrl;
 use crate::net::{self, Connected, tls};
 
 /// Connects to `url` within [`HTTP_CONNECT_TIMEOUT`], which is extended if a proxy is set.
 pub(crate) async fn open(url: &RelayUrl) -> Result<Connected, LinkFailure> {
-    timeout(net::with_allowance(CONNECT_MAX), connect(url))
+    timeout(net::with_allowance(HTTP_CONNECT_TIMEOUT), connect(url))
         .await
         .unwrap_or(Err(LinkFailure::NoAnswer))
 }
 
 async fn connect(url: &RelayUrl) -> Result<Connected, LinkFailure> {
     let timing = Timing {
-        dial: CONNECT_MAX,
+        dial: HTTP_CONNECT_TIMEOUT,
         ..Timing::default()
     };
     let mut connected = net::connect(&timing, url.host(), url.port()).await?;

@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn known_moments_are_written_right() {
+    fn known_timestamps_are_formatted_correctly() {
         assert_eq!(to_text(0), "1970-01-01 00:00:00Z");
         assert_eq!(to_text(951_782_400_000), "2000-02-29 00:00:00Z");
         assert_eq!(to_text(1_790_812_800_000), "2026-10-01 00:00:00Z");
@@ -48,13 +48,13 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_number_is_no_trouble() {
+    fn timestamps_beyond_the_year_9999_are_formatted() {
         assert!(to_text(u64::MAX).ends_with('Z'));
         assert_eq!(to_text(253_402_300_800_000), "10000-01-01 00:00:00Z");
     }
 
     #[test]
-    fn a_date_of_http_is_read_and_nothing_else_is() {
+    fn only_valid_http_dates_in_the_current_format_are_parsed() {
         let read = |text: &str| from_http(text).map(to_text);
         for (text, utc) in [
             ("Sun, 06 Nov 1994 08:49:37 GMT", "1994-11-06 08:49:37Z"),

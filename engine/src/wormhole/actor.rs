@@ -111,7 +111,7 @@ impl Actor {
     /// Takes an input and those that wait behind it, and what is due, and commits all of it.
     /// Returns who closes the wormholes, if somebody does.
     fn turn(&mut self, first: Option<Input>) -> Option<Option<oneshot::Sender<()>>> {
-        self.look_at_clock();
+        self.read_clock();
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
@@ -128,7 +128,7 @@ impl Actor {
             next = has_room.then(|| self.inputs.try_recv().ok()).flatten();
         }
         self.revive();
-        self.look_at_timers();
+        self.fire_timers();
         self.commit_all();
         None
     }
@@ -214,7 +214,7 @@ impl Actor {
     }
 
     /// Notices a clock that jumped, before anything is measured by it.
-    fn look_at_clock(&mut self) {
+    fn read_clock(&mut self) {
         let now_ms = self.now_ms();
         if self.jumps.jumped_by(Instant::now(), now_ms).is_none() {
             return;
@@ -228,7 +228,7 @@ impl Actor {
         self.retry_all(Wormhole::handle_clock_jump);
     }
 
-    fn look_at_timers(&mut self) {
+    fn fire_timers(&mut self) {
         let now_ms = self.now_ms();
         for entry in self.wormholes.values_mut() {
             if entry.next_timer().is_some_and(|due_ms| due_ms <= now_ms) {

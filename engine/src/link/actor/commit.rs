@@ -112,7 +112,7 @@ impl Actor {
         }
         self.count_arrived(name, &step);
         self.run_effects(name, step, end);
-        self.look_for_pairing(name);
+        self.finish_pairing_on_contact(name);
         self.show();
         Ok(())
     }
@@ -212,7 +212,7 @@ impl Actor {
     }
 
     /// On the inviting side (role A), ends the pairing once the peer has used the new link.
-    fn look_for_pairing(&mut self, name: &LinkName) {
+    fn finish_pairing_on_contact(&mut self, name: &LinkName) {
         if !self.pairings.contains_key(name) {
             return;
         }

@@ -69,7 +69,7 @@ impl Actor {
     }
 
     /// Fires the erasure timers that are due.
-    pub(super) fn look_at_erasing(&mut self, now_ms: u64) {
+    pub(super) fn fire_erasure_timers(&mut self, now_ms: u64) {
         let is_due = |erasing: &Erasing| erasing.next_timer().is_some_and(|due| due <= now_ms);
         self.feed_erasing(is_due, |erasure| erasure.handle_timer(now_ms, false));
         self.end_erasing();

@@ -22,7 +22,9 @@ const TOKEN: &str = "__________________________________________8";
 
 /// Starts a server that sends each connection's scripted responses in order, and then closes that
 /// connection. Returns its URL and a channel with the requests that it receives.
-async fn door(connections: Vec<Vec<&'static str>>) -> (RelayUrl, mpsc::UnboundedReceiver<String>) {
+async fn scripted_server(
+    connections: Vec<Vec<&'static str>>,
+) -> (RelayUrl, mpsc::UnboundedReceiver<String>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}/mail", listener.local_addr().unwrap());
     let (told, asked) = mpsc::unbounded_channel();
@@ -55,7 +57,7 @@ const MADE: &str = "HTTP/1.1 204 No Content\r\nX-Relay-Created: 7\r\n\r\n";
 
 #[tokio::test]
 async fn a_request_has_its_path_and_the_token_in_a_header_only() {
-    let (url, mut asked) = door(vec![vec![MADE; 4]]).await;
+    let (url, mut asked) = scripted_server(vec![vec![MADE; 4]]).await;
     let transport = HttpTransport::new(url);
     let direction = Direction::BToA;
     let requests = [
@@ -95,7 +97,7 @@ async fn a_request_has_its_path_and_the_token_in_a_header_only() {
 async fn a_connection_is_kept_and_one_that_was_closed_meanwhile_costs_nothing() {
     let refused =
         "HTTP/1.1 404 Not Found\r\nX-Relay-Error: no_mailbox\r\nContent-Length: 0\r\n\r\n";
-    let (url, mut asked) = door(vec![vec![MADE, MADE], vec![refused]]).await;
+    let (url, mut asked) = scripted_server(vec![vec![MADE, MADE], vec![refused]]).await;
     let transport = HttpTransport::new(url);
     for _ in 0..2 {
         let answer = transport
@@ -126,7 +128,7 @@ async fn a_port_where_nobody_listens_and_one_where_something_else_does_are_told_
     let transport = HttpTransport::new(RelayUrl::parse(&url).unwrap());
     let answer = transport.perform(address(), LinkRequest::Claim).await;
     assert_eq!(answer, Err(LinkFailure::Refused));
-    let (url, _asked) = door(vec![vec!["220 mail.example ESMTP\r\n"]]).await;
+    let (url, _asked) = scripted_server(vec![vec!["220 mail.example ESMTP\r\n"]]).await;
     let transport = HttpTransport::new(url);
     let answer = transport.perform(address(), LinkRequest::Claim).await;
     assert_eq!(answer, Err(LinkFailure::SomethingElse));
@@ -137,7 +139,7 @@ async fn a_watch_that_is_refused_or_broken_says_that_it_is_closed() {
     let refused = "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n";
     let broken = "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n";
     for answer in [refused, broken] {
-        let (url, mut asked) = door(vec![vec![answer]]).await;
+        let (url, mut asked) = scripted_server(vec![vec![answer]]).await;
         let heard = Arc::new(Mutex::new(Vec::new()));
         let told = Arc::clone(&heard);
         let sink: WatchSink = Arc::new(move |event| told.lock().unwrap().push(event));

@@ -48,7 +48,7 @@ impl Backoff {
         match fault {
             SessionFault::Unsupported { .. }
             | SessionFault::Failed(ConnectFailure::SomethingElse | ConnectFailure::WrongKey) => {
-                self.timing.reconnect_hopeless_max
+                self.timing.reconnect_persistent_max
             }
             SessionFault::Failed(_) => self.timing.reconnect_max,
         }
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn delays_double_from_one_to_thirty_seconds_within_a_fifth() {
+    fn delays_double_from_one_to_thirty_seconds_with_jitter() {
         let middle = [1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000];
         let refused = ConnectFailure::Refused.into();
         for (delay, middle) in delays(refused, middle.len()).into_iter().zip(middle) {
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_key_is_asked_again_every_few_minutes_only() {
+    fn wrong_key_backs_off_to_five_minutes() {
         let last = *delays(ConnectFailure::WrongKey.into(), 40).last().unwrap();
         assert!((240_000..=360_000).contains(&last), "{last}");
     }

@@ -20,7 +20,7 @@ pub(crate) struct ExtensionSession {
     open: Open<Reader, Writer>,
     opened_at: Instant,
     response_timeout: Duration,
-    silence_max: Duration,
+    idle_timeout: Duration,
 }
 
 impl ExtensionSession {
@@ -37,7 +37,7 @@ impl ExtensionSession {
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
-                silence_max: timing.silence_max,
+                idle_timeout: timing.idle_timeout,
             })),
             Err(HandshakeFault::Known(SessionFault::Unsupported { .. })) => Ok(None),
             Err(fault) => Err(fault.fault()),
@@ -76,7 +76,7 @@ impl ExtensionSession {
 
     /// Reads the next response. Cancel safe.
     pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
-        let record = timeout(self.silence_max, self.open.records.next()).await;
+        let record = timeout(self.idle_timeout, self.open.records.next()).await;
         let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
         decode(&mut self.open.opener, &record)
     }
@@ -87,7 +87,7 @@ impl ExtensionSession {
         mut payload: &mut [u8],
     ) -> Result<(), ConnectFailure> {
         while !payload.is_empty() {
-            let read = timeout(self.silence_max, self.open.records.read_raw(payload)).await;
+            let read = timeout(self.idle_timeout, self.open.records.read_raw(payload)).await;
             payload = &mut payload[read.map_err(|_| ConnectFailure::NoAnswer)??..];
         }
         Ok(())
@@ -102,7 +102,7 @@ impl ExtensionSession {
     ) -> Result<(), E> {
         self.send(request).await?;
         let open = &mut self.open;
-        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.silence_max));
+        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.idle_timeout));
         loop {
             let record = tokio::select! {
                 biased;
@@ -114,7 +114,7 @@ impl ExtensionSession {
     }
 
     async fn write(&mut self, bytes: &[u8]) -> Result<(), ConnectFailure> {
-        write(&mut self.open.writer, bytes, self.silence_max).await
+        write(&mut self.open.writer, bytes, self.idle_timeout).await
     }
 
     /// Sends a request that expects [`Response::Done`]. Returns the relay's rejection, if any.
@@ -140,10 +140,10 @@ fn decode(opener: &mut Opener, record: &[u8]) -> Result<Response, ConnectFailure
 async fn write(
     writer: &mut Writer,
     mut bytes: &[u8],
-    silence_max: Duration,
+    idle_timeout: Duration,
 ) -> Result<(), ConnectFailure> {
     while !bytes.is_empty() {
-        match timeout(silence_max, writer.write(bytes)).await {
+        match timeout(idle_timeout, writer.write(bytes)).await {
             Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
             Ok(_) => return Err(ConnectFailure::Lost),
             Err(_) => return Err(ConnectFailure::NoAnswer),

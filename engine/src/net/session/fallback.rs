@@ -59,7 +59,7 @@ impl Dialler {
                 let raw = match self {
                     Self::Network => connect(timing, (relay, port), transport).await?,
                     #[cfg(test)]
-                    Self::Played(play) => play()?,
+                    Self::Mock(mock) => mock()?,
                 };
                 Ok((handshake(raw.reader, raw.writer).await?, raw.ip_route))
             })
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn relays_at_home_are_not_tried_on_port_443() {
+    fn local_relays_are_not_tried_on_port_443() {
         for (host, expected) in [
             ("relay.example", true),
             ("203.0.113.9", true),

@@ -90,7 +90,7 @@ where
     R: AsyncRead + Unpin,
     W: AsyncWrite + Unpin,
 {
-    within(timing, async {
+    with_timeout(timing, async {
         let (expect, hello) = channel::push_start_with(relay.prefix, &relay.key, &mut OsRng)?;
         let mut exchange = Exchange { reader, writer };
         let (message, rest) = exchange
@@ -118,7 +118,7 @@ where
     R: AsyncRead + Unpin,
     W: AsyncWrite + Unpin,
 {
-    within(timing, async {
+    with_timeout(timing, async {
         let greeted = greet(device, relay, reader, writer).await?;
         greeted.prove().await
     })
@@ -176,16 +176,16 @@ pub(crate) async fn probe(
     reader: impl AsyncRead + Unpin,
     writer: impl AsyncWrite + Unpin,
 ) -> Result<(), HandshakeFault> {
-    within(timing, async {
-        let nobody = NoiseSecret::generate(&mut OsRng);
-        let greeted = greet(&nobody, relay, reader, writer).await?;
+    with_timeout(timing, async {
+        let throwaway = NoiseSecret::generate(&mut OsRng);
+        let greeted = greet(&throwaway, relay, reader, writer).await?;
         greeted.expect.handle_reply(&greeted.message)?;
         Ok(())
     })
     .await
 }
 
-async fn within<T>(
+async fn with_timeout<T>(
     timing: &Timing,
     handshake: impl Future<Output = Result<T, HandshakeFault>>,
 ) -> Result<T, HandshakeFault> {

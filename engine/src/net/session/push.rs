@@ -96,7 +96,7 @@ impl Pusher {
             match open {
                 Ok((open, ip_route)) => {
                     self.failure.set(None);
-                    let stop = self.converse(open, ip_route, &mut queue).await;
+                    let stop = self.run_session(open, ip_route, &mut queue).await;
                     tracing::debug!(?stop, "push session ended");
                     if let Stop::Broken(failure) = stop {
                         self.fail(&mut queue, failure.into());
@@ -126,7 +126,7 @@ impl Pusher {
     }
 
     /// Runs one session. Pushes that are still in flight at its end are reported as unanswered.
-    async fn converse(
+    async fn run_session(
         &mut self,
         open: Open<Reader, Writer>,
         ip_route: Option<IpRoute>,
@@ -170,7 +170,7 @@ impl Pusher {
             if is_idle && !is_young {
                 return Stop::Old;
             }
-            let rest = if is_idle {
+            let wake_at = if is_idle {
                 Instant::now() + self.timing.push_linger
             } else {
                 end
@@ -196,7 +196,7 @@ impl Pusher {
                     Some(push) => queue.push_back(push),
                     None => return Stop::Done,
                 },
-                () = sleep_until(rest) => {
+                () = sleep_until(wake_at) => {
                     return if is_idle { Stop::Done } else { Stop::Broken(ConnectFailure::Lost) };
                 }
             }

@@ -73,11 +73,11 @@ impl Receiver {
                     continue;
                 }
             };
-            if !last.is_some_and(stands) {
+            if !last.is_some_and(is_persistent) {
                 self.emit(Connection::Connecting);
             }
             sessions += 1;
-            let Some(end) = self.keep(&route, SessionId(sessions)).await else {
+            let Some(end) = self.run_session(&route, SessionId(sessions)).await else {
                 // The goal or the network changed, so start over without a delay.
                 backoff.reset();
                 last = None;
@@ -102,7 +102,7 @@ impl Receiver {
     }
 
     /// Connects and runs one session. Returns `None` if a change of goal or network ended it.
-    async fn keep(&mut self, route: &Route, session: SessionId) -> Option<End> {
+    async fn run_session(&mut self, route: &Route, session: SessionId) -> Option<End> {
         let (mut goals, timing) = (self.goals.clone(), self.timing);
         let opened = tokio::select! {
             opened = self.connect(route) => opened,
@@ -125,7 +125,7 @@ impl Receiver {
         let ended = tokio::select! {
             // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
-            fault = converse(&timing, open, session, &mut self.commands, &self.report) => {
+            fault = exchange_frames(&timing, open, session, &mut self.commands, &self.report) => {
                 Some(fault)
             }
             _ = goals.changed() => None,
@@ -171,7 +171,7 @@ impl Receiver {
 
 /// Whether a retry is unlikely to fix `fault`. Such a fault remains the reported state during
 /// retries, so that the status doesn't flicker between the error and "connecting".
-const fn stands(fault: SessionFault) -> bool {
+const fn is_persistent(fault: SessionFault) -> bool {
     matches!(
         fault,
         SessionFault::Unsupported { .. } | SessionFault::Failed(ConnectFailure::WrongKey)
@@ -188,7 +188,7 @@ struct End {
 struct Gone;
 
 /// Runs a session's read and write loops concurrently until either one fails.
-pub(crate) async fn converse<R, W>(
+pub(crate) async fn exchange_frames<R, W>(
     timing: &Timing,
     open: Open<R, W>,
     session: SessionId,
@@ -229,7 +229,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
         let Ok(frame_place) = Arc::clone(&frames).acquire_owned().await else {
             return ConnectFailure::Lost;
         };
-        let record = match timeout(timing.silence_max, records.next()).await {
+        let record = match timeout(timing.idle_timeout, records.next()).await {
             Ok(Ok(record)) => record,
             Ok(Err(fault)) => return fault.into(),
             Err(_) => return ConnectFailure::Lost,
@@ -316,7 +316,7 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                 Err(_) => return ConnectFailure::Lost,
             }
         }
-        match timeout(timing.silence_max, writer.write_all(&bytes)).await {
+        match timeout(timing.idle_timeout, writer.write_all(&bytes)).await {
             Ok(Ok(())) => {}
             _ => return ConnectFailure::Lost,
         }

@@ -131,7 +131,7 @@ impl Registrar {
 
     async fn attempt(&mut self) {
         if let Some(target) = self.target.take() {
-            if let Err(fault) = self.converse(&target.0, &target.1).await {
+            if let Err(fault) = self.run_session(&target.0, &target.1).await {
                 tracing::debug!(?fault, "the extension session failed");
                 self.retry_later();
             }
@@ -152,7 +152,7 @@ impl Registrar {
     }
 
     /// Registers if necessary and retries the pushes in `repeats`. Unanswered ones stay there.
-    async fn converse(&mut self, route: &Route, plan: &AccessPlan) -> Result<(), SessionFault> {
+    async fn run_session(&mut self, route: &Route, plan: &AccessPlan) -> Result<(), SessionFault> {
         if self.is_unsupported || (plan.is_empty() && self.repeats.is_empty()) {
             return Ok(());
         }

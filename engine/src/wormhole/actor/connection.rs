@@ -14,7 +14,7 @@ use super::Actor;
 use super::call::{Input, Shared, room_of};
 use crate::core::relay_url::RelayUrl;
 use crate::net::text_socket::{Incoming, Socket};
-use crate::net::timing::GOODBYE_MAX;
+use crate::net::timing::WEBSOCKET_CLOSE_TIMEOUT;
 use crate::wormhole::socket::{TOO_LARGE, connect};
 
 /// How many frames are written before they are flushed.
@@ -67,8 +67,8 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
                 }
                 if !socket.send(frames.drain(..)).await {
                     // What was said before, and perhaps why, is still to be read.
-                    let reading = read_rest(&mut socket, run, &shared);
-                    if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = timeout(GOODBYE_MAX, reading).await {
+                    let reading = read_until_closed(&mut socket, run, &shared);
+                    if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = timeout(WEBSOCKET_CLOSE_TIMEOUT, reading).await {
                         return too_large(run, &shared);
                     }
                     break;
@@ -80,7 +80,7 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
     shared.input(Input::Lost { run, failure });
 }
 
-async fn read_rest(socket: &mut Socket, run: u64, shared: &Shared) -> Incoming {
+async fn read_until_closed(socket: &mut Socket, run: u64, shared: &Shared) -> Incoming {
     loop {
         match socket.next().await {
             Incoming::Text(text) => {

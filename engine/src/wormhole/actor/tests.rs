@@ -94,7 +94,7 @@ async fn what_a_full_disk_refused_did_not_happen_and_its_number_is_given_again()
 }
 
 #[tokio::test]
-async fn a_wormhole_that_can_not_be_rebuilt_rests_again_and_never_vanishes() {
+async fn wormhole_that_cannot_be_rebuilt_backs_off_again_and_stays_listed() {
     let folder = tempfile::tempdir().unwrap();
     let (keys, id) = (
         Arc::new(MemoryStore::default()),
@@ -125,11 +125,11 @@ async fn a_wormhole_that_can_not_be_rebuilt_rests_again_and_never_vanishes() {
         assert_eq!(info.name, name);
         assert!(info.trouble.is_some());
     }
-    let mend = |actor: &mut Actor| {
+    let repair = |actor: &mut Actor| {
         actor.store.hide_arrived(false);
         Ok(())
     };
-    actor.call(mend).await.unwrap();
+    actor.call(repair).await.unwrap();
     actor.call(|_| Ok(())).await.unwrap();
     assert_eq!(actor.send(&name, body()).await, Ok(1));
     assert_eq!((actor.view()[0].waiting, actor.view()[0].arrived), (2, 0));

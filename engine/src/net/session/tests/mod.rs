@@ -37,7 +37,7 @@ fn short() -> Timing {
     Timing {
         reconnect_first: Duration::from_millis(1),
         reconnect_max: Duration::from_millis(2),
-        reconnect_hopeless_max: Duration::from_millis(2),
+        reconnect_persistent_max: Duration::from_millis(2),
         ..Timing::default()
     }
 }
@@ -190,7 +190,7 @@ impl RelaySide {
     }
 
     /// Reads the next frame, skipping heartbeats.
-    pub(crate) async fn read_order(&mut self) -> Vec<u8> {
+    pub(crate) async fn read_skipping_heartbeats(&mut self) -> Vec<u8> {
         loop {
             let plain = self.read().await.unwrap();
             if !matches!(Frame::decode(&plain).unwrap(), Frame::Heartbeat) {

@@ -20,7 +20,7 @@ const RENEWED_MAX: Duration = Duration::from_secs(10);
 
 /// A relay that answers in memory.
 #[derive(Clone)]
-struct Played {
+struct MockRelay {
     key: Arc<Mutex<NoiseSecret>>,
     /// The route that the next connection gets.
     ip_route: Arc<Mutex<Option<IpRoute>>>,
@@ -29,7 +29,7 @@ struct Played {
     open: Arc<AtomicUsize>,
 }
 
-impl Played {
+impl MockRelay {
     fn new() -> Self {
         Self {
             key: Arc::new(Mutex::new(NoiseSecret::generate(&mut OsRng))),
@@ -45,16 +45,16 @@ impl Played {
     }
 
     fn dialler(&self) -> Dialler {
-        let played = self.clone();
-        Dialler::Played(Arc::new(move || {
-            played.dialled.fetch_add(1, Ordering::SeqCst);
+        let mock = self.clone();
+        Dialler::Mock(Arc::new(move || {
+            mock.dialled.fetch_add(1, Ordering::SeqCst);
             let (ours, theirs) = duplex(64 * 1024);
-            tokio::spawn(played.clone().serve(theirs));
+            tokio::spawn(mock.clone().serve(theirs));
             let (reader, writer) = split(ours);
             Ok(RawConnection {
                 reader: Box::new(reader),
                 writer: Box::new(writer),
-                ip_route: played.ip_route.lock().unwrap().take(),
+                ip_route: mock.ip_route.lock().unwrap().take(),
             })
         }))
     }
@@ -81,34 +81,34 @@ impl Played {
 /// A running [`Receiver`] that connects to a mock relay.
 struct Rig {
     goals: watch::Sender<ReceiveGoal>,
-    _orders: UnboundedSender<ReceiveCommand>,
+    _commands: UnboundedSender<ReceiveCommand>,
     reports: UnboundedReceiver<Report>,
 }
 
 impl Rig {
-    fn new(address: RelayAddress, played: &Played) -> Self {
+    fn new(address: RelayAddress, mock: &MockRelay) -> Self {
         let device = NoiseSecret::generate(&mut OsRng);
         let route = Arc::new(Route {
             relay: address,
             device,
         });
         let (goals, goals_of) = watch::channel(ReceiveGoal::Connect(route));
-        let (commands, orders_of) = unbounded_channel();
+        let (commands, commands_of) = unbounded_channel();
         let (report, reports) = reports();
         let receiver = Receiver {
             dialect: dialect::DialectMemory::default(),
             goals: goals_of,
-            commands: orders_of,
+            commands: commands_of,
             hurry: Arc::new(Notify::new()),
             failures: Failures::default(),
             report,
-            dialler: played.dialler(),
+            dialler: mock.dialler(),
             timing: Timing::default(),
         };
         tokio::spawn(receiver.run());
         Self {
             goals,
-            _orders: commands,
+            _commands: commands,
             reports,
         }
     }
@@ -150,7 +150,7 @@ impl LogLines {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
+async fn changed_relay_key_gives_a_stable_state_and_few_log_lines() {
     let lines = LogLines::default();
     let writer = lines.clone();
     let log = tracing_subscriber::fmt()
@@ -158,18 +158,18 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
         .with_writer(move || writer.clone())
         .finish();
     let _log = tracing::subscriber::set_default(log);
-    let played = Played::new();
-    let mut rig = Rig::new(played.address(), &played);
+    let mock = MockRelay::new();
+    let mut rig = Rig::new(mock.address(), &mock);
     tokio::time::sleep(Duration::from_secs(60)).await;
-    assert_eq!(played.open.load(Ordering::SeqCst), 1);
-    let right = played.key.lock().unwrap().clone();
+    assert_eq!(mock.open.load(Ordering::SeqCst), 1);
+    let right = mock.key.lock().unwrap().clone();
     rig.states();
 
     // The relay is reinstalled with a new key, and the open session ends.
-    *played.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
+    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
     rig.goals.send_modify(|_| {});
     let (dialled_before, lines_before) = (
-        played.dialled.load(Ordering::SeqCst),
+        mock.dialled.load(Ordering::SeqCst),
         lines.text().lines().count(),
     );
     tokio::time::sleep(6 * HOUR).await;
@@ -178,8 +178,8 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
     states.dedup();
     let expected = [Connection::Connecting, wrong];
     assert_eq!(states, expected, "no flicker");
-    assert_eq!(played.open.load(Ordering::SeqCst), 0, "never accepted");
-    let dialled = played.dialled.load(Ordering::SeqCst) - dialled_before;
+    assert_eq!(mock.open.load(Ordering::SeqCst), 0, "never accepted");
+    let dialled = mock.dialled.load(Ordering::SeqCst) - dialled_before;
     // Eight attempts while the backoff grows, then one every five minutes with ±20 % jitter.
     assert!((60..=99).contains(&dialled), "{dialled}");
     let text = lines.text();
@@ -190,42 +190,42 @@ async fn a_relay_whose_key_changed_is_one_state_and_a_few_lines_in_hours() {
     assert_eq!(text.lines().filter(is_loud).count(), 0);
 
     // Once the relay has its old key again, the receiver reconnects by itself.
-    *played.key.lock().unwrap() = right;
+    *mock.key.lock().unwrap() = right;
     tokio::time::sleep(HOUR / 10).await;
     assert_eq!(rig.states().first(), Some(&Connection::Connected));
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_network_that_changed_under_a_session_is_noticed() {
-    let played = Played::new();
-    *played.ip_route.lock().unwrap() = Some(IpRoute::moved());
-    let mut rig = Rig::new(played.address(), &played);
+async fn session_reconnects_after_a_network_change() {
+    let mock = MockRelay::new();
+    *mock.ip_route.lock().unwrap() = Some(IpRoute::moved());
+    let mut rig = Rig::new(mock.address(), &mock);
     tokio::time::sleep(RENEWED_MAX).await;
     let (connecting, connected) = (Connection::Connecting, Connection::Connected);
     let expected = [connecting, connected, connecting, connecting, connected];
     assert_eq!(rig.states(), expected);
-    assert_eq!(played.open.load(Ordering::SeqCst), 1, "no second session");
-    assert_eq!(played.dialled.load(Ordering::SeqCst), 2);
+    assert_eq!(mock.open.load(Ordering::SeqCst), 1, "no second session");
+    assert_eq!(mock.dialled.load(Ordering::SeqCst), 2);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_receiver_that_is_sent_anew_is_there_again_at_once_whatever_it_was_doing() {
-    let played = Played::new();
-    let right = played.key.lock().unwrap().clone();
-    let mut rig = Rig::new(played.address(), &played);
+async fn goal_update_reconnects_at_once_during_a_session_or_backoff() {
+    let mock = MockRelay::new();
+    let right = mock.key.lock().unwrap().clone();
+    let mut rig = Rig::new(mock.address(), &mock);
     // Update the goal during a session.
     tokio::time::sleep(Duration::from_secs(30)).await;
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(rig.states().last(), Some(&Connection::Connected));
-    assert_eq!(played.open.load(Ordering::SeqCst), 1, "no second session");
+    assert_eq!(mock.open.load(Ordering::SeqCst), 1, "no second session");
     // Update the goal during the longest backoff.
-    *played.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
+    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(HOUR).await;
-    *played.key.lock().unwrap() = right;
+    *mock.key.lock().unwrap() = right;
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(rig.states().last(), Some(&Connection::Connected));
-    assert_eq!(played.open.load(Ordering::SeqCst), 1, "no second session");
+    assert_eq!(mock.open.load(Ordering::SeqCst), 1, "no second session");
 }

@@ -20,19 +20,19 @@ use crate::net::timing::ROUTE_CHECK_FIRST;
 const WIRE_BYTES: usize = 4 * 1024;
 
 /// A [`Pusher`] with an in-memory relay whose first session hangs after the handshake.
-struct Played {
+struct Rig {
     relays: watch::Sender<Option<RelayAddress>>,
     pushes: UnboundedSender<Push>,
     reports: UnboundedReceiver<Report>,
 }
 
-impl Played {
+impl Rig {
     /// `ip_route` is that of the first connection.
     fn new(ip_route: Option<IpRoute>) -> Self {
         let key = NoiseSecret::generate(&mut OsRng);
         let relay = RelayAddress::new(key.public(), "relay.invalid", 1, 1).unwrap();
         let first = Mutex::new(Some(ip_route));
-        let play = move || {
+        let connect = move || {
             let first = first.lock().unwrap().take();
             let (ours, theirs) = duplex(WIRE_BYTES);
             tokio::spawn(serve(key.clone(), theirs, first.is_none()));
@@ -53,7 +53,7 @@ impl Played {
             failure: PushFailure::default(),
             registrar: unbounded_channel().0,
             dialect: dialect::DialectMemory::default(),
-            dialler: Dialler::Played(Arc::new(play)),
+            dialler: Dialler::Mock(Arc::new(connect)),
             timing: Timing::default(),
         };
         tokio::spawn(pusher.run());
@@ -103,50 +103,50 @@ async fn serve(key: NoiseSecret, mut stream: DuplexStream, is_alive: bool) {
 const SMALL_AND_STUCK: [usize; 2] = [100, 3 * WIRE_BYTES];
 
 #[tokio::test(start_paused = true)]
-async fn a_push_on_a_network_that_changed_is_given_up_and_the_next_goes_another_way() {
+async fn network_change_abandons_the_push_and_the_next_one_reconnects() {
     for bytes in SMALL_AND_STUCK {
-        let mut played = Played::new(Some(IpRoute::moved()));
+        let mut rig = Rig::new(Some(IpRoute::moved()));
         let begun = Instant::now();
-        played.push(1, bytes);
-        assert_eq!(played.outcome().await, (1, PushOutcome::Unanswered));
+        rig.push(1, bytes);
+        assert_eq!(rig.outcome().await, (1, PushOutcome::Unanswered));
         assert!(
             begun.elapsed() <= 2 * ROUTE_CHECK_FIRST,
             "{:?}",
             begun.elapsed()
         );
         let begun = Instant::now();
-        played.push(2, bytes);
-        assert_eq!(played.outcome().await, (2, PushOutcome::Stored));
+        rig.push(2, bytes);
+        assert_eq!(rig.outcome().await, (2, PushOutcome::Stored));
         assert!(begun.elapsed() < Duration::from_secs(1));
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_that_hangs_when_the_sessions_are_renewed_is_given_up_at_once() {
+async fn relay_update_abandons_a_hanging_push_at_once() {
     for bytes in SMALL_AND_STUCK {
-        let mut played = Played::new(None);
-        played.push(1, bytes);
-        played.push(2, bytes);
+        let mut rig = Rig::new(None);
+        rig.push(1, bytes);
+        rig.push(2, bytes);
         tokio::time::sleep(Duration::from_secs(2)).await;
         let begun = Instant::now();
-        played.relays.send_modify(|_| {});
-        assert_eq!(played.outcome().await, (1, PushOutcome::Unanswered));
+        rig.relays.send_modify(|_| {});
+        assert_eq!(rig.outcome().await, (1, PushOutcome::Unanswered));
         // A small second push was in flight too. A large one was still queued, and is sent now.
         let expected = if bytes < WIRE_BYTES {
             PushOutcome::Unanswered
         } else {
             PushOutcome::Stored
         };
-        assert_eq!(played.outcome().await, (2, expected));
+        assert_eq!(rig.outcome().await, (2, expected));
         assert!(begun.elapsed() < Duration::from_secs(1));
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_a_change_a_push_is_waited_for_until_its_session_ends() {
-    let mut played = Played::new(None);
+async fn hanging_push_waits_for_the_session_deadline_if_nothing_changes() {
+    let mut rig = Rig::new(None);
     let begun = Instant::now();
-    played.push(1, 100);
-    assert_eq!(played.outcome().await, (1, PushOutcome::Unanswered));
+    rig.push(1, 100);
+    assert_eq!(rig.outcome().await, (1, PushOutcome::Unanswered));
     assert!(begun.elapsed() >= Timing::default().push_session);
 }

@@ -22,12 +22,12 @@ impl Rig {
         let (pushes, pushes_of) = unbounded_channel();
         let (report, reports) = reports();
         let failure = PushFailure::default();
-        let told = failure.clone();
+        let shared_failure = failure.clone();
         let pusher = Pusher {
             relays: relays_of,
             pushes: pushes_of,
             report,
-            failure: told,
+            failure: shared_failure,
             registrar: unbounded_channel().0,
             dialect: dialect::DialectMemory::default(),
             dialler: Dialler::Network,
@@ -97,7 +97,7 @@ async fn pushes_are_pipelined_and_answered_in_order_and_a_refusal_ends_nothing()
 }
 
 #[tokio::test]
-async fn no_more_than_32_are_unanswered() {
+async fn at_most_32_pushes_are_in_flight() {
     let relay = FakeRelay::new().await;
     let rig = Rig::new(Some(relay.address()), short());
     (1..=40).for_each(|id| rig.push(id));
@@ -144,7 +144,7 @@ async fn a_session_lingers_for_the_next_push_and_then_ends() {
 }
 
 #[tokio::test]
-async fn an_old_session_starts_nothing_and_what_waits_goes_into_the_next() {
+async fn push_queued_in_an_old_session_is_sent_in_the_next() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
         push_start: DEADLINE,
@@ -183,7 +183,7 @@ async fn a_session_that_breaks_leaves_its_pushes_unanswered() {
 }
 
 #[tokio::test]
-async fn a_relay_that_never_answers_ends_with_the_session() {
+async fn push_to_a_silent_relay_is_unanswered_at_the_session_deadline() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
         push_session: DEADLINE,
@@ -197,7 +197,7 @@ async fn a_relay_that_never_answers_ends_with_the_session() {
 }
 
 #[tokio::test]
-async fn an_answer_to_nothing_ends_the_session() {
+async fn unexpected_frame_ends_the_push_session() {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(Some(relay.address()), short());
     rig.push(1);
@@ -209,7 +209,7 @@ async fn an_answer_to_nothing_ends_the_session() {
 }
 
 #[tokio::test]
-async fn a_wrong_key_is_told_from_a_relay_that_takes_nobody() {
+async fn wrong_key_is_distinguished_from_a_full_relay() {
     for is_key_wrong in [true, false] {
         let relay = FakeRelay::new().await;
         let address = if is_key_wrong {
@@ -241,7 +241,7 @@ async fn a_wrong_key_is_told_from_a_relay_that_takes_nobody() {
 }
 
 #[tokio::test]
-async fn an_unspoken_version_is_no_failed_push() {
+async fn unsupported_version_is_not_recorded_as_a_connect_failure() {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(None, short());
     rig.push(0);
@@ -265,7 +265,7 @@ async fn an_unspoken_version_is_no_failed_push() {
 }
 
 #[tokio::test]
-async fn without_a_relay_nothing_is_answered_and_with_another_it_goes_there() {
+async fn pushes_fail_without_a_relay_and_follow_a_relay_change() {
     let mut rig = Rig::new(None, short());
     rig.push(1);
     assert_eq!(rig.outcome().await, (1, PushOutcome::Unanswered));

@@ -25,12 +25,12 @@ impl Rig {
         let device = NoiseSecret::generate(&mut OsRng);
         let route = Arc::new(Route { relay, device });
         let (goals, goals_of) = watch::channel(ReceiveGoal::Connect(route));
-        let (commands, orders_of) = unbounded_channel();
+        let (commands, commands_of) = unbounded_channel();
         let (report, reports) = reports();
         let hurry = Arc::new(Notify::new());
         let receiver = Receiver {
             goals: goals_of,
-            commands: orders_of,
+            commands: commands_of,
             hurry,
             failures: Failures::default(),
             report,
@@ -102,16 +102,16 @@ async fn blobs_reach_the_actor_and_acknowledgements_the_relay() {
     rig.commands
         .send(ReceiveCommand::Acknowledge(session, 8))
         .unwrap();
-    let plain = side.read_order().await;
+    let plain = side.read_skipping_heartbeats().await;
     assert_eq!(Frame::decode(&plain), Ok(Frame::DeliverAck { blob_id: 8 }));
 }
 
 #[tokio::test]
-async fn heartbeats_are_sent_and_a_silent_relay_is_given_up_and_called_again() {
+async fn unanswered_heartbeats_lead_to_a_timeout_and_a_reconnect() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
         heartbeat: Duration::from_millis(5),
-        silence_max: DEADLINE,
+        idle_timeout: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(relay.address(), timing);
@@ -131,10 +131,10 @@ async fn heartbeats_are_sent_and_a_silent_relay_is_given_up_and_called_again() {
 }
 
 #[tokio::test]
-async fn a_full_queue_stops_the_reading_and_is_no_silence() {
+async fn full_queue_pauses_reading_and_the_idle_timeout() {
     let relay = FakeRelay::new().await;
     let timing = Timing {
-        silence_max: DEADLINE,
+        idle_timeout: DEADLINE,
         ..short()
     };
     let mut rig = Rig::new(relay.address(), timing);
@@ -150,7 +150,7 @@ async fn a_full_queue_stops_the_reading_and_is_no_silence() {
         };
         places.push(place);
     }
-    let more = timeout(timing.silence_max * 2, rig.reports.recv()).await;
+    let more = timeout(timing.idle_timeout * 2, rig.reports.recv()).await;
     assert!(more.is_err(), "neither read on nor given up");
     places.clear();
     for _ in timing::QUEUE_FRAMES_MAX..300 {
@@ -189,7 +189,7 @@ async fn the_queue_is_bounded_in_bytes_too() {
 }
 
 #[tokio::test]
-async fn a_senseless_frame_is_reported_once_and_ends_the_session() {
+async fn unexpected_frame_is_reported_once_and_ends_the_session() {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(relay.address(), short());
     let mut side = relay.accept_receive().await;
@@ -227,11 +227,11 @@ async fn a_restart_ends_the_session_it_names_and_no_other() {
     rig.commands
         .send(ReceiveCommand::Acknowledge(second, 3))
         .unwrap();
-    side.read_order().await;
+    side.read_skipping_heartbeats().await;
 }
 
 #[tokio::test]
-async fn a_goal_of_nothing_ends_the_session_and_says_why() {
+async fn idle_goal_ends_the_session_and_reports_its_reason() {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(relay.address(), short());
     let mut side = relay.accept_receive().await;
@@ -256,7 +256,7 @@ async fn state_after(answer: &'static [u8]) -> Connection {
 }
 
 #[tokio::test]
-async fn each_kind_of_failure_is_told_apart() {
+async fn each_kind_of_connect_failure_has_its_own_state() {
     let failed = |failure| Connection::Disconnected(Some(failure));
     let something_else = failed(ConnectFailure::SomethingElse);
     assert_eq!(
@@ -290,7 +290,7 @@ async fn each_kind_of_failure_is_told_apart() {
 }
 
 #[tokio::test]
-async fn an_unspoken_version_stands_until_a_handshake_succeeds() {
+async fn unsupported_version_is_reported_until_a_handshake_succeeds() {
     let relay = FakeRelay::new().await;
     let mut rig = Rig::new(relay.address(), short());
     for _ in 0..2 {
