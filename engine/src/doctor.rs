@@ -310,7 +310,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             async move {
                 let raw = match connected {
                     Some(raw) => raw,
-                    None => target.connect(&timing, (relay, Port::Receive)).await?,
+                    None => target.connect(&timing, relay, Port::Receive).await?,
                 };
                 greet(device, peer, raw.reader, raw.writer).await
             }
@@ -402,7 +402,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         let opened = async {
             let raw = match connection {
                 Some((raw, at)) if at.elapsed() < CONNECTION_FRESH => raw,
-                _ => target.connect(&timing, (relay, Port::Push)).await?,
+                _ => target.connect(&timing, relay, Port::Push).await?,
             };
             let opened = open_push(&timing, peer, raw.reader, raw.writer).await;
             // The relay is there, as its receive port has shown, and nothing shows that it is

@@ -162,7 +162,7 @@ impl Search {
             finding.trial_limit_ms(address),
         );
         let answer = tokio::select! {
-            answer = probe(&self.engine, (address, limit_ms), recheck) => Some(answer),
+            answer = probe(&self.engine, address, limit_ms, recheck) => Some(answer),
             Ok(()) = self.changes.changed() => None,
         };
         let now_ms = self.clock.now_ms();
@@ -224,7 +224,8 @@ impl Search {
 /// reconnects, and the trial counts as failed.
 async fn probe(
     engine: &Engine,
-    (address, limit_ms): (&RelayAddress, Option<u64>),
+    address: &RelayAddress,
+    limit_ms: Option<u64>,
     current: Option<RelayAddress>,
 ) -> Connection {
     let limit = limit_ms.map_or(Duration::MAX, Duration::from_millis);

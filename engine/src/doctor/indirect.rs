@@ -72,7 +72,7 @@ async fn connect(
 ) -> (Option<RawConnection>, PortFact, Duration) {
     let (begun, timing) = (Instant::now(), Timing::default());
     let limit = net::with_allowance(Duration::from_millis(RELAY_TEST_PORT_MS));
-    let (raw, fact) = match timeout(limit, target.connect(&timing, (relay, port))).await {
+    let (raw, fact) = match timeout(limit, target.connect(&timing, relay, port)).await {
         Ok(Ok(raw)) => (Some(raw), PortFact::Open),
         Ok(Err(ConnectFailure::Refused)) => (None, PortFact::Refused),
         Ok(Err(_)) | Err(_) => (None, PortFact::Silent),

@@ -40,14 +40,15 @@ impl Target {
     pub(super) async fn connect(
         &self,
         timing: &Timing,
-        (relay, port): (&RelayAddress, Port),
+        relay: &RelayAddress,
+        port: Port,
     ) -> Result<RawConnection, ConnectFailure> {
         match self {
             Self::Direct(addresses) => {
                 let addresses = at_port(addresses, port.of(relay));
                 reach(timing, addresses).await.map(RawConnection::from)
             }
-            Self::Indirect(transport) => fallback::connect(timing, (relay, port), *transport).await,
+            Self::Indirect(transport) => fallback::connect(timing, relay, port, *transport).await,
         }
     }
 }

@@ -200,7 +200,7 @@ impl Actor {
                 }
                 self.commit_or_back_off(&name);
             }
-            Whose::Pairing(name) => self.answer_pairing(&name, (id, answer), failure),
+            Whose::Pairing(name) => self.answer_pairing(&name, id, answer, failure),
             Whose::Erasing(place) => self.take_erased(place, id, answer),
             Whose::Nobody => {}
         }

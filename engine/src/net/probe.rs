@@ -62,7 +62,7 @@ async fn probe_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
     let open = |peer| {
         let handshake = move |reader, writer| probe(timing, peer, reader, writer);
-        Dialler::Network.open(timing, (address, Port::Receive), handshake)
+        Dialler::Network.open(timing, address, Port::Receive, handshake)
     };
     in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
         .await
@@ -73,7 +73,7 @@ async fn probe_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
     let open = |peer| {
         let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
-        Dialler::Network.open(timing, (address, Port::Push), handshake)
+        Dialler::Network.open(timing, address, Port::Push, handshake)
     };
     in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
         .await

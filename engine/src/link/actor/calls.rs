@@ -82,7 +82,7 @@ impl Actor {
             relay,
             made_at_ms: self.now_ms,
         };
-        let entry = PairingEntry::new(of, (role, self.transports.count()), machine, url);
+        let entry = PairingEntry::new(of, role, self.transports.count(), machine, url);
         self.pairings.insert(name.clone(), entry);
         if let Err(error) = self.commit_pairing(&name) {
             // The caller gets the error, so the failed pairing needn't stay in the list.

@@ -7,7 +7,7 @@ use super::Actor;
 use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
@@ -163,10 +163,13 @@ impl Actor {
             };
             match (effect, &mut entry.machine) {
                 (LinkEffect::Request { id, request }, Machine::Link(link)) => {
-                    let to = (entry.of.relay.as_deref(), entry.run);
+                    let from = Requester {
+                        traffic: &mut entry.traffic,
+                        relay: entry.of.relay.as_deref(),
+                        run: entry.run,
+                    };
                     let address = address(link.keys());
-                    self.transports
-                        .ask(&mut entry.traffic, to, address, (id, request));
+                    self.transports.ask(from, address, id, request);
                 }
                 (LinkEffect::OpenWatch(direction), Machine::Link(link)) => {
                     let (relay, address) = (entry.of.relay.as_deref(), address(link.keys()));

@@ -3,7 +3,7 @@
 use rand_core::OsRng;
 
 use super::Actor;
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::core::link::{Answer, ClockJump, EraseRow, Erasure, LinkChange, LinkEffect, RequestId};
 use crate::link::transport::LinkAddress;
 
@@ -105,10 +105,14 @@ impl Actor {
         for effect in step.effects {
             match effect {
                 LinkEffect::Request { id, request } => self.transports.ask(
-                    &mut erasing.traffic,
-                    (erasing.relay.as_deref(), erasing.run),
+                    Requester {
+                        traffic: &mut erasing.traffic,
+                        relay: erasing.relay.as_deref(),
+                        run: erasing.run,
+                    },
                     erasing.address.clone(),
-                    (id, request),
+                    id,
+                    request,
                 ),
                 LinkEffect::Forget => erasing.is_over = true,
                 LinkEffect::OpenWatch(_) | LinkEffect::CloseWatch(_) | LinkEffect::Tell(_) => {}

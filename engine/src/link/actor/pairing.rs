@@ -9,7 +9,7 @@ use sealpost_protocol::link::key::Role;
 
 use super::Actor;
 use super::entry::{address, not_reached, place};
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{
     LinkPairing, PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep,
@@ -39,7 +39,8 @@ pub(super) struct PairingEntry {
 impl PairingEntry {
     pub(super) fn new(
         of: Of,
-        (role, run): (Role, u64),
+        role: Role,
+        run: u64,
         machine: LinkPairing,
         url: Option<PairingUrl>,
     ) -> Self {
@@ -140,7 +141,8 @@ impl Actor {
     pub(super) fn answer_pairing(
         &mut self,
         name: &LinkName,
-        (id, answer): (RequestId, Answer),
+        id: RequestId,
+        answer: Answer,
         failure: Option<LinkFailure>,
     ) {
         if let Some(entry) = self.pairings.get_mut(name) {
@@ -208,9 +210,12 @@ impl Actor {
                         continue;
                     };
                     let address = address(keys);
-                    let to = (entry.of.relay.as_deref(), entry.run);
-                    self.transports
-                        .ask(&mut entry.traffic, to, address, (id, request));
+                    let from = Requester {
+                        traffic: &mut entry.traffic,
+                        relay: entry.of.relay.as_deref(),
+                        run: entry.run,
+                    };
+                    self.transports.ask(from, address, id, request);
                 }
                 PairingEffect::OpenWatch(direction) => {
                     if let Some(keys) = entry.machine.keys(PairingMailbox::Code) {

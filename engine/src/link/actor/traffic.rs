@@ -71,6 +71,15 @@ impl Traffic {
     }
 }
 
+/// The state machine on whose behalf a request is sent.
+pub(super) struct Requester<'a> {
+    pub(super) traffic: &'a mut Traffic,
+    /// The URL of the machine's relay, or `None` for the embedded relay.
+    pub(super) relay: Option<&'a str>,
+    /// The machine's number, by which the actor routes the response back to it.
+    pub(super) run: u64,
+}
+
 impl Transports {
     pub(super) fn new(runtime: Handle, shared: Arc<Shared>) -> Self {
         Self {
@@ -126,11 +135,16 @@ impl Transports {
     /// Sends a request in a new task. The actor gets the response as [`Input::Answered`].
     pub(super) fn ask(
         &mut self,
-        traffic: &mut Traffic,
-        (relay, run): (Option<&str>, u64),
+        from: Requester<'_>,
         address: LinkAddress,
-        (id, request): (RequestId, LinkRequest),
+        id: RequestId,
+        request: LinkRequest,
     ) {
+        let Requester {
+            traffic,
+            relay,
+            run,
+        } = from;
         let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
         let mut given_up = relay.map(|_| self.given_up.subscribe());

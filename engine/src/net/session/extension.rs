@@ -32,7 +32,7 @@ impl ExtensionSession {
     ) -> Result<Option<Self>, SessionFault> {
         let peer = Peer::extension(*relay.public_key());
         let handshake = |reader, writer| open_push(timing, peer, reader, writer);
-        match dialler.open(timing, (relay, Port::Push), handshake).await {
+        match dialler.open(timing, relay, Port::Push, handshake).await {
             Ok((open, _)) => Ok(Some(Self {
                 open,
                 opened_at: Instant::now(),

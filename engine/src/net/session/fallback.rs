@@ -47,7 +47,8 @@ impl Dialler {
     pub(crate) async fn open<T, F>(
         &self,
         timing: &Timing,
-        (relay, port): (&RelayAddress, Port),
+        relay: &RelayAddress,
+        port: Port,
         handshake: impl Fn(Reader, Writer) -> F,
     ) -> Result<(T, Option<IpRoute>), HandshakeFault>
     where
@@ -57,7 +58,7 @@ impl Dialler {
         let attempt = |transport| {
             Box::pin(async move {
                 let raw = match self {
-                    Self::Network => connect(timing, (relay, port), transport).await?,
+                    Self::Network => connect(timing, relay, port, transport).await?,
                     #[cfg(test)]
                     Self::Mock(mock) => mock()?,
                 };
@@ -82,7 +83,8 @@ pub(crate) fn has_fallback(relay: &RelayAddress) -> bool {
 /// Connects to a port of `relay` by one transport.
 pub(crate) async fn connect(
     timing: &Timing,
-    (relay, port): (&RelayAddress, Port),
+    relay: &RelayAddress,
+    port: Port,
     transport: Transport,
 ) -> Result<RawConnection, ConnectFailure> {
     let connected = match transport {

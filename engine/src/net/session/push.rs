@@ -247,7 +247,7 @@ impl Pusher {
         let (dialler, timing) = (&self.dialler, &self.timing);
         let open = |peer| {
             let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
-            dialler.open(timing, (relay, Port::Push), handshake)
+            dialler.open(timing, relay, Port::Push, handshake)
         };
         match self
             .dialect
@@ -266,7 +266,7 @@ impl Pusher {
         let (dialler, timing) = (&self.dialler, &self.timing);
         let open = |peer| {
             let handshake = move |reader, writer| probe(timing, peer, reader, writer);
-            dialler.open(timing, (relay, Port::Receive), handshake)
+            dialler.open(timing, relay, Port::Receive, handshake)
         };
         let probed = self
             .dialect

@@ -148,7 +148,7 @@ impl Receiver {
         let open = |peer| {
             let handshake =
                 move |reader, writer| open_receive(timing, &route.device, peer, reader, writer);
-            dialler.open(timing, (relay, Port::Receive), handshake)
+            dialler.open(timing, relay, Port::Receive, handshake)
         };
         let opened = self.dialect.open(*relay.public_key(), &self.report, open);
         opened.await.map_err(HandshakeFault::fault)
@@ -187,6 +187,16 @@ struct End {
 /// The error that means that the actor has dropped its channels.
 struct Gone;
 
+struct ReadHalf<R> {
+    records: RecordReader<R>,
+    opener: Opener,
+}
+
+struct WriteHalf<W> {
+    writer: W,
+    sealer: Sealer,
+}
+
 /// Runs a session's read and write loops concurrently until either one fails.
 pub(crate) async fn exchange_frames<R, W>(
     timing: &Timing,
@@ -206,17 +216,18 @@ where
         opener,
         ..
     } = open;
+    let (read_half, write_half) = (ReadHalf { records, opener }, WriteHalf { writer, sealer });
     let (echoed, echoes) = watch::channel(Echo::default());
     let failure = tokio::select! {
-        failure = read_frames(timing, (records, opener), session, report, echoed) => failure,
-        failure = write_frames(timing, (writer, sealer), session, commands, echoes) => failure,
+        failure = read_frames(timing, read_half, session, report, echoed) => failure,
+        failure = write_frames(timing, write_half, session, commands, echoes) => failure,
     };
     failure.into()
 }
 
 async fn read_frames<R: AsyncRead + Unpin>(
     timing: &Timing,
-    (mut records, mut opener): (RecordReader<R>, Opener),
+    mut half: ReadHalf<R>,
     session: SessionId,
     report: &Reporter,
     echoed: watch::Sender<Echo>,
@@ -229,12 +240,12 @@ async fn read_frames<R: AsyncRead + Unpin>(
         let Ok(frame_place) = Arc::clone(&frames).acquire_owned().await else {
             return ConnectFailure::Lost;
         };
-        let record = match timeout(timing.idle_timeout, records.next()).await {
+        let record = match timeout(timing.idle_timeout, half.records.next()).await {
             Ok(Ok(record)) => record,
             Ok(Err(fault)) => return fault.into(),
             Err(_) => return ConnectFailure::Lost,
         };
-        let Ok(plain) = opener.open(&record) else {
+        let Ok(plain) = half.opener.open(&record) else {
             return ConnectFailure::Lost;
         };
         match Frame::decode(&plain) {
@@ -273,7 +284,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
 
 async fn write_frames<W: AsyncWrite + Unpin>(
     timing: &Timing,
-    (mut writer, mut sealer): (W, Sealer),
+    mut half: WriteHalf<W>,
     session: SessionId,
     commands: &mut UnboundedReceiver<ReceiveCommand>,
     mut echoes: watch::Receiver<Echo>,
@@ -294,7 +305,7 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                 for command in waiting.drain(..) {
                     match command {
                         ReceiveCommand::Acknowledge(of, blob_id) if of == session => {
-                            match sealer.seal(&Frame::DeliverAck { blob_id }) {
+                            match half.sealer.seal(&Frame::DeliverAck { blob_id }) {
                                 Ok(record) => bytes.extend(record),
                                 Err(_) => return ConnectFailure::Lost,
                             }
@@ -311,12 +322,12 @@ async fn write_frames<W: AsyncWrite + Unpin>(
         }
         if sends_heartbeat {
             drain.handle_heartbeat_sent();
-            match sealer.seal(&Frame::Heartbeat) {
+            match half.sealer.seal(&Frame::Heartbeat) {
                 Ok(record) => bytes.extend(record),
                 Err(_) => return ConnectFailure::Lost,
             }
         }
-        match timeout(timing.idle_timeout, writer.write_all(&bytes)).await {
+        match timeout(timing.idle_timeout, half.writer.write_all(&bytes)).await {
             Ok(Ok(())) => {}
             _ => return ConnectFailure::Lost,
         }
