@@ -316,7 +316,7 @@ impl Profile {
     ///
     /// # Errors
     ///
-    /// Fails if the file can't be renamed, in which case it stays in place.
+    /// Fails if the file can't be moved aside, in which case it stays in place.
     pub fn retire_group(&self, namespace: &Namespace) -> Result<(), StorageFault> {
         db::file::retire(&database_path(self.directory(), namespace))
     }

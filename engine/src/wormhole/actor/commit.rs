@@ -1,4 +1,4 @@
-//! Commits the steps of a wormhole's state machines, publishes the new state and runs the effects.
+//! Commits the steps of a wormhole's state machines, runs the effects and publishes the new state.
 
 use std::sync::Arc;
 

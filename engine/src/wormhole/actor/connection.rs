@@ -68,7 +68,8 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
                 if !socket.send(frames.drain(..)).await {
                     // What was said before, and perhaps why, is still to be read.
                     let reading = read_until_closed(&mut socket, run, &shared);
-                    if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = timeout(WEBSOCKET_CLOSE_TIMEOUT, reading).await {
+                    let end = timeout(WEBSOCKET_CLOSE_TIMEOUT, reading).await;
+                    if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = end {
                         return too_large(run, &shared);
                     }
                     break;
