@@ -1,22 +1,20 @@
-//! Tests a relay in named steps, for a person who wants to know what is wrong with it.
+//! Diagnoses a relay in named steps, for a user who wants to know why it doesn't work.
 //!
-//! Compares the clocks, looks the name up, connects to both ports, asks for the protocol and
-//! the key, sends a blob to itself and takes it out again, as any device does, lets the group's
-//! own device do the same, and asks the web door. But for the own device, all of it under keys
-//! made for the moment: no key, no inbox and no state of a group is used, and nothing is left
-//! on the relay. Never retries and never decides what follows.
+//! The test compares the clocks, resolves the host, connects to both ports, checks the protocol and
+//! the key, pushes a blob to itself and receives it, has the group's own device do the same, and
+//! queries the web port. All steps but the one with the group's device use throwaway keys and touch
+//! no group state. The test leaves nothing on the relay, never retries and fixes nothing.
 //!
-//! Each step is told when it ends, with the time it took and, where it failed, with the likely
-//! cause, which [`crate::core::diagnosis`] decides; a step that needs one that didn't go well
-//! is told as skipped. What can be waited for at the same time is: the ports and the web door
-//! are asked while the first steps are told, so that one fault is named within 15 s. Of a port
-//! that is shut nothing is concluded before a relay has shown its key at the other one.
+//! Each step is reported when it ends, with its duration and, if it failed, the likely cause from
+//! [`crate::core::diagnosis`]. A step that depends on a failed one is reported as skipped. All
+//! ports are probed concurrently, so that a single fault is diagnosed within 15 s. No conclusion is
+//! drawn from a closed port until a relay has proven its key at the other one.
 //!
-//! - [`ports`]: the way to the ports, with everything that the system says of it;
-//! - [`indirect`]: the same ports through a proxy, or over WebSocket;
-//! - [`neighbour`]: whether the relay's computer is there, as far as the system knows;
-//! - [`program`]: what it is that answers and isn't a relay;
-//! - [`web`]: the web door, and what time it says it is.
+//! - `ports` connects to the receive and push ports, and records what the OS reports.
+//! - `indirect` reaches the same ports through a proxy or over WebSocket.
+//! - `neighbour` checks whether the OS can see the relay's computer on the local network.
+//! - `program` identifies a server that answers but isn't the relay.
+//! - `web` queries the web port and reads the server's time.
 
 mod indirect;
 mod neighbour;
@@ -40,8 +38,8 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
-use self::ports::{PortsLook, Target};
-use self::web::WebLook;
+use self::ports::{PortsProbe, Target};
+use self::web::WebProbe;
 pub use crate::core::diagnosis::{
     Cause, ClockOf, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure, System,
 };
@@ -99,7 +97,7 @@ pub enum RelayStepState {
     Skipped,
 }
 
-/// What is told of a step.
+/// The report on one step of the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RelayStepReport {
     /// The step.
@@ -124,8 +122,8 @@ pub struct Diagnosis {
 pub struct RelayExam {
     /// The relay.
     pub relay: RelayAddress,
-    /// Where its web door is known to be. Otherwise the usual place is asked, and nobody misses
-    /// a door that isn't there.
+    /// The URL of the relay's web port, if known. With `None` the default port is tried, and it is
+    /// not a failure if nothing listens there.
     pub web: Option<RelayUrl>,
     /// By how much this computer's clock is ahead, as far as the newest messages tell.
     pub messages_off_ms: Option<i64>,
@@ -148,7 +146,7 @@ impl RelayExam {
         }
     }
 
-    /// The commands for a cause that was found.
+    /// Returns the remedies for `cause`: the commands that the user can run to fix it.
     #[must_use]
     pub fn mends(&self, cause: Cause, here: System) -> Vec<Mend> {
         let web_port = self.web.as_ref().map_or(WEB_PORT, RelayUrl::port);
@@ -210,7 +208,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         // Both end with this test.
         let (mut web, mut ports) = (JoinSet::new(), JoinSet::new());
         web.spawn(web::ask(self.exam.clone()));
-        ports.spawn(indirect::look(self.exam.relay.clone()));
+        ports.spawn(indirect::probe(self.exam.relay.clone()));
         let web = self.clock(&mut web).await;
         let mut found = self.ports(&mut ports, &web).await;
         let session = self.handshake(&found.target, found.receive.take()).await;
@@ -221,15 +219,15 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         self.first.map_or(Ok(()), Err)
     }
 
-    /// Compares the clocks, while the others already look.
-    async fn clock(&mut self, web: &mut JoinSet<WebLook>) -> WebLook {
+    /// Compares the clocks, while the ports are being probed in the background.
+    async fn clock(&mut self, web: &mut JoinSet<WebProbe>) -> WebProbe {
         let begun = self.begin(RelayStep::Clock);
-        let look = web.join_next().await.and_then(Result::ok);
-        let look = look.unwrap_or_default();
-        self.facts.web = look.fact();
+        let probed = web.join_next().await.and_then(Result::ok);
+        let probed = probed.unwrap_or_default();
+        self.facts.web = probed.fact();
         let clocks = ClockFacts {
-            here_ms: look.here_ms.unwrap_or_else(|| self.exam.clock.now_ms()),
-            relay_ms: look.relay_ms,
+            here_ms: probed.here_ms.unwrap_or_else(|| self.exam.clock.now_ms()),
+            relay_ms: probed.relay_ms,
             messages_off_ms: self.exam.messages_off_ms,
         };
         match clocks.failure() {
@@ -237,37 +235,37 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             None if clocks.has_witness() => self.end(RelayStep::Clock, begun.elapsed(), Ok(())),
             None => self.emit(RelayStep::Clock, RelayStepState::Skipped),
         }
-        look
+        probed
     }
 
     /// The name and the receive port.
-    async fn ports(&mut self, ports: &mut JoinSet<PortsLook>, web: &WebLook) -> PortsLook {
+    async fn ports(&mut self, ports: &mut JoinSet<PortsProbe>, web: &WebProbe) -> PortsProbe {
         self.begin(RelayStep::LookUp);
-        let look = ports.join_next().await.and_then(Result::ok);
-        let mut look = look.unwrap_or_default();
-        self.facts.network = look.network;
-        self.facts.receive = look.receive_fact;
-        self.facts.push = look.push_fact;
+        let probed = ports.join_next().await.and_then(Result::ok);
+        let mut probed = probed.unwrap_or_default();
+        self.facts.network = probed.network;
+        self.facts.receive = probed.receive_fact;
+        self.facts.push = probed.push_fact;
         self.facts.web = web.fact();
-        let found = if look.target.is_unresolved() {
+        let found = if probed.target.is_unresolved() {
             Err(ConnectFailure::NameNotFound.into())
         } else {
             Ok(())
         };
-        self.end(RelayStep::LookUp, look.look_up_took, found);
-        if look.receive_fact == PortFact::Refused
-            && let Some((stream, _)) = look.push.take()
+        self.end(RelayStep::LookUp, probed.look_up_took, found);
+        if probed.receive_fact == PortFact::Refused
+            && let Some((stream, _)) = probed.push.take()
         {
             let key = self.exam.relay.public_key();
             self.facts.relay_shown = program::is_push_port(&self.timing, stream, key).await;
         }
-        self.port(RelayStep::Connect, look.receive_fact, look.receive_took);
-        look
+        self.port(RelayStep::Connect, probed.receive_fact, probed.receive_took);
+        probed
     }
 
     /// The push port, of which a relay is known to have one.
-    fn push_port(&mut self, look: &PortsLook) {
-        self.port(RelayStep::PushPort, look.push_fact, look.push_took);
+    fn push_port(&mut self, probed: &PortsProbe) {
+        self.port(RelayStep::PushPort, probed.push_fact, probed.push_took);
     }
 
     fn port(&mut self, step: RelayStep, fact: PortFact, took: Duration) {
@@ -312,7 +310,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             async move {
                 let raw = match connected {
                     Some(raw) => raw,
-                    None => target.connect(&timing, (relay, Port::Receive)).await?,
+                    None => target.connect(&timing, relay, Port::Receive).await?,
                 };
                 greet(device, peer, raw.reader, raw.writer).await
             }
@@ -339,14 +337,14 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     /// Finds out what it is that greets otherwise than the relay at one of its ports.
     async fn identify(
         &mut self,
-        door: Door,
+        endpoint: Door,
         target: &Target,
         failure: ConnectFailure,
     ) -> RelayStepFailure {
         let Target::Direct(addresses) = target else {
             return failure.into();
         };
-        let program = program::identify(&self.timing, addresses, door, &self.exam.relay).await;
+        let program = program::identify(&self.timing, addresses, endpoint, &self.exam.relay).await;
         self.facts.program = Some(program);
         match program {
             Program::OtherRelay => ConnectFailure::WrongKey.into(),
@@ -404,7 +402,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         let opened = async {
             let raw = match connection {
                 Some((raw, at)) if at.elapsed() < CONNECTION_FRESH => raw,
-                _ => target.connect(&timing, (relay, Port::Push)).await?,
+                _ => target.connect(&timing, relay, Port::Push).await?,
             };
             let opened = open_push(&timing, peer, raw.reader, raw.writer).await;
             // The relay is there, as its receive port has shown, and nothing shows that it is
@@ -437,7 +435,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         }
     }
 
-    fn web(&mut self, web: &WebLook) {
+    fn web(&mut self, web: &WebProbe) {
         if !self.may_begin(RelayStep::Web) {
             return;
         }

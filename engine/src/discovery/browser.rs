@@ -1,7 +1,6 @@
-//! The browser: one thread of `mdns-sd` that hears the local network, and the task that turns what
-//! it says into a list.
+//! The mDNS browser: an `mdns-sd` thread, and a task that turns its events into a list of relays.
 //!
-//! Owns which interfaces are heard on: those of the rule that announcing follows, too.
+//! It selects network interfaces by the same rule as a relay that announces itself.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,15 +18,14 @@ use super::{Heard, Look, Most};
 use crate::core::neighbourhood::{AnnouncedAddress, Neighbourhood};
 use crate::net::monitor::{self, fact};
 
-/// How soon the thread looks at the interfaces once they changed, in seconds, and how long it
-/// is given for that. Otherwise it doesn't: this process looks at them anyway.
+/// The interval, in seconds, at which `mdns-sd` checks the interfaces just after a network change.
+/// At other times its check is off, because the network monitor already polls them.
 const INTERFACES_SOON_S: u32 = 1;
 const INTERFACES_NEVER_S: u32 = 0;
-const INTERFACES_LOOK: Duration = Duration::from_secs(2);
+const INTERFACES_SCAN_TIME: Duration = Duration::from_secs(2);
 
-/// After how long it is looked again whether anything can be heard, while somebody asks and finds
-/// nothing.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
+/// How often to recheck for a usable network while a query has found nothing.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// After how long everybody is asked anew while somebody asks for what isn't there: the thread
 /// itself asks at intervals that grow to an hour.
@@ -134,13 +132,13 @@ impl Browser {
     }
 }
 
-/// Has the thread look at the interfaces whenever something changed around this process.
+/// Makes `mdns-sd` rescan the interfaces whenever the network monitor reports a change.
 async fn follow(daemon: ServiceDaemon) {
     let mut route_changes = monitor::route_changes();
     while route_changes.changed().await.is_ok() {
-        // A thread that is gone looks at nothing, and what it says ends then, too.
+        // An error can be ignored: if the `mdns-sd` thread has exited, its event stream ends too.
         drop(daemon.set_ip_check_interval(INTERFACES_SOON_S));
-        sleep(INTERFACES_LOOK).await;
+        sleep(INTERFACES_SCAN_TIME).await;
         drop(daemon.set_ip_check_interval(INTERFACES_NEVER_S));
     }
 }
@@ -188,8 +186,8 @@ async fn hear(
     hearing.list.handle_wanted(wanted);
     let is_blocked = !hearing.source.has_network();
     heard.send_modify(|heard| (heard.is_quiet, heard.is_blocked) = (false, is_blocked));
-    let mut look_again = interval(LOOK_AGAIN);
-    look_again.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut recheck = interval(RECHECK_INTERVAL);
+    recheck.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         let found_nothing = hearing.look == Look::Ask && heard.borrow().found.is_empty();
         let ask_again = hearing.ask_again(&heard.borrow(), &keys.borrow());
@@ -205,7 +203,7 @@ async fn hear(
                 let Some(()) = hearing.ask() else { return Ok(()) };
                 publish(heard, &hearing.list);
             }
-            _ = look_again.tick(), if found_nothing => hearing.handle_look_again(heard),
+            _ = recheck.tick(), if found_nothing => hearing.handle_recheck(heard),
             Ok(()) = keys.changed() => {
                 let wanted = keys.borrow_and_update().clone();
                 if hearing.list.handle_wanted(wanted) {
@@ -274,8 +272,8 @@ impl<S: Source> Hearing<S> {
         }
     }
 
-    /// Looks whether anything can be heard.
-    fn handle_look_again(&self, heard: &watch::Sender<Heard>) {
+    /// Rechecks whether there is a network on which announcements can be received.
+    fn handle_recheck(&self, heard: &watch::Sender<Heard>) {
         let (is_over, is_blocked) = (self.quiet_at.is_none(), !self.source.has_network());
         heard.send_if_modified(|heard| match is_over {
             true => grow_quiet(heard, is_blocked),
@@ -544,7 +542,7 @@ mod tests {
             let begun = Instant::now();
             let told = stage.until(|heard| heard.is_blocked != has_network).await;
             assert!(told.is_quiet);
-            assert!(begun.elapsed() <= LOOK_AGAIN);
+            assert!(begun.elapsed() <= RECHECK_INTERVAL);
         }
         // Before the time is over, too.
         stage.wish(Look::Listen);
@@ -577,7 +575,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_asked_for_in_vain_is_asked_for_again_once_a_minute() {
+    async fn unanswered_query_is_repeated_once_a_minute() {
         let wanted = NoisePublic::from_bytes([7; 32]);
         for (look, keys, heard, times) in [
             (Look::Ask, vec![], vec![], 10),
@@ -594,7 +592,7 @@ mod tests {
                 stage.events.send(resolved(key, "10.0.0.1", &[])).unwrap();
             }
             let mut asked = 0;
-            let minutes = sleep(10 * ASK_AGAIN + LOOK_AGAIN);
+            let minutes = sleep(10 * ASK_AGAIN + RECHECK_INTERVAL);
             tokio::pin!(minutes);
             loop {
                 tokio::select! {

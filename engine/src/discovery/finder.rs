@@ -1,7 +1,7 @@
-//! Looks for the relay of a group where it announces itself, as soon as it is silent.
+//! Searches mDNS announcements for a group's relay when the relay stops answering.
 //!
-//! Owns the task around [`crate::core::finding`]: it tells it what happens, asks relays to
-//! prove themselves, and has the group remember where its relay is. Holds no rule.
+//! This task does the I/O for [`crate::core::finding`], which makes the decisions. It feeds events
+//! to that state machine, probes candidate addresses, and has the group store the one that works.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -162,7 +162,7 @@ impl Search {
             finding.trial_limit_ms(address),
         );
         let answer = tokio::select! {
-            answer = probe(&self.engine, (address, limit_ms), recheck) => Some(answer),
+            answer = probe(&self.engine, address, limit_ms, recheck) => Some(answer),
             Ok(()) = self.changes.changed() => None,
         };
         let now_ms = self.clock.now_ms();
@@ -224,7 +224,8 @@ impl Search {
 /// reconnects, and the trial counts as failed.
 async fn probe(
     engine: &Engine,
-    (address, limit_ms): (&RelayAddress, Option<u64>),
+    address: &RelayAddress,
+    limit_ms: Option<u64>,
     current: Option<RelayAddress>,
 ) -> Connection {
     let limit = limit_ms.map_or(Duration::MAX, Duration::from_millis);

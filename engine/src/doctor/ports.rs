@@ -1,4 +1,4 @@
-//! The way to the two ports: the name, the sockets, and what the system says of them.
+//! Resolves the relay's host, connects to its two ports, and records what the OS reports.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -40,21 +40,22 @@ impl Target {
     pub(super) async fn connect(
         &self,
         timing: &Timing,
-        (relay, port): (&RelayAddress, Port),
+        relay: &RelayAddress,
+        port: Port,
     ) -> Result<RawConnection, ConnectFailure> {
         match self {
             Self::Direct(addresses) => {
                 let addresses = at_port(addresses, port.of(relay));
                 reach(timing, addresses).await.map(RawConnection::from)
             }
-            Self::Indirect(transport) => fallback::connect(timing, (relay, port), *transport).await,
+            Self::Indirect(transport) => fallback::connect(timing, relay, port, *transport).await,
         }
     }
 }
 
-/// What was found on the way to the ports.
+/// The results of resolving the host and connecting to both ports.
 #[derive(Default)]
-pub(super) struct PortsLook {
+pub(super) struct PortsProbe {
     pub(super) target: Target,
     pub(super) look_up_took: Duration,
     pub(super) receive: Option<RawConnection>,
@@ -68,23 +69,24 @@ pub(super) struct PortsLook {
 }
 
 /// Looks the host up and connects to both ports at once.
-pub(super) async fn look(relay: RelayAddress) -> PortsLook {
+pub(super) async fn probe(relay: RelayAddress) -> PortsProbe {
     let begun = Instant::now();
     let found = look_up(relay.host(), relay.receive_port());
     let found = timeout(Duration::from_millis(RELAY_TEST_STEP_MS), found).await;
     let addresses = found.ok().and_then(Result::ok).unwrap_or_default();
     let look_up_took = begun.elapsed();
     if addresses.is_empty() {
-        return PortsLook {
+        return PortsProbe {
             look_up_took,
             network: inspect_network(None),
-            ..PortsLook::default()
+            ..PortsProbe::default()
         };
     }
     let receive = connect(at_port(&addresses, relay.receive_port()));
     let push = connect(at_port(&addresses, relay.push_port()));
     let (receive, push) = tokio::join!(receive, push);
-    // The surroundings of the address that the cause is about: of the port that fails first.
+    // Diagnose the network for the receive port's address if that port failed, else the push
+    // port's.
     let judged = if receive.fact == PortFact::Open {
         push.address
     } else {
@@ -92,7 +94,7 @@ pub(super) async fn look(relay: RelayAddress) -> PortsLook {
     };
     let mut network = inspect_network(judged);
     network.neighbour = receive.neighbour.unwrap_or(network.neighbour);
-    PortsLook {
+    PortsProbe {
         target: Target::Direct(addresses),
         look_up_took,
         receive: receive.stream.map(Into::into),

@@ -1,14 +1,13 @@
-//! The one thread that owns the links of a profile: their store, their key and their machines.
+//! The actor thread that owns the store, the key and the state machines of a profile's links.
 //!
-//! Owns the order of things. Inputs come through one channel; what a machine makes of one is
-//! drained into a step, committed in one transaction, and only then answered and its effects run.
-//! Holds no rule of delivery or pairing.
+//! Inputs arrive through one channel. The actor feeds each to a state machine, commits the
+//! resulting step in one transaction, and only then replies and runs the step's effects.
 //!
 //! Invariants:
-//! - nothing is sent, answered or told before the commit that it follows from;
-//! - a commit that fails drops the machine and everything in flight, and a new machine is
-//!   built from the store: what wasn't committed didn't happen;
-//! - what was asked or watched for a machine that is gone is dropped when it reports.
+//! - Nothing is sent, answered or emitted before the commit that it depends on.
+//! - After a failed commit, the state machine and its requests are dropped, and a new machine is
+//!   built from the store.
+//! - Late responses and watch events for a dropped machine are ignored.
 
 mod call;
 mod calls;
@@ -101,7 +100,7 @@ impl Actor {
         self.links.clear();
         self.pairings.clear();
         self.erasing.clear();
-        // The store is free before anybody is told that the links are closed.
+        // Close the store before signalling completion, so that the caller can reopen it at once.
         drop(self.store);
         drop(closed);
     }
@@ -123,7 +122,7 @@ impl Actor {
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
-            self.look_at_clock();
+            self.read_clock();
             match input {
                 Input::Close(closed) => return Some(Some(closed)),
                 Input::Abandon => return Some(None),
@@ -134,15 +133,15 @@ impl Actor {
             let has_room = taken < INPUTS_AT_ONCE_MAX;
             next = has_room.then(|| self.inputs.try_recv().ok()).flatten();
         }
-        self.look_at_clock();
+        self.read_clock();
         self.revive();
-        self.look_at_timers();
+        self.fire_timers();
         self.shared.listeners.publish();
         None
     }
 
     /// Reads the clock, and notices that it jumped before anything is measured by it.
-    fn look_at_clock(&mut self) {
+    fn read_clock(&mut self) {
         let now_ms = self.clock.now_ms();
         self.now_ms = now_ms;
         let Some(by_ms) = self.jumps.jumped_by(Instant::now(), now_ms) else {
@@ -201,7 +200,7 @@ impl Actor {
                 }
                 self.commit_or_back_off(&name);
             }
-            Whose::Pairing(name) => self.answer_pairing(&name, (id, answer), failure),
+            Whose::Pairing(name) => self.answer_pairing(&name, id, answer, failure),
             Whose::Erasing(place) => self.take_erased(place, id, answer),
             Whose::Nobody => {}
         }
@@ -334,7 +333,7 @@ impl Actor {
         }
     }
 
-    fn look_at_timers(&mut self) {
+    fn fire_timers(&mut self) {
         let now_ms = self.now_ms;
         let is_due = |entry: &Entry| entry.next_timer().is_some_and(|due| due <= now_ms);
         for name in self.names_where(is_due) {
@@ -346,7 +345,7 @@ impl Actor {
         for name in names {
             self.feed_pairing(&name, LinkPairing::handle_timer);
         }
-        self.look_at_erasing(now_ms);
+        self.fire_erasure_timers(now_ms);
     }
 
     fn names_where(&self, is_meant: impl Fn(&Entry) -> bool) -> Vec<LinkName> {

@@ -1,9 +1,9 @@
 //! The HTTP transport to a relay's web port (`docs/wire/link.md`).
 //!
-//! Owns the wire form of requests, responses and watch frames, over http and https, and their time
-//! and size limits. The link's state machine interprets the responses.
+//! This module encodes requests, decodes responses and watch frames, and limits their duration and
+//! size. The link's state machine interprets the responses.
 //!
-//! Invariant: neither token nor mailbox reach a log, and the token stands in a header only.
+//! Tokens and mailbox names are never logged, and a token is sent only in a header.
 
 mod reading;
 #[cfg(test)]
@@ -25,12 +25,12 @@ use super::transport::{LinkAddress, LinkTransport, WatchSink};
 use crate::actor::BoxFuture;
 use crate::core::link::{Answer, LinkRequest, WatchClose, WatchEvent};
 use crate::core::relay_url::RelayUrl;
-use crate::net::http::{Connections, Request};
+use crate::net::http::{ConnectionPool, Request};
 use crate::net::text_socket::{Incoming, Limits, Socket};
 use crate::net::websocket::{self, UpgradeError};
 use crate::net::{LinkFailure, Stream};
 
-/// How long a watch may be silent; the door sends a beat every 25 s.
+/// The idle timeout of a watch. The relay sends a heartbeat every 25 s.
 const WATCH_SILENCE_MAX: Duration = Duration::from_secs(75);
 
 /// The largest frame of a watch that is read.
@@ -43,14 +43,14 @@ const WATCH_LIMITS: Limits = Limits {
 
 /// Reaches one relay over HTTP.
 pub struct HttpTransport {
-    connections: Arc<Connections>,
+    connections: Arc<ConnectionPool>,
 }
 
 impl HttpTransport {
     /// Nothing is connected before the first request.
     #[must_use]
     pub fn new(url: RelayUrl) -> Self {
-        let connections = Arc::new(Connections::new(url));
+        let connections = Arc::new(ConnectionPool::new(url));
         Self { connections }
     }
 }
@@ -67,7 +67,7 @@ impl LinkTransport for HttpTransport {
         Box::pin(async move {
             let is_page = matches!(request, LinkRequest::Page { .. });
             let request = http_request(&connections.url, &address, request)?;
-            let reply = connections.ask(request).await?;
+            let reply = connections.send(request).await?;
             Ok(answer(&reply, is_page))
         })
     }
@@ -80,7 +80,7 @@ impl LinkTransport for HttpTransport {
                 Err(failure) => {
                     tracing::debug!(code = failure.code(), "no watch");
                     // What broke the watch, a network that changed say, broke the others too.
-                    connections.forget();
+                    connections.close_idle();
                     WatchClose::Other
                 }
             };
@@ -89,7 +89,7 @@ impl LinkTransport for HttpTransport {
     }
 
     fn renew(&self) {
-        self.connections.forget();
+        self.connections.close_idle();
     }
 }
 

@@ -1,11 +1,9 @@
-//! One look at what is around this process, for everybody in it: the networks and the time.
+//! Detects network changes and clock jumps for the whole process.
 //!
-//! Owns the one thread that looks, for as long as somebody wants to know, and what it remembers
-//! from one look to the next. Whoever watches is woken only when something is different: an idle
-//! program with many groups looks as often as one with a single group. What follows from a change
-//! is decided in [`crate::core::uplink`].
-//!
-//! Never does: tell what the networks are to anybody, or log an address.
+//! A single thread polls the network interfaces and the clock for as long as there are subscribers.
+//! It wakes them only on a change, so an idle program with many groups polls no more often than one
+//! with a single group. [`crate::core::uplink`] decides what a change means for connections.
+//! Addresses are neither passed to subscribers nor logged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -20,34 +18,32 @@ use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
 use crate::os::clock::Clock;
 use crate::os::mutex::lock;
 
-/// How often it is looked.
-const LOOK_EVERY: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
 
-/// The first look only records the state, so it leaves the processor to a program that is starting.
-const FIRST_LOOK_AFTER: Duration = Duration::from_millis(20);
+/// The first poll only records a baseline, so it is delayed to leave the CPU to program start-up.
+const FIRST_POLL_DELAY: Duration = Duration::from_millis(20);
 
-/// A time of day that moves by this much more or less than the process means that the
-/// computer slept or its clock was set.
+/// If the wall clock and the monotonic clock diverge by this much between two checks, the computer
+/// was suspended or its clock was set.
 const JUMP_MIN: Duration = Duration::from_secs(20);
 
-/// The same for whoever waits for a time: it looks at its own clock then.
+/// The smallest wall-clock jump that wakes subscribers, so that they can recheck their timers.
 const STEP_MIN: Duration = Duration::from_secs(1);
 
-/// A look that comes so much too late means that this process stood still.
-const STILL_MIN: Duration = Duration::from_secs(20);
+/// A poll that is late by this much means that the process was suspended.
+const SUSPEND_MIN: Duration = Duration::from_secs(20);
 
 /// A change of network or clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Notice {
-    /// What follows for connections.
+    /// How connections should react to a network change. `None` if only the clock jumped.
     pub(crate) network: Option<NetworkChange>,
 }
 
-/// Somebody who is told, until this is dropped.
+/// A subscription to the monitor. Dropping it unsubscribes.
 pub(crate) struct Watching(u64);
 
-/// Tells `notify` from now on, from the thread that looks: whenever the network changed, or
-/// `clock` did something else than go on.
+/// Calls `notify` on the monitor's thread whenever the network changes or `clock` jumps.
 pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'static) -> Watching {
     let mut state = state();
     let number = state.count;
@@ -64,7 +60,7 @@ pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'sta
     Watching(number)
 }
 
-/// Changes for as long as a connection may have to take another route now.
+/// Returns a counter that is incremented whenever open connections should recheck their routes.
 pub(crate) fn route_changes() -> watch::Receiver<u64> {
     let route_changes = ROUTE_CHANGES.subscribe();
     start(&mut state());
@@ -87,7 +83,7 @@ struct Watcher {
 struct State {
     watchers: BTreeMap<u64, Watcher>,
     count: u64,
-    is_looking: bool,
+    is_polling: bool,
 }
 
 static STATE: LazyLock<Mutex<State>> = LazyLock::new(Mutex::default);
@@ -97,32 +93,32 @@ fn state() -> MutexGuard<'static, State> {
     lock(&STATE)
 }
 
-/// Starts the thread, unless it is there.
+/// Starts the polling thread unless it is already running.
 fn start(state: &mut State) {
-    if !state.is_looking {
+    if !state.is_polling {
         let thread = thread::Builder::new().name("sealpost-around".to_owned());
-        // Without a thread nothing is noticed by it; every session still ends by its silence.
-        state.is_looking = thread.spawn(run).is_ok();
+        // If spawning fails, changes go unnoticed, but a dead session still hits its idle timeout.
+        state.is_polling = thread.spawn(run).is_ok();
     }
 }
 
-/// Looks until nobody wants to know.
+/// Polls until no subscriber is left.
 fn run() {
-    thread::sleep(FIRST_LOOK_AFTER);
+    thread::sleep(FIRST_POLL_DELAY);
     let began = Instant::now();
-    let first = look();
+    let first = poll();
     let mut uplinks = Uplinks::new(first.uplinks);
     let mut route_changes = RouteChanges::new(first.routes);
-    let mut looked = began;
+    let mut polled_at = began;
     loop {
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(POLL_INTERVAL);
         let now = Instant::now();
-        if now.saturating_duration_since(looked) >= LOOK_EVERY + STILL_MIN {
+        if now.saturating_duration_since(polled_at) >= POLL_INTERVAL + SUSPEND_MIN {
             tracing::debug!("the process stood still");
             uplinks.handle_stillness();
         }
-        looked = now;
-        let seen = look();
+        polled_at = now;
+        let seen = poll();
         let at = now.saturating_duration_since(began).as_millis();
         let network = uplinks.handle_look(seen.uplinks, u64::try_from(at).unwrap_or(u64::MAX));
         if let Some(change) = network {
@@ -133,7 +129,7 @@ fn run() {
         }
         let mut state = state();
         if state.watchers.is_empty() && ROUTE_CHANGES.receiver_count() == 0 {
-            state.is_looking = false;
+            state.is_polling = false;
             return;
         }
         state.notify(Notice { network }, now);
@@ -151,28 +147,27 @@ impl State {
     }
 }
 
-struct Look {
-    /// The addresses of the networks that this computer is in, through a tunnel or a modem,
-    /// too. Bridges of containers and the like come and go without any connection being worse
-    /// for it.
+struct Snapshot {
+    /// The addresses of the interfaces that connect this computer to a network, including tunnels
+    /// and modems. Container bridges are excluded: they come and go without affecting connections.
     uplinks: BTreeSet<Uplink>,
-    /// Everything that a connection may go by, with the route that leads elsewhere.
+    /// The addresses of all interfaces that are up, and the source addresses of the default routes.
     routes: BTreeSet<Uplink>,
 }
 
-fn look() -> Look {
+fn poll() -> Snapshot {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
     let up = interfaces.iter().filter(|one| one.is_oper_up());
     let name = |one: &if_addrs::Interface| (one.name.clone(), one.ip());
     let mut routes: BTreeSet<Uplink> = up.map(name).collect();
-    let elsewhere = DEFAULT_ROUTE_PROBES.into_iter().filter_map(source);
-    routes.extend(elsewhere.map(|source| (String::new(), source)));
+    let default_sources = DEFAULT_ROUTE_PROBES.into_iter().filter_map(source);
+    routes.extend(default_sources.map(|source| (String::new(), source)));
     let is_uplink = |one: &&if_addrs::Interface| fact(one).is_uplink();
     let uplinks = interfaces.iter().filter(is_uplink).map(name).collect();
-    Look { uplinks, routes }
+    Snapshot { uplinks, routes }
 }
 
-/// The address of this computer from which the system would go somewhere. Nothing is sent.
+/// Returns the source address that the OS would use to reach `to`, without sending a packet.
 pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     let any: SocketAddr = match to {
         SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
@@ -183,7 +178,6 @@ pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     socket.local_addr().ok().map(|from| from.ip())
 }
 
-/// An interface as the rules want it.
 pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
     InterfaceFact {
         name: &interface.name,
@@ -193,8 +187,7 @@ pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
     }
 }
 
-/// Notices that the computer slept, or that its clock was set: the time of day went on, or
-/// back, and this process didn't.
+/// Detects a suspend or a clock adjustment by comparing the wall clock with the monotonic clock.
 pub(crate) struct ClockJumps {
     min: Duration,
     seen: Instant,
@@ -214,12 +207,11 @@ impl ClockJumps {
         }
     }
 
-    /// Whether it jumped since the last look.
     pub(crate) fn has_jumped(&mut self, now: Instant, now_ms: u64) -> bool {
         self.jumped_by(now, now_ms).is_some()
     }
 
-    /// By how many milliseconds it jumped since the last look, if it did.
+    /// Returns the wall clock's jump since the last call in milliseconds, if it is at least `min`.
     pub(crate) fn jumped_by(&mut self, now: Instant, now_ms: u64) -> Option<i64> {
         let awake = now.saturating_duration_since(self.seen);
         let awake_ms = u64::try_from(awake.as_millis()).unwrap_or(u64::MAX);
@@ -246,10 +238,10 @@ mod tests {
     const NOW_MS: u64 = 1_700_000_000_000;
 
     fn watched(clock: &Arc<SteppedClock>, now: Instant) -> (State, Receiver<Notice>) {
-        let (told, notices) = channel();
+        let (sender, notices) = channel();
         let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(clock);
         let jumps = ClockJumps::of(STEP_MIN, now, clock.now_ms());
-        let notify = Box::new(move |notice| told.send(notice).unwrap());
+        let notify = Box::new(move |notice| sender.send(notice).unwrap());
         let watchers = BTreeMap::from([(
             0,
             Watcher {
@@ -266,39 +258,39 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_woken_while_nothing_changes() {
+    fn subscribers_are_woken_only_by_a_clock_jump_or_network_change() {
         let clock = Arc::new(SteppedClock::new(NOW_MS));
         let mut now = Instant::now();
         let (mut state, notices) = watched(&clock, now);
-        let look = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
-            *now += LOOK_EVERY;
+        let poll = |state: &mut State, clock_ms: u64, notice: Notice, now: &mut Instant| {
+            *now += POLL_INTERVAL;
             clock.advance(clock_ms);
             state.notify(notice, *now);
         };
         for drift_ms in [2_990, 3_000, 3_010].repeat(1_000) {
-            look(&mut state, drift_ms, Notice::default(), &mut now);
+            poll(&mut state, drift_ms, Notice::default(), &mut now);
         }
         assert!(notices.try_recv().is_err(), "a clock drifts");
-        // Who waits for a time looks again, also where too little is missing for a sleep.
-        look(&mut state, 8_000, Notice::default(), &mut now);
+        // A jump that is too small to count as a suspend still wakes subscribers.
+        poll(&mut state, 8_000, Notice::default(), &mut now);
         assert_eq!(notices.try_iter().count(), 1);
         clock.set(NOW_MS);
-        look(&mut state, 0, Notice::default(), &mut now);
+        poll(&mut state, 0, Notice::default(), &mut now);
         assert_eq!(notices.try_iter().count(), 1);
         let network = Some(NetworkChange::Renew);
-        look(&mut state, 3_000, Notice { network }, &mut now);
+        poll(&mut state, 3_000, Notice { network }, &mut now);
         assert_eq!(notices.try_iter().collect::<Vec<_>>(), [Notice { network }]);
     }
 
     #[test]
-    fn one_thread_looks_for_everybody_and_a_stepped_clock_is_noticed() {
+    fn clock_jump_notifies_every_subscriber() {
         let clock = Arc::new(SteppedClock::new(NOW_MS));
-        let (told, notices) = channel();
+        let (sender, notices) = channel();
         let watching: Vec<Watching> = (0..3)
             .map(|number| {
-                let told = told.clone();
+                let sender = sender.clone();
                 let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(&clock);
-                watch(clock, move |_| told.send(number).unwrap())
+                watch(clock, move |_| sender.send(number).unwrap())
             })
             .collect();
         clock.advance(60_000);
@@ -308,8 +300,8 @@ mod tests {
         seen.sort_unstable();
         assert_eq!(seen, [0, 1, 2]);
         drop(watching);
-        drop(told);
-        // Nothing holds the other ends any more.
+        drop(sender);
+        // The iterator ends only if unsubscribing has dropped every sender.
         assert!(notices.iter().count() < 1_000);
     }
 }

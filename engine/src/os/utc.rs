@@ -1,7 +1,7 @@
-//! Points in time as text, in UTC.
+//! Formats and parses timestamps in UTC.
 //!
-//! The system's own time zone can't be read here without code that the workspace forbids,
-//! so the text says what it is by its last letter.
+//! Reading the local time zone would need code that the workspace forbids, so formatted times are
+//! always in UTC and end in `Z`.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -13,7 +13,8 @@ const CYCLE_MS: u64 = 146_097 * 86_400_000;
 /// Writes Unix milliseconds as `2026-11-30 02:30:12Z`.
 #[must_use]
 pub fn to_text(unix_ms: u64) -> String {
-    // `time` ends with the year 9999, and a peer can send any timestamp.
+    // The `time` crate stops at the year 9999, but a peer can send any timestamp. So convert the
+    // time within its 400-year cycle, and add the whole cycles to the year.
     let at = OffsetDateTime::UNIX_EPOCH + Duration::from_millis(unix_ms % CYCLE_MS);
     let year = u64::from(at.year().unsigned_abs()) + unix_ms / CYCLE_MS * 400;
     let (month, day) = (u8::from(at.month()), at.day());
@@ -21,8 +22,8 @@ pub fn to_text(unix_ms: u64) -> String {
     format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}Z")
 }
 
-/// Reads a date of HTTP, `Sun, 06 Nov 1994 08:49:37 GMT`, as Unix milliseconds. `None` for
-/// anything else, and for what is before 1970.
+/// Parses an HTTP date such as `Sun, 06 Nov 1994 08:49:37 GMT` into Unix milliseconds. Returns
+/// `None` for any other format and for dates before 1970.
 #[must_use]
 pub fn from_http(text: &str) -> Option<u64> {
     // `httpdate` also reads the two obsolete formats, which have no comma in this position.
@@ -38,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn known_moments_are_written_right() {
+    fn known_timestamps_are_formatted_correctly() {
         assert_eq!(to_text(0), "1970-01-01 00:00:00Z");
         assert_eq!(to_text(951_782_400_000), "2000-02-29 00:00:00Z");
         assert_eq!(to_text(1_790_812_800_000), "2026-10-01 00:00:00Z");
@@ -47,13 +48,13 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_number_is_no_trouble() {
+    fn timestamps_beyond_the_year_9999_are_formatted() {
         assert!(to_text(u64::MAX).ends_with('Z'));
         assert_eq!(to_text(253_402_300_800_000), "10000-01-01 00:00:00Z");
     }
 
     #[test]
-    fn a_date_of_http_is_read_and_nothing_else_is() {
+    fn only_valid_http_dates_in_the_current_format_are_parsed() {
         let read = |text: &str| from_http(text).map(to_text);
         for (text, utc) in [
             ("Sun, 06 Nov 1994 08:49:37 GMT", "1994-11-06 08:49:37Z"),

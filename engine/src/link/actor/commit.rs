@@ -1,4 +1,4 @@
-//! From what a machine decided to what is done: commit, then run effects, then show.
+//! Commits a state machine's step, then runs its effects and publishes the new state.
 
 use rand_core::OsRng;
 use sealpost_protocol::link::payload::PayloadId;
@@ -7,7 +7,7 @@ use super::Actor;
 use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
@@ -112,7 +112,7 @@ impl Actor {
         }
         self.count_arrived(name, &step);
         self.run_effects(name, step, end);
-        self.look_for_pairing(name);
+        self.finish_pairing_on_contact(name);
         self.show();
         Ok(())
     }
@@ -163,10 +163,13 @@ impl Actor {
             };
             match (effect, &mut entry.machine) {
                 (LinkEffect::Request { id, request }, Machine::Link(link)) => {
-                    let to = (entry.of.relay.as_deref(), entry.run);
+                    let from = Requester {
+                        traffic: &mut entry.traffic,
+                        relay: entry.of.relay.as_deref(),
+                        run: entry.run,
+                    };
                     let address = address(link.keys());
-                    self.transports
-                        .ask(&mut entry.traffic, to, address, (id, request));
+                    self.transports.ask(from, address, id, request);
                 }
                 (LinkEffect::OpenWatch(direction), Machine::Link(link)) => {
                     let (relay, address) = (entry.of.relay.as_deref(), address(link.keys()));
@@ -211,8 +214,8 @@ impl Actor {
         self.emit_changed(name);
     }
 
-    /// On A the pairing is over once the other device has come over to the link.
-    fn look_for_pairing(&mut self, name: &LinkName) {
+    /// On the inviting side (role A), ends the pairing once the peer has used the new link.
+    fn finish_pairing_on_contact(&mut self, name: &LinkName) {
         if !self.pairings.contains_key(name) {
             return;
         }

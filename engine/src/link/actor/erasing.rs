@@ -1,9 +1,9 @@
-//! Mailboxes of links that are over, until their relays have erased them.
+//! Tracks the mailboxes of ended links until their relays have erased them.
 
 use rand_core::OsRng;
 
 use super::Actor;
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::core::link::{Answer, ClockJump, EraseRow, Erasure, LinkChange, LinkEffect, RequestId};
 use crate::link::transport::LinkAddress;
 
@@ -18,7 +18,6 @@ pub(super) struct Erasing {
 }
 
 impl Erasing {
-    /// When it wants to look at the clock.
     pub(super) fn next_timer(&self) -> Option<u64> {
         self.erasure.next_timer()
     }
@@ -69,8 +68,8 @@ impl Actor {
         self.feed_erasing(|_| true, |erasure| erasure.handle_clock_jump(jump));
     }
 
-    /// Looks at the timers.
-    pub(super) fn look_at_erasing(&mut self, now_ms: u64) {
+    /// Fires the erasure timers that are due.
+    pub(super) fn fire_erasure_timers(&mut self, now_ms: u64) {
         let is_due = |erasing: &Erasing| erasing.next_timer().is_some_and(|due| due <= now_ms);
         self.feed_erasing(is_due, |erasure| erasure.handle_timer(now_ms, false));
         self.end_erasing();
@@ -106,10 +105,14 @@ impl Actor {
         for effect in step.effects {
             match effect {
                 LinkEffect::Request { id, request } => self.transports.ask(
-                    &mut erasing.traffic,
-                    (erasing.relay.as_deref(), erasing.run),
+                    Requester {
+                        traffic: &mut erasing.traffic,
+                        relay: erasing.relay.as_deref(),
+                        run: erasing.run,
+                    },
                     erasing.address.clone(),
-                    (id, request),
+                    id,
+                    request,
                 ),
                 LinkEffect::Forget => erasing.is_over = true,
                 LinkEffect::OpenWatch(_) | LinkEffect::CloseWatch(_) | LinkEffect::Tell(_) => {}

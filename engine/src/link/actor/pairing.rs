@@ -1,15 +1,15 @@
-//! A pairing on the thread.
+//! The actor's state for a pairing in progress.
 //!
-//! Nothing of a pairing is stored but that its mailbox is to be erased; the link that it makes
-//! is, and stands beside it from then on until the pairing is over. A pairing that came to
-//! nothing stays in the list until the person has seen why.
+//! A pairing itself isn't stored, except for a note to erase its mailbox. The link that it creates
+//! is stored, and the two coexist until the pairing ends. A failed pairing stays in the list until
+//! the user has seen the reason.
 
 use rand_core::OsRng;
 use sealpost_protocol::link::key::Role;
 
 use super::Actor;
 use super::entry::{address, not_reached, place};
-use super::traffic::Traffic;
+use super::traffic::{Requester, Traffic};
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{
     LinkPairing, PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep,
@@ -39,7 +39,8 @@ pub(super) struct PairingEntry {
 impl PairingEntry {
     pub(super) fn new(
         of: Of,
-        (role, run): (Role, u64),
+        role: Role,
+        run: u64,
         machine: LinkPairing,
         url: Option<PairingUrl>,
     ) -> Self {
@@ -56,7 +57,7 @@ impl PairingEntry {
         }
     }
 
-    /// When the machine wants to look at the clock.
+    /// When the state machine's next timer is due.
     pub(super) fn next_timer(&self) -> Option<u64> {
         self.machine.next_timer()
     }
@@ -140,7 +141,8 @@ impl Actor {
     pub(super) fn answer_pairing(
         &mut self,
         name: &LinkName,
-        (id, answer): (RequestId, Answer),
+        id: RequestId,
+        answer: Answer,
         failure: Option<LinkFailure>,
     ) {
         if let Some(entry) = self.pairings.get_mut(name) {
@@ -181,8 +183,8 @@ impl Actor {
         Ok(())
     }
 
-    /// The machine can't go on: what it decided isn't written. What it wrote before, that its
-    /// mailbox is to be erased, is carried out.
+    /// Ends a pairing whose step couldn't be committed. Its mailbox is still erased, because an
+    /// earlier step stored that task.
     fn fail_pairing(&mut self, name: &LinkName, fault: StorageFault) {
         if let Some(entry) = self.pairings.get_mut(name) {
             entry.end = Some(LinkEnd::Storage(fault));
@@ -208,9 +210,12 @@ impl Actor {
                         continue;
                     };
                     let address = address(keys);
-                    let to = (entry.of.relay.as_deref(), entry.run);
-                    self.transports
-                        .ask(&mut entry.traffic, to, address, (id, request));
+                    let from = Requester {
+                        traffic: &mut entry.traffic,
+                        relay: entry.of.relay.as_deref(),
+                        run: entry.run,
+                    };
+                    self.transports.ask(from, address, id, request);
                 }
                 PairingEffect::OpenWatch(direction) => {
                     if let Some(keys) = entry.machine.keys(PairingMailbox::Code) {
@@ -265,7 +270,7 @@ impl Actor {
         }
     }
 
-    /// Carries out that the code's mailbox is erased, unless that isn't for this side to do.
+    /// Starts erasing the pairing code's mailbox, if the store lists that as this side's task.
     fn erase_code(&mut self, name: &LinkName) {
         let Some(entry) = self.pairings.get(name) else {
             return;
@@ -284,7 +289,7 @@ impl Actor {
                     self.start_erasing(relay, record.row);
                 }
             }
-            // The row is there, and carried out at another start.
+            // The task stays in the store, so it runs when the links are next opened.
             Err(fault) => tracing::debug!(%fault, "a code's mailbox can't be erased now"),
         }
     }

@@ -1,7 +1,6 @@
-//! What is under way at the relays: requests and watches, each a task of its own.
+//! Runs each request to a relay, and each mailbox watch, as its own task.
 //!
-//! Owns the transports to the relays and the tasks on them. A task reports to the thread and is
-//! ended with the machine that it works for.
+//! A task reports to the actor, and is aborted when its state machine is dropped.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,7 +26,7 @@ pub(super) struct Transports {
     over_http: BTreeMap<String, Arc<dyn LinkTransport>>,
     /// Changes whenever what is under way over the network is given up.
     given_up: watch::Sender<u64>,
-    /// Counts machines and watches, so that reports for one that is gone are told apart.
+    /// The counter that numbers machines and watches, so that stale reports can be recognised.
     counted: u64,
 }
 
@@ -70,6 +69,15 @@ impl Traffic {
             task.abort();
         }
     }
+}
+
+/// The state machine on whose behalf a request is sent.
+pub(super) struct Requester<'a> {
+    pub(super) traffic: &'a mut Traffic,
+    /// The URL of the machine's relay, or `None` for the embedded relay.
+    pub(super) relay: Option<&'a str>,
+    /// The machine's number, by which the actor routes the response back to it.
+    pub(super) run: u64,
 }
 
 impl Transports {
@@ -124,14 +132,19 @@ impl Transports {
         Ok(transport)
     }
 
-    /// Asks a relay; the answer comes as an input under `run`.
+    /// Sends a request in a new task. The actor gets the response as [`Input::Answered`].
     pub(super) fn ask(
         &mut self,
-        traffic: &mut Traffic,
-        (relay, run): (Option<&str>, u64),
+        from: Requester<'_>,
         address: LinkAddress,
-        (id, request): (RequestId, LinkRequest),
+        id: RequestId,
+        request: LinkRequest,
     ) {
+        let Requester {
+            traffic,
+            relay,
+            run,
+        } = from;
         let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
         let mut given_up = relay.map(|_| self.given_up.subscribe());

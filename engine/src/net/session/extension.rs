@@ -16,16 +16,15 @@ use crate::core::status::ConnectFailure;
 use crate::net::dial::{Dialler, Reader, Writer};
 use crate::net::timing::Timing;
 
-/// An open extension session.
 pub(crate) struct ExtensionSession {
     open: Open<Reader, Writer>,
     opened_at: Instant,
     response_timeout: Duration,
-    silence_max: Duration,
+    idle_timeout: Duration,
 }
 
 impl ExtensionSession {
-    /// Returns `None` if the relay has no extensions.
+    /// Opens a session on the relay's push port. Returns `None` if the relay has no extensions.
     pub(crate) async fn open(
         dialler: &Dialler,
         timing: &Timing,
@@ -33,12 +32,12 @@ impl ExtensionSession {
     ) -> Result<Option<Self>, SessionFault> {
         let peer = Peer::extension(*relay.public_key());
         let handshake = |reader, writer| open_push(timing, peer, reader, writer);
-        match dialler.open(timing, (relay, Port::Push), handshake).await {
+        match dialler.open(timing, relay, Port::Push, handshake).await {
             Ok((open, _)) => Ok(Some(Self {
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
-                silence_max: timing.silence_max,
+                idle_timeout: timing.idle_timeout,
             })),
             Err(HandshakeFault::Known(SessionFault::Unsupported { .. })) => Ok(None),
             Err(fault) => Err(fault.fault()),
@@ -56,7 +55,8 @@ impl ExtensionSession {
     /// Sends a request and waits for its response. After an error the session is unusable.
     pub(crate) async fn request(&mut self, request: &Request) -> Result<Response, SessionFault> {
         let Ok(record) = self.open.sealer.seal_bytes(&request.encode()) else {
-            // The envelope may still fit a plain push, so this must not be permanent.
+            // The request is too large for a Noise message. Its envelope may still fit into a plain
+            // push, so report a temporary rejection.
             return Ok(Response::Rejected(Rejection::Unavailable));
         };
         let response_timeout = self.response_timeout;
@@ -74,20 +74,20 @@ impl ExtensionSession {
         self.write(&record.map_err(|_| ConnectFailure::Lost)?).await
     }
 
-    /// The next response. Loses nothing when it is cancelled.
+    /// Reads the next response. Cancel safe.
     pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
-        let record = timeout(self.silence_max, self.open.records.next()).await;
+        let record = timeout(self.idle_timeout, self.open.records.next()).await;
         let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
         decode(&mut self.open.opener, &record)
     }
 
-    /// Reads the payload that follows a response. A slow connection may take any time for it.
+    /// Reads the payload that follows a response. The timeout applies to each read, not the total.
     pub(crate) async fn read_payload(
         &mut self,
         mut payload: &mut [u8],
     ) -> Result<(), ConnectFailure> {
         while !payload.is_empty() {
-            let read = timeout(self.silence_max, self.open.records.read_raw(payload)).await;
+            let read = timeout(self.idle_timeout, self.open.records.read_raw(payload)).await;
             payload = &mut payload[read.map_err(|_| ConnectFailure::NoAnswer)??..];
         }
         Ok(())
@@ -102,7 +102,7 @@ impl ExtensionSession {
     ) -> Result<(), E> {
         self.send(request).await?;
         let open = &mut self.open;
-        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.silence_max));
+        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.idle_timeout));
         loop {
             let record = tokio::select! {
                 biased;
@@ -114,10 +114,10 @@ impl ExtensionSession {
     }
 
     async fn write(&mut self, bytes: &[u8]) -> Result<(), ConnectFailure> {
-        write(&mut self.open.writer, bytes, self.silence_max).await
+        write(&mut self.open.writer, bytes, self.idle_timeout).await
     }
 
-    /// Sends a request that is answered with [`Response::Done`], and returns why it wasn't.
+    /// Sends a request that expects [`Response::Done`]. Returns the relay's rejection, if any.
     pub(crate) async fn command(
         &mut self,
         request: &Request,
@@ -136,14 +136,14 @@ fn decode(opener: &mut Opener, record: &[u8]) -> Result<Response, ConnectFailure
     response.ok_or(ConnectFailure::SomethingElse)
 }
 
-/// Fails if the relay takes no byte for `silence_max`.
+/// Writes all of `bytes`. Fails if the write makes no progress for `idle_timeout`.
 async fn write(
     writer: &mut Writer,
     mut bytes: &[u8],
-    silence_max: Duration,
+    idle_timeout: Duration,
 ) -> Result<(), ConnectFailure> {
     while !bytes.is_empty() {
-        match timeout(silence_max, writer.write(bytes)).await {
+        match timeout(idle_timeout, writer.write(bytes)).await {
             Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
             Ok(_) => return Err(ConnectFailure::Lost),
             Err(_) => return Err(ConnectFailure::NoAnswer),

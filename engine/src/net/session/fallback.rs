@@ -19,7 +19,7 @@ use crate::net::dial::{Dialler, IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::{FALLBACK_DELAY, FALLBACK_TIMEOUT, Timing};
 use crate::net::{self, Transport, websocket};
 
-/// One of a relay's two native ports.
+/// One of the two TCP ports on which a relay accepts Noise sessions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Port {
     Receive,
@@ -47,7 +47,8 @@ impl Dialler {
     pub(crate) async fn open<T, F>(
         &self,
         timing: &Timing,
-        (relay, port): (&RelayAddress, Port),
+        relay: &RelayAddress,
+        port: Port,
         handshake: impl Fn(Reader, Writer) -> F,
     ) -> Result<(T, Option<IpRoute>), HandshakeFault>
     where
@@ -57,9 +58,9 @@ impl Dialler {
         let attempt = |transport| {
             Box::pin(async move {
                 let raw = match self {
-                    Self::Network => connect(timing, (relay, port), transport).await?,
+                    Self::Network => connect(timing, relay, port, transport).await?,
                     #[cfg(test)]
-                    Self::Played(play) => play()?,
+                    Self::Mock(mock) => mock()?,
                 };
                 Ok((handshake(raw.reader, raw.writer).await?, raw.ip_route))
             })
@@ -73,7 +74,7 @@ impl Dialler {
     }
 }
 
-/// Whether the relay may have a certificate for its host. A computer at home has none.
+/// Whether to try WebSocket too. It needs a TLS certificate, which a relay on a LAN doesn't have.
 pub(crate) fn has_fallback(relay: &RelayAddress) -> bool {
     let host = relay.host();
     !(host == "localhost" || host.ends_with(".local") || relay.ip().is_some_and(is_local))
@@ -82,7 +83,8 @@ pub(crate) fn has_fallback(relay: &RelayAddress) -> bool {
 /// Connects to a port of `relay` by one transport.
 pub(crate) async fn connect(
     timing: &Timing,
-    (relay, port): (&RelayAddress, Port),
+    relay: &RelayAddress,
+    port: Port,
     transport: Transport,
 ) -> Result<RawConnection, ConnectFailure> {
     let connected = match transport {
@@ -99,7 +101,7 @@ pub(crate) async fn connect(
     Ok(connected.into())
 }
 
-/// Gives `first` a head start, and returns the transport whose attempt succeeds.
+/// Races both transports, giving `first` a head start. Returns the winner and its result.
 async fn race<T, F>(
     first: Transport,
     attempt: impl Fn(Transport) -> F,
@@ -141,14 +143,14 @@ where
         Transport::Tcp => (of_first, of_second),
         Transport::WebSocket => (of_second, of_first),
     };
-    // The relay on port 443 may be another one, so it counts only if TCP revealed nothing.
+    // Port 443 may serve a different relay, so report its error only if TCP got no answer at all.
     match tcp == ConnectFailure::NoAnswer.into() {
         true => Err(web),
         false => Err(tcp),
     }
 }
 
-/// Whether only a relay can have caused the fault, so that the path to it is open.
+/// Whether `fault` proves that a relay answered, in which case another transport wouldn't help.
 const fn is_relays_answer(fault: HandshakeFault) -> bool {
     matches!(
         fault,
@@ -171,7 +173,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn first_completed_handshake_wins_and_failures_are_reported_promptly() {
-        // Each attempt takes some milliseconds and has a result.
+        // Each attempt is a pair of its duration in milliseconds and its result.
         let (works, dropped) = ((10, Ok(())), (10_000, Err(NoAnswer)));
         let fails = |failure| (10, Err(failure));
         for (first, tcp, web, expected, took_ms) in [
@@ -206,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn relays_at_home_are_not_tried_on_port_443() {
+    fn local_relays_are_not_tried_on_port_443() {
         for (host, expected) in [
             ("relay.example", true),
             ("203.0.113.9", true),

@@ -1,4 +1,4 @@
-//! The Receive Session: dialled, kept, and dialled again while the group wants one.
+//! The Receive Session, over which the relay delivers blobs, and the loop that reconnects it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,19 +29,19 @@ const ACKS_AT_ONCE_MAX: usize = 64;
 /// What the actor asks of the running session.
 #[derive(Debug)]
 pub(crate) enum ReceiveCommand {
-    /// Acknowledge a blob; nothing if that session is gone.
+    /// Acknowledges a blob by its id. Ignored if the given session has ended.
     Acknowledge(SessionId, u64),
-    /// End that session and open another after the usual delay.
+    /// Ends the given session, and reconnects after the usual backoff.
     Restart(SessionId),
-    /// Answer once the relay has delivered all that it holds. Dropped if there is no session.
+    /// Signals once the relay has delivered the whole inbox. Dropped if there is no session.
     Drain(oneshot::Sender<()>),
 }
 
-/// Keeps a Receive Session as long as the goal says so.
+/// The task that keeps a Receive Session open while its goal is [`ReceiveGoal::Connect`].
 pub(crate) struct Receiver {
     pub(crate) goals: watch::Receiver<ReceiveGoal>,
     pub(crate) commands: UnboundedReceiver<ReceiveCommand>,
-    /// Notified to connect now instead of after the delay.
+    /// Notified to skip the remaining backoff and reconnect immediately.
     pub(crate) hurry: Arc<Notify>,
     pub(crate) failures: Failures,
     pub(crate) report: Reporter,
@@ -51,7 +51,7 @@ pub(crate) struct Receiver {
 }
 
 impl Receiver {
-    /// Runs until the actor is gone.
+    /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
         let mut sessions = 0;
         let mut backoff = Backoff::new(self.timing, self.failures.clone());
@@ -62,7 +62,7 @@ impl Receiver {
                 ReceiveGoal::Connect(route) => route,
                 ReceiveGoal::Idle(reason) => {
                     self.emit(Connection::Disconnected(reason));
-                    // Without a reason nothing was decided yet.
+                    // `Idle(None)` is the initial goal. A restarted task must keep its backoff.
                     if reason.is_some() {
                         backoff.reset();
                     }
@@ -73,12 +73,12 @@ impl Receiver {
                     continue;
                 }
             };
-            if !last.is_some_and(stands) {
+            if !last.is_some_and(is_persistent) {
                 self.emit(Connection::Connecting);
             }
             sessions += 1;
-            let Some(end) = self.keep(&route, SessionId(sessions)).await else {
-                // The goal changed: a new one is sought at once.
+            let Some(end) = self.run_session(&route, SessionId(sessions)).await else {
+                // The goal or the network changed, so start over without a delay.
                 backoff.reset();
                 last = None;
                 continue;
@@ -101,9 +101,8 @@ impl Receiver {
         }
     }
 
-    /// One session from dialling to its end; `None` when it ended because the goal or the
-    /// network changed.
-    async fn keep(&mut self, route: &Route, session: SessionId) -> Option<End> {
+    /// Connects and runs one session. Returns `None` if a change of goal or network ended it.
+    async fn run_session(&mut self, route: &Route, session: SessionId) -> Option<End> {
         let (mut goals, timing) = (self.goals.clone(), self.timing);
         let opened = tokio::select! {
             opened = self.connect(route) => opened,
@@ -124,9 +123,9 @@ impl Receiver {
         tracing::debug!(session = session.0, "receive session up");
         (self.report)(Report::Started(session));
         let ended = tokio::select! {
-            // What is to be acknowledged by now is written before the session ends.
+            // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
-            fault = converse(&timing, open, session, &mut self.commands, &self.report) => {
+            fault = exchange_frames(&timing, open, session, &mut self.commands, &self.report) => {
                 Some(fault)
             }
             _ = goals.changed() => None,
@@ -149,7 +148,7 @@ impl Receiver {
         let open = |peer| {
             let handshake =
                 move |reader, writer| open_receive(timing, &route.device, peer, reader, writer);
-            dialler.open(timing, (relay, Port::Receive), handshake)
+            dialler.open(timing, relay, Port::Receive, handshake)
         };
         let opened = self.dialect.open(*relay.public_key(), &self.report, open);
         opened.await.map_err(HandshakeFault::fault)
@@ -170,26 +169,36 @@ impl Receiver {
     }
 }
 
-/// Whether what the relay answered stands until it answers something else: another version
-/// or another key doesn't go away by asking again, and must not flicker while it is asked.
-const fn stands(fault: SessionFault) -> bool {
+/// Whether a retry is unlikely to fix `fault`. Such a fault remains the reported state during
+/// retries, so that the status doesn't flicker between the error and "connecting".
+const fn is_persistent(fault: SessionFault) -> bool {
     matches!(
         fault,
         SessionFault::Unsupported { .. } | SessionFault::Failed(ConnectFailure::WrongKey)
     )
 }
 
-/// How a session ended by itself.
+/// Why a session failed, and how long it had been open.
 struct End {
     fault: SessionFault,
     lived: Duration,
 }
 
-/// The actor is gone.
+/// The error that means that the actor has dropped its channels.
 struct Gone;
 
-/// Reads and writes, neither waiting for the other, until one of them can't go on.
-pub(crate) async fn converse<R, W>(
+struct ReadHalf<R> {
+    records: RecordReader<R>,
+    opener: Opener,
+}
+
+struct WriteHalf<W> {
+    writer: W,
+    sealer: Sealer,
+}
+
+/// Runs a session's read and write loops concurrently until either one fails.
+pub(crate) async fn exchange_frames<R, W>(
     timing: &Timing,
     open: Open<R, W>,
     session: SessionId,
@@ -207,17 +216,18 @@ where
         opener,
         ..
     } = open;
+    let (read_half, write_half) = (ReadHalf { records, opener }, WriteHalf { writer, sealer });
     let (echoed, echoes) = watch::channel(Echo::default());
     let failure = tokio::select! {
-        failure = read_frames(timing, (records, opener), session, report, echoed) => failure,
-        failure = write_frames(timing, (writer, sealer), session, commands, echoes) => failure,
+        failure = read_frames(timing, read_half, session, report, echoed) => failure,
+        failure = write_frames(timing, write_half, session, commands, echoes) => failure,
     };
     failure.into()
 }
 
 async fn read_frames<R: AsyncRead + Unpin>(
     timing: &Timing,
-    (mut records, mut opener): (RecordReader<R>, Opener),
+    mut half: ReadHalf<R>,
     session: SessionId,
     report: &Reporter,
     echoed: watch::Sender<Echo>,
@@ -226,16 +236,16 @@ async fn read_frames<R: AsyncRead + Unpin>(
     let frames = Arc::new(Semaphore::new(QUEUE_FRAMES_MAX));
     let bytes = Arc::new(Semaphore::new(QUEUE_BYTES_MAX));
     loop {
-        // While the queue is full nothing is read, and the relay's silence isn't counted.
+        // While the actor's queue is full, the socket isn't read and the idle timeout doesn't run.
         let Ok(frame_place) = Arc::clone(&frames).acquire_owned().await else {
             return ConnectFailure::Lost;
         };
-        let record = match timeout(timing.silence_max, records.next()).await {
+        let record = match timeout(timing.idle_timeout, half.records.next()).await {
             Ok(Ok(record)) => record,
             Ok(Err(fault)) => return fault.into(),
             Err(_) => return ConnectFailure::Lost,
         };
-        let Ok(plain) = opener.open(&record) else {
+        let Ok(plain) = half.opener.open(&record) else {
             return ConnectFailure::Lost;
         };
         match Frame::decode(&plain) {
@@ -274,7 +284,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
 
 async fn write_frames<W: AsyncWrite + Unpin>(
     timing: &Timing,
-    (mut writer, mut sealer): (W, Sealer),
+    mut half: WriteHalf<W>,
     session: SessionId,
     commands: &mut UnboundedReceiver<ReceiveCommand>,
     mut echoes: watch::Receiver<Echo>,
@@ -295,7 +305,7 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                 for command in waiting.drain(..) {
                     match command {
                         ReceiveCommand::Acknowledge(of, blob_id) if of == session => {
-                            match sealer.seal(&Frame::DeliverAck { blob_id }) {
+                            match half.sealer.seal(&Frame::DeliverAck { blob_id }) {
                                 Ok(record) => bytes.extend(record),
                                 Err(_) => return ConnectFailure::Lost,
                             }
@@ -312,12 +322,12 @@ async fn write_frames<W: AsyncWrite + Unpin>(
         }
         if sends_heartbeat {
             drain.handle_heartbeat_sent();
-            match sealer.seal(&Frame::Heartbeat) {
+            match half.sealer.seal(&Frame::Heartbeat) {
                 Ok(record) => bytes.extend(record),
                 Err(_) => return ConnectFailure::Lost,
             }
         }
-        match timeout(timing.silence_max, writer.write_all(&bytes)).await {
+        match timeout(timing.idle_timeout, half.writer.write_all(&bytes)).await {
             Ok(Ok(())) => {}
             _ => return ConnectFailure::Lost,
         }
